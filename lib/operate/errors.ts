@@ -101,7 +101,10 @@ export type OperateErrorCode =
   | 'EngineRefused'
   /** Another person changed the stack meanwhile. */
   | 'StackChanged'
-  /** A rule forbids this restart, or this number of replicas. */
+  /**
+   * Everswarm refuses to restart or scale a service, or to delete a volume's files without a snapshot. The message says
+   * why.
+   */
   | 'StackRefused'
   /** The stack has no name, or one that Docker refuses. */
   | 'StackName'

@@ -14,17 +14,19 @@ export function findMachine({ cluster, groups, others }: ClusterOverview, name: 
   const all = [...groups.flatMap(({ machines }) => machines), ...others];
   const exact = all.filter((machine) => namesOf(machine).includes(name));
   const byPrefix =
-    name.length < MIN_PREFIX ? [] : all.filter((machine) => namesOf(machine).some((own) => own.startsWith(name)));
-  const [found, ...further] = exact.length > 0 ? exact : byPrefix;
-  if (found !== undefined && further.length === 0) return found;
-  if (found !== undefined) {
-    const which = [found, ...further]
-      .map((machine) => namesOf(machine).find((own) => own.startsWith(name)) ?? name)
+    name.length < MIN_PREFIX
+      ? []
+      : all.filter((machine) => namesOf(machine).some((machineName) => machineName.startsWith(name)));
+  const [match, ...otherMatches] = exact.length > 0 ? exact : byPrefix;
+  if (match !== undefined && otherMatches.length === 0) return match;
+  if (match !== undefined) {
+    const which = [match, ...otherMatches]
+      .map((machine) => namesOf(machine).find((machineName) => machineName.startsWith(name)) ?? name)
       .join(', ');
     throw new OperateError('WhichMachine', `"${name}" matches several machines: ${which}`, 'Type more of the name.');
   }
-  const meant = suggest(name, all.flatMap(namesOf));
-  const remedy = meant === undefined ? 'See `everswarm status --all`.' : `Did you mean ${meant}?`;
+  const suggestion = suggest(name, all.flatMap(namesOf));
+  const remedy = suggestion === undefined ? 'See `everswarm status --all`.' : `Did you mean ${suggestion}?`;
   throw new OperateError('UnknownMachine', `cluster "${cluster}" has no machine "${name}"`, remedy);
 }
 

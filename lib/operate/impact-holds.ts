@@ -9,19 +9,19 @@ import { withoutNames } from '../controller/plan/without-names.ts';
  * stop as going ahead.
  */
 export function withImpactHolds(cluster: Cluster, plan: Plan, status: ClusterStatus | undefined): Plan {
-  const asked = plan.askAboutImpact?.instanceIds.flatMap((id) => cluster.instancesById.get(id) ?? []) ?? [];
-  if (asked.length === 0) return plan;
-  const isAsked = (subject: string) => asked.some(({ id, logicalId = id }) => logicalId === subject);
+  const machinesToStop = plan.askAboutImpact?.instanceIds.flatMap((id) => cluster.instancesById.get(id) ?? []) ?? [];
+  if (machinesToStop.length === 0) return plan;
+  const isAsked = (subject: string) => machinesToStop.some(({ id, logicalId = id }) => logicalId === subject);
   const holds = (status?.held ?? []).flatMap(({ rule, subject, reason }): readonly Held[] => {
     const isKnown = rule === 'impact' || (rule === 'tasks-fail' && isAsked(subject));
     return isKnown ? [{ rule, subject, reason, until: undefined }] : [];
   });
   const isHeld = (subject: string) => holds.some((hold) => hold.subject === subject);
-  const instanceIds = asked.flatMap(({ id, logicalId = id }) => (isHeld(logicalId) ? id : []));
+  const instanceIds = machinesToStop.flatMap(({ id, logicalId = id }) => (isHeld(logicalId) ? id : []));
   const nodeIds = instanceIds.flatMap((id) => cluster.nodesOn(id).map((node) => node.id));
   const { actions } = withoutNames(plan, new Set([...instanceIds, ...nodeIds]));
   const others = plan.held.filter(
-    (own) => !holds.some(({ rule, subject }) => rule === own.rule && subject === own.subject),
+    (planned) => !holds.some(({ rule, subject }) => rule === planned.rule && subject === planned.subject),
   );
   return { ...plan, actions, held: [...others, ...holds] };
 }

@@ -40,7 +40,11 @@ const FINDERS: Readonly<Record<string, Finder>> = {
   'DNS records': findLeftoverDnsRecords,
 };
 
-/** The cluster that was removed, if the Region has only one. @throws OperateError `WhichCluster`; AWS's errors */
+/**
+ * Finds the name of the removed cluster that CloudFormation remembers in this Region, for a command that names no
+ * cluster.
+ * @throws OperateError `WhichCluster` unless there is exactly one; AWS's errors
+ */
 export async function onlyRemovedCluster(aws: RegionAccess): Promise<string> {
   const all = await listRemovedClusters(aws);
   const [only, ...others] = all;
@@ -63,8 +67,8 @@ export async function findClusterLeftovers(aws: RegionAccess, cluster: string): 
   if (sign !== undefined) refuse(sign);
 
   const unread: string[] = [];
-  const orUnread = (kind: string, reading: Promise<Leftover[]>) =>
-    reading.catch((error: unknown) => {
+  const orUnread = (kind: string, listing: Promise<Leftover[]>) =>
+    listing.catch((error: unknown) => {
       if (!isUnauthorized(error)) throw error;
       unread.push(`${kind}: ${errorMessage(error)}`);
       return [];
@@ -98,7 +102,7 @@ async function findSignOfLife(aws: RegionAccess, cluster: string): Promise<strin
 async function protectLiveCopies(aws: RegionAccess, cluster: string, found: readonly Leftover[]): Promise<Leftover[]> {
   const reasons = new Map<string | undefined, string | undefined>();
   for (const region of new Set(found.flatMap(({ copiedFrom }) => copiedFrom ?? []))) {
-    reasons.set(region, await whyCopiesStay(aws, cluster, region));
+    reasons.set(region, await explainWhyCopiesStay(aws, cluster, region));
   }
   return found.map((leftover) => {
     const stays = reasons.get(leftover.copiedFrom);
@@ -106,11 +110,12 @@ async function protectLiveCopies(aws: RegionAccess, cluster: string, found: read
   });
 }
 
-async function whyCopiesStay(aws: RegionAccess, cluster: string, region: string): Promise<string | undefined> {
+async function explainWhyCopiesStay(aws: RegionAccess, cluster: string, region: string): Promise<string | undefined> {
   if (!DISK_BACKUP_FIELDS.copyTo.safeParse(region).success) return 'it is a copy, and its tag names no Region';
-  const there = createRegionAccess({ ...aws.options, region, maxAttempts: 2 }, aws.clock);
+  const otherRegion = createRegionAccess({ ...aws.options, region, maxAttempts: 2 }, aws.clock);
   try {
-    const sign = (await findSignOfLife(there, cluster)) ?? (await readStackHistory(there, cluster, [])).standing;
+    const sign =
+      (await findSignOfLife(otherRegion, cluster)) ?? (await readStackHistory(otherRegion, cluster, [])).standing;
     return sign === undefined ? undefined : `it is a copy, and its cluster still exists in ${region}`;
   } catch (error) {
     if (!isAwsError(error)) throw error;

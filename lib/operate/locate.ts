@@ -19,17 +19,25 @@ export async function locateCluster(ssm: AwsClients['ssm'], name: string | undef
   const names = all.map(({ cluster }) => cluster);
   if (only === undefined) {
     const found = 'there is no cluster in this account and Region';
-    throw new OperateError('NoCluster', name === undefined ? found : `can't find "${name}": ${found}`, ELSEWHERE);
+    throw new OperateError(
+      'NoCluster',
+      name === undefined ? found : `can't find "${name}": ${found}`,
+      NOT_FOUND_ADVICE,
+    );
   }
   if (name === undefined) {
     const found = `there are ${all.length} clusters in this account and Region: ${names.join(', ')}`;
     throw new OperateError('WhichCluster', found, 'Choose one with --cluster or EVERSWARM_CLUSTER.');
   }
-  const meant = suggest(name, names);
+  const suggestion = suggest(name, names);
   const found = `there is no cluster "${name}" in this account and Region, only ${names.join(', ')}`;
-  throw new OperateError('NoCluster', found, meant === undefined ? ELSEWHERE : `Did you mean --cluster ${meant}?`);
+  throw new OperateError(
+    'NoCluster',
+    found,
+    suggestion === undefined ? NOT_FOUND_ADVICE : `Did you mean --cluster ${suggestion}?`,
+  );
 }
 
-const ELSEWHERE =
+const NOT_FOUND_ADVICE =
   'Check AWS_PROFILE and AWS_REGION. If an earlier version of Everswarm deployed the cluster, run `npx cdk deploy`. ' +
   'If you have removed the cluster, `everswarm cluster leftovers` lists what still costs money.';

@@ -58,7 +58,7 @@ export interface ProposedOutage {
  * @throws OperateError `UnknownMachine`, `WhichMachine`, `NothingThere`, `NotDeclared`
  */
 export async function proposeReplacement(operator: Operator, name: string): Promise<OrderProposal> {
-  const proposal = await propose(operator, name, 'replace');
+  const proposal = await proposeMachineOrder(operator, name, 'replace');
   const { overview, situation } = proposal;
   const outage = describeOutage(situation.cluster, proposal.instanceId);
   const unhealthy = overview.groups
@@ -93,7 +93,7 @@ function describeOutage(cluster: Cluster, instanceId: string): ProposedOutage | 
 
 /** Checks whether a machine can be drained. Its node then takes no tasks until the user cancels the request. */
 export async function proposeDrain(operator: Operator, name: string): Promise<OrderProposal> {
-  const proposal = await propose(operator, name, 'drain');
+  const proposal = await proposeMachineOrder(operator, name, 'drain');
   const { node } = proposal.machine;
   const idle =
     node === undefined
@@ -149,7 +149,7 @@ export async function withdrawOrder(
   name: string,
   what: MachineOrder['what'],
 ): Promise<MachineOrder> {
-  const { instanceId } = await propose(operator, name, what);
+  const { instanceId } = await proposeMachineOrder(operator, name, what);
   const { records } = await loadSpecAndRecords(operator);
   refuseUnreadable(records, ['orders'], instanceId);
   const order = records.orders?.get(instanceId);
@@ -182,7 +182,7 @@ export async function replaceNode(operator: Operator, name: string, reason: stri
   return giveOrder(operator, { ...proposal, isUnreviewed: true }, reason);
 }
 
-async function propose(operator: Operator, name: string, what: MachineOrder['what']) {
+async function proposeMachineOrder(operator: Operator, name: string, what: MachineOrder['what']) {
   const situation = await readSituation(operator, { ask: true });
   const overview = buildClusterOverview(situation);
   const machine = findMachine(overview, name);

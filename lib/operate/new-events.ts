@@ -16,12 +16,12 @@ export function createNewEventReader(
   let from = since;
   let seen = new Set<string>();
   return async () => {
-    const found = (await store.events(limit, from)).toReversed();
-    const fresh = found.filter((event) => !seen.has(JSON.stringify(event)));
-    const last = found.at(-1);
+    const events = (await store.events(limit, from)).toReversed();
+    const fresh = events.filter((event) => !seen.has(JSON.stringify(event)));
+    const last = events.at(-1);
     if (last !== undefined) {
       from = last.at;
-      seen = new Set(found.filter(({ at }) => at === from).map((event) => JSON.stringify(event)));
+      seen = new Set(events.filter(({ at }) => at === from).map((event) => JSON.stringify(event)));
     }
     return fresh;
   };

@@ -25,7 +25,7 @@ export type ListenersSeen =
 export async function readListeners(operator: Asker, { notify }: ClusterSpec): Promise<ListenersSeen> {
   if (notify === undefined) return { kind: 'undeclared' };
   try {
-    return { kind: 'seen', listeners: await ask(operator, { ask: 'listeners' }) };
+    return { kind: 'seen', listeners: await askNotifyFunction(operator, { ask: 'listeners' }) };
   } catch (error) {
     if (error instanceof FunctionFailedError) return { kind: 'broken', why: error.message };
     if (!isAwsError(error)) throw error;
@@ -58,10 +58,10 @@ const LOST: ChannelProblem = {
 export async function sendTestMessage(operator: Asker): Promise<readonly TestResult[]> {
   const { clock, by } = operator;
   const id = `test/${by}/${clock.now()}`;
-  const before = await ask(operator, { ask: 'test', id, by });
+  const before = await askNotifyFunction(operator, { ask: 'test', id, by });
   let latest: readonly Listener[] = [];
   const checkDeliveries = async () => {
-    latest = await ask(operator, { ask: 'deliveries', id });
+    latest = await askNotifyFunction(operator, { ask: 'deliveries', id });
     return latest.every(({ delivery }) => delivery !== undefined) || undefined;
   };
   // The deadline is 1 ms before the timeout, so that polling for the test message also stops after a check that ends
@@ -69,11 +69,11 @@ export async function sendTestMessage(operator: Asker): Promise<readonly TestRes
   const deadline = clock.monotonic() + DELIVERY_TIMEOUT - 1;
   await pollUntil(checkDeliveries, { clock, deadline, interval: POLL_INTERVAL });
   return latest.map(({ kind, to, delivery }) => {
-    const unconfirmed = before.find((one) => one.to === to)?.problem;
+    const unconfirmed = before.find((listener) => listener.to === to)?.problem;
     return { kind, to, problem: delivery === undefined ? LOST : (delivery.problem ?? unconfirmed) };
   });
 }
 
-async function ask({ aws, cluster }: Asker, question: NotifyQuestion): Promise<readonly Listener[]> {
+async function askNotifyFunction({ aws, cluster }: Asker, question: NotifyQuestion): Promise<readonly Listener[]> {
   return LISTENERS.parse(await askFunction(aws.lambda, notifyFunctionName(cluster), question));
 }

@@ -29,7 +29,7 @@ export async function describeOrderImpact(
 ): Promise<readonly string[]> {
   const instance = before.instancesById.get(order.instanceId);
   if (instance === undefined || !hasQuorum(before) || before.nodesOn(instance.id).length === 0) return [];
-  const cluster = await addEvidence(operator, before, [instance]);
+  const cluster = await addObservedImpact(operator, before, [instance]);
   const impact = assessImpact(cluster, { instance, kind: order.what });
   // The services that pause with this machine's disks, and the local volumes in use, are left out here, because other
   // warnings about the same request already name them.
@@ -52,7 +52,7 @@ export async function describeChangeImpact(
   const changed = new Cluster({ ...situation.cluster.input, committed });
   const instances = machinesToDrain(changed).slice(0, LIMITS.command);
   if (instances.length === 0 || !hasQuorum(changed)) return [];
-  const cluster = await addEvidence(operator, changed, instances);
+  const cluster = await addObservedImpact(operator, changed, instances);
   const { impact } = new Draft(cluster);
   return instances.flatMap(({ id, logicalId = id }) => {
     const machine = cluster.machines.find(({ instance }) => instance.id === id);
@@ -66,7 +66,7 @@ export async function describeChangeImpact(
  * Adds to the cluster's state what the controller finds out before it stops these machines: whether their services and
  * data could come back elsewhere.
  */
-async function addEvidence(
+async function addObservedImpact(
   operator: Operator,
   { input, swarm }: ClusterWithQuorum,
   instances: readonly InstanceSeen[],

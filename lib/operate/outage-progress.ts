@@ -31,18 +31,18 @@ export type OutageProgress =
    */
   | { readonly kind: 'back'; readonly instanceId: string; readonly urls: readonly string[]; readonly failure?: string };
 
-const lacksSomething = ({ condition }: ServiceOverview) => ['down', 'failing', 'starting'].includes(condition);
+const isNotWorking = ({ condition }: ServiceOverview) => ['down', 'failing', 'starting'].includes(condition);
 
 /**
  * Lists the services that don't work before the only manager is replaced. Returns none if the manager can't list them,
  * because that manager may be their only problem.
  */
 export async function brokenServices(operator: Operator, situation: ClusterSituation): Promise<readonly string[]> {
-  const { total, list } = await servicesIn(operator, situation);
-  return total === undefined ? [] : list.filter(lacksSomething).map(({ name }) => name);
+  const { total, list } = await readServicesOverview(operator, situation);
+  return total === undefined ? [] : list.filter(isNotWorking).map(({ name }) => name);
 }
 
-async function servicesIn(operator: Operator, situation: ClusterSituation): Promise<ServicesOverview> {
+async function readServicesOverview(operator: Operator, situation: ClusterSituation): Promise<ServicesOverview> {
   return buildClusterOverview(await withServiceList(operator, situation)).services;
 }
 
@@ -61,17 +61,17 @@ export async function readOutageProgress(operator: Operator, ordered: OrderedOut
   if (cluster.records.pause !== undefined) {
     return { kind: 'stuck', why: `${cluster.records.pause.by} paused the controller` };
   }
-  if (machine === undefined) return working('launching the new machine');
+  if (machine === undefined) return reportStep('launching the new machine');
   if (!isOld) {
-    const starting = working(`starting ${machine.instance.id}`);
+    const starting = reportStep(`starting ${machine.instance.id}`);
     return machine.instance.state === 'running' ? ((await askNewMachine(operator, ordered)) ?? starting) : starting;
   }
-  if (machine.instance.state !== 'running') return working(`terminating ${instanceId}`);
+  if (machine.instance.state !== 'running') return reportStep(`terminating ${instanceId}`);
   if (findOutageConsent(cluster, machine) === undefined) {
     return { kind: 'stuck', why: 'the order was withdrawn, or the configuration has changed since' };
   }
-  if (hasBegunOperation(cluster, instanceId, 'rolling')) return working('stopping the services');
-  return working('checking that the new machine can launch, and taking a snapshot');
+  if (hasBegunOperation(cluster, instanceId, 'rolling')) return reportStep('stopping the services');
+  return reportStep('checking that the new machine can launch, and taking a snapshot');
 }
 
 /** Checks the services on the new machine, or returns `undefined` until its Swarm works. */
@@ -80,20 +80,20 @@ async function askNewMachine(operator: Operator, ordered: OrderedOutage): Promis
   const { machine, health } = situation.cluster.managers.find((one) => one.logicalId === ordered.logicalId) ?? {};
   if (machine === undefined || machine.instance.id === ordered.instanceId || health?.kind !== 'healthy')
     return undefined;
-  const { total, list } = await servicesIn(operator, situation);
+  const { total, list } = await readServicesOverview(operator, situation);
   // A new node that is still drained isn't ready yet. It gets no tasks, so a global service would look complete without
   // any.
   const isDrained = situation.cluster.nodesOf(machine).some(({ drainedByUs }) => drainedByUs);
   if (total === undefined || isDrained) return undefined;
   const awaited = list.filter(({ name, isJob }) => !isJob && !ordered.broken.includes(name));
-  const missing = awaited.filter(lacksSomething).map(({ name }) => name);
-  if (missing.length > 0) return working(`waiting for ${shortList(missing.toSorted())}`);
+  const missing = awaited.filter(isNotWorking).map(({ name }) => name);
+  if (missing.length > 0) return reportStep(`waiting for ${shortList(missing.toSorted())}`);
   const { instance, group } = machine;
   const failure = group.pause?.reason ?? 'see `everswarm cluster events`';
   const urls = awaited.flatMap((one) => one.urls);
   return { kind: 'back', instanceId: instance.id, urls, ...(instance.configHash !== ordered.hash && { failure }) };
 }
 
-function working(step: string): OutageProgress {
+function reportStep(step: string): OutageProgress {
   return { kind: 'working', step };
 }

@@ -19,7 +19,10 @@ export async function pauseController(operator: Operator, reason: string): Promi
   return pause;
 }
 
-/** A warning for an operator whose command has to wait for the end of the pause. */
+/**
+ * Makes the warning for a command whose request the controller can't carry out while it is paused. It says who paused
+ * the controller, and why.
+ */
 export function pauseWarning({ by, reason }: Pause): string {
   return `${by} paused the controller: ${reason}. It does nothing until \`everswarm cluster resume\`.`;
 }

@@ -11,7 +11,10 @@ import { OperateError, refuseUnreadable, refuseWithoutSwarm } from './errors.ts'
 import { logDecision, type Operator } from './operator.ts';
 import { loadSpecAndRecords, readSituation } from './situation.ts';
 
-/** A manager whose state a new Swarm could start from. */
+/**
+ * A manager that answers and has the Raft state on its volume, so that a Swarm without a quorum could be rebuilt from
+ * it.
+ */
 export interface RecoveryCandidate {
   readonly logicalId: string;
   readonly instanceId: string;
@@ -29,7 +32,10 @@ export interface RecoveryProposal {
   readonly survivor: string;
   /** The managers from whose state the new Swarm could start, the one with the newest state first. */
   readonly candidates: readonly RecoveryCandidate[];
-  /** Managers that lose their machines and their state. */
+  /**
+   * The fixed IP addresses (logical IDs) of the managers other than `survivor`. Their machines are terminated, and
+   * their Raft state is no longer used.
+   */
   readonly givenUp: readonly string[];
   /** Why only rebuilding the Swarm from one manager helps, such as expired certificates, if that is known. */
   readonly cause?: string;
@@ -87,9 +93,10 @@ export async function proposeRecovery(operator: Operator, survivor?: string): Pr
 }
 
 /**
- * Requests the recovery. It replaces an earlier request that has not begun. The planner checks again, terminates the other
- * managers' machines and tags their volumes. Only then does the survivor start a new Swarm.
- * @param confirmation the text that the operator typed; it must be the Swarm's id
+ * Asks the controller to rebuild the Swarm from one surviving manager (a recovery), replacing an earlier request that
+ * has not begun. The controller checks again, terminates the other managers' machines and tags their volumes. Only then
+ * does the surviving manager start a new Swarm.
+ * @param confirmation the text that the operator typed; it must be the Swarm's ID
  * @throws OperateError `NotConfirmed`, `RecoveryUnderWay`
  */
 export async function requestRecovery(
@@ -102,32 +109,34 @@ export async function requestRecovery(
     throw new OperateError('NotConfirmed', found, `Type ${clusterId} to confirm.`);
   }
   const { clock, by } = operator;
-  const inForce = await storeRecovery(operator, { survivor, clusterId, by, requestedAt: clock.now() });
+  const storedRecovery = await storeRecovery(operator, { survivor, clusterId, by, requestedAt: clock.now() });
   await logDecision(operator, {
     name: 'recover',
     subject: survivor,
     reason: `requested a new Swarm from its state; the old Swarm is ${clusterId}`,
   });
   await wakeController(operator);
-  return inForce;
+  return storedRecovery;
 }
 
 /**
- * Stores an operator's request for a recovery. @throws OperateError `RecoveryUnderWay` if an earlier recovery has begun
+ * Stores in DynamoDB a person's request to rebuild the Swarm from one manager or from backups (a recovery).
+ * @throws OperateError `RecoveryUnderWay` if the controller has begun an earlier recovery
  */
-export async function storeRecovery({ store }: Pick<Operator, 'store'>, wanted: Recovery): Promise<Recovery> {
-  const inForce = await store.setRecovery(wanted);
-  const isWanted = (['survivor', 'clusterId', 'snapshots'] as const).every((key) =>
-    isDeepStrictEqual(inForce?.[key], wanted[key]),
+export async function storeRecovery({ store }: Pick<Operator, 'store'>, requested: Recovery): Promise<Recovery> {
+  const storedRecovery = await store.setRecovery(requested);
+  const isStored = (['survivor', 'clusterId', 'snapshots'] as const).every((key) =>
+    isDeepStrictEqual(storedRecovery?.[key], requested[key]),
   );
-  if (inForce === undefined || !isWanted) throw createTooLateError(inForce);
-  return inForce;
+  if (storedRecovery === undefined || !isStored) throw createTooLateError(storedRecovery);
+  return storedRecovery;
 }
 
 /**
- * Withdraws the request for a recovery or a restore. The controller then repairs the old Swarm again.
- * @returns the withdrawn request
- * @throws OperateError `NoRecovery`; `RecoveryUnderWay` after the controller has begun to give up the other managers
+ * Cancels a person's request to rebuild the Swarm from one manager or from backups (a recovery). The controller then
+ * repairs the old Swarm again.
+ * @returns the cancelled request
+ * @throws OperateError `NoRecovery`; `RecoveryUnderWay` once the controller has begun to terminate the other managers
  */
 export async function withdrawRecovery(operator: Operator): Promise<Recovery> {
   const { records } = await loadSpecAndRecords(operator);
@@ -136,8 +145,8 @@ export async function withdrawRecovery(operator: Operator): Promise<Recovery> {
   if (recovery === undefined) {
     throw new OperateError('NoRecovery', 'no recovery was requested', '`everswarm status` shows what is in progress.');
   }
-  const inForce = await operator.store.setRecovery(undefined);
-  if (inForce !== undefined) throw createTooLateError(inForce);
+  const storedRecovery = await operator.store.setRecovery(undefined);
+  if (storedRecovery !== undefined) throw createTooLateError(storedRecovery);
   const reason = `requested by ${recovery.by}`;
   await logDecision(operator, { name: 'recover-withdrawn', subject: recovery.survivor, reason });
   await wakeController(operator);
@@ -154,7 +163,7 @@ function createTooLateError(recovery: Recovery | undefined): OperateError {
  * Managers that `swarm.yaml` no longer declares, but that still have a machine, or a volume that isn't marked as out of
  * use.
  */
-function undeclaredManagers({ instances, volumes, managerIds }: Cluster): readonly string[] {
+function listUndeclaredManagers({ instances, volumes, managerIds }: Cluster): readonly string[] {
   const { declared, all } = managerIds;
   const existing = new Set([
     ...instances.filter(({ state }) => state !== 'terminated').map(({ logicalId }) => logicalId),
@@ -172,11 +181,11 @@ function listCandidates(cluster: Cluster, declared: readonly string[]): readonly
       if (answer?.kind !== 'answered' || answer.probe.raftState !== 'present') return [];
       return [{ logicalId, instanceId: id, raftAge: answer.probe.raftAge }];
     })
-    .sort(byAge);
+    .sort(compareRaftAge);
 }
 
 /** Sorts by the Raft log index, because the clock of a machine can be wrong. */
-function byAge(a: RecoveryCandidate, b: RecoveryCandidate): number {
+function compareRaftAge(a: RecoveryCandidate, b: RecoveryCandidate): number {
   const index = (b.raftAge?.index ?? -1) - (a.raftAge?.index ?? -1);
   return index !== 0 ? index : (b.raftAge?.writtenAt ?? 0) - (a.raftAge?.writtenAt ?? 0);
 }
@@ -189,7 +198,7 @@ function collectWarnings(
     givenUp,
   }: Pick<RecoveryProposal, 'candidates' | 'givenUp'> & { readonly chosen: RecoveryCandidate },
 ): readonly string[] {
-  const undeclared = undeclaredManagers(cluster);
+  const undeclared = listUndeclaredManagers(cluster);
   const { recovery } = cluster.records;
   const warnings: string[] = [];
   if (recovery !== undefined) {
@@ -202,7 +211,7 @@ function collectWarnings(
     const found = `${candidates.length} of ${managers} managers run and have their state`;
     warnings.push(`${found}, so they may elect a leader within 20 s. Check \`everswarm status\` first.`);
   }
-  if (newest !== undefined && newest !== chosen && byAge(newest, chosen) < 0) {
+  if (newest !== undefined && newest !== chosen && compareRaftAge(newest, chosen) < 0) {
     warnings.push(`${newest.logicalId} has newer state than ${chosen.logicalId}. Its latest changes would be lost.`);
   }
   if (chosen.raftAge === undefined) warnings.push(`It is unknown how old the state of ${chosen.logicalId} is.`);

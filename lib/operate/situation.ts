@@ -23,9 +23,12 @@ import type { Operator } from './operator.ts';
 /** The current state of the cluster. The operator reads it itself, so it doesn't depend on the controller. */
 export interface ClusterSituation {
   readonly cluster: Cluster;
-  /** What the controller would do now. */
+  /** The actions that the controller would take, postpone or wait for if it ran now. */
   readonly plan: Plan;
-  /** Whether the machines were asked. If not, the state of the Swarm is unknown. */
+  /**
+   * Whether the machines were asked for their health through Systems Manager. If not, only EC2's view is known, and the
+   * state of the Swarm is unknown.
+   */
   readonly asked: boolean;
   /** The status that the controller stored when it last checked the cluster. */
   readonly status: ClusterStatus | undefined;
@@ -69,10 +72,10 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
   };
   const withoutAnswers = { ...infrastructure, balancer };
   let cluster = new Cluster({ ...memory, observation: withoutAnswers, now: clock.now() });
-  let decided = plan(cluster);
+  let currentPlan = plan(cluster);
   for (let round = 0; ask && round < MAX_PROBE_ROUNDS; round += 1) {
     const probes: ReadonlyMap<string, ProbeOutcome> = cluster.observation.probes ?? new Map();
-    const unanswered = decided.ask.filter((id) => !probes.has(id));
+    const unanswered = currentPlan.ask.filter((id) => !probes.has(id));
     if (unanswered.length === 0) break;
     const answers = await askMachines(operator, {
       instanceIds: unanswered,
@@ -82,17 +85,17 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     });
     const observation = { ...withoutAnswers, probes: new Map([...probes, ...answers]) };
     cluster = new Cluster({ ...memory, observation, now: clock.now() });
-    decided = plan(cluster);
+    currentPlan = plan(cluster);
   }
   refuseDeniedCaller(cluster.observation);
-  decided = withImpactHolds(cluster, decided, status);
+  currentPlan = withImpactHolds(cluster, currentPlan, status);
   const held = [
-    ...decided.held,
-    ...findControllerOnlyHolds(cluster, decided, status),
+    ...currentPlan.held,
+    ...findControllerOnlyHolds(cluster, currentPlan, status),
     ...certificateHolds(cluster),
     ...failedAmiHolds(cluster),
   ];
-  return { cluster, plan: { ...decided, held }, asked: cluster.observation.probes !== undefined, status };
+  return { cluster, plan: { ...currentPlan, held }, asked: cluster.observation.probes !== undefined, status };
 }
 
 /**
@@ -128,19 +131,19 @@ const TRANSIENT_FAILURE_TIME = 90 * SECOND;
  */
 function findControllerOnlyHolds(
   { instancesById, observation, now }: Cluster,
-  own: Plan,
+  commandPlan: Plan,
   status: ClusterStatus | undefined,
 ): Plan['held'] {
   return (status?.held ?? []).flatMap(({ rule, subject, reason, since = 0 }): Plan['held'] => {
     if (rule === 'disk-fails') {
       const isUnasked = instancesById.has(subject) && observation.probes?.has(subject) !== true;
-      const isKnown = own.held.some((one) => one.rule === rule && one.subject === subject);
+      const isKnown = commandPlan.held.some((hold) => hold.rule === rule && hold.subject === subject);
       return isUnasked && !isKnown ? [{ rule, subject, reason, until: undefined }] : [];
     }
     if (rule !== 'side-work' && !isNetworkRule(rule)) return [];
     const counts =
       rule === 'side-work'
-        ? now - since >= TRANSIENT_FAILURE_TIME && !own.held.some((one) => one.subject === subject)
+        ? now - since >= TRANSIENT_FAILURE_TIME && !commandPlan.held.some((hold) => hold.subject === subject)
         : instancesById.has(subject);
     return counts ? [{ rule, subject, reason, until: undefined }] : [];
   });

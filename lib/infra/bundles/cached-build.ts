@@ -15,7 +15,7 @@ const SETTINGS = ['package-lock.json', 'tsconfig.json', 'node_modules/.package-l
 export interface CachedBuild {
   /** The root folder of the repository. */
   readonly root: string;
-  /** The name of the build's folder in `node_modules/.cache`. */
+  /** The folder in `node_modules/.cache` that keeps the builds of this kind, such as `everswarm-cli`. */
   readonly name: string;
   /** The folders of the repository that `build` reads. */
   readonly sources: readonly string[];
@@ -23,25 +23,25 @@ export interface CachedBuild {
 }
 
 /**
- * Returns the directory with the build of the present sources, and builds it if it is missing. Several processes may
- * call this at once.
+ * Returns the cached directory with the build output for the current source files, and runs the build first if there is
+ * none. Several processes may call this at once.
  */
-export function cachedBuild(wanted: CachedBuild): string {
-  const kept = join(wanted.root, 'node_modules', '.cache', wanted.name);
-  const hash = hashOfSources(wanted);
-  const directory = join(kept, hash);
+export function cachedBuild(options: CachedBuild): string {
+  const cacheFolder = join(options.root, 'node_modules', '.cache', options.name);
+  const hash = hashSources(options);
+  const directory = join(cacheFolder, hash);
   if (existsSync(directory)) return directory;
   const unfinished = `${directory}.${process.pid}`;
   mkdirSync(unfinished, { recursive: true });
   try {
-    removeOldBuilds(kept);
-    wanted.build(unfinished);
+    removeOldBuilds(cacheFolder);
+    options.build(unfinished);
     // The build is cached only if no source has changed while it ran, because it would otherwise not match its hash.
-    if (hashOfSources(wanted) === hash) return publish(unfinished, directory);
+    if (hashSources(options) === hash) return publish(unfinished, directory);
   } finally {
     rmSync(unfinished, { recursive: true, force: true });
   }
-  return cachedBuild(wanted);
+  return cachedBuild(options);
 }
 
 function publish(unfinished: string, directory: string): string {
@@ -54,17 +54,17 @@ function publish(unfinished: string, directory: string): string {
   return directory;
 }
 
-function removeOldBuilds(kept: string): void {
-  for (const name of readdirSync(kept)) {
-    const other = join(kept, name);
-    const { mtimeMs } = statSync(other, { throwIfNoEntry: false }) ?? { mtimeMs: 0 };
-    if (Date.now() - mtimeMs > MAX_CACHE_AGE) rmSync(other, { recursive: true, force: true });
+function removeOldBuilds(cacheFolder: string): void {
+  for (const name of readdirSync(cacheFolder)) {
+    const buildFolder = join(cacheFolder, name);
+    const { mtimeMs } = statSync(buildFolder, { throwIfNoEntry: false }) ?? { mtimeMs: 0 };
+    if (Date.now() - mtimeMs > MAX_CACHE_AGE) rmSync(buildFolder, { recursive: true, force: true });
   }
 }
 
-function hashOfSources({ root, sources }: CachedBuild): string {
+function hashSources({ root, sources }: CachedBuild): string {
   const hash = createHash('sha256');
-  const files = sources.flatMap((folder) => filesBelow(root, folder));
+  const files = sources.flatMap((folder) => listFilesBelow(root, folder));
   const settings = SETTINGS.filter((name) => existsSync(join(root, name)));
   for (const file of [...files.sort(), ...settings]) {
     hash.update(`${file}\0${readFileSync(`${root}/${file}`, 'utf8')}\0`);
@@ -76,10 +76,10 @@ function hashOfSources({ root, sources }: CachedBuild): string {
  * Lists files recursively. This is written by hand because each start of the command line in a clone runs it, and
  * `readdirSync` with `recursive` takes three times as long.
  */
-function filesBelow(root: string, folder: string): string[] {
+function listFilesBelow(root: string, folder: string): string[] {
   return readdirSync(`${root}/${folder}`, { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
-    if (entry.isDirectory()) return filesBelow(root, path);
+    if (entry.isDirectory()) return listFilesBelow(root, path);
     return entry.isFile() ? [path] : [];
   });
 }

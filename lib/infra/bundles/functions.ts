@@ -25,12 +25,15 @@ export function bundleFunctions(root: string, directory: string): void {
     sourcesContent: false,
   });
   for (const name of names) {
-    rootSourceMap(root, join(directory, name, 'index.mjs.map'));
+    makeSourceMapRelativeToRoot(root, join(directory, name, 'index.mjs.map'));
     copyTemplates(root, join(directory, name));
   }
 }
 
-/** Returns the directory with the repository's bundles. Builds them only when the sources have changed. */
+/**
+ * Returns the directory with the bundled code of all Lambda functions. The bundles are built only if the source files
+ * have changed.
+ */
 export function cachedBundles(root: string): string {
   const build = (directory: string): void => bundleFunctions(root, directory);
   return cachedBuild({ root, name: 'everswarm', sources: ['lib', 'lambdas', 'templates'], build });
@@ -40,7 +43,7 @@ export function cachedBundles(root: string): string {
  * Makes the paths in a source map relative to the repository's root. esbuild makes them relative to the map's own
  * folder, so the same code would have another hash in a clone than in the published package.
  */
-function rootSourceMap(root: string, file: string): void {
+function makeSourceMapRelativeToRoot(root: string, file: string): void {
   const map: { readonly sources: readonly string[] } = JSON.parse(readFileSync(file, 'utf8'));
   const sources = map.sources.map((source) => relative(root, resolve(dirname(file), source)).replaceAll(sep, '/'));
   writeFileSync(file, JSON.stringify({ ...map, sources }));

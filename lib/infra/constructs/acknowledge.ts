@@ -3,7 +3,7 @@ import type { IConstruct } from 'constructs';
 
 /** A resource with a wildcard in a policy, and why it can't be narrower. */
 export interface Wildcard {
-  /** The resource as the statement has it, such as `*` or an ARN. */
+  /** The wildcard resource exactly as the IAM statement has it, such as `*` or an ARN pattern. */
   readonly resource: string;
   readonly reason: string;
 }

@@ -9,9 +9,9 @@ const AT_ONCE = 5;
 
 /** Lets CloudFormation work on only a few resources of a type at a time. A throttled call can fail the whole stack. */
 export function limitParallelResources(scope: Construct, type: string): void {
-  const all = scope.node
+  const resources = scope.node
     .findAll()
-    .filter((one) => CfnResource.isCfnResource(one))
+    .filter((construct) => CfnResource.isCfnResource(construct))
     .filter(({ cfnResourceType }) => cfnResourceType === type);
-  for (const [index, earlier] of all.entries()) all[index + AT_ONCE]?.addResourceDependency(earlier);
+  for (const [index, earlier] of resources.entries()) resources[index + AT_ONCE]?.addResourceDependency(earlier);
 }

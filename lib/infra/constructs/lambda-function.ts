@@ -17,7 +17,7 @@ export interface LambdaFunctionProps {
   readonly memorySize: number;
   readonly environment: Readonly<Record<string, string>>;
   readonly statements: readonly iam.PolicyStatement[];
-  /** Every resource with a wildcard in `statements`, with its reason. */
+  /** Each resource with a wildcard in the IAM `statements`, with the reason that is given to cdk-nag for it. */
   readonly wildcards: readonly Wildcard[];
   readonly logRetention: RetentionDays;
 }

@@ -78,7 +78,7 @@ export function addOutputs(scope: Construct, swarm: SelfHealingSwarm): void {
     'Deploys the Compose file of the current folder',
     everswarm('deploy') + deployment.nextCommandNote,
   );
-  const manager = `--target "$(${findManager(spec, region)})"`;
+  const manager = `--target "$(${formatFindManagerCommand(spec, region)})"`;
   output(
     'ManagerShell',
     'Opens a shell on a running manager (needs the Session Manager plugin)',
@@ -127,7 +127,7 @@ function consoleDomain(scope: Construct): string {
  * A shell command that prints the instance ID of a running manager. It filters by instance profile, because a tag is
  * easy to forge, and people may type secrets in a session on that instance.
  */
-function findManager(spec: ClusterSpec, region: string): string {
+function formatFindManagerCommand(spec: ClusterSpec, region: string): string {
   return [
     `aws ec2 describe-instances --region ${region} --filters`,
     `'Name=iam-instance-profile.arn,Values=*:instance-profile${profilePath(spec.cluster, managerGroup(spec).name)}*'`,

@@ -7,7 +7,7 @@ import type { ClusterSpec } from '../../spec/spec.ts';
 import type { NetworkChoices } from './network/network.ts';
 
 export interface SelfHealingSwarmProps extends NetworkChoices {
-  /** The spec of the cluster, from `parseSpec`. */
+  /** The cluster's settings: the content of `swarm.yaml`, as `parseSpec` returns it. */
   readonly spec: ClusterSpec;
   /**
    * A customer managed key that encrypts all volumes: root volumes and those of logical IDs. The key's policy must let
@@ -40,11 +40,12 @@ export interface SelfHealingSwarmProps extends NetworkChoices {
    */
   readonly volumeRemovalPolicy?: RemovalPolicy;
   /**
-   * Existing EBS volumes by fixed IP address (logical ID), which an earlier cluster of the same name left behind
-   * (RemovalPolicy.RETAIN). The old Swarm comes back with its node ids, services and secrets. Pass the volumes of all
-   * managers or of none, and all from the same moment. You can choose this only with the first deployment of a stack.
-   * No stack deletes these volumes.
+   * The IDs of existing EBS volumes, by the fixed IP address (logical ID) of the machine that should get each. Use this
+   * for volumes that an earlier cluster of the same name left behind (RemovalPolicy.RETAIN): the old Swarm then comes
+   * back with its node IDs, services and secrets.
    *
+   * Pass the volumes of all managers or of none, and all with the state of the same moment. You can set this only at
+   * the first deployment of a stack. CloudFormation never deletes these volumes.
    * @default none – every logical ID gets a new volume
    */
   readonly adoptVolumes?: Readonly<Record<string, string>>;

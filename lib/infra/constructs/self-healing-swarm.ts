@@ -154,8 +154,8 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
       logRetention,
     });
     // These Lambda functions run the SSM documents on machines, so CloudFormation must create the documents first.
-    for (const each of [this.controller.reconcile, this.console.widget, this.console.orders]) {
-      each.function.node.addDependency(documents);
+    for (const lambda of [this.controller.reconcile, this.console.widget, this.console.orders]) {
+      lambda.function.node.addDependency(documents);
     }
     this.dashboard = new SwarmDashboard(this, 'Dashboard', {
       ...{ cluster, reconcile, balancer: this.ingress?.balancer },
@@ -240,15 +240,19 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     return this.services.role(name);
   }
 
-  /** A bucket from the spec's `buckets`. @throws Error if the spec lacks it */
+  /**
+   * Returns an S3 bucket that `swarm.yaml` declares under `buckets`.
+   * @throws Error if no bucket of that name is declared
+   */
   bucket(name: string): IBucket {
     return this.services.bucket(name);
   }
 
   /**
-   * Allows all that the command line `everswarm` does, for this cluster only: read its state, commit specs, wake the
-   * reconciler. This equals root access to its machines, because a spec contains commands that they run. It doesn't
-   * allow deploying the stack, opening a shell through Session Manager, or deleting a disk.
+   * Allows all that the command line `everswarm` does, for this cluster only: reading its state, storing a new
+   * `swarm.yaml`, and invoking the controller. This equals root access to the machines, because `swarm.yaml` can
+   * contain commands that they run. It doesn't allow deploying the stack, opening a shell through Session Manager, or
+   * deleting a disk.
    */
   grantOperate(grantee: iam.IGrantable): iam.Grant {
     return this.policies.grant(grantee, 'Operate', 'Amis');
@@ -283,12 +287,12 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     return swarmEventRule(this, id, this.spec.cluster, options);
   }
 
-  /** Managers that answer and are reachable. By default the minimum of each minute. */
+  /** The metric for how many managers answer and are reachable. By default the minimum of each minute. */
   metricHealthyManagers(options?: cloudwatch.MetricOptions): cloudwatch.Metric {
     return swarmMetric(this.spec.cluster, METRIC.healthyManagers, cloudwatch.Stats.MINIMUM, options);
   }
 
-  /** Managers that the spec declares. */
+  /** The metric for how many managers `swarm.yaml` declares. By default the maximum of each minute. */
   metricDeclaredManagers(options?: cloudwatch.MetricOptions): cloudwatch.Metric {
     return swarmMetric(this.spec.cluster, METRIC.declaredManagers, cloudwatch.Stats.MAXIMUM, options);
   }
@@ -298,7 +302,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     return swarmMetric(this.spec.cluster, METRIC.quorumMargin, cloudwatch.Stats.MINIMUM, options);
   }
 
-  /** Machines other than managers that are ready. By default the minimum of each minute. */
+  /** The metric for how many machines other than managers are ready. By default the minimum of each minute. */
   metricHealthyWorkers(options?: cloudwatch.MetricOptions): cloudwatch.Metric {
     return swarmMetric(this.spec.cluster, METRIC.healthyWorkers, cloudwatch.Stats.MINIMUM, options);
   }

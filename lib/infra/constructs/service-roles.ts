@@ -91,7 +91,8 @@ export class ServiceRoles extends Construct {
       assumedBy: new iam.AccountRootPrincipal().withConditions({
         ArnEquals: { 'aws:PrincipalArn': machines.map(({ roleArn }) => roleArn) },
       }),
-      // The template contains only a reference to the token, which CloudFormation resolves.
+      // A machine must present the role's secret token as the external ID. `unsafeUnwrap` is safe here, because the
+      // template gets only a reference to the secret, which CloudFormation resolves.
       externalIds: [token.secretValue.unsafeUnwrap()],
       // Sessions are long, because a presigned URL expires with the credentials that signed it.
       maxSessionDuration: Duration.hours(6),
@@ -120,14 +121,17 @@ function bucketStatements(buckets: readonly s3.IBucket[]): iam.PolicyStatement[]
   return [allow(onBucket, arns), allow([...reads, ...writes], objects)];
 }
 
-/** Acknowledges the wildcards and managed policies in the spec, because cdk-nag would refuse the user's own choice. */
+/**
+ * Tells cdk-nag to accept the wildcards and AWS managed policies that `swarm.yaml` declares for a service's role,
+ * because they are the user's own choice.
+ */
 function acknowledgeDeclared(role: iam.Role, { policies }: RoleSpec, statements: readonly iam.PolicyStatement[]): void {
   const reason = 'The spec declares these rights for the services with this role.';
   const allowing = statements.filter(({ effect }) => effect === iam.Effect.ALLOW);
-  const wild = (texts: readonly string[]) => [...new Set(texts)].filter((one) => one.includes('*'));
-  const resources = wild(allowing.flatMap((one) => one.resources)).map((resource) => ({ resource, reason }));
+  const selectWildcards = (texts: readonly string[]) => [...new Set(texts)].filter((one) => one.includes('*'));
+  const resources = selectWildcards(allowing.flatMap((one) => one.resources)).map((resource) => ({ resource, reason }));
   acknowledgeWildcards(role, resources);
-  for (const action of wild(allowing.flatMap(({ actions }) => actions))) {
+  for (const action of selectWildcards(allowing.flatMap(({ actions }) => actions))) {
     acknowledge(role, `AwsSolutions-IAM5[Action::${action}]`, reason);
   }
   for (const arn of policies.filter((one) => one.includes(':iam::aws:'))) {
@@ -143,8 +147,8 @@ function toPolicyStatement(
 }
 
 function declared<T>(all: ReadonlyMap<string, T>, kind: string, name: string): T {
-  const found = all.get(name);
-  if (found !== undefined) return found;
+  const construct = all.get(name);
+  if (construct !== undefined) return construct;
   const others = all.size === 0 ? '' : `, or use one of: ${[...all.keys()].join(', ')}`;
   throw new Error(`the spec has no ${kind} "${name}". Add \`${kind}s: { ${name}: {} }\` to swarm.yaml${others}`);
 }

@@ -26,14 +26,16 @@ const context = z.object({
 });
 
 /**
- * Synthesises one stack from one spec. A clone and a project of `everswarm init` both run this, so they get the same stack.
+ * Synthesises a cluster's CloudFormation stack from its `swarm.yaml`. A clone of this repository and a project that
+ * `everswarm init` has created both run this, so they get the same stack.
  *
- * Context values:
- * - `spec`: path of the spec (default: `swarm.yaml` in the working directory), e.g. `npx cdk deploy -c spec=prod.yaml`.
- * - `zones`: names of the availability zones, separated by commas (default: the first with the instance types).
+ * It reads these CDK context values:
+ * - `spec`: the path of the file (default: `swarm.yaml` in the working directory), as in
+ *   `npx cdk deploy -c spec=prod.yaml`.
+ * - `zones`: names of the availability zones, separated by commas (default: the first that offer the instance types).
  * - `volumeKey`: ARN of a customer managed key for all volumes (default: the account's default key).
  * - `ebsKeys`: ARNs of the account's own default keys for EBS, which the controller may then use.
- * - `reserveAddresses`: `true` keeps the addresses next to the logical IDs free for further ones.
+ * - `reserveAddresses`: `true` keeps the IP addresses next to the machines' fixed ones (logical IDs) free for more.
  *
  * @param extend adds your own resources to the stack
  * @param region where the CDK will deploy. It only adds warnings, and changes no template
@@ -41,7 +43,7 @@ const context = z.object({
  */
 export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown, region?: string): Promise<number> {
   // No automatic synthesis at exit, because an invalid spec must not leave an assembly behind, not even an empty one.
-  const app = new App({ autoSynth: false, context: featureFlags() });
+  const app = new App({ autoSynth: false, context: readFeatureFlags() });
   const names = Object.keys(context.shape);
   const settings = context.safeParse(Object.fromEntries(names.map((name) => [name, app.node.tryGetContext(name)])));
   if (!settings.success) {
@@ -50,7 +52,7 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown,
     return 1;
   }
   const { spec: path, zones, volumeKey, ebsKeys, reserveAddresses } = settings.data;
-  const spec = await readDeclared(path);
+  const spec = await readSpecOrPrintError(path);
   if (spec === undefined) return 1;
   const stack = new SwarmStack(app, {
     spec,
@@ -66,14 +68,16 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown,
 }
 
 /** The CDK's feature flags in Everswarm's own `cdk.json`. They are the defaults, so a project's `cdk.json` needs none. */
-function featureFlags(): Record<string, unknown> {
-  const own: unknown = JSON.parse(readFileSync(join(packageRoot() ?? '.', 'cdk.json'), 'utf8'));
-  const all = z.object({ context: z.record(z.string(), z.unknown()) }).parse(own).context;
+function readFeatureFlags(): Record<string, unknown> {
+  const cdkJson: unknown = JSON.parse(readFileSync(join(packageRoot() ?? '.', 'cdk.json'), 'utf8'));
+  const all = z.object({ context: z.record(z.string(), z.unknown()) }).parse(cdkJson).context;
   return Object.fromEntries(Object.entries(all).filter(([name]) => name.startsWith('@aws-cdk')));
 }
 
-/** Reads the spec. If that fails, prints why to standard error and returns `undefined`. */
-async function readDeclared(path: string): Promise<ClusterSpec | undefined> {
+/**
+ * Reads and checks the `swarm.yaml` at this path. If that fails, prints why to standard error and returns `undefined`.
+ */
+async function readSpecOrPrintError(path: string): Promise<ClusterSpec | undefined> {
   try {
     const spec = await readSpec(path);
     // The construct checks the boot scripts too, but its error would be printed with a stack trace.

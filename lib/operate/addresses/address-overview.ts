@@ -53,7 +53,12 @@ export function addressOverview(
   }
   if (route?.unread) return { ...common, state: 'unknown', targets: undefined, reason: route.unread.reason };
   const targets = route === undefined ? [] : listStayingTargets(route, address);
-  if (route === undefined || !leadsTo(route, address) || !isGuarded(address, balancer.value) || targets.length === 0) {
+  if (
+    route === undefined ||
+    !hasCurrentRule(route, address) ||
+    !isGuarded(address, balancer.value) ||
+    targets.length === 0
+  ) {
     return { ...common, state: 'opening', targets: undefined, reason: explainOpening(address, balancer.value) };
   }
   const healthy = targets.filter(({ state }) => state === 'healthy').length;
@@ -69,7 +74,7 @@ export function admittedBy({ key, ranges }: PrivateAccess): readonly string[] {
 
 /** Describes whom a private URL admits, such as `requests with the key or from 203.0.113.0/24`. */
 export function admittedInWords(admits: readonly string[]): string {
-  return `requests ${admits.map((one) => (one === BY_KEY ? 'with the key' : `from ${one}`)).join(' or ')}`;
+  return `requests ${admits.map((admitted) => (admitted === BY_KEY ? 'with the key' : `from ${admitted}`)).join(' or ')}`;
 }
 
 /** Lists the targets at the service's current port that aren't being deregistered. */
@@ -82,15 +87,15 @@ function listStayingTargets({ targets }: RouteSeen, address: ServiceAddress): re
  * checks but that gets no requests yet. Then the reason is that group's failing health check.
  */
 function explainOpening(address: ServiceAddress, { routes }: BalancerSeen): string {
-  const next = routes.find(({ serviceId, isSpare }) => isSpare && serviceId === address.serviceId);
-  const reason = next && explainUnhealthyTargets(listStayingTargets(next, address), address);
+  const spareRoute = routes.find(({ serviceId, isSpare }) => isSpare && serviceId === address.serviceId);
+  const reason = spareRoute && explainUnhealthyTargets(listStayingTargets(spareRoute, address), address);
   return reason ?? 'the controller has not changed the load balancer yet';
 }
 
 /** Says why a target is not healthy, or returns `undefined` if all targets are healthy. */
 function explainUnhealthyTargets(targets: readonly TargetSeen[], address: ServiceAddress): string | undefined {
-  const ill = targets.find(({ state }) => state === 'unhealthy') ?? targets.find(({ state }) => state !== 'healthy');
-  return ill && describeTargetReason(ill, address);
+  const target = targets.find(({ state }) => state === 'unhealthy') ?? targets.find(({ state }) => state !== 'healthy');
+  return target && describeTargetReason(target, address);
 }
 
 type BalancerNames = Pick<IngressDeployment, 'dnsName' | 'secureHosts'>;
@@ -101,19 +106,22 @@ export function formatServiceUrls(
   ingress: BalancerNames,
 ): readonly string[] {
   const scheme = ingress.secureHosts === undefined ? 'http' : 'https';
-  const named = hosts.length === 0 ? [generalHost(ingress)] : hosts;
-  return named.map((host) => `${scheme}://${host}${path === '' ? '/' : path}`);
+  const shownHosts = hosts.length === 0 ? [chooseDefaultHost(ingress)] : hosts;
+  return shownHosts.map((host) => `${scheme}://${host}${path === '' ? '/' : path}`);
 }
 
 /**
  * The host name to show for a service that names no host, and so gets all remaining requests. A name from the TLS
  * certificate is preferred, because no certificate covers the load balancer's own name.
  */
-function generalHost({ dnsName, secureHosts = [] }: BalancerNames): string {
+function chooseDefaultHost({ dnsName, secureHosts = [] }: BalancerNames): string {
   return secureHosts.find((host) => host.startsWith('*.')) ?? secureHosts[0] ?? dnsName;
 }
 
-/** Turns a URL with a wildcard into one example of the URLs that it stands for. */
+/**
+ * Turns a URL with a wildcard into one that can be resolved and requested: `https://*.example.com/` becomes
+ * `https://any.example.com/`.
+ */
 export function makeExampleUrl(url: string): URL {
   return new URL(url.replace('*', 'any'));
 }
@@ -143,6 +151,6 @@ function describeTargetReason({ state, reason = '', address: machine }: TargetSe
  * Whether the load balancer has a rule for the service, with the hosts, the path and the protocol that the service's
  * labels ask for now.
  */
-function leadsTo({ rule, protocol }: RouteSeen, address: ServiceAddress): boolean {
+function hasCurrentRule({ rule, protocol }: RouteSeen, address: ServiceAddress): boolean {
   return rule !== undefined && haveSameConditions(rule, buildRuleConditions(address)) && protocol === address.protocol;
 }

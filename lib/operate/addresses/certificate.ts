@@ -5,6 +5,9 @@ export type CertificateSeen = CertificateProblem | { readonly certificateEndsAt?
 export interface CertificateProblem {
   /** The reason, such as `the certificate has expired`. */
   readonly refused: string;
-  /** True if other computers may accept the certificate. */
+  /**
+   * True if the cause may be this computer, such as a wrong clock or a missing root certificate, so that other
+   * computers may accept the load balancer's certificate.
+   */
   readonly onlyHere?: true;
 }

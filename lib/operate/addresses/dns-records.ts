@@ -34,18 +34,21 @@ export async function resolveHosts(
   target: string | readonly string[],
   findHost: FindHost,
 ): Promise<HostsSeen> {
-  const pages = new Map(urls.map((url) => [hostNameIn(url), makeExampleUrl(url)]));
-  if (typeof target === 'string') pages.delete(target);
-  if (pages.size === 0) return { missing: [], astray: [] };
-  const [own = [], ...hosts] = await Promise.all([
+  const urlsByHost = new Map(urls.map((url) => [hostNameIn(url), makeExampleUrl(url)]));
+  if (typeof target === 'string') urlsByHost.delete(target);
+  if (urlsByHost.size === 0) return { missing: [], astray: [] };
+  const [clusterIps = [], ...hosts] = await Promise.all([
     typeof target === 'string' ? findHost(target) : target,
-    ...[...pages].map(async ([name, url]): Promise<DnsHost> => ({ name, url, leadsTo: await findHost(url.hostname) })),
+    ...[...urlsByHost].map(
+      async ([name, url]): Promise<DnsHost> => ({ name, url, leadsTo: await findHost(url.hostname) }),
+    ),
   ]);
   return {
     missing: hosts.filter(({ leadsTo }) => leadsTo?.length === 0),
     // If the cluster's own IP addresses are unknown, no host can be said to lead elsewhere.
     astray: hosts.filter(
-      ({ leadsTo = [] }) => leadsTo.length > 0 && own.length > 0 && !own.some((ip) => leadsTo.includes(ip)),
+      ({ leadsTo = [] }) =>
+        leadsTo.length > 0 && clusterIps.length > 0 && !clusterIps.some((ip) => leadsTo.includes(ip)),
     ),
   };
 }
@@ -59,13 +62,13 @@ export function hostNameIn(url: string): string {
  * and the wildcard of a domain that has neither yet.
  */
 export function listUrlsWithManualDns(addresses: readonly AddressOverview[], spec: IngressSpec): readonly string[] {
-  const elsewhere = domainsOf(spec).filter(({ zone }) => zone === undefined);
-  if (elsewhere.length === 0) return [];
+  const domainsOutsideRoute53 = domainsOf(spec).filter(({ zone }) => zone === undefined);
+  if (domainsOutsideRoute53.length === 0) return [];
   const used = [
     ...addresses.flatMap(({ urls }) => urls),
     ...redirectsOf(spec).flatMap(({ from, to }) => [`https://${from}/`, `https://${to}/`]),
   ];
-  const unused = elsewhere.filter(
+  const unused = domainsOutsideRoute53.filter(
     ({ domain }) => !used.some((url) => domainFor(hostNameIn(url), spec)?.domain === domain),
   );
   return [
@@ -79,11 +82,11 @@ export function listUrlsWithManualDns(addresses: readonly AddressOverview[], spe
  */
 export function listMissingRecords(names: readonly string[], ingress: Ingress): readonly string[] {
   const { secureHosts = [] } = ingress.deployment;
-  const general = names.map((name) => {
+  const recordNames = names.map((name) => {
     const wildcard = name.replace(/^[^.]+/, '*');
     return secureHosts.includes(wildcard) ? wildcard : name;
   });
-  return [...new Set(general)].map((name) => formatDnsRecord(name, ingress));
+  return [...new Set(recordNames)].map((name) => formatDnsRecord(name, ingress));
 }
 
 /** Formats the DNS record for a host name. A domain's own name can't have a CNAME (RFC 1034, section 3.6.2). */

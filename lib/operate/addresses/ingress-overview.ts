@@ -37,25 +37,26 @@ export const NO_BALANCER = {
 } as const;
 
 /**
- * Compares the URLs that services want with what the load balancer has.
+ * Compares the URLs that the services' labels ask for with the rules and targets that the load balancer has.
  * @param balancer what AWS reports, or `undefined` if the cluster has no load balancer
- * @param wanted the URLs that services want, or `undefined` if they are unknown
+ * @param requested the URLs that the services' labels ask for, or `undefined` if they are unknown
  * @returns `undefined` if there is no load balancer and no service needs one
  */
 export function ingressOverview(
   ingress: IngressDeployment | undefined,
   balancer: Sighting<BalancerSeen> | undefined,
-  wanted: ServiceAddresses | undefined,
+  requested: ServiceAddresses | undefined,
 ): IngressOverview | undefined {
   if (ingress === undefined || balancer === undefined) {
-    const problems = wanted?.addresses.map(({ serviceId, service }) => ({ serviceId, service, ...NO_BALANCER })) ?? [];
+    const problems =
+      requested?.addresses.map(({ serviceId, service }) => ({ serviceId, service, ...NO_BALANCER })) ?? [];
     return problems.length === 0 ? undefined : { balancer: undefined, addresses: [], problems };
   }
   const { dnsName: name, isInternal } = ingress;
-  const addresses = wanted?.addresses.map((address) => addressOverview(address, ingress, balancer));
+  const addresses = requested?.addresses.map((address) => addressOverview(address, ingress, balancer));
   return {
     balancer: { name, isInternal, unseen: balancer.seen ? undefined : balancer.reason },
     addresses: addresses?.toSorted((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? '')),
-    problems: [...(wanted?.problems ?? []), ...findRedirectedHosts(wanted?.addresses ?? [], ingress.redirects)],
+    problems: [...(requested?.problems ?? []), ...findRedirectedHosts(requested?.addresses ?? [], ingress.redirects)],
   };
 }

@@ -19,11 +19,12 @@ export function sitesOverview(list: Sighting<ServiceList> | undefined): IngressO
  */
 export function siteOverview(service: string, visits: readonly SiteVisit[]): AddressOverview {
   const common = { service, urls: visits.map(({ url }) => url) };
-  const failed = visits.find(hasVisitFailed);
-  if (failed !== undefined)
-    return { ...common, state: 'open', targets: { healthy: 0, all: 1 }, reason: describeVisit(failed) };
-  const doubt = visits.find(({ answer }) => typeof answer !== 'number');
-  if (doubt === undefined) return { ...common, state: 'open', targets: { healthy: 1, all: 1 }, reason: undefined };
-  const state = doubt.answer === 'uncertified' ? 'opening' : 'unknown';
-  return { ...common, state, targets: undefined, reason: describeVisit(doubt) };
+  const failedVisit = visits.find(hasVisitFailed);
+  if (failedVisit !== undefined)
+    return { ...common, state: 'open', targets: { healthy: 0, all: 1 }, reason: describeVisit(failedVisit) };
+  const inconclusiveVisit = visits.find(({ answer }) => typeof answer !== 'number');
+  if (inconclusiveVisit === undefined)
+    return { ...common, state: 'open', targets: { healthy: 1, all: 1 }, reason: undefined };
+  const state = inconclusiveVisit.answer === 'uncertified' ? 'opening' : 'unknown';
+  return { ...common, state, targets: undefined, reason: describeVisit(inconclusiveVisit) };
 }

@@ -12,7 +12,10 @@ export interface ChangedStack extends Pick<StackSetback, 'returnsTo' | 'mounts' 
   readonly newDisks: readonly string[];
 }
 
-/** How many events to search. A quiet month logs fewer, and DynamoDB returns this many in about three pages. */
+/**
+ * How many of the newest events in the cluster's event log are searched for deployments since a backup. A quiet month
+ * logs fewer, and DynamoDB returns this many in about three pages.
+ */
 const MAX_EVENTS = 10_000;
 
 /** Finds the stacks that have changed since the backup at `takenAt`, without asking the Swarm. @throws AWS's errors */
@@ -21,9 +24,9 @@ export async function readChangedStacks(
   cluster: Cluster,
   takenAt: number,
 ): Promise<readonly ChangedStack[]> {
-  const [lasting, log] = await Promise.all([store.stackEvents(), store.events(MAX_EVENTS)]);
-  const earlier = findActiveSetbacks(lasting, cluster.volumes);
-  const all = [...log.toReversed(), ...lasting]
+  const [keptStackEvents, log] = await Promise.all([store.stackEvents(), store.events(MAX_EVENTS)]);
+  const earlierSetbacks = findActiveSetbacks(keptStackEvents, cluster.volumes);
+  const stackEvents = [...log.toReversed(), ...keptStackEvents]
     .filter(({ name }) => STACK_EVENTS.has(name))
     .sort((a, b) => a.at - b.at);
   const disks = [...(cluster.records.disks?.values() ?? [])]
@@ -31,9 +34,9 @@ export async function readChangedStacks(
     .map(({ volume }) => volume);
   const isLogComplete = log.some(({ at }) => at <= takenAt);
 
-  const changed = [...Map.groupBy(all, ({ subject }) => subject)].flatMap(([stack, own]) => {
-    const history = { events: own, openSetback: earlier.get(stack), isLogComplete };
-    return judgeStack(stack, history, { takenAt, laterDisks: disks }) ?? [];
+  const changed = [...Map.groupBy(stackEvents, ({ subject }) => subject)].flatMap(([stack, eventsOfStack]) => {
+    const history = { events: eventsOfStack, openSetback: earlierSetbacks.get(stack), isLogComplete };
+    return predictStackChange(stack, history, { takenAt, laterDisks: disks }) ?? [];
   });
   return changed.sort((a, b) => compareText(a.stack, b.stack));
 }
@@ -46,12 +49,17 @@ interface StackEvents {
    * deployed since.
    */
   readonly openSetback: SetbackEvent | undefined;
-  /** True if the event log reaches back to the backup. */
+  /**
+   * True if the cluster's event log reaches back to the time of the backup, so that it has every deployment since then.
+   */
   readonly isLogComplete: boolean;
 }
 
-/** Says how restoring the backup would set one stack back, or returns `undefined` if the stack would not change. */
-function judgeStack(
+/**
+ * Works out which release one stack would return to if the Swarm were restored from the backup, and which of its disks
+ * are newer than the backup. Returns `undefined` if the restore would not change the stack.
+ */
+function predictStackChange(
   stack: string,
   { events, openSetback, isLogComplete }: StackEvents,
   { takenAt, laterDisks }: { readonly takenAt: number; readonly laterDisks: readonly string[] },
@@ -59,7 +67,7 @@ function judgeStack(
   const before = events.findLast(({ at }) => at <= takenAt);
   const since = events.filter(({ at }) => at > takenAt);
   const wasRemoved = events.at(-1)?.name === 'remove-stack';
-  const mounts = openSetback ? openSetback.setback.mounts : since.findLast((one) => one.mounts)?.mounts;
+  const mounts = openSetback ? openSetback.setback.mounts : since.findLast((event) => event.mounts)?.mounts;
   const mounted = Object.values(mounts ?? {}).flatMap((paths) => Object.values(paths));
   // `volumes keep` gives an unnamed volume a disk without making a release, so no event has its mount.
   const newDisks = laterDisks.filter((volume) => mounted.includes(volume) || volume.startsWith(`${stack}_unnamed.`));
@@ -69,12 +77,12 @@ function judgeStack(
   // that the earlier restore returned to.
   if (openSetback && openSetback.at <= takenAt) return { ...changed, returnsTo: openSetback.setback.returnsTo };
   if (since.length + newDisks.length === 0) return undefined;
-  const wasAbsent = before === undefined ? firstNumberIn(since) === 1 : before.name === 'remove-stack';
+  const wasAbsent = before === undefined ? readFirstReleaseNumber(since) === 1 : before.name === 'remove-stack';
   if (wasRemoved && wasAbsent) return undefined;
   return { ...changed, returnsTo: findReleaseAtBackup(before, isLogComplete ? since : []) };
 }
 
-const firstNumberIn = ([first]: readonly EventRecord[]): number | undefined => first?.release?.number;
+const readFirstReleaseNumber = ([first]: readonly EventRecord[]): number | undefined => first?.release?.number;
 
 /**
  * Finds the number of the stack's release that was live when the backup was taken. If the event log doesn't reach back
@@ -85,7 +93,7 @@ function findReleaseAtBackup(
   since: readonly EventRecord[],
 ): StackSetback['returnsTo'] {
   if (before !== undefined) return before.release && { ...before.release, at: before.at };
-  const next = firstNumberIn(since) ?? 1;
+  const next = readFirstReleaseNumber(since) ?? 1;
   return next > 1 ? { number: next - 1 } : undefined;
 }
 

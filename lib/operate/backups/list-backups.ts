@@ -22,7 +22,7 @@ export interface BackupList {
 }
 
 /** Lists the backups of a cluster, also those of a cluster with this name that was deleted. @throws AWS's errors */
-export async function listBackups(operator: Operator, own: OwnPrices): Promise<BackupList> {
+export async function listBackups(operator: Operator, ownPrices: OwnPrices): Promise<BackupList> {
   const [{ committed }, backups, ofDisks, { volumes }] = await Promise.all([
     loadSpecAndRecords(operator),
     readSnapshots(operator.aws.ec2, operator.cluster),
@@ -35,10 +35,10 @@ export async function listBackups(operator: Operator, own: OwnPrices): Promise<B
   const isKnown = backups.every(({ bytes, state }) => bytes !== undefined || state !== 'completed');
   return {
     backups,
-    leftovers: leftoversAmong(backups, volumes),
+    leftovers: findAbandonedSnapshots(backups, volumes),
     declared,
     ofDisks: ofDisks.length,
-    price: isKnown ? snapshotPrice(sizes, own) : undefined,
+    price: isKnown ? snapshotPrice(sizes, ownPrices) : undefined,
   };
 }
 
@@ -48,11 +48,14 @@ export async function listBackups(operator: Operator, own: OwnPrices): Promise<B
  * Source: https://docs.amazonaws.cn/en_us/ebs/latest/userguide/view-modify-delete.html
  * @param snapshots the newest first
  */
-function leftoversAmong(snapshots: readonly SnapshotSeen[], volumes: readonly EbsVolumeSeen[]): readonly string[] {
+function findAbandonedSnapshots(
+  snapshots: readonly SnapshotSeen[],
+  volumes: readonly EbsVolumeSeen[],
+): readonly string[] {
   const schedules = new Map<string | undefined, string | undefined>();
   for (const { id, backup } of volumes) {
     if (backup === undefined) continue;
-    // The newest backup shows which schedule the volume has now.
+    // A volume's current backup schedule is read from its newest scheduled snapshot.
     schedules.set(id, snapshots.find(({ volumeId, schedule }) => volumeId === id && schedule !== undefined)?.schedule);
   }
   return snapshots

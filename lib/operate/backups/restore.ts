@@ -51,7 +51,7 @@ export interface RestoreProposal {
  * @throws OperateError `NoSwarm`, `NoBackup`, `NotRestorable`
  */
 export async function proposeRestore(operator: Operator, snapshotId?: string): Promise<RestoreProposal> {
-  const [{ cluster }, snapshots, first] = await Promise.all([
+  const [{ cluster }, snapshots, firstVersion] = await Promise.all([
     readSituation(operator, { ask: true }),
     readSnapshots(operator.aws.ec2, operator.cluster),
     fromTable(operator.cluster, () => operator.store.version(1)),
@@ -72,42 +72,46 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
   }
   const { recovery } = cluster.records;
   const now = operator.clock.now();
-  const earlier = findSnapshotsOfEarlierClusters(usable, cluster.volumes, first?.committedAt ?? 0);
+  const earlier = findSnapshotsOfEarlierClusters(usable, cluster.volumes, firstVersion?.committedAt ?? 0);
   const ofSameCluster = usable.filter((one) => earlier.includes(one) === earlier.includes(snapshot));
   // If the backup is so old that its Swarm certificates have expired, only one manager is restored: managers with
   // expired certificates can't talk to each other, but a single manager gets a new certificate.
   const isExpired = now - snapshot.takenAt > CERTIFICATE_LIFETIME;
-  const together = isExpired ? [snapshot] : chooseMajorityAround(snapshot, ofSameCluster, managers.length);
+  const restoredSnapshots = isExpired ? [snapshot] : chooseMajorityAround(snapshot, ofSameCluster, managers.length);
   const newer = ofSameCluster.find(({ takenAt }) => takenAt > snapshot.takenAt + MAX_SPREAD_OF_BACKUP);
   const isRestored = cluster.volumes.some(
     (one) => managers.includes(one.logicalId ?? '') && one.mark === undefined && one.snapshotId !== undefined,
   );
-  const lost = snapshotId === undefined && !isRestored ? lastOfEarlierCluster(earlier) : undefined;
+  const earlierClusterSnapshot =
+    snapshotId === undefined && !isRestored ? chooseSnapshotOfEarlierCluster(earlier) : undefined;
   const untagged = await Promise.all(
-    together.map(async (one) => {
+    restoredSnapshots.map(async (one) => {
       const id = await readUntaggedAfter(operator.aws.ec2, one);
       if (id === undefined) return [];
-      const command = tagCommand(id, cluster.name, one.logicalId);
+      const command = formatTagCommand(id, cluster.name, one.logicalId);
       return [`${id} is a newer snapshot of ${one.logicalId}, but lacks its tags. To use it, first run: ${command}`];
     }),
   );
-  const takenAt = Math.min(...together.map((one) => one.takenAt));
+  const takenAt = Math.min(...restoredSnapshots.map((one) => one.takenAt));
   const changed = await findChangedStacks(operator, cluster, takenAt);
-  const whyUnknown = takenAt < (first?.committedAt ?? 0) ? 'the backup is older than the table' : changed.failure;
+  const whyUnknown =
+    takenAt < (firstVersion?.committedAt ?? 0) ? 'the backup is older than the table' : changed.failure;
   return {
     cluster: cluster.name,
     changedStacks: changed.stacks,
     ...(whyUnknown && { whyUnknown }),
     formerVolumes: cluster.volumes.flatMap(({ id, mark }) => (mark === undefined ? id : [])),
-    snapshots: together,
-    joinAfresh: managers.filter((id) => together.every(({ logicalId }) => logicalId !== id)),
+    snapshots: restoredSnapshots,
+    joinAfresh: managers.filter((id) => restoredSnapshots.every(({ logicalId }) => logicalId !== id)),
     works: cluster.swarm.kind === 'quorum',
     keptVolumes: volumesWithDisks(cluster),
     warnings: [
       ...(recovery === undefined
         ? []
         : [`${recovery.by} has already requested a recovery. Your restore replaces that request.`]),
-      ...(lost === undefined || lost === snapshot ? [] : [warnOfEmptySwarm(lost, now)]),
+      ...(earlierClusterSnapshot === undefined || earlierClusterSnapshot === snapshot
+        ? []
+        : [warnOfEmptySwarm(earlierClusterSnapshot, now)]),
       ...(newer === undefined ? [] : [`There is a newer backup: ${newer.id} of ${newer.logicalId}.`]),
       ...untagged.flat(),
       ...warnAboutPrivateHosts(cluster.observation.balancer),
@@ -127,7 +131,10 @@ function explainMissingBackup(
   return new OperateError('NoBackup', found, '`everswarm rescue backups` lists all backups.');
 }
 
-/** Reads the changed stacks, but survives an unreadable event log, because a restore is urgent. */
+/**
+ * Finds the stacks that have changed since the backup at `takenAt`. If AWS can't deliver the event log, this returns
+ * the reason instead of throwing, because a restore is urgent and must go on without that list.
+ */
 async function findChangedStacks(operator: Operator, cluster: Cluster, takenAt: number) {
   try {
     return { stacks: await readChangedStacks(operator, cluster, takenAt) };
@@ -146,7 +153,7 @@ function warnOfEmptySwarm({ id, takenAt }: SnapshotSeen, now: number): string {
 }
 
 /** The command that gives a snapshot the tags without which the controller may not use it. */
-function tagCommand(id: string, cluster: string, logicalId: string): string {
+function formatTagCommand(id: string, cluster: string, logicalId: string): string {
   const tags = `Key=${TAG.cluster},Value=${cluster} Key=${TAG.logicalId},Value=${logicalId}`;
   return `aws ec2 create-tags --resources ${id} --tags ${tags}`;
 }
@@ -167,10 +174,11 @@ function chooseMajorityAround(
   usable: readonly SnapshotSeen[],
   managers: number,
 ): readonly SnapshotSeen[] {
-  const away = ({ takenAt }: SnapshotSeen) => Math.abs(takenAt - chosen.takenAt);
+  const distanceInTime = ({ takenAt }: SnapshotSeen) => Math.abs(takenAt - chosen.takenAt);
   const nearest = new Map([[chosen.logicalId, chosen]]);
-  for (const one of usable.toSorted((a, b) => away(a) - away(b))) {
-    if (away(one) <= MAX_SPREAD_OF_BACKUP && !nearest.has(one.logicalId)) nearest.set(one.logicalId, one);
+  for (const candidate of usable.toSorted((a, b) => distanceInTime(a) - distanceInTime(b))) {
+    if (distanceInTime(candidate) <= MAX_SPREAD_OF_BACKUP && !nearest.has(candidate.logicalId))
+      nearest.set(candidate.logicalId, candidate);
   }
   const majority = majorityOf(managers);
   return nearest.size < majority ? [chosen] : [...nearest.values()].slice(0, majority);
@@ -186,7 +194,7 @@ function explainNotRestorable(
   const refuse = (found: string, remedy: string) => new OperateError('NotRestorable', found, remedy);
   const snapshot = snapshots.find((one) => one.id === id);
   if (snapshot === undefined) {
-    const remedy = `If it is the backup of a manager, add the tags with its address: ${tagCommand(id, cluster, '<address>')}`;
+    const remedy = `If it is the backup of a manager, add the tags with its address: ${formatTagCommand(id, cluster, '<address>')}`;
     return refuse(`${id} is not a backup of this cluster, or lacks its tags`, remedy);
   }
   if (snapshot.state !== 'completed') {
@@ -221,8 +229,8 @@ export async function requestRestore(
   const { clock, by } = operator;
   const snapshots = Object.fromEntries(chosen.map(({ logicalId, id }) => [logicalId, id]));
   const [survivor = ''] = Object.keys(snapshots);
-  const wanted: Recovery = { survivor, clusterId: ANY_SWARM, snapshots, by, requestedAt: clock.now() };
-  const inForce = await storeRecovery(operator, wanted);
+  const recovery: Recovery = { survivor, clusterId: ANY_SWARM, snapshots, by, requestedAt: clock.now() };
+  const storedRecovery = await storeRecovery(operator, recovery);
   await logDecision(operator, {
     name: 'restore',
     subject: survivor,
@@ -234,12 +242,12 @@ export async function requestRestore(
       name: SETBACK_EVENT,
       subject: stack,
       reason: `with the restore, it ${setbackInWords(changed)}`,
-      correlationId: String(inForce.requestedAt),
+      correlationId: String(storedRecovery.requestedAt),
       setback: { returnsTo, mounts, wasRemoved, snapshots: Object.values(snapshots), formerVolumes },
     });
   }
   await wakeController(operator);
-  return inForce;
+  return storedRecovery;
 }
 
 /**
@@ -252,8 +260,10 @@ function findSnapshotsOfEarlierClusters(
   volumes: readonly EbsVolumeSeen[],
   deployedAt: number,
 ): readonly SnapshotSeen[] {
-  const own = new Set<string | undefined>(volumes.flatMap(({ id, mark }) => (mark === undefined ? [id] : [])));
-  return snapshots.filter(({ takenAt, volumeId }) => takenAt < deployedAt && !own.has(volumeId));
+  const currentVolumeIds = new Set<string | undefined>(
+    volumes.flatMap(({ id, mark }) => (mark === undefined ? [id] : [])),
+  );
+  return snapshots.filter(({ takenAt, volumeId }) => takenAt < deployedAt && !currentVolumeIds.has(volumeId));
 }
 
 /**
@@ -261,7 +271,7 @@ function findSnapshotsOfEarlierClusters(
  * leaves snapshots of empty volumes, so a volume that lived long enough for a scheduled backup is preferred.
  * @param earlier the snapshots of earlier clusters, the newest first
  */
-function lastOfEarlierCluster(earlier: readonly SnapshotSeen[]): SnapshotSeen | undefined {
+function chooseSnapshotOfEarlierCluster(earlier: readonly SnapshotSeen[]): SnapshotSeen | undefined {
   const backedUp = new Set(earlier.flatMap(({ volumeId, schedule }) => (schedule === undefined ? [] : [volumeId])));
   return earlier.find(({ volumeId }) => backedUp.has(volumeId)) ?? earlier[0];
 }

@@ -23,13 +23,13 @@ export function findActiveSetbacks(
   events: readonly EventRecord[],
   stateVolumes: readonly EbsVolumeSeen[],
 ): ReadonlyMap<string, SetbackEvent> {
-  const inUse = stateVolumes.filter(({ mark }) => mark === undefined);
+  const volumesInUse = stateVolumes.filter(({ mark }) => mark === undefined);
   const hasHappened = ({ setback: { snapshots, formerVolumes } }: SetbackEvent): boolean =>
-    inUse.some(({ id, snapshotId = '' }) => snapshots.includes(snapshotId) && !formerVolumes.includes(id));
+    volumesInUse.some(({ id, snapshotId = '' }) => snapshots.includes(snapshotId) && !formerVolumes.includes(id));
   const isRemovedSince = ({ subject, at }: SetbackEvent): boolean =>
-    events.some((one) => one.name === 'remove-stack' && one.subject === subject && one.at > at);
-  const inForce = events.filter(isSetback).filter((one) => hasHappened(one) && !isRemovedSince(one));
-  return new Map(inForce.sort((a, b) => a.at - b.at).map((one) => [one.subject, one]));
+    events.some((event) => event.name === 'remove-stack' && event.subject === subject && event.at > at);
+  const activeSetbacks = events.filter(isSetback).filter((event) => hasHappened(event) && !isRemovedSince(event));
+  return new Map(activeSetbacks.sort((a, b) => a.at - b.at).map((event) => [event.subject, event]));
 }
 
 function isSetback(event: EventRecord): event is SetbackEvent {

@@ -21,11 +21,11 @@ export async function checkControllerFormat(
   spec: ClusterSpec,
 ): Promise<readonly ChangeRefusal[]> {
   if (findOldestFormat(spec) === 1) return [];
-  const known = operator.specFormat ?? (await unpublishedFormat(operator));
-  const fields = fieldsBeyond(known ?? provenFormat(situation), spec);
+  const knownFormat = operator.specFormat ?? (await inferUnpublishedFormat(operator));
+  const fields = fieldsBeyond(knownFormat ?? findProvenFormat(situation), spec);
   if (fields.length === 0) return [];
   const why =
-    known === undefined
+    knownFormat === undefined
       ? "the cluster's controller may be older than this command, and may be unable to read this setting"
       : "the cluster's controller is too old to read this setting, and would stop all repairs";
   const remedy = 'First update the cluster with `npx cdk deploy`, without changing swarm.yaml. Then make this change.';
@@ -43,11 +43,11 @@ function findOldestFormat(spec: ClusterSpec): number {
  * The newest storage format for `swarm.yaml` that the controller is known to read: the format of the current
  * configuration if the controller has already run with it, and otherwise format 1.
  */
-function provenFormat({ status, cluster: { input } }: ClusterSituation): number {
+function findProvenFormat({ status, cluster: { input } }: ClusterSituation): number {
   return status?.specVersion === input.committed.version ? findOldestFormat(input.committed.spec) : 1;
 }
 
-async function unpublishedFormat({ aws, cluster }: Operator): Promise<number | undefined> {
+async function inferUnpublishedFormat({ aws, cluster }: Operator): Promise<number | undefined> {
   try {
     return formatByDocuments(cluster, await deployedDocuments(aws.ssm));
   } catch (error) {

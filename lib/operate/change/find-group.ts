@@ -15,7 +15,7 @@ export function groupNamed({ spec, images }: Pick<CommittedSpec, 'spec' | 'image
   const image = ownEntry(images, name);
   if (group !== undefined && image !== undefined) return { name, spec: group, image };
   const names = Object.keys(spec.groups).sort();
-  const meant = suggest(name, names);
-  const remedy = meant === undefined ? `Its groups are ${names.join(', ')}.` : `Did you mean ${meant}?`;
+  const suggestion = suggest(name, names);
+  const remedy = suggestion === undefined ? `Its groups are ${names.join(', ')}.` : `Did you mean ${suggestion}?`;
   throw new OperateError('UnknownGroup', `cluster "${spec.cluster}" has no group "${name}"`, remedy);
 }

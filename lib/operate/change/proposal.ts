@@ -59,20 +59,20 @@ export async function proposeSpec(
 }
 
 /**
- * Checks that the machines of a change can start, and proposes the change. Otherwise the controller could terminate a
- * machine and then be unable to launch another.
- * @param wanted groups without an image get the newest one
+ * Proposes a new `swarm.yaml` after checking that EC2 has its AMIs and instance types. Without that check, the
+ * controller could terminate a machine and then be unable to launch another.
+ * @param proposed the new settings and the groups' exact AMIs. A group without an AMI gets the newest one
  * @throws ImageError; DeploymentError `UnusableInstanceType`, `UnknownInstanceType`
  */
 export async function proposeLaunchable(
   operator: Operator,
   situation: ClusterSituation,
-  wanted: Pick<CommittedSpec, 'spec' | 'images'>,
+  proposed: Pick<CommittedSpec, 'spec' | 'images'>,
 ): Promise<ChangeProposal> {
   const { committed } = situation.cluster;
   const { aws, clock } = operator;
-  const { spec } = wanted;
-  const images = await confirmImages(wanted, committed, aws, clock.now());
+  const { spec } = proposed;
+  const images = await confirmImages(proposed, committed, aws, clock.now());
   let unchecked: string | undefined;
   try {
     await refuseMissingTypes(committed, { spec, deployment: committed.deployment }, aws);
@@ -94,14 +94,17 @@ export async function proposeLaunchable(
 export async function proposeChange(
   operator: Operator,
   situation: ClusterSituation,
-  wanted: Pick<CommittedSpec, 'spec' | 'images'>,
+  proposed: Pick<CommittedSpec, 'spec' | 'images'>,
 ): Promise<ChangeProposal> {
   const { committed: before, observation, records, lastGoodGroups: former, now } = situation.cluster;
-  const after = { ...wanted, deployment: before.deployment };
+  const after = { ...proposed, deployment: before.deployment };
   const { spec, images, deployment } = before;
   const changed = !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
   const next: CommittedSpec = { ...before, ...after, version: changed ? before.version + 1 : before.version };
-  const refused = [...(await checkControllerFormat(operator, situation, after.spec)), ...bootRefusals(before, next)];
+  const refused = [
+    ...(await checkControllerFormat(operator, situation, after.spec)),
+    ...findBootScriptRefusals(before, next),
+  ];
   // Finds again the groups for which no machine could be launched, because the change may fix such a group. A group
   // that the change adds doesn't count, because it only lacks its launch template until `cdk deploy`.
   const unbuildable = new Map([...findUnbuildableGroups(next, records)].filter(([name]) => name in spec.groups));
@@ -112,7 +115,7 @@ export async function proposeChange(
   return { situation, before, after, changed, preview, summary };
 }
 
-function bootRefusals(before: CommittedSpec, after: CommittedSpec): readonly ChangeRefusal[] {
+function findBootScriptRefusals(before: CommittedSpec, after: CommittedSpec): readonly ChangeRefusal[] {
   const remedy = 'See `everswarm docs flavors` for how much fits.';
   return newBootProblems(after, before).map((problem) => {
     return { code: 'boot-script', what: 'the launch of new machines', why: problem.replace(/\.$/, ''), remedy };
@@ -129,13 +132,22 @@ export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>):
   if (fixed !== undefined) {
     throw new OperateError('Fixed', `${fixed.what} is not possible, because ${fixed.why}`, fixed.remedy);
   }
-  const home = preview.refused.find(({ code }) => code === 'home');
-  if (home !== undefined) throw new OperateError('HomeInUse', `${home.what}, but ${home.why}`, home.remedy);
+  const removedDiskMachine = preview.refused.find(({ code }) => code === 'home');
+  if (removedDiskMachine !== undefined)
+    throw new OperateError(
+      'HomeInUse',
+      `${removedDiskMachine.what}, but ${removedDiskMachine.why}`,
+      removedDiskMachine.remedy,
+    );
   const boot = preview.refused.find(({ code }) => code === 'boot-script');
   if (boot !== undefined) throw new OperateError('InvalidBootScript', boot.why, boot.remedy);
-  const old = preview.refused.find(({ code }) => code === 'old-controller');
-  if (old !== undefined)
-    throw new OperateError('NeedsDeploy', `the new configuration has ${old.what}, but ${old.why}`, old.remedy);
+  const oldController = preview.refused.find(({ code }) => code === 'old-controller');
+  if (oldController !== undefined)
+    throw new OperateError(
+      'NeedsDeploy',
+      `the new configuration has ${oldController.what}, but ${oldController.why}`,
+      oldController.remedy,
+    );
   const deploy = preview.refused.filter(({ code }) => code === 'needs-deploy');
   const [first] = deploy;
   if (first !== undefined) {

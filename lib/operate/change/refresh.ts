@@ -19,7 +19,10 @@ export interface ImageChange {
 
 export interface RefreshProposal extends ChangeProposal {
   readonly images: readonly ImageChange[];
-  /** Groups that are left out, because the controller can't replace their machines. */
+  /**
+   * The groups whose AMI is not updated, because the controller may not replace their machines by itself, as with a
+   * cluster's only manager.
+   */
   readonly leftOut: readonly string[];
 }
 
@@ -76,11 +79,11 @@ async function listImageChanges(
     const [from, to] = [before[name]?.imageId, after[name]?.imageId];
     return from === undefined || to === undefined || from === to ? [] : [{ group: name, from, to }];
   });
-  const seen = await describeAmis(
+  const amis = await describeAmis(
     changed.flatMap(({ from, to }) => [from, to]),
     aws.ec2,
   );
-  const byId = new Map(seen.map((image) => [image.id, image]));
+  const byId = new Map(amis.map((image) => [image.id, image]));
   return changed.flatMap(({ group, ...ids }) => {
     const [from, to] = [byId.get(ids.from), byId.get(ids.to)];
     return from === undefined || to === undefined ? [] : [{ group, from, to }];

@@ -12,7 +12,9 @@ import { groupNamed } from './find-group.ts';
 import { type ChangeProposal, proposeLaunchable, wakeController } from './proposal.ts';
 import { repinImages } from './refresh.ts';
 
-/** The progress of a group's rollout. */
+/**
+ * How far the controller has got with replacing a group's machines by machines with a new configuration (a rollout).
+ */
 export interface RolloutStatus {
   readonly group: string;
   /**
@@ -41,8 +43,8 @@ export async function readRolloutStatus(
   names?: readonly string[],
 ): Promise<readonly RolloutStatus[]> {
   const { cluster } = await readSituation(operator, { ask: false });
-  const all = names ?? cluster.groups.map(({ name }) => name);
-  return all.map((name) => rolloutStatusOf(cluster, name));
+  const groupNames = names ?? cluster.groups.map(({ name }) => name);
+  return groupNames.map((name) => rolloutStatusOf(cluster, name));
 }
 
 /**
@@ -50,7 +52,7 @@ export async function readRolloutStatus(
  */
 export function rolloutStatusOf({ committed, groups, instances }: Cluster, name: string): RolloutStatus {
   const { spec } = groupNamed(committed, name);
-  const group = groups.find((each) => each.name === name);
+  const group = groups.find((candidate) => candidate.name === name);
   const machines = instances.filter((instance) => instance.group === name && isLive(instance));
   const outdated = group === undefined ? 0 : machines.filter((instance) => isOutdated({ group, instance })).length;
   const { hash, pause, rollout: { good } = {} } = group ?? {};
@@ -74,8 +76,9 @@ export function rolloutStatusOf({ committed, groups, instances }: Cluster, name:
 }
 
 /**
- * Pauses a running rollout. The controller replaces no more machines, except lost ones, which get the last good
- * configuration. The pause is for this configuration only; a later one is rolled out.
+ * Pauses the replacement of a group's machines (its rollout). The controller then replaces only lost machines, which
+ * get the last configuration that worked. The pause applies only to the current configuration, so a later change is
+ * rolled out.
  * @throws OperateError `UnknownGroup`, `NothingToHalt`
  */
 export async function pauseRollout(operator: Operator, group: string, reason: string): Promise<RolloutStatus> {
@@ -97,7 +100,11 @@ export async function pauseRollout(operator: Operator, group: string, reason: st
   return { ...status, phase: 'paused', pause };
 }
 
-/** Resumes a paused rollout. Earlier failures no longer count. @throws OperateError `UnknownGroup`, `NotHalted` */
+/**
+ * Resumes the paused replacement of a group's machines (its rollout). New machines that failed before the pause no
+ * longer count against the rollout.
+ * @throws OperateError `UnknownGroup`, `NotHalted`
+ */
 export async function resumeRollout(operator: Operator, group: string): Promise<RolloutStatus> {
   const [status] = await readRolloutStatus(operator, [group]);
   if (status?.pause === undefined) {
@@ -112,8 +119,8 @@ export async function resumeRollout(operator: Operator, group: string): Promise<
 }
 
 /**
- * Proposes the last configuration with which every machine of the group was healthy. The size and the update policy stay
- * as they are now.
+ * Proposes to return a group to the last configuration with which all of its machines were healthy. The group's size
+ * and its `update` settings in `swarm.yaml` stay as they are now.
  * @throws OperateError `UnknownGroup`, `NoGoodVersion`, `NothingToUndo`; see also `proposeLaunchable`
  */
 export async function proposeUndo(
@@ -139,8 +146,8 @@ export async function proposeUndo(
     throw new OperateError('NoGoodVersion', found, remedy);
   }
   const { spec, image } = groupNamed(lastGood, group);
-  const wanted = withConfiguration(situation.cluster.committed, group, newest.spec, { spec, image });
-  checkChange(committed.spec, wanted.spec, `the spec with group "${group}" of version ${lastGood.version}`);
-  const images = repinImages(wanted.images, committed.images, operator.clock.now());
-  return proposeLaunchable(operator, situation, { spec: wanted.spec, images });
+  const reverted = withConfiguration(situation.cluster.committed, group, newest.spec, { spec, image });
+  checkChange(committed.spec, reverted.spec, `the spec with group "${group}" of version ${lastGood.version}`);
+  const images = repinImages(reverted.images, committed.images, operator.clock.now());
+  return proposeLaunchable(operator, situation, { spec: reverted.spec, images });
 }

@@ -68,7 +68,10 @@ export interface ConsoleView {
   readonly rollouts: readonly DashboardLine[];
   readonly held: readonly DashboardLine[];
   readonly history: DashboardHistory;
-  /** Unremarkable facts about the controller, for the bottom of the widget. */
+  /**
+   * The version of `swarm.yaml`, and the time of the controller's last report unless that is overdue. The widget shows
+   * them at its bottom, because they need no attention.
+   */
   readonly footnotes: ConsoleView['facts'];
   readonly footer: string;
 }
@@ -87,9 +90,9 @@ export function buildConsoleView(
   { viewer, endpoint, notice }: ViewOptions,
 ): ConsoleView {
   const { cluster, mode, asked, at } = overview;
-  const place = { cluster, mode, endpoint };
+  const buttonContext = { cluster, mode, endpoint };
   const headline = chooseHeadline(overview);
-  const controller = controllerFacts(overview);
+  const controller = listControllerFacts(overview);
   const isGoodDay = overview.whole && overview.findings.length === 0 && describeVerdict(overview)?.tone === 'good';
   const when = `at ${formatViewerTime(at, viewer)} (${viewer.timeZone})`;
   return {
@@ -100,11 +103,15 @@ export function buildConsoleView(
     apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
     findings: findingCards(overview.findings),
-    facts: [...serviceFacts(overview), ...clusterFacts(overview), ...controller.filter(({ tone }) => tone !== 'plain')],
-    buttons: orderButtons(place),
+    facts: [
+      ...listServiceFacts(overview),
+      ...listClusterFacts(overview),
+      ...controller.filter(({ tone }) => tone !== 'plain'),
+    ],
+    buttons: orderButtons(buttonContext),
     reasonField: mode === 'active' || mode === 'recovering' ? REASON_FIELD : undefined,
     services: serviceTable(overview),
-    zones: zoneColumns(overview, place),
+    zones: zoneColumns(overview, buttonContext),
     strangers: strangerLines(overview),
     addresses: overview.ingress === undefined ? [] : addressTroubleLines(overview.ingress),
     volumes: volumeTroubleLines(overview),
@@ -126,7 +133,7 @@ function describeVerdict({ services }: ClusterOverview): ConsoleView['verdict'] 
   return { tone, sign: SIGNS[tone], text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
 
-function serviceFacts(overview: ClusterOverview): ConsoleView['facts'] {
+function listServiceFacts(overview: ClusterOverview): ConsoleView['facts'] {
   const text = servicesInWords(overview.services, overview.at);
   const isDoubtful = overview.services.total === undefined || overview.services.list.some(isInTrouble);
   if (text === undefined) return [];
@@ -158,20 +165,20 @@ const UNSETTLED: Readonly<Partial<Record<ClusterOverview['quorum']['state'], Das
   electing: 'busy',
 };
 
-function ingressTone(ingress: IngressOverview): DashboardTone {
-  if (ingress.addresses?.some((one) => one.state === 'open' && !isAnswering(one))) return 'bad';
+function chooseIngressTone(ingress: IngressOverview): DashboardTone {
+  if (ingress.addresses?.some((address) => address.state === 'open' && !isAnswering(address))) return 'bad';
   if (addressTroubleLines(ingress).length > 0) return 'busy';
   const isUnknown = ingress.addresses === undefined || ingress.balancer?.unseen !== undefined;
   return isUnknown ? 'unsure' : 'good';
 }
 
-function volumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
+function chooseVolumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
   if (volumes.some(({ state, isAlmostFull }) => state === 'held' || isAlmostFull)) return 'bad';
   if (volumes.some(({ state }) => state === 'unknown')) return 'unsure';
   return volumes.every(isVolumeReady) ? 'good' : 'busy';
 }
 
-function groupFact(
+function buildGroupFact(
   { name, declared, healthy, size, lastKnown }: GroupOverview,
   now: number,
 ): ConsoleView['facts'][number] {
@@ -195,20 +202,22 @@ function chooseQuorumTone({ state, margin, voters }: ClusterOverview['quorum']):
   return state === 'quorum' ? 'unsure' : 'bad';
 }
 
-function clusterFacts({ quorum, groups, ingress, volumes, at }: ClusterOverview): ConsoleView['facts'] {
+function listClusterFacts({ quorum, groups, ingress, volumes, at }: ClusterOverview): ConsoleView['facts'] {
   const quorumText = quorum.state === 'unknown' ? 'unknown' : quorum.words;
   return [
     ...(quorum.state === 'absent' ? [] : [{ label: 'quorum', text: quorumText, tone: chooseQuorumTone(quorum) }]),
-    ...groups.map((group) => groupFact(group, at)),
-    ...(ingress === undefined ? [] : [{ label: 'ingress', text: answersInWords(ingress), tone: ingressTone(ingress) }]),
+    ...groups.map((group) => buildGroupFact(group, at)),
+    ...(ingress === undefined
+      ? []
+      : [{ label: 'ingress', text: answersInWords(ingress), tone: chooseIngressTone(ingress) }]),
     ...(volumes.length === 0
       ? []
-      : [{ label: 'volumes', text: volumesInWords(volumes, at), tone: volumesTone(volumes) }]),
+      : [{ label: 'volumes', text: volumesInWords(volumes, at), tone: chooseVolumesTone(volumes) }]),
     ...protectionsInWords(volumes, at).map((text) => ({ label: 'backups', text, tone: 'plain' as const })),
   ];
 }
 
-function controllerFacts({ spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
+function listControllerFacts({ spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
   return [
     {
       label: 'swarm.yaml',

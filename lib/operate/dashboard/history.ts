@@ -23,7 +23,7 @@ interface HistoryList {
 }
 
 /** The cluster's current state, which decides how past events are shown. */
-interface Present {
+interface CurrentState {
   readonly at: number;
   readonly whole: boolean;
   readonly held: readonly Pick<HeldNoted, 'rule' | 'subject'>[];
@@ -49,36 +49,39 @@ export function withLastReleases(
   stacks: readonly EventRecord[],
 ): readonly EventRecord[] {
   const known = new Set(events.filter(isReleaseEvent).map(({ subject }) => subject));
-  const missing = stacks.filter((one) => isReleaseEvent(one) && !known.has(one.subject));
+  const missing = stacks.filter((event) => isReleaseEvent(event) && !known.has(event.subject));
   return [...events, ...missing.sort((a, b) => b.at - a.at)];
 }
 
 /** Builds the dashboard's lists of releases and repairs. `events` must have the newest first. */
 export function buildDashboardHistory(
   events: readonly EventRecord[],
-  present: Present,
+  currentState: CurrentState,
   viewer: Viewer,
 ): DashboardHistory {
   const wholeAt = events.find(({ kind }) => kind === 'whole')?.at ?? 0;
   const isObstacle = (one: EventRecord) => isHoldEvent(one) || (isControllerError(one) && one.at <= wholeAt);
-  const releases = markLiveReleases(foldEvents(events.filter(isReleaseEvent)), present);
+  const releases = markLiveReleases(foldEvents(events.filter(isReleaseEvent)), currentState);
   const others = events.filter((one) => !isReleaseEvent(one) && !isObstacle(one) && !isNoise(one, events));
   // The events that only say that all machines are healthy again, or no longer, are left out, because the dashboard's
   // headline already shows that.
-  const repairs = foldEvents(others, present.whole).filter(
+  const repairs = foldEvents(others, currentState.whole).filter(
     ({ event }) => event === undefined || !isVerdictEvent(event),
   );
-  const lineOf = (event: FoldedEvent) => foldedLine(event, present.at, viewer);
-  const obstacles = pastObstacles(events.filter(isObstacle), present).map(lineOf);
+  const toLine = (event: FoldedEvent) => buildFoldedLine(event, currentState.at, viewer);
+  const obstacles = foldPastObstacles(events.filter(isObstacle), currentState).map(toLine);
   const label = obstacles.length === 1 ? 'past wait or error' : 'past waits and errors';
-  const room = present.isGoodDay ? MAX_NEWEST_ON_GOOD_DAY : MAX_NEWEST_LINES;
+  const maxLines = currentState.isGoodDay ? MAX_NEWEST_ON_GOOD_DAY : MAX_NEWEST_LINES;
   return {
-    releases: buildList(releases.map(lineOf), room),
-    repairs: buildList(repairs.map(lineOf), room, buildFold(obstacles, label)),
+    releases: buildList(releases.map(toLine), maxLines),
+    repairs: buildList(repairs.map(toLine), maxLines, buildFold(obstacles, label)),
   };
 }
 
-/** True for a request to run the controller, which changes nothing, and for the duplicate event of a new AMI. */
+/**
+ * True for events that the dashboard's history leaves out: a person's request to run the controller, which changes
+ * nothing, and the controller's action for a new AMI, if the new version of `swarm.yaml` has its own event.
+ */
 function isNoise({ kind, name, subject, at }: EventRecord, events: readonly EventRecord[]): boolean {
   if (name === 'reconcile') return true;
   const isSameRefresh = (other: EventRecord) =>
@@ -90,7 +93,7 @@ function isNoise({ kind, name, subject, at }: EventRecord, events: readonly Even
  * Gives a check mark to each stack's last release, but only while all services run. Other releases get none, because a
  * release is logged before its outcome is known.
  */
-function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: Present): readonly FoldedEvent[] {
+function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: CurrentState): readonly FoldedEvent[] {
   const isLast = (release: FoldedEvent) =>
     release === releases.find(({ event }) => event?.subject === release.event?.subject);
   const isLive = (release: FoldedEvent) =>
@@ -102,7 +105,7 @@ function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: Prese
  * Makes one history line for each past error or postponed (held) action of the controller, however often it occurred.
  * Actions that are still postponed are left out, because the dashboard shows them further up.
  */
-function pastObstacles(events: readonly EventRecord[], { held }: Present): readonly FoldedEvent[] {
+function foldPastObstacles(events: readonly EventRecord[], { held }: CurrentState): readonly FoldedEvent[] {
   const same = Map.groupBy(events, ({ name, subject }) => `${name} ${subject}`);
   for (const { rule, subject } of held) same.delete(`${rule} ${subject}`);
   return [...same.values()].flatMap((all) => {
@@ -121,8 +124,8 @@ function formatHeading(folded: FoldedEvent): string {
   return kind === 'spec' && name === 'commit' ? 'new spec' : formatCountedTitle(folded);
 }
 
-function buildList(lines: readonly DashboardLine[], room: number, more: readonly Fold[] = []): HistoryList {
-  return { newest: lines.slice(0, room), folds: [...buildFold(lines.slice(room), 'earlier'), ...more] };
+function buildList(lines: readonly DashboardLine[], maxLines: number, more: readonly Fold[] = []): HistoryList {
+  return { newest: lines.slice(0, maxLines), folds: [...buildFold(lines.slice(maxLines), 'earlier'), ...more] };
 }
 
 /**
@@ -133,7 +136,7 @@ function buildFold(all: readonly DashboardLine[], label: string): readonly Fold[
   return all.length === 0 ? [] : [{ count: `${part}${all.length} ${label}`, lines: all.slice(0, MAX_FOLDED_LINES) }];
 }
 
-function foldedLine(event: FoldedEvent, now: number, viewer: Viewer): DashboardLine {
+function buildFoldedLine(event: FoldedEvent, now: number, viewer: Viewer): DashboardLine {
   const { at, tone, reason, steps } = event;
   const folded = createDashboardLine(tone, formatMoment(at, now, viewer), formatHeading(event), '', reason);
   if (steps.length < 2) return folded;
@@ -147,7 +150,7 @@ function foldedLine(event: FoldedEvent, now: number, viewer: Viewer): DashboardL
 
 /** Formats a time as `14:03:09` if it is today in the viewer's time zone, and otherwise as `27 Dec 14:03`. */
 function formatMoment(at: number, now: number, viewer: Viewer): string {
-  const dayOf = (time: number) => new Date(time + viewer.utcOffset * MINUTE).toUTCString().slice(5, 16);
+  const formatDay = (time: number) => new Date(time + viewer.utcOffset * MINUTE).toUTCString().slice(5, 16);
   const time = formatViewerTime(at, viewer);
-  return dayOf(at) === dayOf(now) ? time : `${dayOf(at).slice(0, 6)} ${time.slice(0, 5)}`;
+  return formatDay(at) === formatDay(now) ? time : `${formatDay(at).slice(0, 6)} ${time.slice(0, 5)}`;
 }

@@ -10,7 +10,10 @@ export interface LastReport {
   readonly lines: readonly DashboardLine[];
 }
 
-/** Builds the widget's fallback from the controller's last status. `events` must have the newest first. */
+/**
+ * Builds what the dashboard's widget shows if EC2 can't be read: the status that the controller stored last, and the
+ * latest releases and repairs. `events` must have the newest first.
+ */
 export function buildLastReport(
   { status, events }: { readonly status: ClusterStatus; readonly events: readonly EventRecord[] },
   viewer: Viewer,
@@ -22,7 +25,7 @@ export function buildLastReport(
   return {
     said: `The controller reported ${formatAge(now - at)} ago that the cluster was ${state}.`,
     lines: [
-      ...heldLines({ held }).flatMap((one) => [one, ...(one.steps?.lines ?? [])]),
+      ...heldLines({ held }).flatMap((line) => [line, ...(line.steps?.lines ?? [])]),
       ...releases.newest,
       ...repairs.newest,
     ],

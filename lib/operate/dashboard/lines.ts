@@ -19,36 +19,47 @@ import type { Viewer } from './widget-event.ts';
 export interface DashboardLine {
   readonly tone: EventTone;
   readonly sign: string;
-  /** The time of day, or a word such as `next` or `held`. */
+  /**
+   * The text that begins the dashboard line: the time of an event, or else a state, such as `next` for a coming action
+   * or `held` for a postponed one.
+   */
   readonly when: string;
   readonly what: string;
   readonly subject: string;
   readonly why: string;
-  /** The command that says more about the line's subject. */
+  /** An `everswarm` command that the dashboard suggests for more details, such as `everswarm volumes`. */
   readonly next?: string;
   /** The steps that the line stands for, or further lines of the same kind, which the viewer can unfold. */
   readonly steps?: { readonly count: string; readonly lines: readonly DashboardLine[] };
 }
 
-/** The maximum number of lines of each kind. */
+/** The maximum number of lines in one of the dashboard's lists, such as the URLs that don't answer. */
 const MAX_LINES = 12;
-/** The maximum length of a reason, because messages from machines can have any length. */
-const MAX_REASON = 300;
+/**
+ * The maximum number of characters in the explanation (`why`) of a dashboard line, because it may quote a machine,
+ * whose messages can have any length.
+ */
+const MAX_REASON_LENGTH = 300;
 
-/** What the controller does next, and what it waits for. Its finished steps are in the history. */
+/**
+ * Makes the dashboard lines that say what the controller does next, and what it waits for. Its finished actions are
+ * shown in the history instead.
+ */
 export function stepLines({ whole, doing, waiting }: ClusterOverview): readonly DashboardLine[] {
   if (whole) return [];
   return [
-    ...firstWithFold(
-      doing.map(({ what, subject, reason }) => createDashboardLine('busy', 'next', wordsOf(what), subject, reason)),
+    ...foldAllButFirst(
+      doing.map(({ what, subject, reason }) =>
+        createDashboardLine('busy', 'next', formatActionName(what), subject, reason),
+      ),
     ),
-    ...firstWithFold(waiting.map((wait) => createDashboardLine('busy', 'now', '', '', describeWait(wait)))),
+    ...foldAllButFirst(waiting.map((wait) => createDashboardLine('busy', 'now', '', '', describeWait(wait)))),
   ];
 }
 
 interface HoldsAndFindings {
   readonly held: readonly Omit<HeldNoted, 'since'>[];
-  /** @default none */
+  /** The diagnosed problems that the dashboard shows at its top. @default none */
   readonly findings?: readonly ClusterFinding[];
 }
 
@@ -61,28 +72,30 @@ export function heldLines({ held, findings = [] }: HoldsAndFindings): readonly D
     ({ rule, subject }) => findExplainingFinding(findings, SYMPTOM.hold(rule, subject)) === undefined,
   );
   return [...Map.groupBy(unexplained, ({ rule }) => rule)].slice(0, MAX_LINES).flatMap(([rule, all]) => {
-    const lines = firstWithFold(
+    const lines = foldAllButFirst(
       all.map(({ subject, reason }) => createDashboardLine('unsure', 'held', '', subject, reason)),
     );
     const next = `everswarm docs held-${rule}`;
-    return lines.map((one) => (one.why.includes(next) ? one : { ...one, next }));
+    return lines.map((line) => (line.why.includes(next) ? line : { ...line, next }));
   });
 }
 
-function firstWithFold([first, ...others]: readonly DashboardLine[]): readonly DashboardLine[] {
+function foldAllButFirst([first, ...others]: readonly DashboardLine[]): readonly DashboardLine[] {
   if (first === undefined) return [];
   if (others.length === 0) return [first];
   return [{ ...first, steps: { count: `${others.length} more`, lines: others.slice(0, MAX_LINES) } }];
 }
 
-/** Tasks that no machine has room for. */
+/** Makes a dashboard line for each service with tasks that no machine has room for. */
 export function unplacedLines({ unplaced }: ClusterOverview): readonly DashboardLine[] {
   return unplaced.slice(0, MAX_LINES).map(({ service, count, why, isHopeless }) => {
     return createDashboardLine(isHopeless ? 'bad' : 'busy', 'waiting', counted(count, 'task'), service, why);
   });
 }
 
-/** Swarm nodes that are on no machine of the cluster. */
+/**
+ * Makes a dashboard line for each Swarm node that is on no machine of the cluster, such as a laptop that has joined.
+ */
 export function strangerLines({ strangers }: ClusterOverview): readonly DashboardLine[] {
   return strangers.slice(0, MAX_LINES).map(({ id, what, state }) => createDashboardLine('bad', state, what, id, ''));
 }
@@ -107,12 +120,14 @@ export function addressTroubleLines({ addresses = [], problems }: IngressOvervie
  * disks. Full disks and overdue backups are shown at the top instead, as diagnosed problems.
  */
 export function volumeTroubleLines({ volumes, spareDisks }: ClusterOverview): readonly DashboardLine[] {
-  const about = (when: string, name: string, why: string | undefined) =>
+  const toTroubleLines = (when: string, name: string, why: string | undefined) =>
     why === undefined ? [] : [createDashboardLine('bad', when, '', name, why)];
   const unused = unusedInWords(volumes, spareDisks);
   const cost = `${unusedPriceInWords(volumes, spareDisks)} for ${unused}`;
   return [
-    ...volumes.flatMap((one) => one.backupTroubles.flatMap(({ what }) => about('backup', one.name, what))),
+    ...volumes.flatMap((volume) =>
+      volume.backupTroubles.flatMap(({ what }) => toTroubleLines('backup', volume.name, what)),
+    ),
     ...(unused === undefined
       ? []
       : [{ ...createDashboardLine('off', 'cost', '', '', cost), next: 'everswarm volumes' }]),
@@ -139,12 +154,12 @@ export function rolloutLines({ groups, findings }: ClusterOverview): readonly Da
 
 export function eventLine(event: EventRecord, viewer: Viewer): DashboardLine {
   const { at, kind, name, subject, reason } = event;
-  const what = kind === 'action-failed' ? `failed: ${wordsOf(name)}` : wordsOf(name);
+  const what = kind === 'action-failed' ? `failed: ${formatActionName(name)}` : formatActionName(name);
   return createDashboardLine(eventToneOf(event), formatViewerTime(at, viewer), what, subject, reason);
 }
 
 /** Turns the internal name of a controller's action into words for people. Any other name stays as it is. */
-function wordsOf(name: string): string {
+function formatActionName(name: string): string {
   return isActionKind(name) ? ACTIONS[name].words : name;
 }
 
@@ -155,10 +170,10 @@ export function createDashboardLine(
   subject: string,
   why: string,
 ): DashboardLine {
-  const short = why.length > MAX_REASON ? `${why.slice(0, MAX_REASON - 1)}…` : why;
+  const shortReason = why.length > MAX_REASON_LENGTH ? `${why.slice(0, MAX_REASON_LENGTH - 1)}…` : why;
   const place = describeSlot(subject);
   // The line's subject is left out if the reason starts with it, as most reasons do, because it would be shown twice.
-  return { tone, sign: SIGNS[tone], when, what, subject: short.startsWith(place) ? '' : place, why: short };
+  return { tone, sign: SIGNS[tone], when, what, subject: shortReason.startsWith(place) ? '' : place, why: shortReason };
 }
 
 /** Formats a time as `14:03:09` in the viewer's time zone. */

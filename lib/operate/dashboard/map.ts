@@ -14,7 +14,7 @@ export interface MachineTile {
   /** The machine's role: `leader`, `manager` or `worker`, or an empty string if it is in no Swarm. */
   readonly role: string;
   readonly leader: boolean;
-  /** Instance id, volume, age and so on, as far as they are known. */
+  /** The details on a machine's tile, such as its instance ID, its EBS volume and its age, as far as they are known. */
   readonly facts: readonly string[];
   readonly notes: readonly string[];
   readonly replace: OrderButton | undefined;
@@ -29,7 +29,7 @@ export interface MachineCell {
   readonly title: string;
 }
 
-/** Machines of one group in one zone. */
+/** The part of the dashboard's map that shows the machines of one group in one availability zone. */
 export interface GroupBlock {
   readonly group: string;
   /** The conditions of the block's machines, such as `34 of 35 healthy, 1 starting`. */
@@ -60,18 +60,20 @@ const MAX_UNHEALTHY_TILES = 6;
  * Builds the dashboard's column of machines for each availability zone. A column has the groups in the order of the
  * overview, and then the machines that `swarm.yaml` doesn't declare.
  */
-export function zoneColumns({ groups, others, at }: ClusterOverview, place: OrderPlace): readonly ZoneColumn[] {
+export function zoneColumns({ groups, others, at }: ClusterOverview, buttonContext: OrderPlace): readonly ZoneColumn[] {
   const all = [...groups.flatMap(({ machines }) => machines), ...others];
   const zones = [...new Set(all.map(zoneOf))].sort();
   const declaredTile = (machine: MachineOverview): MachineTile => ({
     ...buildTile(machine, at),
-    replace: replaceButton(machine, place),
+    replace: replaceButton(machine, buttonContext),
   });
   const undeclaredTile = (machine: MachineOverview): MachineTile => buildTile(machine, at);
   return zones.map((zone) => {
     const blocks = groups.flatMap((group) => {
-      const own = group.machines.filter((machine) => zoneOf(machine) === zone);
-      return own.length === 0 ? [] : [buildBlock(group.name, own, hasOnlyTiles(group), declaredTile)];
+      const machinesInZone = group.machines.filter((machine) => zoneOf(machine) === zone);
+      return machinesInZone.length === 0
+        ? []
+        : [buildBlock(group.name, machinesInZone, hasOnlyTiles(group), declaredTile)];
     });
     const undeclared = others.filter((machine) => zoneOf(machine) === zone);
     return {
@@ -101,7 +103,7 @@ function buildBlock(
   onlyTiles: boolean,
   tile: (machine: MachineOverview) => MachineTile,
 ): GroupBlock {
-  const ordered = onlyTiles ? machines : [...machines].sort((a, b) => rank(a) - rank(b));
+  const ordered = onlyTiles ? machines : [...machines].sort((a, b) => rankByCondition(a) - rankByCondition(b));
   const unhealthy = ordered.filter(({ condition }) => condition !== 'healthy');
   const detailed = onlyTiles ? ordered : unhealthy.slice(0, MAX_UNHEALTHY_TILES);
   const hasTile = new Set(detailed);
@@ -115,13 +117,13 @@ function buildBlock(
   };
 }
 
-function rank({ condition }: MachineOverview): number {
+function rankByCondition({ condition }: MachineOverview): number {
   return CONDITIONS.indexOf(condition);
 }
 
 function summarizeConditions(machines: readonly MachineOverview[]): string {
-  const count = (wanted: MachineOverview['condition']): number =>
-    machines.filter(({ condition }) => condition === wanted).length;
+  const count = (countedCondition: MachineOverview['condition']): number =>
+    machines.filter(({ condition }) => condition === countedCondition).length;
   if (count('unknown') === machines.length) return `${machines.length} unknown`;
   const others = CONDITIONS.filter((condition) => condition !== 'healthy' && count(condition) > 0);
   return [

@@ -14,7 +14,10 @@ export interface OrderButton {
   readonly primary: boolean;
 }
 
-/** What the buttons of a cluster depend on. */
+/**
+ * What is needed to build the dashboard's buttons: the cluster's name, its mode (such as `paused`), and the Lambda
+ * function to invoke.
+ */
 export interface OrderPlace {
   readonly cluster: string;
   readonly mode: ClusterOverview['mode'];
@@ -32,10 +35,10 @@ export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly 
     label,
     confirmation,
     endpoint,
-    parameters: htmlSafeJson({ order }),
+    parameters: formatHtmlSafeJson({ order }),
     primary,
   });
-  const look = button(
+  const reconcile = button(
     'reconcile',
     'Reconcile now',
     `Let the controller check and repair the cluster ${cluster} now, instead of within the next minute?`,
@@ -46,10 +49,13 @@ export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly 
     `Pause the controller of cluster ${cluster}? It repairs nothing until it is resumed.`,
   );
   const resume = button('resume', 'Resume', `Resume the controller of cluster ${cluster}?`, true);
-  return [look, mode === 'paused' ? resume : pause];
+  return [reconcile, mode === 'paused' ? resume : pause];
 }
 
-/** The Replace button of a declared machine; `undefined` if it has no instance or is already leaving. */
+/**
+ * Builds the dashboard's Replace button for a machine that `swarm.yaml` declares. Returns `undefined` if a replacement
+ * makes no sense now, for example because the machine has no instance or is already being removed.
+ */
 export function replaceButton(machine: MachineOverview, { mode, endpoint }: OrderPlace): OrderButton | undefined {
   const { instanceId, logicalId, group, condition, order } = machine;
   if (instanceId === undefined || condition === 'leaving' || order !== undefined) return undefined;
@@ -63,13 +69,13 @@ export function replaceButton(machine: MachineOverview, { mode, endpoint }: Orde
     label: 'Replace',
     confirmation: `Replace ${what}? The controller drains it and launches ${successor} as soon as that is safe.`,
     endpoint,
-    parameters: htmlSafeJson({ order: 'replace', instanceId }),
+    parameters: formatHtmlSafeJson({ order: 'replace', instanceId }),
     primary: false,
   };
 }
 
 /** Formats JSON without the characters that have a meaning in HTML, so that it is the same as text and as markup. */
-function htmlSafeJson(parameters: Readonly<Record<string, string>>): string {
+function formatHtmlSafeJson(parameters: Readonly<Record<string, string>>): string {
   return JSON.stringify(parameters).replace(
     /[<>&]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,

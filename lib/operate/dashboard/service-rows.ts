@@ -40,7 +40,7 @@ interface ServiceRow {
   readonly name: string;
   readonly tasks: string;
   readonly news: string | undefined;
-  /** The command that says more about the service's trouble. */
+  /** The `everswarm` command that the dashboard suggests for finding out why the service is in trouble. */
   readonly next: string | undefined;
   readonly addresses: readonly AddressLink[];
   readonly volumes: readonly { readonly name: string; readonly about: string }[];
@@ -78,11 +78,11 @@ export function appRows({ apps, ingress, at }: ClusterOverview): readonly AppRow
     addresses: buildLinks(app.urls, ingress),
     release: releaseInWords(app, at),
     backup: describeAppBackup(app, at),
-    backupWarning: backupWarningOf(app),
+    backupWarning: chooseBackupWarning(app),
   }));
 }
 
-function backupWarningOf({ backup }: AppOverview): AppRow['backupWarning'] {
+function chooseBackupWarning({ backup }: AppOverview): AppRow['backupWarning'] {
   if (backup === undefined) return undefined;
   if (backup.isOverdue) return { tone: 'bad', sign: SIGNS.bad };
   return backup.at === undefined ? { tone: 'unsure', sign: '!' } : undefined;
@@ -95,7 +95,7 @@ function buildLinks(urls: readonly string[], ingress: ClusterOverview['ingress']
   return shortenList(urls).map((text) => ({
     text,
     href: WEB_ADDRESS.test(text) ? text : undefined,
-    admits: ingress?.addresses?.find((one) => one.urls.includes(text))?.admits?.join(' or '),
+    admits: ingress?.addresses?.find((address) => address.urls.includes(text))?.admits?.join(' or '),
   }));
 }
 
@@ -120,8 +120,8 @@ export function serviceTable({ services, volumes, ingress, at }: ClusterOverview
     };
   });
   const failed = [
-    ...failedDeployments.map((one) => stackRow(one, 'deployment failed', deploymentInWords(one, at))),
-    ...restoredStacks.map((one) => stackRow(one, 'outdated', one.why)),
+    ...failedDeployments.map((one) => buildStackRow(one, 'deployment failed', deploymentInWords(one, at))),
+    ...restoredStacks.map((one) => buildStackRow(one, 'outdated', one.why)),
   ];
   if (rows.length + failed.length === 0) return undefined;
   return {
@@ -132,7 +132,7 @@ export function serviceTable({ services, volumes, ingress, at }: ClusterOverview
   };
 }
 
-function stackRow({ stack, next }: { stack: string; next: string }, tasks: string, news: string): ServiceRow {
+function buildStackRow({ stack, next }: { stack: string; next: string }, tasks: string, news: string): ServiceRow {
   return { tone: 'bad', sign: SIGNS.bad, name: stack, tasks, news, next, addresses: [], volumes: [] };
 }
 

@@ -1,6 +1,6 @@
 import type { MachineOverview } from '../overview/machine-overview.ts';
 
-/** The state of a thing, which decides its colour and sign. */
+/** How a machine, service or other item on the dashboard is doing, which decides its colour and its sign. */
 export type DashboardTone = 'good' | 'busy' | 'bad' | 'unsure';
 
 /** Signs next to the colours, for people who can't tell the colours apart. */

@@ -1,7 +1,10 @@
 import * as z from 'zod';
 import { EverswarmError } from '../../base/errors.ts';
 
-/** A request from a viewer's dashboard. */
+/**
+ * What CloudWatch asks of the Lambda function behind the dashboard's widget: its documentation, its content, or the
+ * action of a pressed button.
+ */
 export type WidgetRequest =
   /** The dashboard editor asks for the widget's documentation. */
   { readonly kind: 'describe' } | { readonly kind: 'show'; readonly viewer: Viewer } | OrderRequest;
@@ -41,7 +44,7 @@ export class WidgetEventError extends EverswarmError {
 }
 
 const DEFAULT_VIEWER: Viewer = { theme: 'light', utcOffset: 0, timeZone: 'UTC' };
-const MAX_REASON = 200;
+const MAX_REASON_LENGTH = 200;
 
 // Invalid display settings fall back to the defaults, so that the widget always shows something.
 const CONTEXT = z
@@ -77,10 +80,14 @@ export function readWidgetEvent(event: unknown): WidgetRequest {
   const { describe, widgetContext, order: pressed } = parse(EVENT, event);
   if (describe === true) return { kind: 'describe' };
   const { theme, timezone, forms } = widgetContext;
-  const viewer = { theme, utcOffset: minutesOf(timezone.offsetISO), timeZone: timezone.label };
+  const viewer = { theme, utcOffset: parseUtcOffset(timezone.offsetISO), timeZone: timezone.label };
   if (pressed === undefined) return { kind: 'show', viewer };
   const order = parse(ORDER, event);
-  return { kind: 'order', viewer, order: order.order === 'pause' ? { ...order, reason: reasonOf(forms.all) } : order };
+  return {
+    kind: 'order',
+    viewer,
+    order: order.order === 'pause' ? { ...order, reason: readPauseReason(forms.all) } : order,
+  };
 }
 
 function parse<T extends z.ZodType>(schema: T, event: unknown): z.output<T> {
@@ -92,15 +99,15 @@ function parse<T extends z.ZodType>(schema: T, event: unknown): z.output<T> {
 }
 
 /** Converts `+02:00` to 120. */
-function minutesOf(offset: string): number {
+function parseUtcOffset(offset: string): number {
   const [hours = 0, minutes = 0] = offset.slice(1).split(':').map(Number);
   return (offset.startsWith('-') ? -1 : 1) * (hours * 60 + minutes);
 }
 
 /** The text of the widget's reason field, on one line. */
-function reasonOf(form: Readonly<Record<string, unknown>>): string {
+function readPauseReason(form: Readonly<Record<string, unknown>>): string {
   const written = form[REASON_FIELD];
-  const text = typeof written === 'string' ? written.replace(/\s+/g, ' ').trim().slice(0, MAX_REASON) : '';
+  const text = typeof written === 'string' ? written.replace(/\s+/g, ' ').trim().slice(0, MAX_REASON_LENGTH) : '';
   return text === '' ? 'no reason given' : text;
 }
 

@@ -17,7 +17,7 @@ interface LockOverview {
   readonly lockedUntil?: number;
 }
 
-/** What protects the backups of one volume. */
+/** Whether a volume's backups are locked against deletion, and whether another Region has a copy. */
 export interface ProtectionOverview extends LockOverview {
   /** The state of the volume's copy in another Region. @default the cluster copies no backups */
   readonly copy?: CopyOverview;
@@ -30,8 +30,8 @@ type CopyOverview = LockOverview & Omit<NonNullable<BackupSummary['copy']>, 'loc
  * hour. This needs no answer from the other Region.
  */
 export function recordedProtection(cluster: Cluster, volume: string): ProtectionOverview {
-  const seen = cluster.records.backupCheck?.volumes[diskBackupKey(volume)];
-  return describeProtection(cluster, seen ?? {}, seen?.watched !== undefined);
+  const recordedSummary = cluster.records.backupCheck?.volumes[diskBackupKey(volume)];
+  return describeProtection(cluster, recordedSummary ?? {}, recordedSummary?.watched !== undefined);
 }
 
 /** Whether a volume's backups are locked and copied to another Region, as AWS reports it now. */
@@ -99,8 +99,8 @@ export function protectionsInWords(volumes: readonly ProtectedVolume[], now: num
 
 /** Makes a message for each Region whose backups or deletion locks could not be read, with the reason. */
 export function unknownsInWords({ here, copies }: DiskBackups): readonly string[] {
-  return [here, copies].flatMap((found) => {
-    if (found?.unknown === undefined) return [];
-    return `the ${found.backups === undefined ? 'backups' : 'locks'} in ${found.region} are unknown (${found.unknown})`;
+  return [here, copies].flatMap((regionBackups) => {
+    if (regionBackups?.unknown === undefined) return [];
+    return `the ${regionBackups.backups === undefined ? 'backups' : 'locks'} in ${regionBackups.region} are unknown (${regionBackups.unknown})`;
   });
 }

@@ -10,13 +10,13 @@ import { OperateError, refuseUnreadable } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { loadSpecAndRecords } from '../situation.ts';
 
-type Unsigned<T> = T extends unknown ? Omit<T, 'by' | 'at'> : never;
+type WithoutAuthorAndTime<T> = T extends unknown ? Omit<T, 'by' | 'at'> : never;
 
 /**
  * A user's request (order) to move, restore, create or delete a volume's disk, before it is stored. So it has no author
  * and no time yet.
  */
-export type DraftOrder = Unsigned<DiskOrder>;
+export type DraftOrder = WithoutAuthorAndTime<DiskOrder>;
 
 /** For each kind of request (order) about a disk, the subcommand of `everswarm volumes` with which users make it. */
 export const DISK_ORDER_COMMANDS = {
@@ -35,7 +35,7 @@ export function openOrder({ diskOrders }: Records, volume: string): DiskOrder | 
   return diskOrders?.get(volume);
 }
 
-/** Describes an order for a disk, such as `move it to 10.42.1.10`. */
+/** Says what a user's request (order) about a volume's disk asks for, such as `move it to 10.42.1.10`. */
 export function describeDiskOrder(order: DraftOrder): string {
   switch (order.what) {
     case 'move':
@@ -138,10 +138,10 @@ export async function withdrawDiskOrders(
   orders: readonly DiskOrder[],
 ): Promise<readonly DiskOrder[]> {
   const { records } = await loadSpecAndRecords(operator);
-  const open = orders.filter(
+  const pendingOrders = orders.filter(
     ({ volume, at }) => openOrder(records, volume)?.at === at && records.disks?.get(volume)?.doneOrder !== at,
   );
-  for (const order of open) {
+  for (const order of pendingOrders) {
     await operator.store.setDiskOrder(order.volume, undefined);
     await logDecision(operator, {
       name: `${DISK_ORDER_COMMANDS[order.what]}-withdrawn`,
@@ -150,7 +150,7 @@ export async function withdrawDiskOrders(
     });
   }
   await wakeController(operator);
-  return open;
+  return pendingOrders;
 }
 
 /**

@@ -35,7 +35,7 @@ export function diskRecordOf({ records }: Pick<Cluster, 'records'>, volume: stri
 }
 
 /** The names of all volumes that the controller has stored a record for, or that have a disk or a backup in EC2. */
-function knownVolumes({ cluster, snapshots }: DiskSituation): ReadonlySet<string> {
+function collectKnownVolumes({ cluster, snapshots }: DiskSituation): ReadonlySet<string> {
   return new Set([
     ...[...(cluster.records.disks?.keys() ?? [])].filter((name) => diskRecordOf(cluster, name) !== undefined),
     ...cluster.diskVolumes.flatMap(({ disk }) => disk?.volume ?? []),
@@ -48,7 +48,7 @@ function knownVolumes({ cluster, snapshots }: DiskSituation): ReadonlySet<string
  * Docker volume on a machine.
  */
 export function hasVolume(situation: DiskSituation, volume: string): boolean {
-  return knownVolumes(situation).has(volume) || localVolume(situation.cluster, volume) !== undefined;
+  return collectKnownVolumes(situation).has(volume) || localVolume(situation.cluster, volume) !== undefined;
 }
 
 /**
@@ -68,15 +68,15 @@ export function localVolume(cluster: Cluster, volume: string): LocalVolume | und
 /** Refuses a volume that has no record, no disk and no backup. @throws OperateError `UnknownVolume` */
 export function refuseUnknownVolume(situation: DiskSituation, volume: string): void {
   refuseUnreadable(situation.cluster.records, VOLUME_RECORD_KINDS, volume);
-  const known = [...knownVolumes(situation)];
+  const known = [...collectKnownVolumes(situation)];
   if (known.includes(volume)) return;
   if (localVolume(situation.cluster, volume) !== undefined) {
     const remedy = `\`everswarm volumes keep ${volume}\` moves its data to a disk.`;
     throw new OperateError('UnknownVolume', `${volume} is a local volume: it has no disk and no backups`, remedy);
   }
   const withStack = known.filter((name) => name.endsWith(`_${volume}`));
-  const meant = withStack.length === 1 ? withStack[0] : suggest(volume, known);
-  const remedy = meant === undefined ? '`everswarm volumes` lists all.' : `Did you mean ${meant}?`;
+  const suggestion = withStack.length === 1 ? withStack[0] : suggest(volume, known);
+  const remedy = suggestion === undefined ? '`everswarm volumes` lists all.' : `Did you mean ${suggestion}?`;
   throw new OperateError('UnknownVolume', `no volume "${volume}" has a disk or a backup`, remedy);
 }
 

@@ -9,9 +9,13 @@ export interface FirstProtection {
    * "no backup is" and after "not".
    */
   readonly missing: string;
-  /** When the next protected backup is due, in milliseconds since the epoch. */
+  /**
+   * When the next backup that gets a deletion lock or a copy in another Region is due, in milliseconds since the epoch.
+   */
   readonly dueAt: number;
-  /** A whole sentence that says when the next protected backup is due. */
+  /**
+   * A complete sentence that says when the next backup that gets a deletion lock or a copy in another Region is due.
+   */
   readonly due: string;
 }
 
@@ -26,9 +30,9 @@ export function describeFirstProtection(
   now: number,
 ): FirstProtection | undefined {
   const copyRegion = copyRegionOf(backup, ownRegion);
-  const promises = [...(backup?.lock ? ['locked'] : []), ...(copyRegion ? [`copied to ${copyRegion}`] : [])];
-  if (backup === undefined || promises.length === 0) return undefined;
+  const features = [...(backup?.lock ? ['locked'] : []), ...(copyRegion ? [`copied to ${copyRegion}`] : [])];
+  if (backup === undefined || features.length === 0) return undefined;
   const dueAt = nextScheduledRun(now, backup);
-  const due = `The next backup that is ${promises.join(' and ')} is due at ${momentInWords(dueAt)}, and can take some hours.`;
-  return { missing: promises.join(' or '), dueAt, due };
+  const due = `The next backup that is ${features.join(' and ')} is due at ${momentInWords(dueAt)}, and can take some hours.`;
+  return { missing: features.join(' or '), dueAt, due };
 }

@@ -72,8 +72,8 @@ export function unusedPriceInWords(volumes: readonly VolumeOverview[], spare: re
  */
 export function untouchedInWords(volumes: readonly string[]): readonly string[] {
   if (volumes.length === 0) return [];
-  const alone = '`everswarm volumes restore` brings back older data.';
-  return [`Volumes with disks keep their newest data: ${shortList(volumes)}. ${alone}`];
+  const restoreHint = '`everswarm volumes restore` brings back older data.';
+  return [`Volumes with disks keep their newest data: ${shortList(volumes)}. ${restoreHint}`];
 }
 
 /** Names a backup with its age, such as `snap-0a1b, which is 5 h old`. */

@@ -16,7 +16,7 @@ import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from
 /** What `everswarm volumes` shows. Prices are US dollars a month. */
 export interface VolumeList {
   readonly volumes: readonly ListedVolume[];
-  /** Volumes on the machines' own disks. */
+  /** The local Docker volumes, which have no EBS disk of their own and so live on a machine's disk. */
   readonly local: LocalVolumeSurvey;
   readonly spareDisks: readonly (SpareDisk & { readonly price: number })[];
   /** Volumes of which only backups are left. */
@@ -46,7 +46,7 @@ export type ListedBackup = DiskSnapshot &
   };
 
 export interface ListedVolume extends VolumeOverview {
-  /** The backup that a restore would take. */
+  /** The backup from which the volume would be restored if the user names no other. */
   readonly newestBackup: DiskSnapshot | undefined;
   /** The price of the volume's disk, in US dollars a month. */
   readonly price: number;
@@ -64,24 +64,26 @@ export interface BackedUpVolume {
 }
 
 /** Collects what `everswarm volumes` shows, for all volumes or for the one that `only` names. */
-export function listVolumes(situation: DiskSituation & DiskBackups, own: OwnPrices, only?: string): VolumeList {
+export function listVolumes(situation: DiskSituation & DiskBackups, ownPrices: OwnPrices, only?: string): VolumeList {
   const { cluster, plan, here, copies } = situation;
-  const isWanted = (name: string) => only === undefined || name === only;
-  const priceOf = (disk: { readonly sizeGiB: number }) => diskPrice(disk, undefined, own).disk;
+  const isListed = (name: string) => only === undefined || name === only;
+  const computeDiskPrice = (disk: { readonly sizeGiB: number }) => diskPrice(disk, undefined, ownPrices).disk;
   const volumes = volumeOverviews(cluster, collectPlanNotes(plan))
-    .filter(({ name }) => isWanted(name))
+    .filter(({ name }) => isListed(name))
     .map((one) => {
       const newest = newestBackup(situation, one.name);
-      const price = one.diskId === undefined ? 0 : priceOf(one);
+      const price = one.diskId === undefined ? 0 : computeDiskPrice(one);
       const protection = observedProtection(cluster, one.name, situation);
       return { ...one, backedUpAt: newest?.takenAt, protection, newestBackup: newest, price };
     });
-  const spare = spareDisks(cluster).flatMap((one) => (isWanted(one.volume) ? [{ ...one, price: priceOf(one) }] : []));
+  const spare = spareDisks(cluster).flatMap((one) =>
+    isListed(one.volume) ? [{ ...one, price: computeDiskPrice(one) }] : [],
+  );
   const withLocks = new Map<string, Pick<ListedBackup, 'kind' | 'lockedUntil'>>(
     here.backups?.map((one) => [one.id, one]),
   );
   const backups = situation.snapshots
-    .filter(({ volume }) => isWanted(volume))
+    .filter(({ volume }) => isListed(volume))
     .map((one): ListedBackup => {
       const isSuspect = judgeSnapshot(one, diskRecordOf(cluster, one.volume)) !== 'sound';
       return { ...withLocks.get(one.id), ...one, ...(isSuspect && { isSuspect }) };
@@ -89,37 +91,37 @@ export function listVolumes(situation: DiskSituation & DiskBackups, own: OwnPric
   const withDisks = new Set([...volumes.map(({ name }) => name), ...spare.map(({ volume }) => volume)]);
   const onlyBackups = [...Map.groupBy(backups, ({ volume }) => volume)]
     .filter(([name]) => !withDisks.has(name))
-    .map(([name, some]) => ({
+    .map(([name, snapshots]) => ({
       name,
       newestBackup: newestBackup(situation, name),
-      count: some.length,
-      isDeleted: !some.some(isCurrentBackup),
+      count: snapshots.length,
+      isDeleted: !snapshots.some(isCurrentBackup),
     }))
     .sort((a, b) => compareText(a.name, b.name));
   const local = surveyLocalData(cluster);
   return {
     volumes,
-    local: { ...local, volumes: local.volumes.filter(({ volume }) => isWanted(volume)) },
+    local: { ...local, volumes: local.volumes.filter(({ volume }) => isListed(volume)) },
     spareDisks: spare,
     onlyBackups,
     backups,
-    copies: copies && { ...copies, backups: copies.backups?.filter(({ volume }) => isWanted(volume)) },
+    copies: copies && { ...copies, backups: copies.backups?.filter(({ volume }) => isListed(volume)) },
     unknown: unknownsInWords(situation),
     declared: diskBackupOf(cluster.committed.spec),
     releaseDays: releaseSnapshotDays(cluster.committed.spec) ?? DEFAULT_RELEASE_DAYS,
     price: {
       disks: Math.round([...volumes, ...spare].reduce((sum, { price }) => sum + price, 0) * 100) / 100,
-      backups: priceOfBackups(backups, own),
+      backups: computeBackupPrice(backups, ownPrices),
     },
   };
 }
 
-function priceOfBackups(backups: readonly DiskSnapshot[], own: OwnPrices): PriceRange | undefined {
+function computeBackupPrice(backups: readonly DiskSnapshot[], ownPrices: OwnPrices): PriceRange | undefined {
   if (backups.some(({ bytes, state }) => bytes === undefined && state === 'completed')) return undefined;
   // The volume's name is part of the key, because all copies from another Region have the same `volumeId`.
   const byDisk = Map.groupBy(backups, ({ volume, volumeId }) => `${volume} ${volumeId}`);
   return snapshotPrice(
-    [...byDisk.values()].map((some) => some.flatMap(({ bytes }) => bytes ?? [])),
-    own,
+    [...byDisk.values()].map((snapshots) => snapshots.flatMap(({ bytes }) => bytes ?? [])),
+    ownPrices,
   );
 }

@@ -79,14 +79,14 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
     .filter(({ record, order }) => record.state !== 'ended' || order !== undefined)
     .map((disk) => {
       const { volume, record, seen, home, link, order } = disk;
-      const own = notes.about([volumeSubject(volume)]);
+      const volumeNotes = notes.about([volumeSubject(volume)]);
       const services = listServicesUsingVolume(cluster, volume);
       const files = filesLeft(disk);
       const percent = percentUsed(disk);
       const known = judgeDiskOffer(cluster, disk) === 'unknown' ? lastKnownDiskOf(cluster, disk) : undefined;
       return {
         name: volume,
-        state: judgeState(cluster, disk, { notes: own, services }),
+        state: judgeState(cluster, disk, { notes: volumeNotes, services }),
         ...(known && { lastKnown: { at: known.at, percent: known.percentUsed } }),
         home: record.home,
         zone: seen?.zone ?? home?.zone,
@@ -101,7 +101,7 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
         protection: recordedProtection(cluster, volume),
         backupTroubles: troubles.filter((trouble) => trouble.volume === volume),
         order,
-        notes: own,
+        notes: volumeNotes,
       };
     });
 }
@@ -136,7 +136,9 @@ function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services:
 export function listServicesUsingVolume(cluster: Cluster, volume: string): readonly string[] | undefined {
   const use = volumeUseOf(cluster);
   const names = (use?.services ?? [])
-    .filter(({ wishes, local }) => wishes.some((wish) => wish.volume === volume) || local.includes(volume))
+    .filter(
+      ({ wishes, local }) => wishes.some((diskRequest) => diskRequest.volume === volume) || local.includes(volume),
+    )
     .map(({ name }) => name);
   // A manager's list of services may be truncated, but it has the services with disks first. So if the list includes a
   // service without a disk, no service with a disk is missing.
@@ -144,7 +146,7 @@ export function listServicesUsingVolume(cluster: Cluster, volume: string): reado
   return isComplete || names.length > 0 ? names.sort(compareText) : undefined;
 }
 
-const WHY = { stale: 'replaced', retired: 'released', restoring: 'unfinished' } as const;
+const REASON_BY_MARK = { stale: 'replaced', retired: 'released', restoring: 'unfinished' } as const;
 
 /** Lists the disks that no volume uses, sorted by volume and then with the newest first. */
 export function spareDisks({ diskVolumes, records }: Cluster): readonly SpareDisk[] {
@@ -155,7 +157,7 @@ export function spareDisks({ diskVolumes, records }: Cluster): readonly SpareDis
       const record = records.disks?.get(disk.volume);
       if (id === record?.diskId || id === record?.change?.diskId) return [];
       const unmarked = record?.former?.includes(id) === true ? 'replaced' : 'unrecorded';
-      return [{ id, ...disk, zone, createdAt, why: mark === undefined ? unmarked : WHY[mark] }];
+      return [{ id, ...disk, zone, createdAt, why: mark === undefined ? unmarked : REASON_BY_MARK[mark] }];
     })
     .sort((a, b) => compareText(a.volume, b.volume) || (b.createdAt ?? 0) - (a.createdAt ?? 0));
 }

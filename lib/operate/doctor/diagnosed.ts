@@ -70,11 +70,15 @@ export function withDiagnosis(
   return results.map((result) => {
     // If a check of `doctor` has found the same problem as the diagnosis, only the check's version is shown, because it
     // may have more details, such as what fills a disk.
-    const hasDetails = (one: Finding) =>
-      result.findings.some(({ kind, subject }) => kind === one.kind && subject === one.subject);
-    const own = diagnosed.filter((one) => one.check === result.check && !hasDetails(one));
+    const hasDetails = (diagnosedFinding: Finding) =>
+      result.findings.some(
+        ({ kind, subject }) => kind === diagnosedFinding.kind && subject === diagnosedFinding.subject,
+      );
+    const rootCauses = diagnosed.filter(
+      (diagnosedFinding) => diagnosedFinding.check === result.check && !hasDetails(diagnosedFinding),
+    );
     const others = result.findings.map((finding) => deferToCause(finding, causes));
-    return { ...result, findings: [...own, ...others] };
+    return { ...result, findings: [...rootCauses, ...others] };
   });
 }
 

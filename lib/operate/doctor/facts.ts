@@ -56,7 +56,10 @@ export interface DoctorFacts {
   readonly data: CheckResult;
   /** True if this person may not run Docker's commands on a manager, as with the policy `view`. */
   readonly isSessionDenied?: boolean | undefined;
-  /** What fills the disks that are short of space, by instance id. @default no machine has told */
+  /**
+   * For the machines that are short of disk space, what fills their disks, by instance ID. @default no machine has
+   * reported that
+   */
   readonly diskUse?: ReadonlyMap<string, MachineDiskUse> | undefined;
   /** The result of checking the copies of the stored secrets. @default the secrets get no copies */
   readonly secrets?: CheckResult | undefined;
@@ -69,10 +72,10 @@ export interface DoctorFacts {
    * no group declares `fallbackTypes`.
    */
   readonly offerings?: Sighting<ReadonlySet<string>> | undefined;
-  /** The key that encrypts new volumes. */
+  /** The KMS key that encrypts new EBS volumes: the cluster's own key, or else the account's default key for EBS. */
   readonly ebsKey: Sighting<string>;
   readonly diskBackups: Sighting<DiskBackups>;
-  /** The services whose registry no longer has their image. @default no manager has told */
+  /** The services whose image is no longer in its registry. @default no manager has checked the registries */
   readonly missingImages?: readonly MissingImage[] | undefined;
   /** What EC2 says about the AMIs from which the groups' machines are launched. */
   readonly images: Sighting<readonly AmiSeen[]>;
@@ -127,7 +130,7 @@ export async function gatherFacts(
   const [situation, log, wake, alarms] = await Promise.all([
     readSituation(operator, { ask: true }).then((read) => withServices(operator, read)),
     operator.store.events(MAX_SEARCHED_EVENTS),
-    attempt(async () => {
+    catchAwsError(async () => {
       try {
         await checkInvokePermission(aws.lambda, reconcileFunction);
       } catch (error) {
@@ -136,45 +139,49 @@ export async function gatherFacts(
       }
       return true as const;
     }),
-    attempt(options.alarms),
+    catchAwsError(options.alarms),
   ]);
   const { cluster } = situation;
   const pinned = Object.values(cluster.committed.images).map(({ imageId }) => imageId);
-  const images = await attempt(() => describeAmis(pinned, aws.ec2));
+  const images = await catchAwsError(() => describeAmis(pinned, aws.ec2));
   const types = new Set(cluster.groups.flatMap(({ spec }) => fallbackTypesOf(spec)));
-  const offerings = types.size === 0 ? undefined : await attempt(() => readOfferings(aws.ec2, types));
-  const missing = await attempt(() => findMissingStackParts(cluster.committed, aws));
+  const offerings = types.size === 0 ? undefined : await catchAwsError(() => readOfferings(aws.ec2, types));
+  const missing = await catchAwsError(() => findMissingStackParts(cluster.committed, aws));
   const { ingress, publicAddresses = [] } = cluster.committed.deployment;
   const certificate = ingress?.secureHosts && (await options.seeCertificate?.(ingress));
   const overview = buildClusterOverview(situation);
   const domains = cluster.committed.spec.ingress ?? {};
   const addresses = overview.ingress?.addresses ?? [];
-  const pages = ingress ? listUrlsWithManualDns(addresses, domains) : addresses.flatMap(({ urls }) => urls);
-  const hosts = options.findHost && (await resolveHosts(pages, ingress?.dnsName ?? publicAddresses, options.findHost));
+  const urlsToResolve = ingress ? listUrlsWithManualDns(addresses, domains) : addresses.flatMap(({ urls }) => urls);
+  const hosts =
+    options.findHost && (await resolveHosts(urlsToResolve, ingress?.dnsName ?? publicAddresses, options.findHost));
   const otherCertificates = new Map(
     await Promise.all(
       domainsOf(domains)
         .slice(1)
         .map(async ({ domain }) => {
-          const own = ingress?.secureHosts?.filter((host) => domainFor(host, domains)?.domain === domain) ?? [];
-          // A domain without names of its own in the certificate is covered by a wildcard of its parent domain.
-          const secureHosts = own.length > 0 ? own : [domain];
+          const hostsOfDomain =
+            ingress?.secureHosts?.filter((host) => domainFor(host, domains)?.domain === domain) ?? [];
+          // The host names with which this domain's TLS certificate is tested. If the certificate lists none for the
+          // domain, a wildcard of its parent domain covers it, so the domain itself is tested.
+          const secureHosts = hostsOfDomain.length > 0 ? hostsOfDomain : [domain];
           return [domain, ingress && (await options.seeCertificate?.({ ...ingress, secureHosts }))] as const;
         }),
     ),
   );
-  const asked = cluster.observation.probes ?? new Map();
-  const others = cluster.observation.instances
-    .filter(({ id, state, group }) => state === 'running' && group !== undefined && !asked.has(id))
+  const earlierProbes = cluster.observation.probes ?? new Map();
+  const unprobedIds = cluster.observation.instances
+    .filter(({ id, state, group }) => state === 'running' && group !== undefined && !earlierProbes.has(id))
     .map(({ id }) => id);
-  const outcomes = [...asked, ...(others.length === 0 ? [] : await operator.probe(others))];
+  const outcomes = [...earlierProbes, ...(unprobedIds.length === 0 ? [] : await operator.probe(unprobedIds))];
   const [{ roleUsers, networks, isSessionDenied, ...data }, diskBackups] = await Promise.all([
     options.checkData(operator, cluster),
-    attempt(async () =>
+    catchAwsError(async () =>
       readDiskBackups(aws, cluster.committed.spec, await readDiskSnapshots(aws.ec2, operator.cluster)),
     ),
   ]);
-  // A person who may only look at the cluster may not have a manager ask the registries either.
+  // A manager checks the registries in a Systems Manager session, so that is skipped for a person who may not open
+  // sessions, as with the policy `view`.
   const missingImages = isSessionDenied ? undefined : await readMissingImages(operator, cluster);
   return {
     overview,
@@ -196,7 +203,9 @@ export async function gatherFacts(
     missingImages,
     images,
     offerings,
-    ebsKey: await attempt(async () => cluster.committed.deployment.volumeKeyArn ?? (await readDefaultKey(aws.ec2))),
+    ebsKey: await catchAwsError(
+      async () => cluster.committed.deployment.volumeKeyArn ?? (await readDefaultKey(aws.ec2)),
+    ),
     certificate,
     otherCertificates,
     hosts,
@@ -210,7 +219,7 @@ async function readMissingImages(operator: Operator, cluster: Cluster): Promise<
   return missing?.seen ? missing.value : undefined;
 }
 
-async function attempt<T>(read: () => Promise<T>): Promise<Sighting<T>> {
+async function catchAwsError<T>(read: () => Promise<T>): Promise<Sighting<T>> {
   try {
     return { seen: true, value: await read() };
   } catch (error) {

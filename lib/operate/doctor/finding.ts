@@ -63,7 +63,7 @@ export interface Finding {
   readonly explainedBy?: string;
 }
 
-/** The result of one check. */
+/** The result of one check of `everswarm doctor`, such as `quorum`: a summary, and the problems that it found. */
 export interface CheckResult {
   readonly check: CheckName;
   /** The line that `doctor` prints for the check if it found no problem, or the reason why the check was skipped. */

@@ -43,7 +43,7 @@ export interface FoldedEvent {
   readonly steps: readonly EventRecord[];
   /** The event, if this history line shows a single event. @default none, because the line merges several actions */
   readonly event?: EventRecord;
-  /** How often the same trouble came. @default once */
+  /** How many equal errors or warnings this history line stands for. @default one */
   readonly times?: number;
 }
 
@@ -82,7 +82,7 @@ const LEAVING: ReadonlySet<string> = new Set<ActionKind>(['beginOperation', 'dra
  */
 export function foldEvents(events: readonly EventRecord[], isWhole = false): readonly FoldedEvent[] {
   const failed = new Set(
-    events.flatMap((one) => (one.name === 'deploy' && one.kind !== 'action' ? [one.correlationId] : [])),
+    events.flatMap((logged) => (logged.name === 'deploy' && logged.kind !== 'action' ? [logged.correlationId] : [])),
   );
   const episodes: EventRecord[][] = [[]];
   const repeats = groupRepeats(events);
@@ -135,7 +135,7 @@ interface Work {
  * Whether an action of the controller belongs to the same history line as the earlier actions. It doesn't after a long
  * gap, or if it adds or removes a machine after `swarm.yaml` or a group's size has changed.
  */
-function continues({ steps, hasOldGoal }: Work, { at, name }: EventRecord): boolean {
+function continuesWork({ steps, hasOldGoal }: Work, { at, name }: EventRecord): boolean {
   if (hasOldGoal && (name === 'launch' || LEAVING.has(name))) return false;
   return at - (steps.at(-1)?.at ?? 0) < MAX_GAP_IN_WORK;
 }
@@ -150,8 +150,8 @@ function foldEpisode(events: readonly EventRecord[], repeats: Repeats, isOver: b
   const hasOwnLine = (event: EventRecord) => findTopics(event, isOver).length === 0 && !needless.includes(event);
   const endingWith = Map.groupBy(works.filter(isShown), ({ steps }) => steps.at(-1));
   return events.flatMap((event) => [
-    ...(hasOwnLine(event) ? [singleLine(event, repeats.get(event))] : []),
-    ...(endingWith.get(event) ?? []).map((work) => workLine(work, isOver)),
+    ...(hasOwnLine(event) ? [buildSingleLine(event, repeats.get(event))] : []),
+    ...(endingWith.get(event) ?? []).map((work) => buildWorkLine(work, isOver)),
   ]);
 }
 
@@ -164,7 +164,7 @@ function groupIntoWork(events: readonly EventRecord[], isOver: boolean): readonl
   const latestByTopic = new Map<string, Work>();
   const addStep = (topic: string, step: EventRecord): void => {
     const latest = latestByTopic.get(topic);
-    if (latest !== undefined && continues(latest, step)) {
+    if (latest !== undefined && continuesWork(latest, step)) {
       latest.steps.push(step);
       return;
     }
@@ -222,7 +222,7 @@ function isShown({ steps }: Work): boolean {
 }
 
 /** Makes the line for a single event. `same` has the event and its repeats, the newest first. */
-function singleLine(event: EventRecord, same: readonly EventRecord[] = []): FoldedEvent {
+function buildSingleLine(event: EventRecord, same: readonly EventRecord[] = []): FoldedEvent {
   const reason = event.kind === 'whole' ? 'every machine is healthy' : readEventReason(event);
   const line = {
     at: event.at,
@@ -234,7 +234,7 @@ function singleLine(event: EventRecord, same: readonly EventRecord[] = []): Fold
   return { ...line, event, steps: [], ...(same.length > 1 && { times: same.length }) };
 }
 
-function workLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean): FoldedEvent {
+function buildWorkLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean): FoldedEvent {
   const last = steps.findLast(isChange) ?? first;
   const isDone = isOver || LAST_STEPS.has(last.name) || LAST_STEPS.has((steps.at(-1) ?? first).name);
   const line = { at: steps.at(-1)?.at ?? first.at, since: first.at, tone: isDone ? 'good' : 'busy', steps } as const;
@@ -244,14 +244,14 @@ function workLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean):
   }
   if (isDone) return { ...line, ...describeWork(steps, last, 'done') };
   if (hasSuccessor) return { ...line, tone: 'off', ...describeWork(steps, last, 'done') };
-  return { ...line, ...describeWork(presentSteps(steps), last, 'doing') };
+  return { ...line, ...describeWork(selectCurrentSteps(steps), last, 'doing') };
 }
 
 /**
  * Picks the actions that describe what the controller is doing now. If it has begun to remove a machine since its last
  * launch, only the actions after that launch count.
  */
-function presentSteps(steps: readonly EventRecord[]): readonly EventRecord[] {
+function selectCurrentSteps(steps: readonly EventRecord[]): readonly EventRecord[] {
   const sinceLaunch = steps.slice(steps.findLastIndex(({ name }) => name === 'launch') + 1);
   return sinceLaunch.some(({ name }) => LEAVING.has(name)) ? sinceLaunch : steps;
 }
@@ -266,11 +266,11 @@ function describeWork(
   tense: 'doing' | 'done',
 ): Pick<FoldedEvent, 'title' | 'reason'> {
   const purpose = findPurpose(steps);
-  if (purpose === undefined) return { title: formatEventTitle(last), reason: singleLine(last).reason };
+  if (purpose === undefined) return { title: formatEventTitle(last), reason: buildSingleLine(last).reason };
   const subjects = steps.flatMap((step) => (step.name === purpose.step ? readEventSubjects(step) : []));
   const names = [...new Set(subjects)];
   const causes = steps.filter(({ name }) => CAUSES.has(name));
-  const cause = causes.find((step) => readEventSubjects(step).some((one) => names.includes(one))) ?? causes[0];
+  const cause = causes.find((step) => readEventSubjects(step).some((subject) => names.includes(subject))) ?? causes[0];
   const reason = cause === undefined ? '' : readActionCause(cause);
   const words = (names.length > 1 && purpose.plural ? purpose.plural : purpose)[tense];
   return { title: words.replace('%', () => describeSlot(shortList(names))), reason };

@@ -27,8 +27,8 @@ export function eventToneOf({ kind, name }: EventRecord): EventTone {
       return 'good';
     case 'not-whole':
       return 'busy';
-    // An action is shown as neutral and without a check mark, because a deployment, for example, is logged before
-    // anybody knows whether it works.
+    // An ordinary action gets the neutral tone `off`, without a check mark, because a deployment, for example, is
+    // logged before anybody knows whether it works.
     case 'action':
       return AFTER_TROUBLE.has(name) ? 'bad' : 'off';
     case 'spec':
@@ -50,7 +50,7 @@ export function formatEventTitle({ kind, name, subject: slot, notice, release }:
     case 'not-whole':
       return `${subject} is not whole`;
     case 'action-failed':
-      return isActionKind(name) ? `failed to ${wordsFor(name, subject)}` : `${name} ${subject} failed`;
+      return isActionKind(name) ? `failed to ${describeActionOn(name, subject)}` : `${name} ${subject} failed`;
     case 'held':
     case 'warning':
     case 'error':
@@ -59,17 +59,20 @@ export function formatEventTitle({ kind, name, subject: slot, notice, release }:
     case 'spec':
     case 'woken':
       if (release?.isByHand) return `change ${subject}`;
-      return isActionKind(name) ? wordsFor(name, subject) : `${name} ${subject}`;
+      return isActionKind(name) ? describeActionOn(name, subject) : `${name} ${subject}`;
   }
 }
 
-/** Events of the kind `service` are about services that are down or back, or about a job. */
+/**
+ * Formats the title of an event of the kind `service`, which says that services are down or back, or that a cron job
+ * failed or did not run.
+ */
 function formatServiceTitle(name: string, subject: string, serviceCount: number): string {
   if (name === 'down' || name === 'back') return serviceCount > 1 ? `services are ${name}` : `${subject} is ${name}`;
   return `job ${subject} ${name === 'job-failed' ? 'failed' : 'did not run'}`;
 }
 
-function wordsFor(name: ActionKind, subject: string): string {
+function describeActionOn(name: ActionKind, subject: string): string {
   const { words } = ACTIONS[name];
   return words.endsWith(` ${subject}`) ? words : `${words} (${subject})`;
 }

@@ -15,9 +15,9 @@ import { buildClusterOverview, type GroupOverview } from './overview.ts';
 export interface MachineDescription {
   readonly kind: 'machine';
   readonly machine: MachineOverview;
-  /** The machine's own answer, or `undefined` if it was not asked or did not answer. */
+  /** The machine's answer to the health probe, or `undefined` if it was not probed or did not answer. */
   readonly probe: Omit<MachineProbe, 'nodes' | 'nodesComplete'> | undefined;
-  /** Why the machine did not answer. */
+  /** Why the machine did not answer the health probe, or `undefined` if it answered or was not probed. */
   readonly silent: string | undefined;
   readonly configHash: string | undefined;
   readonly launch: Pick<LaunchRecord, 'slot' | 'generation' | 'state' | 'failures' | 'lastError'> | undefined;
@@ -57,18 +57,18 @@ export async function describeMachineOrGroup(
     operator.store.events(MAX_SEARCHED_EVENTS),
   ]);
   const overview = buildClusterOverview(situation);
-  const group = overview.groups.find((each) => each.name === name);
-  if (group !== undefined) return groupDescription(situation, group, log);
+  const group = overview.groups.find((candidate) => candidate.name === name);
+  if (group !== undefined) return describeGroup(situation, group, log);
   const machine = findMachine(overview, name);
-  const asked = await withAnswerOf(operator, situation, machine);
-  return machineDescription(asked, machine, log);
+  const asked = await probeIfUnasked(operator, situation, machine);
+  return describeMachine(asked, machine, log);
 }
 
 /**
  * Asks this machine for its health if it hasn't been asked yet, because `readSituation` skips the workers that the
  * Swarm lists as ready.
  */
-async function withAnswerOf(
+async function probeIfUnasked(
   operator: Operator,
   situation: ClusterSituation,
   { instanceId, state }: MachineOverview,
@@ -80,17 +80,17 @@ async function withAnswerOf(
   return { ...situation, cluster: new Cluster({ ...cluster, observation: { ...cluster.observation, probes } }) };
 }
 
-function groupDescription(
+function describeGroup(
   { cluster }: ClusterSituation,
   seen: GroupOverview,
   log: readonly EventRecord[],
 ): GroupDescription {
   const { spec, image } = groupNamed(cluster.committed, seen.name);
   const names = [seen.name, ...seen.machines.flatMap(namesOf)];
-  return { kind: 'group', seen, spec, image, events: eventsAbout(log, names) };
+  return { kind: 'group', seen, spec, image, events: findEventsAbout(log, names) };
 }
 
-function machineDescription(
+function describeMachine(
   { cluster }: ClusterSituation,
   machine: MachineOverview,
   log: readonly EventRecord[],
@@ -105,15 +105,15 @@ function machineDescription(
     probe: 'bootId' in probe ? probe : undefined,
     silent: answer?.kind === 'silent' ? answer.reason : undefined,
     configHash: instance?.configHash,
-    launch: launchOf(cluster.records.launches, machine, instance),
+    launch: findLastLaunch(cluster.records.launches, machine, instance),
     suspicion: cluster.records.suspicions.get(instanceId),
     operation: cluster.records.operations.get(instanceId),
     missingVolume: cluster.records.missingVolumes.get(machine.logicalId ?? ''),
-    events: eventsAbout(log, namesOf(machine)),
+    events: findEventsAbout(log, namesOf(machine)),
   };
 }
 
-function launchOf(
+function findLastLaunch(
   launches: ReadonlyMap<string, LaunchRecord>,
   { logicalId, group = '' }: MachineOverview,
   instance: InstanceSeen | undefined,
@@ -132,10 +132,10 @@ function namesOf({ logicalId, instanceId, node }: MachineOverview): readonly str
 }
 
 /** Finds events whose subject or reason has one of the names as a whole word: 10.42.1.1 must not match 10.42.1.10. */
-function eventsAbout(log: readonly EventRecord[], names: readonly string[]): readonly EventRecord[] {
-  const wanted = new Set(names);
+function findEventsAbout(log: readonly EventRecord[], names: readonly string[]): readonly EventRecord[] {
+  const searchedNames = new Set(names);
   const words = ({ subject, reason }: EventRecord) => `${subject} ${reason}`.split(/[^0-9A-Za-z.-]+/);
   return log
-    .filter((event) => words(event).some((word) => wanted.has(word.replace(/\.$/, ''))))
+    .filter((event) => words(event).some((word) => searchedNames.has(word.replace(/\.$/, ''))))
     .slice(0, MAX_SHOWN_EVENTS);
 }

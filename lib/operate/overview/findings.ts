@@ -8,7 +8,7 @@ import type { ClusterSituation } from '../situation.ts';
  * Converts a service in trouble to the input of the cluster's diagnosis. Services whose label turns notifications off
  * are left out, and so are cron jobs, whose runs have their own view.
  */
-function toTroubled({ name, cause, why, since, isWatched }: ServiceOverview): readonly DiagnosedService[] {
+function toDiagnosedService({ name, cause, why, since, isWatched }: ServiceOverview): readonly DiagnosedService[] {
   return isWatched && cause !== undefined && why !== undefined ? [{ name, cause, why, since }] : [];
 }
 
@@ -20,7 +20,7 @@ export function diagnoseSituation(
   return diagnoseCluster({
     cluster,
     held: plan.held,
-    services: services.list.flatMap(toTroubled),
+    services: services.list.flatMap(toDiagnosedService),
     lost: status?.machines?.lost ?? [],
     silentSince: status?.silentSince,
     lastPassAt: status?.at,

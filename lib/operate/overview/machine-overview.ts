@@ -73,7 +73,7 @@ export type MachineReader = (
 export function createMachineReader(situation: ClusterSituation, notes: PlanNotes): MachineReader {
   const { cluster } = situation;
   const volumes = new Map(
-    cluster.observation.volumes.filter(({ mark }) => mark === undefined).map((one) => [one.logicalId, one.id]),
+    cluster.observation.volumes.filter(({ mark }) => mark === undefined).map((volume) => [volume.logicalId, volume.id]),
   );
 
   return (group, logicalId, instance) => {
@@ -94,18 +94,21 @@ export function createMachineReader(situation: ClusterSituation, notes: PlanNote
       address: instance?.privateIp ?? logicalId,
       state: instance?.state,
       launchedAt: instance?.launchedAt,
-      node: node && nodeSeen(node),
+      node: node && toNodeSeen(node),
       keptFree: group !== undefined && isFreeOfWorkloads(cluster.committed.spec, group.spec),
       upToDate: instance && group && !isOutdated({ group, instance }),
       volumeId: logicalId === undefined ? undefined : volumes.get(logicalId),
       condition,
       order,
-      notes: [...mainNotes, ...orderNotes(order), ...typeNotes(group, instance)],
+      notes: [...mainNotes, ...notePendingOrder(order), ...noteFallbackType(group, instance)],
     };
   };
 }
 
-/** A machine that may be missing, or may belong to no declared group. */
+/**
+ * A machine to show in the overview. `instance` is `undefined` if a fixed IP address (logical ID) has no machine now,
+ * and `group` if `swarm.yaml` doesn't declare the machine.
+ */
 interface ShownMachine {
   readonly group: Group | undefined;
   readonly logicalId: string | undefined;
@@ -134,45 +137,45 @@ function describeSilence(cluster: Cluster, { group, logicalId, instance }: Shown
   if (instance === undefined) return undefined;
   const health = group && cluster.healthOf({ group, instance, logicalId });
   if (health?.kind === 'unknown') return health.summary;
-  // The controller also reports a machine with a disk that doesn't answer commands, even if the Swarm lists the machine
-  // as healthy.
+  // The machine's answer is checked as well as its health. If a machine with a service's disk doesn't answer commands,
+  // the controller reports that even while the Swarm lists the machine as healthy.
   const answer = findAnswer(cluster, instance);
   return health?.kind !== 'broken' && answer?.kind === 'silent'
     ? unansweredHealth(instance, answer).summary
     : undefined;
 }
 
-function typeNotes(group: Group | undefined, instance: InstanceSeen | undefined): readonly PlanNote[] {
+function noteFallbackType(group: Group | undefined, instance: InstanceSeen | undefined): readonly PlanNote[] {
   const type = group && instance && fallbackTypeOf({ group, instance });
   if (group === undefined || type === undefined) return [];
-  const first = group.spec.instanceType;
+  const usualType = group.spec.instanceType;
   const price = monthlyPrice(type);
   const cost = price === undefined ? '' : ` (about ${formatDollars(price)} a month)`;
   return [
     {
       kind: 'waiting',
-      text: `fallback type ${type}${cost}, because EC2 had no ${first}; the next AMI update tries ${first} again`,
+      text: `fallback type ${type}${cost}, because EC2 had no ${usualType}; the next AMI update tries ${usualType} again`,
     },
   ];
 }
 
-function orderNotes(order: MachineOrder | undefined): readonly PlanNote[] {
+function notePendingOrder(order: MachineOrder | undefined): readonly PlanNote[] {
   if (order === undefined) return [];
   const what = order.what === 'replace' ? 'waiting to be replaced' : 'kept drained';
   return [{ kind: 'waiting', text: `${what}, ordered by ${order.by}: ${order.reason}` }];
 }
 
-function nodeSeen({ id, role, state, availability, tasks, raft }: SwarmNode): NodeSeen {
+function toNodeSeen({ id, role, state, availability, tasks, raft }: SwarmNode): NodeSeen {
   const reachable = raft === undefined ? undefined : raft.reachability === 'reachable';
   return { id, role, state, availability, tasks, leader: raft?.leader === true, reachable };
 }
 
 function zoneOf({ cluster }: ClusterSituation, logicalId: string | undefined): string | undefined {
   if (logicalId === undefined) return undefined;
-  return cluster.observation.interfaces.find((each) => each.logicalId === logicalId)?.zone;
+  return cluster.observation.interfaces.find((networkInterface) => networkInterface.logicalId === logicalId)?.zone;
 }
 
-interface Judged {
+interface ConditionWithNote {
   readonly condition: MachineOverview['condition'];
   readonly note?: PlanNote;
 }
@@ -182,7 +185,7 @@ function judgeCondition(
   group: Group | undefined,
   logicalId: string | undefined,
   instance: InstanceSeen | undefined,
-): Judged {
+): ConditionWithNote {
   if (instance === undefined) return { condition: 'missing' };
   if (ENDING_STATES.has(instance.state)) return { condition: 'leaving' };
   if (instance.state === 'stopped') return { condition: 'unhealthy' };
@@ -199,14 +202,17 @@ function judgeCondition(
 
 const ENDING_STATES: ReadonlySet<InstanceState> = new Set(['shutting-down', 'stopping', 'terminated']);
 
-/** A machine that works in the Swarm may still fail to start tasks, or fail to answer the controller. */
-function judgeMachineInService(cluster: Cluster, instance: InstanceSeen): Judged {
+/**
+ * Chooses the condition and the note for a machine that works in the Swarm. Such a machine may still fail to start
+ * tasks, or fail to answer the controller.
+ */
+function judgeMachineInService(cluster: Cluster, instance: InstanceSeen): ConditionWithNote {
   const fault = listStartFaults(cluster).find(({ instanceId }) => instanceId === instance.id);
-  if (fault === undefined) return { condition: 'healthy', ...unreachable(cluster, instance) };
+  if (fault === undefined) return { condition: 'healthy', ...noteIfUnreachable(cluster, instance) };
   return { condition: isStartFaultProven(fault) ? 'unhealthy' : 'healthy', note: { kind: 'held', text: fault.reason } };
 }
 
-function judgeByHealth(cluster: Cluster, instance: InstanceSeen, health: Health): Judged {
+function judgeByHealth(cluster: Cluster, instance: InstanceSeen, health: Health): ConditionWithNote {
   switch (health.kind) {
     case 'healthy':
       return { condition: 'healthy' };
@@ -230,7 +236,8 @@ function judgeByHealth(cluster: Cluster, instance: InstanceSeen, health: Health)
     case 'demoted':
       return { condition: 'unhealthy', note: { kind: 'held', text: 'its node is a worker, but should be a manager' } };
     case 'held': {
-      // Without a quorum, the Swarm can't tell whether a running engine works.
+      // A machine whose repair waits for a quorum is `unknown` and not `unhealthy`, because without a quorum the Swarm
+      // can't tell whether a running Docker Engine works.
       const condition = health.rule === 'no-quorum' ? 'unknown' : 'unhealthy';
       return { condition, note: { kind: 'held', text: health.reason } };
     }
@@ -238,7 +245,7 @@ function judgeByHealth(cluster: Cluster, instance: InstanceSeen, health: Health)
 }
 
 /** Adds a note to a healthy machine that does not answer. Its services run, but the controller couldn't repair it. */
-function unreachable(cluster: Cluster, instance: InstanceSeen): Pick<Judged, 'note'> {
+function noteIfUnreachable(cluster: Cluster, instance: InstanceSeen): Pick<ConditionWithNote, 'note'> {
   const answer = findAnswer(cluster, instance);
   if (answer?.kind !== 'silent' || cluster.now - instance.launchedAt < LIMITS.boot) return {};
   return { note: { kind: 'waiting', text: `works, but the controller can't reach it: ${answer.reason}` } };

@@ -80,11 +80,12 @@ export function collectPlanNotes(plan: Plan): PlanNotes {
   const returned = new Set<Entry>();
   return {
     about(names, summaries = {}) {
-      const own = [...new Set(names.flatMap((name) => bySubject.get(name) ?? []))];
-      for (const entry of own) returned.add(entry);
+      const matching = [...new Set(names.flatMap((name) => bySubject.get(name) ?? []))];
+      for (const entry of matching) returned.add(entry);
       const isLast = ({ kind, reason }: Entry, index: number) =>
-        kind !== 'doing' || !own.slice(index + 1).some((later) => later.kind === 'doing' && later.reason === reason);
-      return own.filter(isLast).map(({ kind, text, rule }) => {
+        kind !== 'doing' ||
+        !matching.slice(index + 1).some((later) => later.kind === 'doing' && later.reason === reason);
+      return matching.filter(isLast).map(({ kind, text, rule }) => {
         const summary = rule && summaries[rule];
         return { kind, text, ...(summary && { summary: `${rule}: ${summary}` }) };
       });

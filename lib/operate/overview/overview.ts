@@ -32,7 +32,10 @@ export interface ClusterOverview {
   readonly at: number;
   readonly spec: { readonly version: number; readonly committedAt: number; readonly committedBy: string };
   readonly whole: boolean;
-  /** Whether the machines were asked. If not, the state of the Swarm is unknown. */
+  /**
+   * Whether the machines were asked for their health through Systems Manager. If not, only EC2's view is known, and the
+   * state of the Swarm is unknown.
+   */
   readonly asked: boolean;
   /** `removing`: the cluster is being deleted. `recovering`: a new Swarm starts from one surviving manager. */
   readonly mode: 'active' | 'paused' | 'removing' | 'recovering';
@@ -57,7 +60,10 @@ export interface ClusterOverview {
   /** The services' volumes that have a disk or get one, by name. */
   readonly volumes: readonly VolumeOverview[];
   readonly spareDisks: readonly SpareDisk[];
-  /** Tasks that no machine has room for. Known only if the load decides a group's size. */
+  /**
+   * The tasks that no machine has room for. The controller measures that only if a group autoscales, so the list is
+   * otherwise empty.
+   */
   readonly unplaced: readonly UnplacedTasks[];
   /**
    * The notes on what the controller does or waits for that are about none of the groups, machines and volumes in this
@@ -106,17 +112,19 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
   const { committed, records } = cluster;
   const { version, committedAt, committedBy, spec } = committed;
   const notes = collectPlanNotes({ ...plan, held: plan.held.filter(({ rule }) => !MODE_RULES.has(rule)) });
-  const read = createMachineReader(situation, notes);
+  const readMachine = createMachineReader(situation, notes);
   const groups = cluster.groups.map((group): GroupOverview => {
     const rollout = rolloutStatusOf(cluster, group.name);
-    const machines = groupMembers(cluster, group).map(({ logicalId, instance }) => read(group, logicalId, instance));
+    const machines = groupMembers(cluster, group).map(({ logicalId, instance }) =>
+      readMachine(group, logicalId, instance),
+    );
     const healthy = machines.filter(({ condition }) => condition === 'healthy').length;
     return {
       name: group.name,
       flavor: group.spec.flavor,
       declared: rollout.declared,
       healthy,
-      ...(isAllUnknown(machines) && lastKnownOf(status, group.name)),
+      ...(isAllUnknown(machines) && findLastKnownHealth(status, group.name)),
       rollout,
       size: sizeOverview(cluster, group),
       notes: [...notes.about([group.name]), ...localDataNotes(cluster, group)],
@@ -126,7 +134,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
   const shown = new Set(groups.flatMap(({ machines }) => machines.map(({ instanceId }) => instanceId)));
   const others = cluster.instances
     .filter(({ id, state }) => state !== 'terminated' && !shown.has(id))
-    .map((instance) => read(undefined, instance.logicalId, instance));
+    .map((instance) => readMachine(undefined, instance.logicalId, instance));
   const ingress =
     sitesOverview(situation.services) ??
     ingressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
@@ -140,7 +148,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     spec: { version, committedAt, committedBy },
     whole: isWhole(situation),
     asked,
-    mode: modeOf(cluster),
+    mode: determineMode(cluster),
     pause: records.pause,
     recovery: records.recovery,
     findings,
@@ -149,7 +157,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     apps: appOverviews(services, situation.stacks ?? [], volumes),
     groups: [...groups.filter(isOfManagers), ...groups.filter((group) => !isOfManagers(group))],
     others,
-    strangers: (findStrangers(cluster) ?? []).map(strangerSeen),
+    strangers: (findStrangers(cluster) ?? []).map(describeForeignNode),
     ...(committed.deployment.publicAddresses && { publicAddresses: committed.deployment.publicAddresses }),
     ingress,
     volumes,
@@ -168,13 +176,13 @@ function isAllUnknown(machines: readonly MachineOverview[]): boolean {
   return machines.length > 0 && machines.every(({ condition }) => condition === 'unknown');
 }
 
-function lastKnownOf(status: ClusterStatus | undefined, group: string): Pick<GroupOverview, 'lastKnown'> {
+function findLastKnownHealth(status: ClusterStatus | undefined, group: string): Pick<GroupOverview, 'lastKnown'> {
   const swarm = status?.known?.swarm;
   const known = swarm?.groups.find(({ name }) => name === group);
   return swarm && known ? { lastKnown: { healthy: known.healthy, at: swarm.at } } : {};
 }
 
-function strangerSeen(node: SwarmNode): StrangerSeen {
+function describeForeignNode(node: SwarmNode): StrangerSeen {
   const { id, role, hostname, address, state } = node;
   return { id, role, hostname, address, state, what: describeStranger(node) };
 }
@@ -189,7 +197,7 @@ function isOfManagers({ flavor }: GroupOverview): boolean {
   return flavor === 'swarm-manager';
 }
 
-function modeOf({ records }: Cluster): ClusterOverview['mode'] {
+function determineMode({ records }: Cluster): ClusterOverview['mode'] {
   if (records.mode === 'removing') return 'removing';
   if (records.pause !== undefined) return 'paused';
   return records.recovery === undefined ? 'active' : 'recovering';

@@ -7,7 +7,10 @@ import type { Architecture } from '../../spec/groups/instance-type.ts';
 export interface ChangePreview {
   /** The fields of `swarm.yaml` that differ between the current and the proposed version. */
   readonly changes: readonly FieldChange[];
-  /** All steps from the current state to the declared one, in the controller's order. */
+  /**
+   * The launches, replacements, terminations and other steps that bring the machines in line with the new `swarm.yaml`,
+   * in the order in which the controller takes them.
+   */
   readonly steps: readonly PreviewStep[];
   /** The actions that the controller would take first, the next time it runs. */
   readonly next: readonly NextAction[];
@@ -21,10 +24,11 @@ export interface ChangePreview {
   readonly ended: number;
   /** The number of machines that are changed while they run. */
   readonly inPlace: number;
-  /** Declared changes that the controller would not make. */
+  /** The changes in the new `swarm.yaml` that the controller would not make, each with the reason and what to do. */
   readonly refused: readonly ChangeRefusal[];
   /**
-   * The zones and processors of each group after the change. Missing if `swarm.yaml` stays the same, like `warnings`.
+   * Each group's availability zones, instance type and processor after the change. Like `warnings`, this is missing if
+   * `swarm.yaml` stays the same.
    */
   readonly layout?: readonly GroupLayout[];
   /** The risks of the change. If a warning has a second line, that line is meant to be copied into `swarm.yaml`. */
@@ -34,7 +38,9 @@ export interface ChangePreview {
    * lists that replacement too.
    */
   readonly outage?: AwaitedOutage | undefined;
-  /** The local volumes that the steps would lose. Missing if there are none. */
+  /**
+   * The local Docker volumes whose data would be lost when machines are drained or replaced. Missing if there are none.
+   */
   readonly atRisk?: DataAtRisk | undefined;
   /** The services that pause while the machine with their disk is replaced. Missing if there are none. */
   readonly pauses?: readonly HomePause[] | undefined;
@@ -59,7 +65,7 @@ export interface GroupLayout {
 /** A replacement of the only manager that waits for consent, because it causes an outage. */
 export interface AwaitedOutage {
   readonly logicalId: string;
-  /** Why the manager must be replaced, as a clause. */
+  /** Why the only manager must be replaced. It is a part of a sentence, so that a message can include it. */
   readonly why: string;
   /**
    * The window in which the controller replaces the manager by itself, such as `Sun 03:00-06:00 UTC`, if there is one.
@@ -67,10 +73,13 @@ export interface AwaitedOutage {
   readonly window: string | undefined;
 }
 
-/** Local volumes whose services will begin empty. */
+/**
+ * The local Docker volumes whose data stays behind when a machine is drained or replaced, so that their services start
+ * with empty volumes.
+ */
 export interface DataAtRisk {
   readonly volumes: readonly string[];
-  /** A clause for each volume at risk, and another clause if the list of volumes is incomplete. */
+  /** A phrase for people about each local volume at risk, and a further phrase if not all local volumes are known. */
   readonly risks: readonly string[];
   /** How to protect the local volumes that are at risk, or how to accept their loss, in complete sentences. */
   readonly remedy: string;
@@ -107,11 +116,11 @@ export interface FieldChange {
   readonly effect: FieldEffect;
 }
 
-/** What a changed field causes. */
+/** What it takes to apply a changed field of `swarm.yaml`. */
 export type FieldEffect =
-  /** New machines replace the old ones. */
+  /** The controller replaces the group's machines with new ones. */
   | 'replace'
-  /** Running machines get the new value. */
+  /** The running machines get the field's new value, and are not replaced. */
   | 'in-place'
   /** The group gets more or fewer machines. */
   | 'count'

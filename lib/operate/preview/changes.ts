@@ -33,8 +33,8 @@ export function listSpecChanges(before: Declared, after: Declared): readonly Fie
     compare(`network.${field}`, String(before.spec.network[field]), String(after.spec.network[field]), 'deploy');
   }
   for (const field of ['cidr', 'subnetMask'] as const) {
-    const [old, wanted] = [before.spec.network.overlay[field], after.spec.network.overlay[field]];
-    compare(`network.overlay.${field}`, String(old), String(wanted), 'never');
+    const [old, proposed] = [before.spec.network.overlay[field], after.spec.network.overlay[field]];
+    compare(`network.overlay.${field}`, String(old), String(proposed), 'never');
   }
   compare('registries', registriesText(before), registriesText(after), 'deploy');
   compare('ingress', ingressText(before), ingressText(after), 'deploy');
@@ -44,7 +44,7 @@ export function listSpecChanges(before: Declared, after: Declared): readonly Fie
   compare('volumes.beforeRelease', releaseText(before), releaseText(after), 'none');
   compare('volumes.window', windowText(before.spec), windowText(after.spec), 'none');
   changes.push(...roleChanges(before.spec, after.spec));
-  for (const name of namesOf(before, after)) compareNamedGroup(name, { before, after }, compare);
+  for (const name of listGroupNames(before, after)) compareNamedGroup(name, { before, after }, compare);
   return changes;
 }
 
@@ -55,42 +55,47 @@ function compareNamedGroup(
   compare: Compare,
 ): void {
   const old = declaredGroup(before.spec, name);
-  const wanted = declaredGroup(after.spec, name);
+  const proposed = declaredGroup(after.spec, name);
   const path = `groups.${name}`;
-  if (old === undefined || wanted === undefined) {
-    compare(path, old ? summary(old) : ABSENT, wanted ? summary(wanted) : ABSENT, 'deploy');
+  if (old === undefined || proposed === undefined) {
+    compare(path, old ? summarizeGroup(old) : ABSENT, proposed ? summarizeGroup(proposed) : ABSENT, 'deploy');
     return;
   }
-  compareGroup(path, old, wanted, compare);
-  compare(`${path}.backup`, backupText(backupOf(old)), backupText(backupOf(wanted)), 'deploy');
-  compareFlavors(path, flavorTexts(before.spec, name, old), flavorTexts(after.spec, name, wanted), compare);
-  const lacksLogGroup = wanted.logs === 'cloudwatch' && after.deployment.logGroup === undefined;
-  compare(`${path}.logs`, old.logs, wanted.logs, lacksLogGroup ? 'deploy' : 'replace');
-  compareImage(path, { group: old, image: before.images[name] }, { group: wanted, image: after.images[name] }, compare);
+  compareGroup(path, old, proposed, compare);
+  compare(`${path}.backup`, backupText(backupOf(old)), backupText(backupOf(proposed)), 'deploy');
+  compareFlavors(path, flavorTexts(before.spec, name, old), flavorTexts(after.spec, name, proposed), compare);
+  const lacksLogGroup = proposed.logs === 'cloudwatch' && after.deployment.logGroup === undefined;
+  compare(`${path}.logs`, old.logs, proposed.logs, lacksLogGroup ? 'deploy' : 'replace');
+  compareImage(
+    path,
+    { group: old, image: before.images[name] },
+    { group: proposed, image: after.images[name] },
+    compare,
+  );
 }
 
 const ABSENT = '-';
 
 type Compare = (path: string, from: string, to: string, effect: FieldEffect) => void;
 
-function compareGroup(path: string, old: GroupSpec, wanted: GroupSpec, compare: Compare): void {
-  compare(`${path}.flavor`, old.flavor, wanted.flavor, 'deploy');
-  compareAllocation(path, old, wanted, compare);
-  compare(`${path}.instanceType`, old.instanceType, wanted.instanceType, 'replace');
-  compare(`${path}.fallbackTypes`, listText(old.fallbackTypes ?? []), listText(wanted.fallbackTypes ?? []), 'none');
+function compareGroup(path: string, old: GroupSpec, proposed: GroupSpec, compare: Compare): void {
+  compare(`${path}.flavor`, old.flavor, proposed.flavor, 'deploy');
+  compareAllocation(path, old, proposed, compare);
+  compare(`${path}.instanceType`, old.instanceType, proposed.instanceType, 'replace');
+  compare(`${path}.fallbackTypes`, listText(old.fallbackTypes ?? []), listText(proposed.fallbackTypes ?? []), 'none');
   // In a group that declares only a size, `volume` is the root volume, so new machines bring the change. With fixed IP
   // addresses (logical IDs), CloudFormation owns the volumes, so the change needs `cdk deploy`.
-  const volumeEffect = wanted.allocation.kind === 'size' ? 'replace' : 'deploy';
-  compare(`${path}.volume`, volumeText(old), volumeText(wanted), volumeEffect);
-  compare(`${path}.initCommands`, ...commandTexts(old.initCommands, wanted.initCommands), 'replace');
-  compareSettings(`${path}.engine`, old.engine, wanted.engine, compare);
-  compareSettings(`${path}.sysctls`, old.sysctls, wanted.sysctls, compare);
-  const [served, serves] = [old, wanted].map(({ servesRoles }) => (servesRoles ? 'served' : 'not served'));
+  const volumeEffect = proposed.allocation.kind === 'size' ? 'replace' : 'deploy';
+  compare(`${path}.volume`, volumeText(old), volumeText(proposed), volumeEffect);
+  compare(`${path}.initCommands`, ...commandTexts(old.initCommands, proposed.initCommands), 'replace');
+  compareSettings(`${path}.engine`, old.engine, proposed.engine, compare);
+  compareSettings(`${path}.sysctls`, old.sysctls, proposed.sysctls, compare);
+  const [served, serves] = [old, proposed].map(({ servesRoles }) => (servesRoles ? 'served' : 'not served'));
   if (served !== serves) compare(`${path}.roles`, `${served}`, `${serves} (needs new machines)`, 'replace');
-  compare(`${path}.labels`, labelsText(old.labels), labelsText(wanted.labels), 'in-place');
-  compare(`${path}.workloads`, String(old.workloads), String(wanted.workloads), 'in-place');
+  compare(`${path}.labels`, labelsText(old.labels), labelsText(proposed.labels), 'in-place');
+  compare(`${path}.workloads`, String(old.workloads), String(proposed.workloads), 'in-place');
   for (const field of UPDATE_FIELDS) {
-    compare(`${path}.update.${field}`, updateText(old.update, field), updateText(wanted.update, field), 'none');
+    compare(`${path}.update.${field}`, updateText(old.update, field), updateText(proposed.update, field), 'none');
   }
 }
 
@@ -100,11 +105,11 @@ type FlavorTexts = ReturnType<typeof flavorTexts>;
  * Compares a group's own software (flavors) before and after a change. Changed files need only new machines, but other
  * open ports or readable secrets need `cdk deploy`.
  */
-function compareFlavors(path: string, old: FlavorTexts, wanted: FlavorTexts, compare: Compare): void {
-  const isChanged = old.names === wanted.names && old.softwareHash !== wanted.softwareHash;
-  compare(`${path}.flavors`, old.names, wanted.names + (isChanged ? ' (changed)' : ''), 'replace');
-  compare(`${path}.ports`, old.ports, wanted.ports, 'deploy');
-  compare(`${path}.secrets`, old.secrets, wanted.secrets, 'deploy');
+function compareFlavors(path: string, old: FlavorTexts, proposed: FlavorTexts, compare: Compare): void {
+  const isChanged = old.names === proposed.names && old.softwareHash !== proposed.softwareHash;
+  compare(`${path}.flavors`, old.names, proposed.names + (isChanged ? ' (changed)' : ''), 'replace');
+  compare(`${path}.ports`, old.ports, proposed.ports, 'deploy');
+  compare(`${path}.secrets`, old.secrets, proposed.secrets, 'deploy');
 }
 
 function flavorTexts(spec: ClusterSpec, name: string, { flavors, softwareHash }: GroupSpec) {
@@ -125,12 +130,12 @@ function portText({ from, to, protocol, source }: PortRule): string {
 function compareSettings(
   path: string,
   old: Readonly<Record<string, unknown>>,
-  wanted: Readonly<Record<string, unknown>>,
+  proposed: Readonly<Record<string, unknown>>,
   compare: Compare,
 ): void {
-  for (const key of [...new Set([...Object.keys(old), ...Object.keys(wanted)])].sort()) {
-    if (canonicalJson(old[key]) === canonicalJson(wanted[key])) continue;
-    const [from, to] = [settingText(old[key]), settingText(wanted[key])];
+  for (const key of [...new Set([...Object.keys(old), ...Object.keys(proposed)])].sort()) {
+    if (canonicalJson(old[key]) === canonicalJson(proposed[key])) continue;
+    const [from, to] = [settingText(old[key]), settingText(proposed[key])];
     compare(`${path}.${key}`, from, from === to ? `${to} (changed)` : to, 'replace');
   }
 }
@@ -142,13 +147,13 @@ function settingText(value: unknown): string {
   return typeof value === 'object' && value !== null ? listText(Object.keys(value).sort()) : String(value);
 }
 
-function compareAllocation(path: string, old: GroupSpec, wanted: GroupSpec, compare: Compare): void {
-  const [from, to] = [old.allocation, wanted.allocation];
+function compareAllocation(path: string, old: GroupSpec, proposed: GroupSpec, compare: Compare): void {
+  const [from, to] = [old.allocation, proposed.allocation];
   if (from.kind === 'size' && to.kind === 'size') {
     compare(`${path}.allocation.size`, sizeText(from), sizeText(to), 'count');
     return;
   }
-  compare(`${path}.allocation`, allocationText(old), allocationText(wanted), 'deploy');
+  compare(`${path}.allocation`, allocationText(old), allocationText(proposed), 'deploy');
 }
 
 interface GroupImage {
@@ -160,17 +165,17 @@ interface GroupImage {
  * Compares a group's field `ami` and the exact AMI ID that it resolves to, before and after a change. Either can change
  * without the other.
  */
-function compareImage(path: string, old: GroupImage, wanted: GroupImage, compare: Compare): void {
+function compareImage(path: string, old: GroupImage, proposed: GroupImage, compare: Compare): void {
   const from = `${amiText(old.group.ami)} (${old.image?.imageId ?? 'not pinned'})`;
-  const to = `${amiText(wanted.group.ami)} (${wanted.image?.imageId ?? 'not pinned'})`;
+  const to = `${amiText(proposed.group.ami)} (${proposed.image?.imageId ?? 'not pinned'})`;
   const same =
-    old.image?.imageId === wanted.image?.imageId &&
-    old.image?.rootDeviceName === wanted.image?.rootDeviceName &&
-    old.group.ami.docker === wanted.group.ami.docker;
+    old.image?.imageId === proposed.image?.imageId &&
+    old.image?.rootDeviceName === proposed.image?.rootDeviceName &&
+    old.group.ami.docker === proposed.group.ami.docker;
   compare(`${path}.ami`, from, to, same ? 'none' : 'replace');
 }
 
-function namesOf(before: Declared, after: Declared): readonly string[] {
+function listGroupNames(before: Declared, after: Declared): readonly string[] {
   return [...new Set([...Object.keys(before.spec.groups), ...Object.keys(after.spec.groups)])].sort();
 }
 
@@ -187,9 +192,9 @@ function emailText({ spec }: Declared): string {
 /** Describes the `ingress` setting, such as `a load balancer for example.com (zone Z0123456789ABC)`. */
 function ingressText({ spec: { ingress } }: Declared): string {
   if (ingress === undefined) return ABSENT;
-  const domains = domainsOf(ingress).map((one) => {
-    const { domain, zone, certificate, apex = false } = one;
-    const redirect = redirectOf(one);
+  const domains = domainsOf(ingress).map((domainSpec) => {
+    const { domain, zone, certificate, apex = false } = domainSpec;
+    const redirect = redirectOf(domainSpec);
     const details = [
       zone === undefined ? `certificate ${certificate}` : `zone ${zone}`,
       ...(apex ? ['apex'] : []),
@@ -200,7 +205,7 @@ function ingressText({ spec: { ingress } }: Declared): string {
   return domains.length === 0 ? 'a load balancer' : `a load balancer for ${domains.join(', ')}`;
 }
 
-function summary(group: GroupSpec): string {
+function summarizeGroup(group: GroupSpec): string {
   return `${group.flavor}, ${allocationText(group)}`;
 }
 
@@ -225,12 +230,12 @@ function listText(values: readonly string[]): string {
 }
 
 /** Describes commands only by their number, because changes are logged and a command may contain a secret. */
-function commandTexts(old: readonly string[], wanted: readonly string[]): readonly [from: string, to: string] {
+function commandTexts(old: readonly string[], proposed: readonly string[]): readonly [from: string, to: string] {
   const count = ({ length }: readonly string[]): string =>
     length === 0 ? ABSENT : `${length} ${length === 1 ? 'command' : 'commands'}`;
-  const changed = wanted.flatMap((command, index) => (command === old[index] ? [] : [String(index + 1)]));
+  const changed = proposed.flatMap((command, index) => (command === old[index] ? [] : [String(index + 1)]));
   const which = changed.length === 0 ? '' : ` (new or changed: ${shortList(changed)})`;
-  return [count(old), count(wanted) + which];
+  return [count(old), count(proposed) + which];
 }
 
 function labelsText(labels: Readonly<Record<string, string>>): string {

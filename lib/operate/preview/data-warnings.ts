@@ -22,14 +22,17 @@ import { windowText } from '../../spec/settings/disks.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { ChangeRefusal, DataAtRisk, HomePause, NextRefresh } from './change-preview.ts';
 
-/** The machines that must give up their tasks before the cluster matches `swarm.yaml`. */
+/**
+ * Lists the machines that the controller must drain before the cluster matches `swarm.yaml`: those that it replaces or
+ * removes, and managers that should no longer run services.
+ */
 export function machinesToDrain(cluster: Cluster): readonly InstanceSeen[] {
   const { machines, surplus, instances, formerIds } = cluster;
   const changed = machines.filter((machine) => {
     const isFreed = staysDrained(cluster, machine) && cluster.nodesOf(machine).some(takesTasks);
     return isFreed || isOutdated(machine) || hasMachineOrder(cluster, machine.instance.id, 'replace');
   });
-  const former = instances.filter((one) => isLive(one) && formerIds.includes(one.logicalId ?? ''));
+  const former = instances.filter((candidate) => isLive(candidate) && formerIds.includes(candidate.logicalId ?? ''));
   return [...[...changed, ...surplus].map(({ instance }) => instance), ...former];
 }
 
@@ -49,8 +52,10 @@ export function dataAtRisk(
   if (nodes.length === 0 || isAlone) return undefined;
   const { volumes: all, isComplete } = surveyLocalData(cluster);
   const endsVolumes = !keepsMachines && machines.some(({ logicalId }) => logicalId === undefined);
-  const own = findLocalDataOn(cluster, machines).filter(({ instanceIds }) => endsVolumes || instanceIds.length > 0);
-  const volumes = [...own, ...all.filter(({ isGlobal }) => isGlobal && endsVolumes)];
+  const volumesOnMachines = findLocalDataOn(cluster, machines).filter(
+    ({ instanceIds }) => endsVolumes || instanceIds.length > 0,
+  );
+  const volumes = [...volumesOnMachines, ...all.filter(({ isGlobal }) => isGlobal && endsVolumes)];
   const risks = [...volumes.map(describeLocalVolume), ...(isComplete ? [] : [UNKNOWN_LOCAL_DATA])];
   if (risks.length === 0) return undefined;
   return { volumes: volumes.map(({ volume }) => volume), risks, remedy: adviseOnLocalData(volumes) };
@@ -61,8 +66,8 @@ export function dataAtRisk(
  */
 export function homePauses(cluster: Cluster, machines: readonly InstanceSeen[]): readonly HomePause[] {
   const use = volumeUseOf(cluster);
-  const homes = [...new Set(machines.flatMap(({ logicalId }) => logicalId ?? []))].sort(compareText);
-  return homes.flatMap((home) => {
+  const fixedIps = [...new Set(machines.flatMap(({ logicalId }) => logicalId ?? []))].sort(compareText);
+  return fixedIps.flatMap((home) => {
     const volumes = volumesAt(cluster.records, home);
     const users = use?.services.filter(({ wishes }) => wishes.some(({ volume }) => volumes.includes(volume))) ?? [];
     const services = users.map(({ name }) => name).sort(compareText);
@@ -84,7 +89,7 @@ export function nextRefreshes(cluster: Cluster): readonly NextRefresh[] {
   return cluster.groups.flatMap((group): NextRefresh[] => {
     const due = imageExpiry(cluster, group);
     if (due === undefined || !canReplaceMachines(group)) return [];
-    const machines = cluster.instances.filter((one) => one.group === group.name && isLive(one));
+    const machines = cluster.instances.filter((candidate) => candidate.group === group.name && isLive(candidate));
     const hasData = findLocalDataOn(cluster, machines).length > 0;
     const hold = hasData ? findRefreshRefusal(cluster, group) : findHeldRefresh(cluster, group);
     const pauses = homePauses(cluster, machines);

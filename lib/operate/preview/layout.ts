@@ -7,7 +7,10 @@ import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { ChangePreview, GroupLayout } from './change-preview.ts';
 
-/** The zones and the processors of the machines after a change, and the risks of the change. */
+/**
+ * Lists each group's availability zones and processor after a change of `swarm.yaml`, and warns of the change's risks,
+ * such as another processor or fewer backups.
+ */
 export function describeLayout(
   before: CommittedSpec,
   { spec, deployment }: CommittedSpec,

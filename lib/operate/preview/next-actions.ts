@@ -3,7 +3,10 @@ import type { Action } from '../../controller/plan/action.ts';
 import { describeAction, isBookkeeping, subjectOf } from '../../controller/plan/action-table.ts';
 import type { NextAction } from './change-preview.ts';
 
-/** Lists the plan's actions for people. It merges equal actions and leaves out those that only write records. */
+/**
+ * Describes for people the actions that the controller would take next. Equal actions are merged, and those that only
+ * write the controller's own records are left out.
+ */
 export function nextActions(actions: readonly Action[]): readonly NextAction[] {
   const alike = new Map<string, { readonly first: Action; readonly subjects: string[] }>();
   for (const action of actions) {

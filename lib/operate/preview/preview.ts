@@ -48,9 +48,9 @@ export function previewChange({
   const blocked = blockingRefusals(cluster);
   const impossible = [...refused, ...changeRefusals(changes), ...homeRefusals(before, cluster)];
   const { actions, held, waiting } = impossible.length > 0 ? NOTHING : plan(cluster);
-  const future = blocked.length > 0 ? undefined : runForecast(createClusterModel(cluster, before));
-  const steps = future === undefined ? [] : summarizeForecast(cluster, future, changes);
-  const outage = future && awaitedOutage(cluster, future);
+  const forecast = blocked.length > 0 ? undefined : runForecast(createClusterModel(cluster, before));
+  const steps = forecast === undefined ? [] : summarizeForecast(cluster, forecast, changes);
+  const outage = forecast && awaitedOutage(cluster, forecast);
   return {
     changes,
     steps,
@@ -58,7 +58,7 @@ export function previewChange({
     held,
     waiting,
     ...countMachines(steps),
-    refused: [...blocked, ...impossible, ...(future === undefined ? [] : finalRefusals(cluster, future))],
+    refused: [...blocked, ...impossible, ...(forecast === undefined ? [] : finalRefusals(cluster, forecast))],
     ...(outage && { outage }),
     ...(changes.length > 0 && describeLayout(before, after)),
     ...previewVolumes(cluster),
@@ -84,11 +84,11 @@ function countMachines(
 ): Pick<ChangePreview, 'replaced' | 'launched' | 'ended' | 'inPlace'> {
   const sum = (kind: PreviewStep['what']): number =>
     steps.filter(({ what }) => what === kind).reduce((total, { count: number }) => total + number, 0);
-  // The same running machines of a group can both get new labels and be drained. So each group counts with its largest
-  // such step, and no machine counts twice.
-  const changed = new Map<string, number>();
+  // For each group, the number of machines that change while they run. The same machines can both get new labels and be
+  // drained, so only the larger of those two steps counts.
+  const inPlaceCountByGroup = new Map<string, number>();
   for (const { what, subject, count: number } of steps)
-    if (what === 'settings') changed.set(subject, Math.max(number, changed.get(subject) ?? 0));
-  const inPlace = [...changed.values()].reduce((total, number) => total + number, 0);
+    if (what === 'settings') inPlaceCountByGroup.set(subject, Math.max(number, inPlaceCountByGroup.get(subject) ?? 0));
+  const inPlace = [...inPlaceCountByGroup.values()].reduce((total, number) => total + number, 0);
   return { replaced: sum('replace'), launched: sum('launch'), ended: sum('end'), inPlace };
 }

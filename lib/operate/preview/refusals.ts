@@ -7,7 +7,10 @@ import { windowText } from '../../spec/settings/disks.ts';
 import type { AwaitedOutage, ChangeRefusal, FieldChange } from './change-preview.ts';
 import type { Forecast } from './forecast/forecast.ts';
 
-/** Changes that the controller can't make: they need other AWS resources, or another Swarm. */
+/**
+ * Refuses the changed fields of `swarm.yaml` that the controller can't apply, because they need `cdk deploy` or a new
+ * cluster.
+ */
 export function changeRefusals(changes: readonly FieldChange[]): readonly ChangeRefusal[] {
   return changes.flatMap(({ path, from, to, effect }) => {
     const what = `${path}: ${from} → ${to}`;
@@ -26,7 +29,10 @@ export function changeRefusals(changes: readonly FieldChange[]): readonly Change
   });
 }
 
-/** The reasons why the controller makes no changes at all. */
+/**
+ * Refuses every change of `swarm.yaml` while the cluster is being deleted, or while its Swarm is being rebuilt from one
+ * manager (a recovery).
+ */
 export function blockingRefusals({ records, committed }: Cluster): readonly ChangeRefusal[] {
   const what = `all changes of ${committed.spec.cluster}`;
   if (records.mode === 'removing') {

@@ -16,13 +16,13 @@ type Named<T> = Readonly<Record<string, T>> | undefined;
 
 function compare<T>(
   section: string,
-  [old = {}, wanted = {}]: readonly [Named<T>, Named<T>],
-  describe: (one: T, name: string) => string,
+  [old = {}, proposed = {}]: readonly [Named<T>, Named<T>],
+  describe: (entry: T, name: string) => string,
 ): readonly FieldChange[] {
-  return [...new Set([...Object.keys(old), ...Object.keys(wanted)])].sort().flatMap((name) => {
-    if (canonicalJson(old[name]) === canonicalJson(wanted[name])) return [];
-    const textOf = (one: T | undefined): string => (one === undefined ? '-' : describe(one, name));
-    const [from, to] = [textOf(old[name]), textOf(wanted[name])];
+  return [...new Set([...Object.keys(old), ...Object.keys(proposed)])].sort().flatMap((name) => {
+    if (canonicalJson(old[name]) === canonicalJson(proposed[name])) return [];
+    const describeEntry = (entry: T | undefined): string => (entry === undefined ? '-' : describe(entry, name));
+    const [from, to] = [describeEntry(old[name]), describeEntry(proposed[name])];
     return [{ path: `${section}.${name}`, from, to: from === to ? `${to} (changed)` : to, effect: 'deploy' }];
   });
 }

@@ -15,11 +15,14 @@ import { actionsOfKind, type Forecast } from './forecast/forecast.ts';
  */
 interface Outcome {
   readonly subject: string;
-  /** The subject's group, or `undefined` if the group is no longer declared. */
+  /**
+   * The group to which the launched and terminated machines belong, or `undefined` if `swarm.yaml` no longer declares
+   * it.
+   */
   readonly group: Group | undefined;
   launched: number;
   readonly ended: InstanceSeen[];
-  /** Why the planner terminates the last of the `ended` machines. */
+  /** The controller's reason for terminating the last machine in `ended`. */
   reason: string;
 }
 
@@ -38,13 +41,13 @@ export function summarizeForecast(
   const steps = outcomes.flatMap((outcome, index): readonly PreviewStep[] => {
     const { subject, group, ended } = outcome;
     if (group?.spec.allocation.kind === 'size') {
-      const why = whyReplaced(cluster, { ...outcome, group }, changes);
-      return sizedSteps(cluster, { ...outcome, group, alike: forecast.alike.get(subject) ?? 0 }, why);
+      const why = explainReplacement(cluster, { ...outcome, group }, changes);
+      return buildSizedGroupSteps(cluster, { ...outcome, group, alike: forecast.alike.get(subject) ?? 0 }, why);
     }
     if (group === undefined || !sortedLogicalIdsOf(group.spec).includes(subject)) return [removalStep(outcome)];
     if (ended.length === 0) return [launchStep(cluster, subject)];
     const isFirst = outcomes.findIndex((other) => other.group === group && other.ended.length > 0) === index;
-    const why = whyReplaced(cluster, { ...outcome, group }, changes);
+    const why = explainReplacement(cluster, { ...outcome, group }, changes);
     return replacementSteps(forecast, { ...outcome, group }, { why, isFirst });
   });
   return [...inPlaceSteps(cluster, forecast, outcomes), ...steps].filter(({ count }) => count > 0);
@@ -93,8 +96,8 @@ function replacementSteps(
 function collectOutcomes({ groups, instancesById }: Cluster, { actions, model }: Forecast): readonly Outcome[] {
   const outcomes = new Map<string, Outcome>();
   const machines = new Map(model.cluster.instances.map((instance) => [instance.id, instance]));
-  const outcomeOf = (name = '', subject = name): Outcome => {
-    const group = groups.find((one) => one.name === name);
+  const findOrAddOutcome = (name = '', subject = name): Outcome => {
+    const group = groups.find((candidate) => candidate.name === name);
     const outcome = outcomes.get(subject) ?? { subject, group, launched: 0, ended: [], reason: '' };
     outcomes.set(subject, outcome);
     return outcome;
@@ -102,13 +105,13 @@ function collectOutcomes({ groups, instancesById }: Cluster, { actions, model }:
   for (const action of actions) {
     if (action.kind === 'launch') {
       const { order, group } = action;
-      if (order.kind === 'interface') outcomeOf(group, order.logicalId).launched += 1;
-      else outcomeOf(group).launched += order.count;
+      if (order.kind === 'interface') findOrAddOutcome(group, order.logicalId).launched += 1;
+      else findOrAddOutcome(group).launched += order.count;
     }
     for (const id of action.kind === 'terminate' ? action.instanceIds : []) {
       const [before, machine] = [instancesById.get(id), machines.get(id)];
       if (machine === undefined || (before !== undefined && !isLive(before))) continue;
-      const outcome = outcomeOf(machine.group, machine.logicalId);
+      const outcome = findOrAddOutcome(machine.group, machine.logicalId);
       outcome.ended.push(machine);
       outcome.reason = action.reason;
     }
@@ -128,7 +131,7 @@ function handsOver({ actions, model }: Forecast, logicalId: string): boolean {
   );
 }
 
-function whyReplaced(
+function explainReplacement(
   cluster: Cluster,
   { group, ended, reason }: DeclaredOutcome,
   changes: readonly FieldChange[],
@@ -137,21 +140,26 @@ function whyReplaced(
   if (ordered !== undefined) return whyOrdered(cluster, { group, instance: ordered });
   if (!ended.some((instance) => isOutdated({ group, instance })))
     return group.spec.allocation.kind === 'size' ? 'its removal has already begun' : reason;
-  const own = changes.filter(({ path, effect }) => effect === 'replace' && path.startsWith(`groups.${group.name}.`));
-  if (own.length === 0) return 'its configuration is outdated';
-  return own.map(({ path, from, to }) => `${path.split('.').slice(2).join('.')} ${from} → ${to}`).join(', ');
+  const replacingChanges = changes.filter(
+    ({ path, effect }) => effect === 'replace' && path.startsWith(`groups.${group.name}.`),
+  );
+  if (replacingChanges.length === 0) return 'its configuration is outdated';
+  return replacingChanges
+    .map(({ path, from, to }) => `${path.split('.').slice(2).join('.')} ${from} → ${to}`)
+    .join(', ');
 }
 
-function sizedSteps(
+function buildSizedGroupSteps(
   cluster: Cluster,
   { group, subject, launched, ended, alike }: DeclaredOutcome & { readonly alike: number },
   why: string,
 ): readonly PreviewStep[] {
-  const sized = cluster.sizedGroups.find((one) => one.group === group);
+  const sized = cluster.sizedGroups.find((candidate) => candidate.group === group);
   if (sized === undefined) return [];
   const { size, live, ceiling } = sized;
   const replaced = Math.min(launched, ended.length);
-  // During a rollout, machines above the declared size are not surplus: they already replace old ones.
+  // Counts the machines that already have the new configuration. While a group's machines are being replaced, new ones
+  // above the declared size are not surplus, because they take over from old ones.
   const fresh = live.filter((instance) => !isOutdated({ group, instance })).length;
   const successors = Math.max(0, Math.min(ceiling - size, live.length - size, fresh));
   const surplus = ended.slice(0, Math.max(0, ended.length - replaced - successors)).map(({ id }) => id);
@@ -162,8 +170,8 @@ function sizedSteps(
     `each new machine must be healthy for ${group.spec.update.healthySeconds} s`,
   ].join(', ');
   const tooFew = `${live.length} of ${size} machines exist`;
-  // The simulation knows no local volumes, so it may remove a machine that the real controller keeps for its data. If
-  // there is local data, the real choice of machines is shown.
+  // If there are local Docker volumes, the preview names the machines that the real controller would remove. The
+  // simulation knows no local volumes, so it may choose a machine that the real controller keeps for its data.
   const hasData = surveyLocalData(cluster).volumes.length > 0 && sized.leaving.length === surplus.length;
   const first = hasData ? sized.leaving.map(({ instance }) => instance.id) : surplus;
   const tooMany = `${live.length} machines exist, but the size is ${size}; drained first: ${shortList(first)}`;
@@ -174,7 +182,10 @@ function sizedSteps(
   ];
 }
 
-/** Changes without new machines: new labels, and managers that stop or start to run services. */
+/**
+ * Makes the preview's steps that need no new machines: nodes get new labels, and managers stop or start running
+ * services.
+ */
 function inPlaceSteps(
   { groups, committed }: Cluster,
   { actions, model }: Forecast,

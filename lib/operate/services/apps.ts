@@ -29,14 +29,14 @@ export function appOverviews(
   const deployed = events.filter(({ name }) => name === 'deploy').sort((a, b) => b.subject.length - a.subject.length);
   const byStack = Map.groupBy(services, ({ name }) => deployed.find(({ subject }) => name.startsWith(`${subject}_`)));
   return [...byStack]
-    .map(([event, own]): AppOverview => {
-      const disks = volumes.filter(({ name }) => own.some((service) => service.volumes.includes(name)));
+    .map(([event, stackServices]): AppOverview => {
+      const disks = volumes.filter(({ name }) => stackServices.some((service) => service.volumes.includes(name)));
       const times = disks.flatMap(({ backedUpAt }) => backedUpAt ?? []);
       const at = times.length < disks.length ? undefined : Math.min(...times);
       const restored = event && restoredStacks.find((one) => one.stack === event.subject && one.at >= event.at);
       return {
         stack: event?.subject,
-        urls: [...new Set(own.flatMap(({ urls }) => urls))],
+        urls: [...new Set(stackServices.flatMap(({ urls }) => urls))],
         release: restored ? restored.release : event?.release && { ...event.release, at: event.at },
         backup: disks.length === 0 ? undefined : { at, isOverdue: disks.some((disk) => disk.isBackupOverdue) },
       };

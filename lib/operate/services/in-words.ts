@@ -30,7 +30,8 @@ export function alarmInWords({
 const RUNNING: ReadonlySet<ServiceOverview['condition']> = new Set(['healthy', 'scheduled', 'done']);
 
 /**
- * Returns the services' trouble or `all services run`, or `undefined` if neither is certain, as with a stopped service.
+ * Sums up all services for a headline, such as `2 services in trouble` or `all services run`. Returns `undefined` if no
+ * service is in trouble but not all are known to run, for example because one is stopped.
  */
 export function verdictOnServices(
   services: ServicesOverview,
@@ -56,9 +57,9 @@ export function servicesInWords(
   }
   if (unknown !== undefined) return `unknown: ${unknown}`;
   if (total === undefined) return list.length === 0 ? undefined : "at the controller's last check";
-  const groups = Map.groupBy(list, (one) => {
-    if (!isInTrouble(one)) return one.condition;
-    return one.isWatched ? 'in trouble' : 'failing without messages';
+  const groups = Map.groupBy(list, (service) => {
+    if (!isInTrouble(service)) return service.condition;
+    return service.isWatched ? 'in trouble' : 'failing without messages';
   });
   const parts = [...groups].map(([word, { length }]) => `${length} ${word}`);
   return [...parts, ...(total > list.length ? [`${total - list.length} not listed`] : [])].join(', ') || undefined;
@@ -72,8 +73,8 @@ export function deploymentInWords({ at, why }: FailedDeployment, now: number): s
 export function newsInWords({ condition, why, since, isWatched }: ServiceOverview, now: number): string | undefined {
   if (condition === 'recovering') return 'works again';
   if (why === undefined) return undefined;
-  const long = since === undefined ? '' : ` for ${formatAge(now - since)}`;
-  return `${condition}${long}: ${why}${isWatched ? '' : '; no mail is sent, because of its label everswarm.notify'}`;
+  const duration = since === undefined ? '' : ` for ${formatAge(now - since)}`;
+  return `${condition}${duration}: ${why}${isWatched ? '' : '; no mail is sent, because of its label everswarm.notify'}`;
 }
 
 /** Names an app by its stack. The services without a known stack are called `app`, or `others` beside known stacks. */

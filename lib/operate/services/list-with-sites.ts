@@ -25,7 +25,9 @@ export async function listWithSites(
     outcomes = await runner.run(request);
     // An older cluster's SSM document refuses the parameters that name the URLs to test. It is then run again without
     // them, and only lists the services.
-    const isOlder = [...outcomes.values()].some((one) => one.kind === 'failed' && one.code === 'InvalidParameters');
+    const isOlder = [...outcomes.values()].some(
+      (outcome) => outcome.kind === 'failed' && outcome.code === 'InvalidParameters',
+    );
     return isOlder ? await runner.run({ ...request, parameters: {} }) : outcomes;
   };
   let list: Sighting<ServiceList> = { seen: false, reason: 'no manager is running' };

@@ -17,7 +17,7 @@ function concerns({ service, victims }: ServiceWarning, name: string): boolean {
 export async function readWarnings({ store }: Operator, names: readonly string[]): Promise<readonly ServiceWarning[]> {
   try {
     const { records } = await store.load();
-    return activeWarnings(records.watch?.warnings).filter((one) => names.some((name) => concerns(one, name)));
+    return activeWarnings(records.watch?.warnings).filter((warning) => names.some((name) => concerns(warning, name)));
   } catch (error) {
     if (isAwsError(error)) return [];
     throw error;
@@ -26,8 +26,8 @@ export async function readWarnings({ store }: Operator, names: readonly string[]
 
 /** Builds the field `warnings` of a service for `-o json`. The field is left out if there are no warnings. */
 export function warningData(warnings: readonly ServiceWarning[], name: string) {
-  const own = warnings.filter((one) => concerns(one, name));
-  return own.length === 0
+  const serviceWarnings = warnings.filter((warning) => concerns(warning, name));
+  return serviceWarnings.length === 0
     ? {}
-    : { warnings: own.map(({ kind, service, why, remedy }) => ({ kind, service, why, remedy })) };
+    : { warnings: serviceWarnings.map(({ kind, service, why, remedy }) => ({ kind, service, why, remedy })) };
 }

@@ -3,13 +3,19 @@ import { DAY, type Timestamp } from '../../base/time.ts';
 import { findActiveSetbacks } from '../backups/setbacks.ts';
 import type { ClusterSituation } from '../situation.ts';
 
-/** A stack that a restore of the Swarm has set back, and that has had no deployment since. */
+/**
+ * A stack that a restore of the Swarm from backups has reverted to an older release, and that has not been deployed
+ * since.
+ */
 export interface RestoredStack {
   readonly stack: string;
   /** When the restore was requested. */
   readonly at: Timestamp;
   readonly release: StackSetback['returnsTo'];
-  /** What the restore has done to the stack, as a clause. */
+  /**
+   * What the restore has done to the stack, such as `the restore of the Swarm has removed it, because it is newer than
+   * the backup`.
+   */
   readonly why: string;
   /** The command that brings the stack up to date again. */
   readonly next: string;
@@ -21,7 +27,10 @@ export interface RestoredStack {
  */
 const FORGET_EMPTY_STACK_AFTER = 3 * DAY;
 
-/** Finds the stacks that a restore has set back. `isGone` says whether a stack certainly has no services. */
+/**
+ * Finds the stacks that a restore of the Swarm from backups has reverted, and that have not been deployed since.
+ * @param isGone says whether a stack certainly has no services
+ */
 export function findRestoredStacks(
   { cluster, stacks = [] }: Pick<ClusterSituation, 'cluster' | 'stacks'>,
   isGone: (stack: string) => boolean,

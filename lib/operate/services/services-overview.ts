@@ -26,7 +26,10 @@ export interface ServicesOverview {
   readonly list: readonly ServiceOverview[];
   /** The stacks whose last deployment has failed, the newest first. Left out if there are none. */
   readonly failedDeployments?: readonly FailedDeployment[];
-  /** The stacks that a restore of the Swarm has set back. The field is left out if there are none. */
+  /**
+   * The stacks that a restore of the Swarm from backups has reverted to an older release. The field is left out if
+   * there are none.
+   */
   readonly restoredStacks?: readonly RestoredStack[];
 }
 
@@ -35,7 +38,10 @@ export interface FailedDeployment {
   readonly at: Timestamp;
   /** How the deployment failed, such as `release 4 failed at shop_web (by ana@laptop)`. */
   readonly why: string;
-  /** The command that brings the stack back if the deployment has left it down, or else one that says more. */
+  /**
+   * The command to suggest after the failed deployment: one that brings the stack back if a service is in trouble, and
+   * otherwise `everswarm releases`.
+   */
   readonly next: string;
 }
 
@@ -76,7 +82,7 @@ export interface ServiceOverview {
    * the services.
    */
   readonly lastKnown?: Pick<ServiceHealth, 'running' | 'wanted'>;
-  /** What is wrong, as a clause. It has no text from containers. */
+  /** What is wrong with the service, such as `0 of 2 tasks run`. It never quotes text from containers. */
   readonly why: string | undefined;
   /** The cause of the trouble, if the service is down or failing. */
   readonly cause?: ServiceCause;
@@ -87,13 +93,16 @@ export interface ServiceOverview {
   readonly explainedBy?: string;
   /** When the service's trouble began, if the controller has seen it. */
   readonly since: Timestamp | undefined;
-  /** The command that says more about the service's trouble. */
+  /** The `everswarm` command to suggest for finding out why the service is in trouble. */
   readonly next: string | undefined;
   readonly isJob?: true;
   /** False if the service's label `everswarm.notify` turns notifications off. */
   readonly isWatched: boolean;
   readonly urls: readonly string[];
-  /** The service's volumes that have disks, and its local volumes whose data matters. */
+  /**
+   * The names of the service's volumes that have EBS disks, and of its local Docker volumes whose loss Everswarm warns
+   * about.
+   */
   readonly volumes: readonly string[];
 }
 
@@ -108,8 +117,8 @@ export function servicesOverview(
   const all = listed?.services ?? [];
   // Each run of a cron job is a service whose name ends with its scheduled time in 12 digits. Those services are left
   // out of the list.
-  const own = all.filter(({ name, follows }) => follows !== 'clock' || !/-\d{12}$/.test(name));
-  const states = listServiceHealth(cluster, own);
+  const withoutJobRuns = all.filter(({ name, follows }) => follows !== 'clock' || !/-\d{12}$/.test(name));
+  const states = listServiceHealth(cluster, withoutJobRuns);
   const names = new Set(states.map(({ name }) => name));
   const isComplete = listed !== undefined && listed.services.length >= listed.total;
   // If the manager's list of services is incomplete, the troubled services that the controller remembers fill the gaps.
@@ -139,10 +148,10 @@ export function servicesOverview(
   const urls = new Map(ingress?.addresses?.map((one) => [one.service, one.urls]));
   const volumes = volumesByService(cluster);
   const known = listed === undefined ? cluster.records.watch?.known : undefined;
-  const earlier = new Map(known?.services.map((one) => [one.name, unknownService(cluster, one)]));
+  const earlier = new Map(known?.services.map((one) => [one.name, describeUnlistedService(cluster, one)]));
   const unknown = [...earlier.values()].filter(({ name }) => !judged.some((one) => one.name === name));
   return {
-    total: listed && listed.total - (all.length - own.length),
+    total: listed && listed.total - (all.length - withoutJobRuns.length),
     unknown: services?.seen === false ? services.reason : undefined,
     ...(known && { lastKnownAt: known.at }),
     list: [...judged, ...unknown]
@@ -166,7 +175,7 @@ function chooseNextCommand({ subject: stack, next }: EventRecord, services: read
   return next !== undefined && hasTrouble ? next : `everswarm releases ${stack}`;
 }
 
-function unknownService({ committed }: Cluster, known: KnownServices['services'][number]): ServiceOverview {
+function describeUnlistedService({ committed }: Cluster, known: KnownServices['services'][number]): ServiceOverview {
   const { name, running, wanted, address, volumes, sites = [] } = known;
   const { ingress } = committed.deployment;
   const urls = address && ingress ? formatServiceUrls(address, ingress) : sites;
@@ -236,13 +245,13 @@ function judgeWithoutSymptom(state: ServiceHealth): Pick<Verdict, 'condition' | 
 }
 
 /** For this long after a deployment, a service that lacks tasks counts as starting. */
-const TASKS_START = 10 * MINUTE;
+const TASK_START_TIME = 10 * MINUTE;
 /** For this long after a deployment, a service whose URL lacks healthy targets counts as starting. */
-const ADDRESS_OPENS = 2 * MINUTE;
+const URL_OPENING_TIME = 2 * MINUTE;
 
 function isStarting({ isStarting, unplaced, changedFor, visits }: ServiceHealth, { kind }: ServiceSymptom): boolean {
   // A URL that doesn't answer counts as starting only behind the load balancer, which needs several health checks to
   // notice a new task. A direct test request (`visits`) shows the present state.
-  if (kind === 'address') return visits === undefined && changedFor < ADDRESS_OPENS;
-  return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASKS_START;
+  if (kind === 'address') return visits === undefined && changedFor < URL_OPENING_TIME;
+  return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASK_START_TIME;
 }

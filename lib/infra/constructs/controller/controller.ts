@@ -62,7 +62,7 @@ export class Controller extends Construct {
       // The function mostly waits for answers. 512 MiB give it a third of a vCPU, which is enough to parse them.
       memorySize: 512,
       environment: { EVERSWARM_CLUSTER: props.spec.cluster, EVERSWARM_TABLE: props.tableName },
-      statements: [...controllerStatements(this, props), this.reportFailures()],
+      statements: [...controllerStatements(this, props), this.deadLetterStatement()],
       wildcards: controllerWildcards(this, props.network),
       logRetention: props.logRetention,
     });
@@ -97,7 +97,7 @@ export class Controller extends Construct {
    * invocations with that role.
    * Source: https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-retain-records.html
    */
-  private reportFailures(): iam.PolicyStatement {
+  private deadLetterStatement(): iam.PolicyStatement {
     return new iam.PolicyStatement({
       sid: 'Fail',
       actions: ['sqs:SendMessage'],

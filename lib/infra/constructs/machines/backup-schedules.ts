@@ -14,14 +14,14 @@ const HOURS = Array.from({ length: 24 }, (_, hour) => hour);
  */
 export function backupSchedules(scope: Construct, backup: DiskBackupSpec): CfnLifecyclePolicy.ScheduleProperty[] {
   const hours = HOURS.filter((hour) => hour % backupIntervalHours(backup) === 0);
-  const daily = { ...schedule(BACKUP_SCHEDULES.daily, hours, backup.keep), ...crossRegionCopyRule(scope, backup) };
+  const daily = { ...buildSchedule(BACKUP_SCHEDULES.daily, hours, backup.keep), ...crossRegionCopyRule(scope, backup) };
   if (backup.hourly === undefined) return [daily];
   const otherHours = HOURS.filter((hour) => !hours.includes(hour));
-  return [daily, schedule(BACKUP_SCHEDULES.hourly, otherHours, backup.hourly)];
+  return [daily, buildSchedule(BACKUP_SCHEDULES.hourly, otherHours, backup.hourly)];
 }
 
 /** A schedule that keeps the newest `count` snapshots. @param hours the hours of the day, in UTC */
-function schedule(name: string, hours: readonly number[], count: number): CfnLifecyclePolicy.ScheduleProperty {
+function buildSchedule(name: string, hours: readonly number[], count: number): CfnLifecyclePolicy.ScheduleProperty {
   return {
     name,
     // Each snapshot gets its volume's tags, because Everswarm finds backups by those tags.
@@ -38,7 +38,7 @@ function schedule(name: string, hours: readonly number[], count: number): CfnLif
 function crossRegionCopyRule(scope: Construct, backup: DiskBackupSpec): CfnLifecyclePolicy.ScheduleProperty {
   if (backup.copyTo === undefined) return {};
   // After a disaster, the same template is deployed in the Region of the copies, where it must not copy to itself.
-  const isThere = new CfnCondition(scope, 'InRegionOfCopies', {
+  const isRegionOfCopies = new CfnCondition(scope, 'InRegionOfCopies', {
     expression: Fn.conditionEquals(Aws.REGION, backup.copyTo),
   });
   const rule = {
@@ -49,6 +49,6 @@ function crossRegionCopyRule(scope: Construct, backup: DiskBackupSpec): CfnLifec
   };
   return {
     tagsToAdd: [{ key: TAG.region, value: Aws.REGION }],
-    crossRegionCopyRules: Fn.conditionIf(isThere.logicalId, Aws.NO_VALUE, [rule]),
+    crossRegionCopyRules: Fn.conditionIf(isRegionOfCopies.logicalId, Aws.NO_VALUE, [rule]),
   };
 }

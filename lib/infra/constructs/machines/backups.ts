@@ -32,10 +32,10 @@ export class SwarmBackups extends Construct {
     });
     const wildcards = [...backupWildcards(this), ...copyWildcards(this, spec)];
     acknowledgeWildcards(manage, wildcards);
-    const ofDisks = diskBackupOf(spec);
+    const diskBackup = diskBackupOf(spec);
     const declared = [
       ...declaredBackups(spec),
-      ...(ofDisks === undefined ? [] : [{ name: DISK_BACKUPS, backup: ofDisks }]),
+      ...(diskBackup === undefined ? [] : [{ name: DISK_BACKUPS, backup: diskBackup }]),
     ];
     if (declared.length === 0) return;
     const statements = [...lifecycleStatements(this, cluster), ...copyStatements(this, spec)];
@@ -57,7 +57,8 @@ export class SwarmBackups extends Construct {
           schedules: backupSchedules(this, backup),
         },
       });
-      // CloudFormation can't read a policy, so `--revert-drift` doesn't notice that somebody changed or deleted it.
+      // With `-c renew=true`, the lifecycle policy is created again. CloudFormation can't read such a policy, so
+      // `--revert-drift` doesn't notice that somebody changed or deleted it.
       renewIfAsked(policy);
     }
   }

@@ -20,7 +20,10 @@ export function repositoryArn(scope: Construct, cluster: string): string {
 
 export const PULL = ['ecr:BatchGetImage', 'ecr:GetDownloadUrlForLayer'];
 
-/** Lets a role sign in to ECR. The action supports no resource, and the token gives no rights of its own. */
+/**
+ * Lets an IAM role sign in to ECR. The statement needs the resource `*`, because the action supports no resource-level
+ * permissions. That is safe, because the token gives no rights of its own.
+ */
 export function signInStatements(): iam.PolicyStatement[] {
   return allow('SignInToEcr', ['ecr:GetAuthorizationToken'], ['*']);
 }

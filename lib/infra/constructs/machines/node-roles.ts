@@ -56,11 +56,11 @@ export class NodeRoles extends Construct {
     const pulls = flavor !== 'vanilla' || (hasSoftware && spec.registries.length > 0);
     const registries = pulls ? spec.registries : [];
     const statements = pulls ? registryStatements(this, spec) : [];
-    const own = findFlavorSecrets(
+    const flavorSecrets = findFlavorSecrets(
       spec,
       groups.map(([group]) => group),
     );
-    const secrets = secretStatements(this, 'Software', own);
+    const secrets = secretStatements(this, 'Software', flavorSecrets);
     const assumable = flavor !== 'vanilla' && hasRoles(spec) ? [serviceRolesArn(this, spec.cluster)] : [];
     const assume = allow('AssumeServiceRoles', ['sts:AssumeRole'], assumable);
     const name = CONSTRUCT_IDS[flavor];

@@ -29,13 +29,19 @@ export class RegistryList extends Construct {
   }
 }
 
-/** Lets a machine pull from the declared registries, and from the cluster's repository. */
+/**
+ * The IAM statements that let a machine pull images from the registries in `swarm.yaml`, and from the cluster's own ECR
+ * repository. They include reading the registries' credentials.
+ */
 export function registryStatements(
   scope: Construct,
   { cluster, registries }: Pick<ClusterSpec, 'cluster' | 'registries'>,
 ): iam.PolicyStatement[] {
-  const hasOwn = registries.some(({ host }) => host === OWN_ECR);
-  const repositories = [...repositoryArns(scope, registries), ...(hasOwn ? [] : [repositoryArn(scope, cluster)])];
+  const declaresOwnEcr = registries.some(({ host }) => host === OWN_ECR);
+  const repositories = [
+    ...repositoryArns(scope, registries),
+    ...(declaresOwnEcr ? [] : [repositoryArn(scope, cluster)]),
+  ];
   const secrets = registries.flatMap(({ secret }) => secret ?? []);
   const parameters = registries.flatMap(({ parameter }) => parameter ?? []);
   return [
@@ -57,8 +63,10 @@ export function registryWildcards(scope: Construct, { registries }: Pick<Cluster
 
 function repositoryArns(scope: Construct, registries: readonly RegistrySpec[]): string[] {
   return registries.flatMap(({ host }) => {
-    const place = host === OWN_ECR ? {} : ecrRegistryOf(host);
-    if (place === undefined) return [];
-    return [Stack.of(scope).formatArn({ service: 'ecr', ...place, resource: 'repository', resourceName: '*' })];
+    const accountAndRegion = host === OWN_ECR ? {} : ecrRegistryOf(host);
+    if (accountAndRegion === undefined) return [];
+    return [
+      Stack.of(scope).formatArn({ service: 'ecr', ...accountAndRegion, resource: 'repository', resourceName: '*' }),
+    ];
   });
 }

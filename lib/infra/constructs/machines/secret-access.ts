@@ -4,7 +4,10 @@ import type { Construct } from 'constructs';
 import type { SecretReferences } from '../../../spec/flavors/secret-references.ts';
 import { parameterArn } from '../policies/arns.ts';
 
-/** Lets a role read these secrets. @param purpose a part of the statements' ids */
+/**
+ * The IAM statements that let a role read these secrets from Secrets Manager and Parameter Store.
+ * @param purpose a word for the statements' IDs: `Registry` gives `ReadRegistrySecrets`
+ */
 export function secretStatements(
   scope: Construct,
   purpose: string,
@@ -24,7 +27,10 @@ export function secretStatements(
   ];
 }
 
-/** A statement for these resources, or none if there are none. */
+/**
+ * An IAM statement that allows these actions on these resources. Returns no statement if there are no resources,
+ * because IAM refuses a statement without any.
+ */
 export function allow(sid: string, actions: string[], resources: string[]): iam.PolicyStatement[] {
   return resources.length === 0 ? [] : [new iam.PolicyStatement({ sid, actions, resources })];
 }

@@ -18,9 +18,9 @@ const VOLUME_ID = /^vol-[0-9a-f]{8,17}$/;
  * Checks `adoptVolumes`, which maps fixed IP addresses (logical IDs) to existing EBS volumes. @throws AdoptVolumesError
  */
 export function checkAdoptedStateVolumes(spec: ClusterSpec, adopted: AdoptedStateVolumes): void {
-  const named = Object.values(adopted).filter((id) => !Token.isUnresolved(id) && !VOLUME_ID.test(id));
+  const invalidIds = Object.values(adopted).filter((id) => !Token.isUnresolved(id) && !VOLUME_ID.test(id));
   const problems = [
-    ...named.map((id) => `"${id}" is not a volume id such as vol-0123456789abcdef0`),
+    ...invalidIds.map((id) => `"${id}" is not a volume id such as vol-0123456789abcdef0`),
     ...adoptionProblems(spec, adopted),
   ];
   if (problems.length > 0) throw new AdoptVolumesError(problems);

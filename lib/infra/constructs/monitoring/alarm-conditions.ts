@@ -121,8 +121,8 @@ export function alarmConditions({ spec, controller, balancer }: AlarmConditionsP
       key: 'credentials-old',
       metric: metric(METRIC.oldCredentials, MAXIMUM),
       ...SENT_WITHIN_5_MINUTES,
-      // This alarm waits longer, because a manager that was offline for long renews its old certificate, or is
-      // repaired, within minutes.
+      // This alarm needs 10 bad minutes out of 15. A manager that was offline for long comes back with an old Swarm
+      // certificate, but renews it or is repaired within minutes.
       evaluationPeriods: 15,
       datapointsToAlarm: 10,
     },
@@ -143,7 +143,8 @@ export function alarmConditions({ spec, controller, balancer }: AlarmConditionsP
       key: 'volume-waiting',
       metric: metric(METRIC.waitingVolumes, MAXIMUM),
       ...SENT_WITHIN_5_MINUTES,
-      // The alarm waits longer, because replacing a disk's machine normally takes some minutes.
+      // This alarm needs 8 bad minutes out of 10, because a volume normally waits some minutes while the machine with
+      // its disk is replaced.
       evaluationPeriods: 10,
       datapointsToAlarm: 8,
     },
@@ -173,14 +174,14 @@ export function alarmConditions({ spec, controller, balancer }: AlarmConditionsP
       ...SENT_WITHIN_5_MINUTES,
       threshold: SILENCE_ALARM_SECONDS,
     },
-    ...(balancer === undefined ? [] : [requestsFailing(balancer)]),
+    ...(balancer === undefined ? [] : [buildFailingRequestsCondition(balancer)]),
   ];
-  const wanted = alarmsOf(spec);
-  return all.filter(({ key }) => wanted.includes(key));
+  const enabledKeys = alarmsOf(spec);
+  return all.filter(({ key }) => enabledKeys.includes(key));
 }
 
 /** An alarm on the errors that visitors get. It also goes off while the health check still passes. */
-function requestsFailing({ metrics }: IApplicationLoadBalancer): AlarmCondition {
+function buildFailingRequestsCondition({ metrics }: IApplicationLoadBalancer): AlarmCondition {
   const sum = { period: PERIOD, statistic: SUM };
   return {
     key: 'requests-failing',

@@ -33,7 +33,7 @@ export class SwarmAlarms extends Construct {
     const action = new SnsAction(this.topic);
     const runbook = (key: AlarmKey): string =>
       props.runbookUrl === undefined ? `everswarm docs ${key}` : `${props.runbookUrl}#${key}`;
-    const made = alarmConditions(props).map(({ key, metric, ...condition }) => {
+    const alarmEntries = alarmConditions(props).map(({ key, metric, ...condition }) => {
       const alarm = metric.createAlarm(this, key, {
         ...condition,
         // The name is fixed, because the command line and the runbook find the alarm by its name.
@@ -44,7 +44,7 @@ export class SwarmAlarms extends Construct {
       alarm.addOkAction(action);
       return [key, alarm] as const;
     });
-    this.alarms = new Map(made);
+    this.alarms = new Map(alarmEntries);
   }
 
   private ownTopic(cluster: string): sns.Topic {

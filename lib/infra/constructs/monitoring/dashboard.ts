@@ -49,17 +49,17 @@ export class SwarmDashboard extends Construct {
           }),
         ],
         appGraphs(cluster, props.balancer),
-        graphs(cluster, reconcile),
+        buildClusterGraphs(cluster, reconcile),
       ],
     });
   }
 }
 
-function graphs(cluster: string, reconcile: lambda.IFunction): cloudwatch.GraphWidget[] {
+function buildClusterGraphs(cluster: string, reconcile: lambda.IFunction): cloudwatch.GraphWidget[] {
   const line = (name: MetricName, label: string, statistic: string): cloudwatch.Metric =>
     swarmMetric(cluster, name, statistic, { label });
   // The controller's run time comes from Lambda's own metric, because that is free, unlike a custom metric.
-  const run = (label: string, statistic: string): cloudwatch.Metric =>
+  const runTime = (label: string, statistic: string): cloudwatch.Metric =>
     reconcile.metricDuration({ label, statistic, period: PERIOD });
   const graph = (
     title: string,
@@ -99,7 +99,7 @@ function graphs(cluster: string, reconcile: lambda.IFunction): cloudwatch.GraphW
       [line(METRIC.failedLaunches, 'failed', SUM), line(METRIC.parkedSlots, 'next try in hours', MAXIMUM)],
       'launches',
     ),
-    graph('Controller: run time', [run('longest', MAXIMUM), run('mean', AVERAGE)], 'milliseconds'),
+    graph('Controller: run time', [runTime('longest', MAXIMUM), runTime('mean', AVERAGE)], 'milliseconds'),
     graph('Controller: throttled calls', [line(METRIC.throttles, 'throttled calls', SUM)], 'calls'),
   ];
 }

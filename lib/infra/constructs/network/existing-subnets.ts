@@ -19,9 +19,9 @@ export class NoSubnetsError extends EverswarmError {
 /** The given VPC lacks a subnet that the spec declares. */
 export class SubnetMismatchError extends EverswarmError {
   readonly code = 'SubnetMismatch';
-  constructor(missing: readonly string[], there: readonly string[]) {
+  constructor(missing: readonly string[], actual: readonly string[]) {
     super(
-      `The spec declares subnets that the VPC doesn't have: ${missing.join(', ')}. The VPC has ${there.join(', ')}. ` +
+      `The spec declares subnets that the VPC doesn't have: ${missing.join(', ')}. The VPC has ${actual.join(', ')}. ` +
         'Change cidr, zones and subnetMask under network in the spec to match existing subnets, each in its own zone.',
     );
     this.name = 'SubnetMismatchError';
@@ -51,15 +51,15 @@ export function findSubnets(
   const [first] = candidates;
   if (first === undefined) throw new NoSubnetsError(vpc.vpcId);
   const byBlock = new Map(candidates.map((subnet) => [blockOf(subnet), subnet]));
-  const wanted = subnetBlocks(network);
-  const missing = wanted.filter((block) => !byBlock.has(block));
+  const declaredBlocks = subnetBlocks(network);
+  const missing = declaredBlocks.filter((block) => !byBlock.has(block));
   if (missing.length > 0 && vpc.vpcId !== NOT_LOOKED_UP_YET) {
     throw new SubnetMismatchError(
       missing,
       candidates.map((subnet) => blockOf(subnet) ?? 'a subnet whose CIDR block is unknown at synthesis'),
     );
   }
-  return wanted.map((block) => byBlock.get(block) ?? first);
+  return declaredBlocks.map((block) => byBlock.get(block) ?? first);
 }
 
 /** Whether machines in the subnet can be reached from the internet, so that they get public addresses. */

@@ -16,13 +16,14 @@ export function chooseIngressSubnets(
   network: SwarmNetwork,
   selection: ec2.SubnetSelection | undefined,
 ): { readonly subnets: readonly ec2.ISubnet[]; readonly isPublic: boolean } {
-  const { vpc, subnets: own } = network;
-  if (selection === undefined) return { subnets: own, isPublic: own.every((subnet) => network.isPublic(subnet)) };
+  const { vpc, subnets: clusterSubnets } = network;
+  if (selection === undefined)
+    return { subnets: clusterSubnets, isPublic: clusterSubnets.every((subnet) => network.isPublic(subnet)) };
   const { subnets } = vpc.selectSubnets(selection);
-  const hidden = [...vpc.privateSubnets, ...vpc.isolatedSubnets].map(({ subnetId }) => subnetId);
-  const wrong = subnets.filter(({ subnetId }) => hidden.includes(subnetId));
-  if (wrong.length > 0) {
-    const ids = wrong.map(({ subnetId }) => subnetId).join(', ');
+  const privateIds = [...vpc.privateSubnets, ...vpc.isolatedSubnets].map(({ subnetId }) => subnetId);
+  const privateSubnets = subnets.filter(({ subnetId }) => privateIds.includes(subnetId));
+  if (privateSubnets.length > 0) {
+    const ids = privateSubnets.map(({ subnetId }) => subnetId).join(', ');
     throw new NetworkChoiceError(
       `ingressSubnets contains private subnets: ${ids}. Select public ones, e.g. { subnetType: SubnetType.PUBLIC }. ` +
         'For a load balancer that only the VPC can reach, remove ingressSubnets.',
@@ -58,7 +59,9 @@ export function warnAboutIngressSubnets(
   const { allocation } = managerGroup(spec).group;
   const unused = (allocation.kind === 'logicalIds' ? allocation.logicalIds : []).filter((address) => {
     const zone = network.subnets[zoneOf(spec.network, address) ?? -1]?.availabilityZone;
-    return zone !== undefined && !zones.includes(zone) && ![zone, ...zones].some((one) => Token.isUnresolved(one));
+    return (
+      zone !== undefined && !zones.includes(zone) && ![zone, ...zones].some((zoneName) => Token.isUnresolved(zoneName))
+    );
   });
   if (unused.length > 0) {
     annotations.addWarningV2(

@@ -11,7 +11,10 @@ import { ServiceEndpoints } from './service-endpoints.ts';
 import { refuseSettingsForVpcOwner } from './shared-vpc.ts';
 import { Zones } from './zones.ts';
 
-/** Network settings that belong to an AWS account and not to the spec of a cluster. */
+/**
+ * The network settings that depend on the AWS account, such as an existing VPC. They are therefore properties of the
+ * construct, and not part of `swarm.yaml`.
+ */
 export interface NetworkChoices {
   /**
    * Names of the availability zones, one for each zone that the spec declares, e.g. to avoid a zone that doesn't offer
@@ -105,8 +108,7 @@ export class NetworkChoiceError extends EverswarmError {
 }
 
 /**
- * The VPC and the subnets that the spec declares, new or existing, and the security groups of the machines.
- *
+ * The VPC and the subnets that `swarm.yaml` declares, whether new or existing, and the security groups of the machines.
  * @throws NetworkChoiceError, NoSubnetsError, SubnetMismatchError, ZoneCountError
  */
 export class SwarmNetwork extends Construct {
@@ -122,7 +124,10 @@ export class SwarmNetwork extends Construct {
   readonly managers: ec2.SecurityGroup;
   /** Additional security groups of all machines, from `securityGroups`. */
   readonly others: readonly ec2.ISecurityGroup[];
-  /** Whether the machines can send logs to CloudWatch. Without internet access, they need an endpoint for it. */
+  /**
+   * Whether the machines have a network path to CloudWatch Logs. If they reach AWS through VPC endpoints, they need one
+   * for that service.
+   */
   readonly reachesLogs: boolean;
   private readonly blocks: readonly string[];
   /** The account for the ARNs of resources that may be shared: `*` for an existing VPC, and otherwise this account. */
@@ -179,8 +184,8 @@ export class SwarmNetwork extends Construct {
 
   /** Ids of the security groups of a machine. */
   securityGroupIds(role: 'manager' | 'other'): string[] {
-    const own = role === 'manager' ? [this.members, this.managers] : [this.members];
-    return [...own, ...this.others].map((group) => group.securityGroupId);
+    const clusterGroups = role === 'manager' ? [this.members, this.managers] : [this.members];
+    return [...clusterGroups, ...this.others].map((group) => group.securityGroupId);
   }
 
   /**
@@ -193,8 +198,10 @@ export class SwarmNetwork extends Construct {
 
   /** ARNs of the subnets and security groups in which machines are launched, for policies. */
   placeArns(): string[] {
-    const own = [this.members, this.managers].map((group) => ec2Arn(this, 'security-group', group.securityGroupId));
-    return [...own, ...this.givenArns()];
+    const clusterGroups = [this.members, this.managers].map((group) =>
+      ec2Arn(this, 'security-group', group.securityGroupId),
+    );
+    return [...clusterGroups, ...this.givenArns()];
   }
 
   /**
@@ -231,10 +238,10 @@ export class SwarmNetwork extends Construct {
 
 function refuseContradictions(props: SwarmNetworkProps): void {
   if (props.vpc === undefined) {
-    const given = (['vpcSubnets', 'ingressSubnets'] as const).filter((name) => props[name] !== undefined);
-    if (given.length === 0) return;
+    const subnetProps = (['vpcSubnets', 'ingressSubnets'] as const).filter((name) => props[name] !== undefined);
+    if (subnetProps.length === 0) return;
     throw new NetworkChoiceError(
-      `${given.join(' and ')} can't be set without vpc. Set vpc to the VPC of these subnets.`,
+      `${subnetProps.join(' and ')} can't be set without vpc. Set vpc to the VPC of these subnets.`,
     );
   }
   const ownOnly = (['availabilityZones', 'privateSubnets'] as const).filter((name) => props[name] !== undefined);

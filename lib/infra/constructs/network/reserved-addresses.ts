@@ -27,7 +27,7 @@ const LARGEST_PREFIX = 26;
 export class ReservedAddresses extends Construct {
   constructor(scope: Construct, id: string, { spec, subnets }: ReservedAddressesProps) {
     super(scope, id);
-    for (const [cidr, zone] of reservedBlocks(spec)) {
+    for (const [cidr, zone] of listBlocksToReserve(spec)) {
       const subnet = subnets[zone];
       if (subnet === undefined) continue;
       const reservation = new CfnSubnetCidrReservation(this, cidr.replace('/', '-'), {
@@ -44,20 +44,23 @@ export class ReservedAddresses extends Construct {
 }
 
 /** The CIDR blocks to reserve, each with the index of its zone. */
-function reservedBlocks(spec: ClusterSpec): ReadonlyMap<string, number> {
+function listBlocksToReserve(spec: ClusterSpec): ReadonlyMap<string, number> {
   const { network } = spec;
   const blocks = new Map<string, number>();
   for (const { logicalId } of declaredLogicalIds(spec)) {
     const [zone, address] = [zoneOf(network, logicalId), parseAddress(logicalId)];
     const subnet = subnetCidrs(network)[zone ?? -1];
     if (zone === undefined || address === undefined || subnet === undefined || subnet.prefix > LARGEST_PREFIX) continue;
-    blocks.set(formatCidr(blockOf(address, subnet)), zone);
+    blocks.set(formatCidr(chooseBlockAround(address, subnet)), zone);
   }
   return blocks;
 }
 
-/** The block of 8 addresses around an address. It is smaller at the ends of the subnet, which AWS keeps for itself. */
-function blockOf(address: number, subnet: Cidr): Cidr {
+/**
+ * Chooses the CIDR block to reserve around an IP address: 8 addresses (/29), or fewer near the ends of the subnet,
+ * whose first and last addresses AWS keeps for itself.
+ */
+function chooseBlockAround(address: number, subnet: Cidr): Cidr {
   const { first, last } = usableAddresses(subnet);
   const blocks = [29, 30, 31].map((prefix) => clearHostBits({ base: address, prefix }));
   const usable = blocks.find((block) => block.base >= first && block.base + countAddresses(block) - 1 <= last);

@@ -30,8 +30,8 @@ export function refuseSettingsForVpcOwner(
   }: { readonly vpc?: IVpc; readonly endpoints?: boolean; readonly reserveAddresses?: boolean },
 ): void {
   if (vpc === undefined) return;
-  const [owner, own] = [vpc.env.account, Stack.of(scope).account];
-  if (Token.isUnresolved(owner) || Token.isUnresolved(own) || owner === own) return;
+  const [owner, stackAccount] = [vpc.env.account, Stack.of(scope).account];
+  if (Token.isUnresolved(owner) || Token.isUnresolved(stackAccount) || owner === stackAccount) return;
   const problems = [
     ...(endpoints
       ? ['Only its owner can create VPC endpoints: ask for endpoints of ssm and ssmmessages, and remove endpoints.']

@@ -19,7 +19,7 @@ export interface ZonesProps {
   readonly logRetention: RetentionDays;
 }
 
-/** `availabilityZones` has more or fewer names than the spec has zones. */
+/** The property `availabilityZones` has more or fewer names than `network.zones` in `swarm.yaml` asks for. */
 export class ZoneCountError extends EverswarmError {
   readonly code = 'ZoneCount';
   constructor(declared: number, given: readonly string[]) {

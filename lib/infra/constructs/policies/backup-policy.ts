@@ -150,7 +150,7 @@ export function backupWildcards(scope: Construct): readonly Wildcard[] {
   ];
 }
 
-/** Conditions that allow a request to change only this tag. */
+/** The IAM conditions that let a `CreateTags` or `DeleteTags` request change only the tag with this key. */
 export function onlyTag(key: string) {
   return {
     'ForAllValues:StringEquals': { 'aws:TagKeys': [key] },

@@ -22,16 +22,17 @@ export interface ControllerPolicyProps {
 }
 
 /**
- * Permissions of the reconciler. It can launch, attach, terminate and run only what belongs to the cluster: conditions
- * check launch templates, tags, documents and roles. It can read only the parameters that name the groups' images.
+ * The IAM permissions of the controller's Lambda function. It can launch, attach, terminate and run only what belongs
+ * to the cluster: conditions check launch templates, tags, SSM documents and roles. It can read only the SSM parameters
+ * that name the groups' AMIs.
  *
- * These statements are inline, and must not grow: a released cluster may be at IAM's quota until its update has ended.
- * Put a new right into a managed policy.
+ * These statements form an inline policy and must not grow, because a cluster of an earlier version may be at IAM's
+ * size limit until its update has ended. Put a new permission into a managed policy.
  *
- * Encrypted volumes need no `kms` action while the account's default key for EBS is AWS's own (`aws/ebs`), because its
- * policy serves everybody in the account through EC2. An account with a default key of its own must name that key in
- * `ebsKeys`, or allow this role the actions of `ebsKeyStatements` in the key's policy. Otherwise EC2 terminates
- * instances right after their launch.
+ * Encrypted volumes need no `kms` action while the account's default key for EBS is AWS's own (`aws/ebs`), because that
+ * key's policy lets everybody in the account use it through EC2. An account with a default key of its own must name
+ * that key in `ebsKeys`, or allow this role the actions of `ebsKeyStatements` in the key's policy. Otherwise EC2
+ * terminates instances right after their launch.
  *
  * Resource types and condition keys:
  * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
@@ -261,7 +262,10 @@ function volumeStatements(scope: Construct, cluster: string): iam.PolicyStatemen
   ];
 }
 
-/** Lets the reconciler restore the cluster's tag on its own machines. `commandStatement` depends on this tag. */
+/**
+ * Lets the controller put the cluster's tag back on its own machines if somebody has removed it. Without that tag,
+ * `commandStatement` would not let it send commands to them.
+ */
 function restoreTagStatement(scope: Construct, cluster: string): iam.PolicyStatement {
   return new iam.PolicyStatement({
     sid: 'Retag',

@@ -17,8 +17,8 @@ export function deleteDisksStatements(scope: Construct, cluster: string): iam.Po
   const { StringEquals: owned } = ownedBy(cluster);
   const ofDisk = { [`aws:ResourceTag/${TAG.volume}`]: 'false', [`aws:ResourceTag/${TAG.logicalId}`]: 'true' };
   const retires = { [`aws:RequestTag/${TAG.mark}`]: 'retired' satisfies VolumeMark };
-  const last = { ...retires, [`aws:RequestTag/${TAG.cluster}`]: cluster };
-  const only = (...keys: readonly string[]) => ({ 'ForAllValues:StringEquals': { 'aws:TagKeys': keys } });
+  const lastSnapshotTags = { ...retires, [`aws:RequestTag/${TAG.cluster}`]: cluster };
+  const onlyTags = (...keys: readonly string[]) => ({ 'ForAllValues:StringEquals': { 'aws:TagKeys': keys } });
   return [
     new iam.PolicyStatement({
       sid: 'DeleteDisks',
@@ -30,22 +30,22 @@ export function deleteDisksStatements(scope: Construct, cluster: string): iam.Po
       sid: 'TakeLastSnapshots',
       actions: ['ec2:CreateSnapshot'],
       resources: [snapshots],
-      conditions: { StringEquals: last },
+      conditions: { StringEquals: lastSnapshotTags },
     }),
     new iam.PolicyStatement({
       sid: 'TagLastSnapshots',
       actions: ['ec2:CreateTags'],
       resources: [snapshots],
       conditions: {
-        StringEquals: { ...last, 'ec2:CreateAction': 'CreateSnapshot' },
-        ...only(TAG.cluster, TAG.volume, TAG.mark, 'Name'),
+        StringEquals: { ...lastSnapshotTags, 'ec2:CreateAction': 'CreateSnapshot' },
+        ...onlyTags(TAG.cluster, TAG.volume, TAG.mark, 'Name'),
       },
     }),
     new iam.PolicyStatement({
       sid: 'RetireBackups',
       actions: ['ec2:CreateTags'],
       resources: [snapshots],
-      conditions: { StringEquals: { ...owned, ...retires }, Null: ofDisk, ...only(TAG.mark) },
+      conditions: { StringEquals: { ...owned, ...retires }, Null: ofDisk, ...onlyTags(TAG.mark) },
     }),
   ];
 }

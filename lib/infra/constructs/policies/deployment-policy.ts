@@ -66,12 +66,12 @@ export function deploymentStatements(scope: Construct, props: DeploymentPolicyPr
 
 /** Allows giving the cluster's own machines another one of its instance profiles. */
 function replaceProfileStatement(scope: Construct, cluster: string): iam.PolicyStatement {
-  const own = ownProfilesArn(scope, cluster);
+  const clusterProfiles = ownProfilesArn(scope, cluster);
   return new iam.PolicyStatement({
     sid: 'Reassociate',
     actions: ['ec2:ReplaceIamInstanceProfileAssociation'],
     resources: [ec2Arn(scope, 'instance', '*')],
-    conditions: { ArnLike: { 'ec2:InstanceProfile': own, 'ec2:NewInstanceProfile': own } },
+    conditions: { ArnLike: { 'ec2:InstanceProfile': clusterProfiles, 'ec2:NewInstanceProfile': clusterProfiles } },
   });
 }
 

@@ -138,7 +138,10 @@ export function viewStatements(scope: Construct, props: ViewPolicyProps): iam.Po
   ];
 }
 
-/** What `status`, `doctor` and `volumes` read besides the machines. */
+/**
+ * The read-only IAM actions that `status`, `doctor` and `volumes` need besides those for the machines: alarms, AMIs,
+ * snapshots, the load balancer and so on.
+ */
 function inspectionReads(spec: ClusterSpec): readonly string[] {
   return [
     'cloudwatch:DescribeAlarms',
@@ -171,7 +174,11 @@ function notifyStatements(scope: Construct, { cluster, notify }: ClusterSpec): i
   return allow('AskNotify', ['lambda:InvokeFunction'], notify === undefined ? [] : [arn]);
 }
 
-/** Reads the secrets that `everswarm secrets` stores, and their copies. The key that AWS manages needs no permission. */
+/**
+ * Allows reading the secrets that `everswarm secrets` stores in Secrets Manager, and their copies in another Region. No
+ * `kms` action is needed, because AWS's own key encrypts them.
+ * @param writes further actions to allow, such as `PutSecretValue`
+ */
 function storedSecretsStatement(
   scope: Construct,
   spec: ClusterSpec,

@@ -6,7 +6,10 @@ import { ec2Arn } from './arns.ts';
 /** The SSM documents that only read, and change nothing on a machine. */
 export const PROBES: readonly DocumentKey[] = ['probe', 'prove', 'node-list', 'addresses', 'services'];
 
-/** Allows commands on the cluster's machines. `documentStatement` says which documents. */
+/**
+ * Allows sending Systems Manager commands to the machines with the cluster's tag. IAM also checks the command's SSM
+ * document, which `documentStatement` allows.
+ */
 export function probeStatement(scope: Construct, cluster: string): iam.PolicyStatement {
   return new iam.PolicyStatement({
     sid: 'ProbeMachines',

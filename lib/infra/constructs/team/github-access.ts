@@ -12,7 +12,10 @@ export interface GitHubAccessProps {
   readonly logRetention: RetentionDays;
 }
 
-/** The roles with which the workflows of one repository deploy. Each trusts exactly one subject of GitHub's tokens. */
+/**
+ * The IAM roles with which the GitHub Actions workflows of one repository deploy. Each role trusts exactly one `sub`
+ * claim of GitHub's OIDC tokens: the declared branch, or the environment `preview`.
+ */
 export class GitHubAccess extends Construct {
   readonly role: iam.Role;
   /** The role for jobs in the repository's environment `preview`, or `undefined` without `previews: true`. */
@@ -38,7 +41,7 @@ export class GitHubAccess extends Construct {
       serviceTimeout: Duration.minutes(4),
       properties: { Provider: arn },
     });
-    const roleFor = (name: string, job: string): iam.Role => {
+    const createRole = (name: string, job: string): iam.Role => {
       const role = new iam.Role(this, name, {
         description: `GitHub deploys ${github.repository} with this role. It equals root access to the machines`,
         assumedBy: new iam.WebIdentityPrincipal(arn, {
@@ -49,7 +52,7 @@ export class GitHubAccess extends Construct {
       role.node.addDependency(provider);
       return role;
     };
-    this.role = roleFor('Branch', `ref:refs/heads/${github.branch}`);
-    this.previewRole = github.previews ? roleFor('Previews', 'environment:preview') : undefined;
+    this.role = createRole('Branch', `ref:refs/heads/${github.branch}`);
+    this.previewRole = github.previews ? createRole('Previews', 'environment:preview') : undefined;
   }
 }

@@ -19,9 +19,9 @@ function canJoin({ conditions, resources }: iam.PolicyStatement): boolean {
   return Object.keys(conditions).length === 0 && !resources.includes('*');
 }
 
-function addsNoRight(one: iam.PolicyStatement, other: iam.PolicyStatement): boolean {
-  if (one.actions.join() === other.actions.join()) return true;
-  return !resourceTypes(one).some((type) => resourceTypes(other).includes(type));
+function addsNoRight(statement: iam.PolicyStatement, other: iam.PolicyStatement): boolean {
+  if (statement.actions.join() === other.actions.join()) return true;
+  return !resourceTypes(statement).some((type) => resourceTypes(other).includes(type));
 }
 
 /**

@@ -34,7 +34,10 @@ export class TeamPolicies extends Construct {
    */
   readonly amis: iam.ManagedPolicy | undefined;
   private readonly statements: Readonly<Record<Rights, readonly iam.PolicyStatement[]>>;
-  /** The managed policies that exist already, by their stack and their rights. */
+  /**
+   * The managed policies that this construct has created so far, by their CDK stack and their set of permissions, such
+   * as `Deploy`.
+   */
   private readonly policies = new Map<string, Managed>();
 
   constructor(scope: Construct, id: string, props: OperatePolicyProps & ViewPolicyProps) {
@@ -57,7 +60,8 @@ export class TeamPolicies extends Construct {
   }
 
   /**
-   * Grants rights. A role gets them inline; users and groups have too little room for that, and get managed policies.
+   * Grants sets of permissions, such as `View` or `Deploy`. A role gets them in its inline policy. Users and groups get
+   * managed policies, because IAM's size limit for their inline policies is too small.
    */
   grant(grantee: iam.IGrantable, ...all: readonly Rights[]): iam.Grant {
     const principal = grantee.grantPrincipal;
@@ -90,11 +94,13 @@ export class TeamPolicies extends Construct {
     // size limit. The policy `deploy` has that permission.
     const fitting = this.statements.Operate.filter(({ sid }) => sid !== NOTE_LAST_USE);
     const statements = rights === 'Operate' ? packStatements(fitting) : this.statements[rights];
-    const wild = new Set(statements.flatMap(({ resources }) => resources).filter((one) => one.includes('*')));
+    const wildcardResources = new Set(
+      statements.flatMap(({ resources }) => resources).filter((one) => one.includes('*')),
+    );
     const reason = 'The calls only read, or a name or a condition limits them to this cluster.';
     acknowledgeWildcards(
       policy,
-      [...wild].map((resource) => ({ resource, reason })),
+      [...wildcardResources].map((resource) => ({ resource, reason })),
     );
     const managed = { policy, grant: grantAll(policy, statements) };
     this.policies.set(key, managed);

@@ -10,7 +10,7 @@ export type ResourceOutcome =
   | { readonly status: 'SUCCESS'; readonly data: Readonly<Record<string, string>> }
   | {
       readonly status: 'FAILED';
-      /** The code of the error, or its name. */
+      /** The `code` of the error that made the request fail, such as `UnusableDomain`, or else the error's name. */
       readonly code: string;
       readonly reason: string;
       /** Advice that follows the reason. Unlike the reason, it is never shortened. */
@@ -21,10 +21,10 @@ export type ResourceOutcome =
 export function toFailureOutcome(error: unknown): ResourceOutcome {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
   const name = code ?? (error instanceof Error ? error.name : 'UnknownError');
-  const said = error instanceof Error ? error.message : String(error);
+  const errorText = error instanceof Error ? error.message : String(error);
   const message = isAwsUnavailable(error)
-    ? `AWS does not answer for now (${said}). Deploy again in some minutes.`
-    : said;
+    ? `AWS does not answer for now (${errorText}). Deploy again in some minutes.`
+    : errorText;
   return { status: 'FAILED', code: name, reason: `${name}: ${message}` };
 }
 
@@ -102,9 +102,9 @@ function formatReason({ reason, nextSteps }: Extract<ResourceOutcome, { status: 
   return `${shorten(printable(reason), MAX_REASON_BYTES - Buffer.byteLength(after))}${after}`;
 }
 
-function shorten(reason: string, room: number): string {
+function shorten(reason: string, maxBytes: number): string {
   const bytes = Buffer.from(reason);
-  if (bytes.length <= room) return reason;
+  if (bytes.length <= maxBytes) return reason;
   // A character that is cut in half becomes a replacement character, which does no harm.
-  return `${bytes.subarray(0, room - 8).toString()}…`;
+  return `${bytes.subarray(0, maxBytes - 8).toString()}…`;
 }

@@ -3,7 +3,10 @@ import type { PutAnswer } from './answer.ts';
 import { refuseForeignResponseUrl } from './answer-address.ts';
 import { type DeploymentRequest, parseRequest } from './request.ts';
 
-/** A request of CloudFormation as a function gets it, and what the answer needs. */
+/**
+ * The event with which CloudFormation has invoked a custom resource's Lambda function, and what the function needs to
+ * send its response.
+ */
 export interface IncomingRequest {
   readonly event: unknown;
   readonly clock: Clock;

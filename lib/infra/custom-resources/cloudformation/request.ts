@@ -57,7 +57,8 @@ const PROPERTIES = z.object({
     securityGroupId: z.string().optional(),
     volumes: z.record(z.string(), z.string()).optional(),
     adoptedVolumes: z.record(z.string(), z.string()).optional(),
-    // The name is restricted because a shell reads it on the machines, and a forged request could contain anything.
+    // The name of the containers' log group. Its characters are restricted, because a shell reads it on the machines,
+    // and a forged request could contain anything.
     logGroup: z
       .string()
       .regex(/^[\w./#-]{1,512}$/)
@@ -84,7 +85,7 @@ export interface DeclaredRequest {
   readonly text: string;
   /** ARNs of the instance profiles by group. */
   readonly profiles: Readonly<Record<string, string>>;
-  /** Whether the user keeps the volumes of a deleted stack. */
+  /** Whether the machines' EBS volumes stay when the stack is deleted (`volumeRemovalPolicy` is RETAIN). */
   readonly retainsVolumes: boolean;
 }
 
@@ -105,15 +106,21 @@ export function parseDeclared(request: DeploymentRequest, cluster: string, isRol
   if (missing.length > 0) {
     throw new DeploymentError('InvalidRequest', `these groups have no launch template: ${missing.join(', ')}`);
   }
-  const wanted = subnetBlocks(spec.network).join(', ');
-  const given = deployment.subnets.map((subnet) => subnet.cidr).join(', ');
-  if (given !== wanted) {
-    throw new DeploymentError('InvalidRequest', `the subnets are ${given}, but the spec declares ${wanted}`);
+  const declaredBlocks = subnetBlocks(spec.network).join(', ');
+  const actualBlocks = deployment.subnets.map((subnet) => subnet.cidr).join(', ');
+  if (actualBlocks !== declaredBlocks) {
+    throw new DeploymentError(
+      'InvalidRequest',
+      `the subnets are ${actualBlocks}, but the spec declares ${declaredBlocks}`,
+    );
   }
   return { declared: { spec, deployment }, text: Spec, profiles, retainsVolumes: RetainsVolumes !== undefined };
 }
 
-/** Whether the stack has outputs for warnings. A rollback may return to the template of a release without them. */
+/**
+ * Whether the request's template has the output `Warnings`, and so expects warnings in the response. A rollback may
+ * return to the template of an Everswarm version without that output.
+ */
 export function asksForWarnings({ ResourceProperties }: DeploymentRequest): boolean {
   return String(ResourceProperties['Answers']).split(',').includes('Warnings');
 }
@@ -125,7 +132,10 @@ export function hasIngress(properties: unknown): boolean {
 
 const WITH_INGRESS = z.object({ Deployment: z.object({ ingress: z.object({}) }) });
 
-/** What the stack declared before an Update, as far as this version knows it; `undefined` if it can't be read. */
+/**
+ * Reads the previous `swarm.yaml` and resource IDs from an Update request, without the settings that this version of
+ * Everswarm doesn't know. Returns `undefined` if they can't be parsed.
+ */
 export function previouslyDeclared({ OldResourceProperties }: DeploymentRequest): DeclaredCluster | undefined {
   const { data } = PROPERTIES.safeParse(OldResourceProperties);
   try {
@@ -146,16 +156,16 @@ export function physicalIdOf({ PhysicalResourceId, RequestId }: DeploymentReques
   return PhysicalResourceId ?? `${physicalIdPrefix(cluster)}${textHash(RequestId).slice(0, 8)}`;
 }
 
-/** How the physical IDs of all resources of a cluster begin. */
+/** The prefix of the physical ID of every custom resource that manages this cluster (`Custom::EverswarmDeployment`). */
 export function physicalIdPrefix(cluster: string): string {
   return `everswarm-${cluster}/`;
 }
 
 /** Refuses a request for another cluster: it could terminate that cluster's instances, or launch them twice. */
-export function refuseOtherCluster(named: readonly unknown[], own: string): void {
-  const other = named.find((name) => name !== own);
+export function refuseOtherCluster(requestedNames: readonly unknown[], ownCluster: string): void {
+  const other = requestedNames.find((name) => name !== ownCluster);
   if (other === undefined) return;
-  const found = `the request is for cluster "${String(other)}", but this function belongs to "${own}"`;
+  const found = `the request is for cluster "${String(other)}", but this function belongs to "${ownCluster}"`;
   throw new DeploymentError(
     'InvalidRequest',
     `${found}. You can't rename a cluster: deploy a new one and delete this one.`,

@@ -45,18 +45,21 @@ export interface ClusterInvocation extends IncomingRequest {
 }
 
 /**
- * Handles one CloudFormation request and answers it exactly once, even after an error: without an answer the stack
- * would wait for half an hour. Refuses requests that CloudFormation did not send (`verify-request.ts`). Lambda repeats
- * asynchronous invocations, so a request may arrive twice, and every step can be repeated.
+ * Handles one CloudFormation request for the cluster's custom resource, and answers it exactly once, even after an
+ * error: without an answer the stack would wait for half an hour. It refuses requests that CloudFormation did not send
+ * (`verify-request.ts`). Lambda repeats asynchronous invocations, so a request may arrive twice, and every step can be
+ * repeated.
  *
- * - Create: commits the spec and waits until the cluster is whole.
- * - Update: commits the spec. The rollout comes afterwards, one machine at a time, and takes as long as it needs. The
- *   function waits only for the removal of what the spec no longer declares, because CloudFormation deletes its
- *   interfaces and volumes right after the answer (`await-removal.ts`). It refuses to move a logical ID (`resource-loss.ts`).
- * - Create and Update also give machines the successor of a deleted instance profile (`restore-profiles.ts`).
- * - Update and Delete also remove what the controller has created on the load balancer (`remove-addresses.ts`). An Update
- *   that gives the services another listener waits until they have their addresses there (`await-addresses.ts`).
- * - Delete: terminates the machines, unless another resource has the cluster (`delete.ts`).
+ * - Create stores `swarm.yaml` in DynamoDB, and waits until all machines exist and are healthy.
+ * - Update stores `swarm.yaml`. The controller replaces machines afterwards, one at a time, and takes as long as it
+ *   needs. The function waits only until the machines that are no longer declared are gone, because CloudFormation
+ *   deletes their interfaces and volumes right after the answer (`await-removal.ts`). It refuses to move a machine's
+ *   fixed IP address (logical ID) to another subnet (`resource-loss.ts`).
+ * - Create and Update also give machines a new instance profile if theirs was deleted (`restore-profiles.ts`).
+ * - If the load balancer goes, Update and Delete remove the controller's rules and target groups
+ *   (`remove-addresses.ts`). An Update that gives the services another listener waits until their rules exist there
+ *   (`await-addresses.ts`).
+ * - Delete terminates the machines, unless another custom resource has taken the cluster over (`delete.ts`).
  *
  * @returns the answer
  * @throws DeploymentError if there is no URL to answer, or the answer was not delivered: Lambda then tries again
@@ -67,9 +70,9 @@ export async function handleRequest(invocation: ClusterInvocation): Promise<Reso
   const answered = new AbortController();
   const limit = { giveUpAt: clock.monotonic() + remaining - GIVE_UP_BEFORE_END, signal: answered.signal };
   const served = serveOrFail(request, invocation, limit);
-  const found = await Promise.race([served, outOfTime(clock, remaining - ANSWER_BEFORE_END, answered.signal)]);
+  const result = await Promise.race([served, failBeforeTimeout(clock, remaining - ANSWER_BEFORE_END, answered.signal)]);
   answered.abort(new DeploymentError('OutOfTime', 'the request has been answered'));
-  const outcome = withNextSteps(found, request, invocation.logs);
+  const outcome = withNextSteps(result, request, invocation.logs);
   const { Cluster: cluster } = request.ResourceProperties;
   await sendAnswer(
     request,
@@ -136,7 +139,11 @@ async function serve(
 }
 
 /** Resolves shortly before Lambda kills the function, or when the request has been answered. */
-async function outOfTime(clock: Clock, milliseconds: Milliseconds, signal: AbortSignal): Promise<ResourceOutcome> {
+async function failBeforeTimeout(
+  clock: Clock,
+  milliseconds: Milliseconds,
+  signal: AbortSignal,
+): Promise<ResourceOutcome> {
   await sleepUntilAborted(clock, milliseconds, signal);
   const reason = 'OutOfTime: a call to AWS took too long. Try again.';
   return { status: 'FAILED', code: 'OutOfTime', reason };

@@ -3,7 +3,10 @@ import type { ResourceOutcome } from '../cloudformation/answer.ts';
 import type { DeploymentRequest } from '../cloudformation/request.ts';
 
 export interface DeploymentLogs {
-  /** Names of the functions' log groups. They outlive the stack. */
+  /**
+   * The name of the controller's log group. `deployment` is that of the Lambda function that CloudFormation calls. Both
+   * log groups outlive the stack.
+   */
   readonly reconciler: string;
   readonly deployment: string;
   /** Writes the error of a request to the log of the deployment function. */

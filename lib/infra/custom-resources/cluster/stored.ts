@@ -18,9 +18,9 @@ export interface StoredCluster extends StoredState {
  * deploy` must also work when the controller doesn't.
  */
 export async function loadStored(store: Pick<Store, 'load' | 'version'>): Promise<StoredCluster> {
-  const found: UnreadableSpec[] = [];
-  const { committed, records } = await store.load((spec) => found.push(spec));
-  const [unreadable] = found;
+  const unreadableSpecs: UnreadableSpec[] = [];
+  const { committed, records } = await store.load((spec) => unreadableSpecs.push(spec));
+  const [unreadable] = unreadableSpecs;
   const copy = unreadable?.version === undefined ? undefined : await readableVersion(store, unreadable.version);
   return { committed: committed ?? copy, records, unreadable };
 }
@@ -35,7 +35,10 @@ export function newestVersion({ committed, unreadable }: StoredCluster): number 
   );
 }
 
-/** Reads a version of the spec. Returns `undefined` if it is missing, or if this version of Everswarm can't read it. */
+/**
+ * Reads a stored version of `swarm.yaml` from DynamoDB. Returns `undefined` if it is missing, or if this version of
+ * Everswarm can't parse it.
+ */
 export async function readableVersion(
   store: Pick<Store, 'version'>,
   version: number,
@@ -49,7 +52,7 @@ export async function readableVersion(
 }
 
 export function unreadableSpec({ found }: UnreadableSpec, remedy: string): DeploymentError {
-  // The cause comes last, because CloudFormation cuts long reasons.
+  // The parser's error comes last in the message, because CloudFormation cuts long messages, and the remedy must stay.
   return new DeploymentError(
     'UnreadableSpec',
     `The cluster's stored copy of swarm.yaml is unreadable, so nothing was changed. ${remedy}. Cause: ${found}`,

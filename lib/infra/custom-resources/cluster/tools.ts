@@ -5,7 +5,10 @@ import type { SSMClient } from '@aws-sdk/client-ssm';
 import type { Store } from '../../../aws/store/store.ts';
 import type { Clock } from '../../../base/clock.ts';
 
-/** Dependencies of a deployment. */
+/**
+ * The AWS clients, the DynamoDB table and the clock with which the Lambda function of the cluster's custom resource
+ * works.
+ */
 export interface DeploymentTools {
   readonly cluster: string;
   readonly store: Store;
@@ -15,14 +18,14 @@ export interface DeploymentTools {
   readonly ssm: SSMClient;
   readonly balancer: ElasticLoadBalancingV2Client;
   readonly lambda: LambdaClient;
-  /** Name or ARN of the reconciler function. */
+  /** The name or ARN of the controller's Lambda function. */
   readonly reconcileFunction: string;
   readonly clock: Clock;
   /** A unique name of this Lambda invocation, under which it takes the controller's lock (lease) in DynamoDB. */
   readonly owner: string;
 }
 
-/** How long a request may take. */
+/** How long the Lambda function may work on one CloudFormation request before it must send its response. */
 export interface TimeLimit {
   /** When to stop waiting, milliseconds on the monotonic clock. */
   readonly giveUpAt: number;

@@ -10,7 +10,9 @@ import { ifAvailable } from '../if-available.ts';
 import { loadStored, newestVersion, readableVersion } from './stored.ts';
 import type { DeploymentTools, TimeLimit } from './tools.ts';
 
-/** The stack that the function belongs to. */
+/**
+ * The CloudFormation stack to which this Lambda function belongs, and whose requests are the only ones that it serves.
+ */
 export interface OwnStack {
   readonly cloudformation: CloudFormationClient;
   /** The stack's ARN. */
@@ -25,14 +27,17 @@ export function createOwnStack(stack: Pick<OwnStack, 'id' | 'specHash'>): OwnSta
   return { ...stack, cloudformation: createCloudFormationClient() };
 }
 
-/** Dependencies for handling a request. */
+/** What the Lambda function needs to verify and serve a CloudFormation request: the AWS clients, and its own stack. */
 export interface RequestTools extends DeploymentTools {
   readonly stack: OwnStack;
 }
 
-/** What CloudFormation says about a request that it sent. */
+/** The state of the CloudFormation stack at the time when a request was confirmed to come from it. */
 export interface VerifiedRequest {
-  /** Whether the stack stays: it is being updated, and neither deleted nor rolled back to nothing. */
+  /**
+   * Whether CloudFormation is updating the stack or rolling an update back. It is false while the stack is created or
+   * deleted, and in the rollback of its creation.
+   */
   readonly isUpdate: boolean;
   /** Whether CloudFormation is rolling an update back. */
   readonly isRollback: boolean;
@@ -72,32 +77,32 @@ export async function verifyRequest(
   const { clock, stack } = tools;
   const { RequestType: type, LogicalResourceId: logicalId } = request;
   if (request.StackId !== stack.id) {
-    throw forgedRequest(`it names the stack ${request.StackId}, but this function belongs to ${stack.id}`);
+    throw createForgedRequestError(`it names the stack ${request.StackId}, but this function belongs to ${stack.id}`);
   }
   const giveUpAt = Math.min(limit.giveUpAt, clock.monotonic() + MAX_STATE_DELAY);
   for (;;) {
     limit.signal.throwIfAborted();
-    const seen = await ifAvailable(() => readStack(stack));
-    const own = seen?.resources.find(({ LogicalResourceId }) => LogicalResourceId === logicalId);
-    if (seen !== undefined && IN_PROGRESS[type].includes(own?.ResourceStatus)) {
-      const other = seen.resources.find(
-        (one) =>
-          one.LogicalResourceId !== logicalId &&
-          one.PhysicalResourceId?.startsWith(physicalIdPrefix(tools.cluster)) &&
-          !one.ResourceStatus?.startsWith('DELETE'),
+    const stackState = await ifAvailable(() => readStack(stack));
+    const ownResource = stackState?.resources.find(({ LogicalResourceId }) => LogicalResourceId === logicalId);
+    if (stackState !== undefined && IN_PROGRESS[type].includes(ownResource?.ResourceStatus)) {
+      const other = stackState.resources.find(
+        (resource) =>
+          resource.LogicalResourceId !== logicalId &&
+          resource.PhysicalResourceId?.startsWith(physicalIdPrefix(tools.cluster)) &&
+          !resource.ResourceStatus?.startsWith('DELETE'),
       );
       return {
-        isUpdate: seen.status.startsWith('UPDATE'),
-        isRollback: seen.status.startsWith('UPDATE_ROLLBACK'),
-        updatedAt: seen.updatedAt,
+        isUpdate: stackState.status.startsWith('UPDATE'),
+        isRollback: stackState.status.startsWith('UPDATE_ROLLBACK'),
+        updatedAt: stackState.updatedAt,
         other: other?.LogicalResourceId,
       };
     }
-    if (clock.monotonic() + POLL_INTERVAL > (seen === undefined ? limit.giveUpAt : giveUpAt)) {
-      if (seen === undefined) {
+    if (clock.monotonic() + POLL_INTERVAL > (stackState === undefined ? limit.giveUpAt : giveUpAt)) {
+      if (stackState === undefined) {
         throw new DeploymentError('OutOfTime', 'CloudFormation did not confirm the request in time. Try again.');
       }
-      throw forgedRequest(`resource ${logicalId} is ${own?.ResourceStatus ?? 'not in the stack'}`);
+      throw createForgedRequestError(`resource ${logicalId} is ${ownResource?.ResourceStatus ?? 'not in the stack'}`);
     }
     await clock.sleep(POLL_INTERVAL, limit.signal);
   }
@@ -143,10 +148,10 @@ export async function refuseOtherSpec(
   for (let version = newest; version > 0; version -= 1) {
     if (isDeepStrictEqual((await readableVersion(store, version))?.spec, spec)) return;
   }
-  throw forgedRequest('its spec is not the one that the stack declares');
+  throw createForgedRequestError('its spec is not the one that the stack declares');
 }
 
-function forgedRequest(why: string): DeploymentError {
+function createForgedRequestError(why: string): DeploymentError {
   return new DeploymentError(
     'ForgedRequest',
     `CloudFormation did not send this request: ${why}. Nothing was changed. To change the cluster, deploy or delete ` +

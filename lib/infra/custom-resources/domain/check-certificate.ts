@@ -10,7 +10,7 @@ export interface WantedCertificate {
   readonly certificate: string;
   /** ARN of the stack, with its Region and account. */
   readonly stackId: string;
-  /** The hosts that the certificate must cover for a redirect. @default none */
+  /** The host names that the certificate must cover for the redirect between the domain and its `www`. @default none */
   readonly needed?: readonly string[];
 }
 
@@ -18,8 +18,8 @@ export interface WantedCertificate {
 const MAX_NAMES_LENGTH = 3_000;
 
 /**
- * Refuses a certificate that the load balancer can't use, or that is for other names.
- * @returns the names that it covers
+ * Refuses an ACM certificate that the load balancer can't use, or that doesn't cover the domain.
+ * @returns the host names and wildcards that the certificate covers
  * @throws DeploymentError `UnusableDomain`; AWS's errors
  */
 export async function checkCertificate(
@@ -29,23 +29,25 @@ export async function checkCertificate(
   const refuse = (found: string, remedy: DomainRemedy) =>
     unusableDomainError('certificate', certificate, found, remedy);
   const [region, account] = stackId.split(':').slice(3, 5);
-  const another: DomainRemedy = {
+  const useAnotherCertificate: DomainRemedy = {
     text: `a certificate from the stack's Region and account (\`aws acm list-certificates --region ${region}\`)`,
     namesCommand: true,
   };
-  if (certificate.split(':')[3] !== region) throw refuse(`is not in ${region}, the stack's Region`, another);
-  if (certificate.split(':')[4] !== account) throw refuse(`is not in the stack's account ${account}`, another);
+  if (certificate.split(':')[3] !== region)
+    throw refuse(`is not in ${region}, the stack's Region`, useAnotherCertificate);
+  if (certificate.split(':')[4] !== account)
+    throw refuse(`is not in the stack's account ${account}`, useAnotherCertificate);
   const { Certificate } = await acm
     .send(new DescribeCertificateCommand({ CertificateArn: certificate }))
     .catch((error: unknown) => {
-      throw isNotFound(error) ? refuse('does not exist', another) : error;
+      throw isNotFound(error) ? refuse('does not exist', useAnotherCertificate) : error;
     });
   const { Status, DomainName = '', SubjectAlternativeNames = [] } = Certificate ?? {};
   if (Status !== 'ISSUED') {
     throw refuse(`is not issued: its status is ${Status}`, 'an issued one, or wait until ACM has validated it');
   }
   const names = [...new Set([DomainName, ...SubjectAlternativeNames].map((name) => name.toLowerCase()))];
-  if (!names.some((name) => fits(name, domain))) {
+  if (!names.some((name) => coversDomain(name, domain))) {
     throw refuse(`is for ${names.join(', ')}`, `a certificate for *.${domain}, and for ${domain} if you need it`);
   }
   const lacking = needed.filter((host) => !isCoveredByCertificate(host, names));
@@ -61,6 +63,6 @@ export async function checkCertificate(
 }
 
 /** Whether a name of a certificate covers the domain, or a name below it. A wildcard covers one level. */
-function fits(name: string, domain: string): boolean {
+function coversDomain(name: string, domain: string): boolean {
   return name === domain || name.endsWith(`.${domain}`) || name === `*.${domain.slice(domain.indexOf('.') + 1)}`;
 }

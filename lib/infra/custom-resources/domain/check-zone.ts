@@ -66,7 +66,10 @@ async function readZone(route53: Route53Client, Id: string, domain: string): Pro
   }
 }
 
-/** Why DNS wouldn't find the records of the zone; `undefined` if it would, or if no DNS server says so. */
+/**
+ * Says why public DNS doesn't use this Route 53 zone, for example because it asks other name servers. Returns
+ * `undefined` if it does use the zone, or if no DNS server answered.
+ */
 function findDelegationProblem(delegation: Delegation, { name, servers }: ZoneSeen): string | undefined {
   switch (delegation.kind) {
     case 'unknown':

@@ -25,7 +25,7 @@ const PROPERTIES = z.object({
   /** Names of the records that the stack creates in the zone. */
   Records: z.array(z.string()).default([]),
   Certificate: z.string().optional(),
-  /** Hosts that the certificate must cover. */
+  /** The host names that the certificate must cover for the redirect between the domain and its `www`. */
   Needed: z.array(z.string()).default([]),
   Place: z.literal('others').optional(),
 });
@@ -71,23 +71,23 @@ async function checkAndListHosts(
   stackId: string,
   tools: DomainTools,
 ): Promise<readonly string[]> {
-  const { isRollback, records: own } = await readOwnStack(tools.cloudformation, stackId);
-  const usual = [domain, `*.${domain}`];
+  const { isRollback, records: stackRecords } = await readOwnStack(tools.cloudformation, stackId);
+  const defaultHosts = [domain, `*.${domain}`];
   try {
     if (certificate !== undefined) return await checkCertificate({ domain, certificate, stackId, needed }, tools);
     if (zone !== undefined) {
-      refuseMove(domain, own.get(`*.${domain}`), place);
-      await checkZone({ domain, zone, records: records.filter((name) => !own.has(name)) }, tools);
+      refuseMove(domain, stackRecords.get(`*.${domain}`), place);
+      await checkZone({ domain, zone, records: records.filter((name) => !stackRecords.has(name)) }, tools);
       // The CAA check is skipped if the stack already has the domain's wildcard record, because it then has the
       // certificate too.
-      if (!own.has(`*.${domain}`)) await checkAuthority(domain, tools.resolveCaa);
+      if (!stackRecords.has(`*.${domain}`)) await checkAuthority(domain, tools.resolveCaa);
     }
   } catch (error) {
-    if (isRollback) return usual;
+    if (isRollback) return defaultHosts;
     if (place === undefined || !(error instanceof UnusableDomainError)) throw error;
     throw new UnusableDomainError(error.refusal, `ingress.others[${domain}]`);
   }
-  return usual;
+  return defaultHosts;
 }
 
 /**

@@ -11,7 +11,7 @@ export type Delegation =
   | { readonly kind: 'servers'; readonly name: string; readonly servers: readonly string[] }
   /** DNS has no name servers for the zone. */
   | { readonly kind: 'none' }
-  /** DNS names some servers, but they don't answer for the zone. */
+  /** The domain has name servers in DNS, but they don't answer queries about it. */
   | { readonly kind: 'silent' }
   /** No DNS server answered. */
   | { readonly kind: 'unknown' };
@@ -33,21 +33,21 @@ export async function findNameServers(
   { resolveNs, clock }: { readonly resolveNs: ResolveNs; readonly clock: Clock },
 ): Promise<Delegation> {
   for (let name = domain; ; name = parentOf(name)) {
-    const found = await ask(name, resolveNs, clock);
-    if (typeof found !== 'string') return { kind: 'servers', name, servers: found };
-    if (FAILED.has(found)) {
+    const answer = await queryNameServers(name, resolveNs, clock);
+    if (typeof answer !== 'string') return { kind: 'servers', name, servers: answer };
+    if (FAILED.has(answer)) {
       // The parent domain is asked too. If the resolver answers for that, the resolver works, and the domain's name
       // servers are at fault.
-      const above = await ask(parentOf(zone), resolveNs, clock);
-      return { kind: typeof above !== 'string' || NO_RECORD_CODES.has(above) ? 'silent' : 'unknown' };
+      const parentAnswer = await queryNameServers(parentOf(zone), resolveNs, clock);
+      return { kind: typeof parentAnswer !== 'string' || NO_RECORD_CODES.has(parentAnswer) ? 'silent' : 'unknown' };
     }
-    if (!NO_RECORD_CODES.has(found)) return { kind: 'unknown' };
+    if (!NO_RECORD_CODES.has(answer)) return { kind: 'unknown' };
     if (name === zone) return { kind: 'none' };
   }
 }
 
 /** Asks DNS for the name servers of one name, and returns them or the code of the error. */
-async function ask(name: string, resolveNs: ResolveNs, clock: Clock): Promise<readonly string[] | string> {
+async function queryNameServers(name: string, resolveNs: ResolveNs, clock: Clock): Promise<readonly string[] | string> {
   const isTransient = (error: unknown) => FAILED.has(dnsCodeOf(error));
   try {
     const servers = await retry(() => resolveNs(name), { clock, interval: PAUSE, maxAttempts: ATTEMPTS, isTransient });

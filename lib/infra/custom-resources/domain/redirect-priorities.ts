@@ -22,8 +22,8 @@ export async function redirectPriorities(
   }
   const taken = new Set(rules.map(({ Priority }) => Number(Priority)));
   return domains.map((domain) => {
-    const own = rules.find((rule) => isRedirectOf(domain, rule));
-    if (own !== undefined) return Number(own.Priority);
+    const existingRule = rules.find((rule) => isRedirectOf(domain, rule));
+    if (existingRule !== undefined) return Number(existingRule.Priority);
     // The `+ 1` is the HTTP listener's redirect to HTTPS, which also counts towards the load balancer's limit of rules.
     if (taken.size + 1 >= MAX_BALANCER_RULES) {
       throw new DeploymentError(

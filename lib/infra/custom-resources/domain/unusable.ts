@@ -1,6 +1,9 @@
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 
-/** What to use instead. A remedy with `namesCommand` includes the AWS CLI command that lists the choices. */
+/**
+ * The advice for a refused domain, hosted zone or certificate, which completes the sentence "Use …". With
+ * `namesCommand`, the text includes the AWS CLI command that lists the choices.
+ */
 export type DomainRemedy = string | { readonly text: string; readonly namesCommand: true };
 
 interface DomainRefusal {
@@ -10,14 +13,20 @@ interface DomainRefusal {
   readonly remedy: DomainRemedy;
 }
 
-/** The error for a refused field of `ingress`, worded like the problems of a spec. */
+/**
+ * The error for a `domain`, `zone` or `certificate` under `ingress` in `swarm.yaml` that can't work. It is worded like
+ * the other errors about that file.
+ */
 export class UnusableDomainError extends DeploymentError {
   readonly refusal: DomainRefusal;
-  /** The problem and its remedy, without the sentence that only applies to a deployment. */
+  /**
+   * The error's message without its last sentence, "Nothing was created for the domain", which is only true of a
+   * deployment.
+   */
   readonly problem: string;
   readonly namesCommand: boolean;
 
-  /** @param path where the field is in swarm.yaml */
+  /** @param path the section of `swarm.yaml` that has the refused field, such as `ingress.others[example.com]` */
   constructor(refusal: DomainRefusal, path = 'ingress') {
     const { field, value, found, remedy } = refusal;
     const { text, namesCommand } = typeof remedy === 'string' ? { text: remedy, namesCommand: false } : remedy;

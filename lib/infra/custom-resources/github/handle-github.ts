@@ -26,7 +26,7 @@ export async function handleGitHubRequest(
   const request = receiveRequest(invocation);
   const outcome = await serve(request, invocation.iam).then(
     (): ResourceOutcome => ({ status: 'SUCCESS', data: {} }),
-    (error: unknown) => toFailureOutcome(isForbiddenByOrganisation(error) ? forbiddenProvider() : error),
+    (error: unknown) => toFailureOutcome(isForbiddenByOrganisation(error) ? createForbiddenProviderError() : error),
   );
   await sendAnswer(request, request.PhysicalResourceId ?? 'github', outcome, invocation);
   return outcome;
@@ -39,12 +39,12 @@ async function serve({ RequestType, ResourceProperties }: DeploymentRequest, iam
   const { Provider: arn } = properties.data;
   const { issuer, audience } = GITHUB_TOKEN;
   const read = new GetOpenIDConnectProviderCommand({ OpenIDConnectProviderArn: arn });
-  const found = await iam.send(read).catch(ignoring('NoSuchEntityException'));
-  if (found === undefined) {
+  const provider = await iam.send(read).catch(ignoring('NoSuchEntityException'));
+  if (provider === undefined) {
     const create = new CreateOpenIDConnectProviderCommand({ Url: `https://${issuer}`, ClientIDList: [audience] });
     // "Already exists" is ignored, because another cluster may create the identity provider at the same time.
     await iam.send(create).catch(ignoring('EntityAlreadyExistsException'));
-  } else if (!found.ClientIDList?.includes(audience)) {
+  } else if (!provider.ClientIDList?.includes(audience)) {
     throw new DeploymentError(
       'UnusableProvider',
       `github: the account's provider for GitHub lacks the audience ${audience}. Add it, and deploy again: aws iam ` +
@@ -57,7 +57,7 @@ async function serve({ RequestType, ResourceProperties }: DeploymentRequest, iam
  * The error if an organisation forbids identity providers, as it does for accounts from AWS's new sign-up.
  * Source: https://docs.aws.amazon.com/accounts/latest/reference/scps-and-rcps-for-projects.html
  */
-function forbiddenProvider(): DeploymentError {
+function createForbiddenProviderError(): DeploymentError {
   return new DeploymentError(
     'UnusableProvider',
     'github: a service control policy forbids the identity provider for GitHub. Remove "github" from swarm.yaml, and ' +

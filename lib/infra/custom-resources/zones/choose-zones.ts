@@ -9,7 +9,7 @@ export interface ZoneFacts {
    * The availability zone that each subnet has already, in the order of `blocks`. It is `undefined` for a new subnet.
    */
   readonly used: readonly (string | undefined)[];
-  /** The zones that the account can use, best first. */
+  /** The availability zones that the account can use, in the order in which new subnets should get them. */
   readonly available: readonly string[];
 }
 
@@ -28,25 +28,25 @@ export function chooseZones({ blocks, wanted, used, available }: ZoneFacts): rea
   const free = available.filter((zone) => !kept.includes(zone));
   const zones = kept.flatMap((zone) => zone ?? free.shift() ?? []);
   if (zones.length === blocks.length) return zones;
-  throw new DeploymentError('UnusableZones', tooFew(blocks, zones));
+  throw new DeploymentError('UnusableZones', describeTooFewZones(blocks, zones));
 }
 
-function refuseMove(kept: readonly (string | undefined)[], wanted: readonly string[]): void {
-  if (kept.every((zone, index) => zone === undefined || zone === wanted[index])) return;
-  const now = kept.filter((zone) => zone !== undefined).join(',');
+function refuseMove(kept: readonly (string | undefined)[], requested: readonly string[]): void {
+  if (kept.every((zone, index) => zone === undefined || zone === requested[index])) return;
+  const currentZones = kept.filter((zone) => zone !== undefined).join(',');
   throw new DeploymentError(
     'UnusableZones',
-    `the cluster is in the zones ${now} and can't move to ${wanted.join(',')}. Nothing was changed. ` +
+    `the cluster is in the zones ${currentZones} and can't move to ${requested.join(',')}. Nothing was changed. ` +
       'Remove the zones from the command (-c zones) or the construct (availabilityZones): the cluster keeps its own.',
   );
 }
 
 function refuseUnknown(
   kept: readonly (string | undefined)[],
-  wanted: readonly string[],
+  requested: readonly string[],
   available: readonly string[],
 ): void {
-  const unknown = wanted.filter((zone) => !available.includes(zone) && !kept.includes(zone));
+  const unknown = requested.filter((zone) => !available.includes(zone) && !kept.includes(zone));
   if (unknown.length === 0) return;
   throw new DeploymentError(
     'UnusableZones',
@@ -54,7 +54,7 @@ function refuseUnknown(
   );
 }
 
-function tooFew(blocks: readonly string[], zones: readonly string[]): string {
+function describeTooFewZones(blocks: readonly string[], zones: readonly string[]): string {
   const fitting = blocks.slice(0, zones.length).join(' and ');
   return (
     `the spec declares ${blocks.length} zones, but this account can use only ${zones.length} here: ` +

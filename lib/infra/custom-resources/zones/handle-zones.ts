@@ -45,7 +45,7 @@ async function serve(
     const properties = PROPERTIES.safeParse(request.ResourceProperties);
     if (!properties.success) throw invalidProperties(properties.error);
     const { Cluster, Blocks: blocks, Zones: wanted } = properties.data;
-    const used = await zonesInUse(ec2, request, blocks);
+    const used = await findZonesInUse(ec2, request, blocks);
     const all = await readAvailableZones(ec2);
     const hasChoice = wanted === undefined && blocks.some((_, index) => used[index] === undefined);
     const available = hasChoice ? await preferOffering(ec2, all, instanceTypes) : all;
@@ -58,7 +58,7 @@ async function serve(
 }
 
 /** The availability zone that each subnet has already, or `undefined` for a new subnet. @throws AWS's errors */
-async function zonesInUse(
+async function findZonesInUse(
   ec2: EC2Client,
   { PhysicalResourceId, StackId }: DeploymentRequest,
   blocks: readonly string[],

@@ -49,8 +49,8 @@ export async function readZonesOfStack(
 }
 
 async function readSubnets(client: EC2Client, filter: string, value: string): Promise<readonly Subnet[]> {
-  const found: Subnet[] = [];
+  const subnets: Subnet[] = [];
   const Filters = [{ Name: filter, Values: [value] }];
-  for await (const { Subnets = [] } of paginateDescribeSubnets({ client }, { Filters })) found.push(...Subnets);
-  return found;
+  for await (const { Subnets = [] } of paginateDescribeSubnets({ client }, { Filters })) subnets.push(...Subnets);
+  return subnets;
 }

@@ -39,9 +39,9 @@ export function checkImages(facts: DoctorFacts): CheckResult {
 function checkAmis(facts: DoctorFacts): CheckResult {
   const { cluster, images } = facts;
   if (!images.seen) return { check: 'images', said: `can't read them: ${images.reason}`, looked: false, findings: [] };
-  const seen = new Map(images.value.map((image) => [image.id, image]));
+  const amisById = new Map(images.value.map((image) => [image.id, image]));
   const findings = cluster.groups.flatMap((group) => {
-    const image = seen.get(cluster.committed.images[group.name]?.imageId ?? '');
+    const image = amisById.get(cluster.committed.images[group.name]?.imageId ?? '');
     return image === undefined ? [] : (judgeAmi(facts, group, image) ?? []);
   });
   const oldest = Math.min(...images.value.flatMap(({ createdAt }) => createdAt ?? []));
@@ -54,9 +54,9 @@ function checkAmis(facts: DoctorFacts): CheckResult {
 type AmiProblem = Pick<Finding, 'remedy'> & { readonly problem: string; readonly severity?: Finding['severity'] };
 
 function judgeAmi({ cluster }: DoctorFacts, group: Group, image: AmiSeen): Finding | undefined {
-  const found = findAmiProblem(cluster, group, image);
-  if (found === undefined) return undefined;
-  const { problem, remedy, severity = 'warning' } = found;
+  const amiProblem = findAmiProblem(cluster, group, image);
+  if (amiProblem === undefined) return undefined;
+  const { problem, remedy, severity = 'warning' } = amiProblem;
   const what = `the image of ${group.name}, ${describeAmi(image, cluster.now)}, ${problem}`;
   return { check: 'images', severity, what, remedy };
 }

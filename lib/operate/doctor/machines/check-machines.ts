@@ -17,7 +17,7 @@ const MAX_CLOCK_ERROR = 30 * SECOND;
  * The advice if no machine of a group answers. The machines share an IAM role and an instance profile, which may have
  * been deleted.
  */
-const WHOLE_GROUP =
+const SILENT_GROUP_ADVICE =
   'If `npx cdk drift` shows that somebody deleted their role, run `npx cdk deploy --revert-drift`. ' +
   'See `everswarm docs something-was-deleted`.';
 
@@ -56,7 +56,7 @@ function hasInstance(machine: MachineOverview): machine is MachineOverview & { r
 }
 
 /** Reports the machines that have had enough time to boot, but don't answer commands from Systems Manager. */
-function silenceFindings({ overview, cluster, silent }: DoctorFacts): readonly Finding[] {
+function reportSilentMachines({ overview, cluster, silent }: DoctorFacts): readonly Finding[] {
   const unanswered = overview.groups
     .flatMap(({ machines }) => machines)
     .filter(hasInstance)
@@ -77,7 +77,7 @@ function silenceFindings({ overview, cluster, silent }: DoctorFacts): readonly F
       );
       const severity = isWorking ? 'warning' : 'error';
       const common = { check: 'machines', severity, what: describeSilence(isWorking, names) } as const;
-      if (isWholeGroup) return [{ ...common, remedy: `${SILENCE_ADVICE}. ${WHOLE_GROUP}` }];
+      if (isWholeGroup) return [{ ...common, remedy: `${SILENCE_ADVICE}. ${SILENT_GROUP_ADVICE}` }];
       return [{ ...common, remedy: `${SILENCE_ADVICE}.`, symptom: SYMPTOM.machine(nameOf(first)) }];
     },
   );
@@ -92,7 +92,7 @@ function describeSilence(isWorking: boolean, names: string): string {
  * Reports the machines that aren't healthy. It uses the same states as `everswarm status`, so that `doctor` never calls
  * a cluster fine that `status` doesn't.
  */
-function conditionFindings({ overview }: DoctorFacts): readonly Finding[] {
+function reportUnhealthyMachines({ overview }: DoctorFacts): readonly Finding[] {
   const notHealthy = overview.groups
     .flatMap(({ machines }) => machines)
     .filter(({ condition }) => condition !== 'healthy');
@@ -111,9 +111,9 @@ function conditionFindings({ overview }: DoctorFacts): readonly Finding[] {
 
 export function checkMachines(facts: DoctorFacts): CheckResult {
   const { overview } = facts;
-  const silence = silenceFindings(facts);
+  const silence = reportSilentMachines(facts);
   const isDiagnosed = overview.findings.some((finding) => findDoctorCheck(finding) === 'machines');
-  const findings = silence.length > 0 || isDiagnosed ? [...silence] : [...conditionFindings(facts)];
+  const findings = silence.length > 0 || isDiagnosed ? [...silence] : [...reportUnhealthyMachines(facts)];
   const add = (severity: Finding['severity'], what: string, remedy: string): void => {
     findings.push({ check: 'machines', severity, what, remedy });
   };
@@ -144,12 +144,13 @@ export function checkDockerEngines(facts: DoctorFacts): CheckResult {
   const add = (severity: Finding['severity'], what: string, remedy: string): void => {
     findings.push({ check: 'engines', severity, what, remedy });
   };
-  const named = (some: readonly MachineProbe[]): string => shortList(some.map(({ instanceId }) => instanceId));
-  const versions = byVersion(answers);
+  const listInstanceIds = (probes: readonly MachineProbe[]): string =>
+    shortList(probes.map(({ instanceId }) => instanceId));
+  const versions = groupByDockerVersion(answers);
   if (versions.length > 1) {
     const list = versions.map(
       ({ version, machines }) =>
-        `${version} on ${machines.length > 3 ? spellNumber(machines.length) : named(machines)}`,
+        `${version} on ${machines.length > 3 ? spellNumber(machines.length) : listInstanceIds(machines)}`,
     );
     add(
       'warning',
@@ -171,19 +172,19 @@ export function checkDockerEngines(facts: DoctorFacts): CheckResult {
       add('warning', `${instanceId} can't send its containers' logs: ${unsentLogs}`, remedy);
     }
   }
-  const wrong = answers.filter(({ clock }) => Math.abs(clock - cluster.now) > MAX_CLOCK_ERROR);
-  if (wrong.length > 0) {
+  const withWrongClock = answers.filter(({ clock }) => Math.abs(clock - cluster.now) > MAX_CLOCK_ERROR);
+  if (withWrongClock.length > 0) {
     const remedy = 'Check that chrony runs there, because certificates depend on the clock.';
-    add('warning', `the clock is wrong on ${named(wrong)}`, remedy);
+    add('warning', `the clock is wrong on ${listInstanceIds(withWrongClock)}`, remedy);
   }
-  const ending = answers.filter(
+  const withExpiringCertificate = answers.filter(
     ({ certificateEnds }) => certificateEnds !== undefined && certificateEnds - cluster.now < LIMITS.certificateEnding,
   );
-  const [soonest] = ending;
+  const [soonest] = withExpiringCertificate;
   if (soonest?.certificateEnds !== undefined) {
     const left = soonest.certificateEnds - cluster.now;
     const when = left > 0 ? `expires in ${formatAge(left)}` : `expired ${formatAge(-left)} ago`;
-    const what = `the Swarm certificate of ${named(ending)} ${when}`;
+    const what = `the Swarm certificate of ${listInstanceIds(withExpiringCertificate)} ${when}`;
     const remedy = 'See `everswarm docs certificate-ending`.';
     findings.push({ check: 'engines', severity: 'error', what, remedy, symptom: SYMPTOM.alarm('credentials-old') });
   }
@@ -197,7 +198,7 @@ export function checkDockerEngines(facts: DoctorFacts): CheckResult {
   };
 }
 
-function byVersion(answers: readonly MachineProbe[]) {
+function groupByDockerVersion(answers: readonly MachineProbe[]) {
   const versions = new Map<string, MachineProbe[]>();
   for (const probe of answers) {
     if (probe.engine.state !== 'up') continue;

@@ -32,7 +32,7 @@ export function checkNetwork({ overview, networks = [], isSessionDenied }: Docto
       ? 'too few managers answer'
       : `tasks reach the tasks on other machines, and find services by name${skipped}`,
     looked: overview.lastPass !== undefined && !isUnknown,
-    findings: [...unreached, ...networks.flatMap(judgeUse)],
+    findings: [...unreached, ...networks.flatMap(reportIpAddressShortage)],
   };
 }
 
@@ -42,7 +42,7 @@ export function checkNetwork({ overview, networks = [], isSessionDenied }: Docto
  */
 const NEARLY_FULL = 0.8;
 
-function judgeUse(network: NetworkUse): readonly Finding[] {
+function reportIpAddressShortage(network: NetworkUse): readonly Finding[] {
   const [needed, capacity] = [countNeededIpAddresses(network), countNetworkCapacity(network)];
   if (needed <= capacity * NEARLY_FULL) return [];
   const isFull = countUsedIpAddresses(network) >= capacity;

@@ -1,4 +1,7 @@
-/** What the check `backups` finds about the locks and the copies of the disks' backups. */
+/**
+ * The part of `everswarm doctor`'s check `backups` that reports backups of disks without their deletion lock or their
+ * copy in another Region.
+ */
 
 import { shortList } from '../../../base/text/few.ts';
 import { counted, momentInWords } from '../../../base/text/words.ts';
@@ -45,7 +48,7 @@ export function protectionFindings(facts: DoctorFacts): readonly Finding[] {
   const findings = facts.overview.volumes
     .flatMap(({ backupTroubles }) => backupTroubles)
     .map(({ what }): BackupFinding => ({ severity: 'error', what, remedy: `Follow ${RUNBOOK}.` }));
-  findings.push(...observedFindings(facts));
+  findings.push(...reportObservedProblems(facts));
   const risk = keyRisk(spec, deployment);
   if (risk !== undefined) findings.push({ severity: 'warning', ...risk });
   const what = ownRegionRisk(diskBackupOf(spec), facts.region);
@@ -54,7 +57,7 @@ export function protectionFindings(facts: DoctorFacts): readonly Finding[] {
   return findings.map((finding) => ({ check: 'backups', ...finding }));
 }
 
-function observedFindings(facts: DoctorFacts): readonly BackupFinding[] {
+function reportObservedProblems(facts: DoctorFacts): readonly BackupFinding[] {
   const { diskBackups, overview } = facts;
   if (!diskBackups.seen) {
     return overview.volumes.length === 0
@@ -64,18 +67,18 @@ function observedFindings(facts: DoctorFacts): readonly BackupFinding[] {
   const { here, copies } = diskBackups.value;
   const dailies = { ...here, backups: here.backups?.filter(({ kind }) => kind === 'daily') };
   return [
-    ...unrestoredVolumes(facts, here),
-    ...unansweredRegions(diskBackups.value),
-    ...tooManyCopies(facts, here),
-    ...notYetProtected(facts, diskBackups.value),
-    ...missingCopies(facts, diskBackups.value),
-    ...unlockedIn(facts, dailies),
-    ...(copies === undefined ? [] : unlockedIn(facts, copies)),
-    ...abandoned(facts, diskBackups.value),
+    ...reportUnrestoredVolumes(facts, here),
+    ...reportUnansweredRegions(diskBackups.value),
+    ...reportTooManyCopies(facts, here),
+    ...reportNotYetProtected(facts, diskBackups.value),
+    ...reportMissingCopies(facts, diskBackups.value),
+    ...reportMissingLocks(facts, dailies),
+    ...(copies === undefined ? [] : reportMissingLocks(facts, copies)),
+    ...reportAbandonedBackups(facts, diskBackups.value),
   ];
 }
 
-function unrestoredVolumes({ overview }: DoctorFacts, { backups = [] }: RegionBackups): readonly BackupFinding[] {
+function reportUnrestoredVolumes({ overview }: DoctorFacts, { backups = [] }: RegionBackups): readonly BackupFinding[] {
   const withDisks = [...overview.volumes.map(({ name }) => name), ...overview.spareDisks.map(({ volume }) => volume)];
   const volumes = findUnrestoredVolumes(backups, withDisks);
   if (volumes.length === 0) return [];
@@ -84,28 +87,32 @@ function unrestoredVolumes({ overview }: DoctorFacts, { backups = [] }: RegionBa
   return [{ severity: 'warning', what, remedy: `${remedy} ${orDelete}` }];
 }
 
-function unansweredRegions({ here, copies }: DiskBackups): readonly BackupFinding[] {
+function reportUnansweredRegions({ here, copies }: DiskBackups): readonly BackupFinding[] {
   if (copies?.deniedTo !== 'account') return unknownsInWords({ here, copies }).map(unknownFinding);
   const denied = describeDeniedRegion(copies.region, copies.unknown ?? 'denied');
   return [...unknownsInWords({ here }).map(unknownFinding), { severity: 'error', ...denied }];
 }
 
-function tooManyCopies({ cluster, overview }: DoctorFacts, { region }: RegionBackups): readonly BackupFinding[] {
+function reportTooManyCopies({ cluster, overview }: DoctorFacts, { region }: RegionBackups): readonly BackupFinding[] {
   const diskCount = overview.volumes.filter(({ diskId }) => diskId !== undefined).length;
   const risk = findTooManyCopies(diskBackupOf(cluster.committed.spec), region, diskCount);
   return risk === undefined ? [] : [{ severity: 'warning', ...risk }];
 }
 
-/** Warns of volumes without a protected backup yet, because a team that has just set `lock` or `copyTo` feels safe. */
-function notYetProtected({ cluster, overview }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
+/**
+ * Warns of volumes that have no locked or copied backup yet. A team that has just set `lock` or `copyTo` in
+ * `swarm.yaml` would otherwise feel safe too early.
+ */
+function reportNotYetProtected({ cluster, overview }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
   const waiting = overview.volumes.filter(
     ({ name, diskId, backupTroubles }) =>
       diskId !== undefined && backupTroubles.length === 0 && isAwaitingProtection(cluster, backups, name),
   );
-  const first = describeFirstProtection(diskBackupOf(cluster.committed.spec), backups.here.region, cluster.now);
-  if (first === undefined || waiting.length === 0) return [];
-  const what = `not protected yet, because no backup is ${first.missing}: ${shortList(waiting.map(({ name }) => name))}`;
-  const remedy = `${first.due} \`everswarm volumes backup\` neither locks nor copies. Until then, keep a dump outside AWS.`;
+  const upcoming = describeFirstProtection(diskBackupOf(cluster.committed.spec), backups.here.region, cluster.now);
+  if (upcoming === undefined || waiting.length === 0) return [];
+  const what = `not protected yet, because no backup is ${upcoming.missing}: ${shortList(waiting.map(({ name }) => name))}`;
+  const advice = '`everswarm volumes backup` neither locks nor copies. Until then, keep a dump outside AWS.';
+  const remedy = `${upcoming.due} ${advice}`;
   return [{ severity: 'warning', what, remedy }];
 }
 
@@ -132,12 +139,12 @@ function unknownFinding(what: string): BackupFinding {
 }
 
 /**
- * Reports volumes whose backups have no copy in the other Region, except those that the controller or `notYetProtected`
- * reports already.
+ * Reports volumes whose backups have no copy in the Region that `copyTo` names. Volumes that the controller or
+ * `reportNotYetProtected` reports already are left out.
  */
-function missingCopies({ cluster, overview }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
-  const first = describeFirstProtection(diskBackupOf(cluster.committed.spec), backups.here.region, cluster.now);
-  if (backups.copies?.backups === undefined || first === undefined) return [];
+function reportMissingCopies({ cluster, overview }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
+  const upcoming = describeFirstProtection(diskBackupOf(cluster.committed.spec), backups.here.region, cluster.now);
+  if (backups.copies?.backups === undefined || upcoming === undefined) return [];
   const missing = overview.volumes
     .filter(({ diskId, backupTroubles }) => diskId !== undefined && backupTroubles.every(({ kind }) => kind !== 'copy'))
     .filter(({ name }) => !isAwaitingProtection(cluster, backups, name))
@@ -148,40 +155,44 @@ function missingCopies({ cluster, overview }: DoctorFacts, backups: DiskBackups)
     {
       severity: 'warning',
       what: `${backups.copies.region} has no copy of ${shortList(missing.map(({ name }) => name))}`,
-      remedy: `AWS copies only scheduled backups. ${first.due} If no copy comes, follow ${RUNBOOK}.`,
+      remedy: `AWS copies only scheduled backups. ${upcoming.due} If no copy comes, follow ${RUNBOOK}.`,
     },
   ];
 }
 
-function unlockedIn({ cluster, overview }: DoctorFacts, found: RegionBackups): readonly BackupFinding[] {
+function reportMissingLocks(
+  { cluster, overview }: DoctorFacts,
+  regionBackups: RegionBackups,
+): readonly BackupFinding[] {
   const declared = diskBackupOf(cluster.committed.spec);
-  if (declared === undefined || found.unknown !== undefined) return [];
-  const unlocked = findMissingLocks(found.backups ?? [], declared, cluster.now)
+  if (declared === undefined || regionBackups.unknown !== undefined) return [];
+  const unlocked = findMissingLocks(regionBackups.backups ?? [], declared, cluster.now)
     .map(({ backup }) => backup)
     .filter(({ volume }) => overview.volumes.some(({ name }) => name === volume));
   if (unlocked.length === 0) return [];
   return [
     {
       severity: unlocked.some(({ takenAt }) => cluster.now - takenAt > LOCKED_WITHIN) ? 'warning' : 'note',
-      what: `not locked in ${found.region}: ${shortList(unlocked.map(({ id, volume }) => `${id} of ${volume}`))}`,
+      what: `not locked in ${regionBackups.region}: ${shortList(unlocked.map(({ id, volume }) => `${id} of ${volume}`))}`,
       remedy: `The controller locks new backups once an hour. If no lock comes, follow ${RUNBOOK}.`,
     },
   ];
 }
 
 /** Reports the backups that AWS will never delete. Every ID is named, because a person must delete each backup. */
-function abandoned({ cluster }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
+function reportAbandonedBackups({ cluster }: DoctorFacts, backups: DiskBackups): readonly BackupFinding[] {
   const byCause = Map.groupBy(
     findAbandonedBackups(backups, cluster),
     ({ volume, region, why }) => `of ${volume} in ${region}, because ${why}`,
   );
-  return [...byCause].map(([cause, some]) => {
-    const lastLock = Math.max(...some.map(({ lockedUntil = 0 }) => lockedUntil));
+  return [...byCause].map(([cause, snapshots]) => {
+    const lastLock = Math.max(...snapshots.map(({ lockedUntil = 0 }) => lockedUntil));
     const when = lastLock > cluster.now ? ` after ${momentInWords(lastLock)}` : '';
-    const command = `aws ec2 delete-snapshot --region ${some[0]?.region} --snapshot-id BACKUP`;
+    const ids = snapshots.map(({ id }) => id).join(', ');
+    const command = `aws ec2 delete-snapshot --region ${snapshots[0]?.region} --snapshot-id BACKUP`;
     return {
       severity: 'warning',
-      what: `AWS will never delete ${counted(some.length, 'backup')} ${cause}: ${some.map(({ id }) => id).join(', ')}`,
+      what: `AWS will never delete ${counted(snapshots.length, 'backup')} ${cause}: ${ids}`,
       remedy: `Each costs money. Delete those that you don't need${when}: \`${command}\`.`,
     };
   });

@@ -31,11 +31,11 @@ export function machinesShortOfSpace(answers: readonly MachineProbe[]): readonly
     .map(({ instanceId }) => instanceId);
 }
 
-function adviceFor({ cluster, diskUse }: DoctorFacts, instanceId: string): DiskAdvice {
+function adviseOnMachine({ cluster, diskUse }: DoctorFacts, instanceId: string): DiskAdvice {
   return adviseOnDisk(cluster.instancesById.get(instanceId)?.logicalId ?? instanceId, diskUse?.get(instanceId));
 }
 
-function finding(severity: Finding['severity'], what: string, { users, remedy }: DiskAdvice): Finding {
+function createFinding(severity: Finding['severity'], what: string, { users, remedy }: DiskAdvice): Finding {
   return { check: 'engines', severity, what: `${what}${users}`, remedy };
 }
 
@@ -43,14 +43,14 @@ function finding(severity: Finding['severity'], what: string, { users, remedy }:
  * Reports each manager whose disk the cluster's diagnosis calls full, and adds what fills the disk, if the manager has
  * reported that.
  */
-function managerFindings(facts: DoctorFacts): readonly Finding[] {
+function reportFullManagers(facts: DoctorFacts): readonly Finding[] {
   return findFullDisksOfManagers(facts.cluster).flatMap(({ logicalId, instanceId, kind }) => {
     if (kind === 'root' || facts.diskUse?.has(instanceId) !== true) return [];
     const diagnosed = facts.overview.findings.find(
       (one) => one.kind === 'machine-disk-full' && one.subject === logicalId,
     );
     if (diagnosed === undefined) return [];
-    const detailed = finding('error', diagnosed.cause.replace(/\.$/, ''), adviceFor(facts, instanceId));
+    const detailed = createFinding('error', diagnosed.cause.replace(/\.$/, ''), adviseOnMachine(facts, instanceId));
     return [{ ...detailed, kind: diagnosed.kind, subject: logicalId }];
   });
 }
@@ -59,7 +59,7 @@ function managerFindings(facts: DoctorFacts): readonly Finding[] {
  * Makes the warnings about machines that are short of disk space. A machine that has reported what fills its disk gets
  * its own warning, and the other machines share one.
  */
-function warningsFor(
+function warnOfLowSpace(
   facts: DoctorFacts,
   machines: readonly MachineProbe[],
   text: { what(names: string): string; readonly remedy: string },
@@ -67,14 +67,14 @@ function warningsFor(
   const ids = machines.map(({ instanceId }) => instanceId);
   const examined = ids.filter((id) => facts.diskUse?.has(id));
   const others = ids.filter((id) => !examined.includes(id));
-  const shared = finding('warning', text.what(shortList(others)), { users: '', remedy: text.remedy });
+  const shared = createFinding('warning', text.what(shortList(others)), { users: '', remedy: text.remedy });
   return [
-    ...examined.map((id) => finding('warning', text.what(id), adviceFor(facts, id))),
+    ...examined.map((id) => createFinding('warning', text.what(id), adviseOnMachine(facts, id))),
     ...(others.length > 0 ? [shared] : []),
   ];
 }
 
-/** The part of the check `engines` that is about the machines' own disks. */
+/** Reports the machines whose own disks are almost full, for `everswarm doctor`'s check `engines`. */
 export function spaceFindings(facts: DoctorFacts): readonly Finding[] {
   const { answers, cluster } = facts;
   const workers = findFullWorkers(cluster, (id) => answers.find(({ instanceId }) => instanceId === id));
@@ -86,14 +86,14 @@ export function spaceFindings(facts: DoctorFacts): readonly Finding[] {
     .filter(({ instanceId }) => !workers.includes(instanceId) && !managers.includes(instanceId))
     .filter(({ freeBytes }) => freeBytes !== undefined && freeBytes < MIN_FREE);
   return [
-    ...managerFindings(facts),
+    ...reportFullManagers(facts),
     ...[...Map.groupBy(ofWorkers, describeMachineInodeShortage)].flatMap(([shortage, alike]) =>
-      warningsFor(facts, alike, {
+      warnOfLowSpace(facts, alike, {
         what: (names) => `a disk is almost full on ${names}${shortage === undefined ? '' : `: ${shortage}`}`,
         remedy: 'See `everswarm docs worker-full`.',
       }),
     ),
-    ...warningsFor(facts, short, {
+    ...warnOfLowSpace(facts, short, {
       what: (names) => `less than 2 GiB free at /var/lib/docker on ${names}`,
       remedy: 'Run `everswarm machine prune` with each of these machines, or declare a larger volume.',
     }),

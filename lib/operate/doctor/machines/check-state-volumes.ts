@@ -12,16 +12,24 @@ import type { VolumeOverview } from '../../disks/volume-overview.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 
-/** What the check `disks` finds about the services' volumes. */
+/**
+ * Reports services' volumes whose EBS disk isn't ready, local volumes without such a disk, and unused disks, for
+ * `everswarm doctor`'s check `disks`.
+ */
 export function diskFindings({ cluster, overview }: DoctorFacts): readonly Finding[] {
   const { volumes, spareDisks } = overview;
-  const findings = volumes.flatMap(troublesOf);
+  const findings = volumes.flatMap(reportUnreadyDisk);
   const local = surveyLocalData(cluster);
-  for (const one of local.volumes) {
-    const what = `${describeLocalVolume(one)}${one.isGlobal ? '' : '; it has no disk that outlives a machine'}`;
-    findings.push({ severity: one.isGlobal ? 'note' : 'warning', what, remedy: adviseOnLocalData([one]) });
+  for (const localVolume of local.volumes) {
+    const what = `${describeLocalVolume(localVolume)}${localVolume.isGlobal ? '' : '; it has no disk that outlives a machine'}`;
+    findings.push({
+      severity: localVolume.isGlobal ? 'note' : 'warning',
+      what,
+      remedy: adviseOnLocalData([localVolume]),
+    });
   }
-  // Without a quorum the list of volumes is always incomplete, and the check `quorum` says why.
+  // An incomplete list of local volumes is reported only if the Swarm has a quorum. Without one, the list is always
+  // incomplete, and the check `quorum` says why.
   if (!local.isComplete && cluster.swarm.kind === 'quorum') {
     findings.push({ severity: 'warning', what: UNKNOWN_LOCAL_DATA, remedy: 'See `everswarm docs limits disks`.' });
   }
@@ -38,34 +46,36 @@ export function diskFindings({ cluster, overview }: DoctorFacts): readonly Findi
  * Reports a volume's disk that isn't ready, or that the controller can't provide (state `held`). Full, failing and
  * missing disks are reported by the cluster's diagnosis instead.
  */
-function troublesOf({ name, state, notes }: VolumeOverview): Omit<Finding, 'check'>[] {
+function reportUnreadyDisk({ name, state, notes }: VolumeOverview): Omit<Finding, 'check'>[] {
   const symptom = SYMPTOM.volume(name);
-  const said = (kind: string) => notes.find((note) => note.kind === kind)?.text;
+  const findNoteText = (kind: string) => notes.find((note) => note.kind === kind)?.text;
   if (state === 'held') {
-    const what = `the controller can't provide the disk of ${name} (${said('held')})`;
+    const what = `the controller can't provide the disk of ${name} (${findNoteText('held')})`;
     return [{ severity: 'error', symptom, what, remedy: 'Follow `everswarm docs held-disk`.' }];
   }
   if (state !== 'waiting') return [];
-  const what = `the disk of ${name} is not ready: ${said('waiting') ?? 'waiting for the controller'}`;
+  const what = `the disk of ${name} is not ready: ${findNoteText('waiting') ?? 'waiting for the controller'}`;
   const remedy = `The services that use ${name} start when its disk is ready. See \`everswarm volumes\`.`;
   return [{ severity: 'warning', symptom, what, remedy }];
 }
 
-/** What the check `backups` finds about the services' volumes. */
+/** Reports services' volumes that get no backups or have none yet, for `everswarm doctor`'s check `backups`. */
 export function diskBackupFindings({ cluster, overview }: DoctorFacts): readonly Finding[] {
   const backup = diskBackupOf(cluster.committed.spec);
   const findings: Omit<Finding, 'check'>[] = [];
   const withDisks = overview.volumes.filter(({ diskId }) => diskId !== undefined);
-  const young = withDisks.filter(({ backedUpAt, isBackupOverdue }) => backedUpAt === undefined && !isBackupOverdue);
-  const names = (some: readonly VolumeOverview[]) => shortList(some.map(({ name }) => name));
+  const withoutFirstBackup = withDisks.filter(
+    ({ backedUpAt, isBackupOverdue }) => backedUpAt === undefined && !isBackupOverdue,
+  );
+  const names = (volumes: readonly VolumeOverview[]) => shortList(volumes.map(({ name }) => name));
   if (backup === undefined && withDisks.length > 0) {
     const remedy = 'To get backups, remove `volumes: { backup: none }` from swarm.yaml, and run `npx cdk deploy`.';
     findings.push({ severity: 'warning', what: `these volumes get no backups: ${names(withDisks)}`, remedy });
-  } else if (young.length > 0) {
+  } else if (withoutFirstBackup.length > 0) {
     const interval = backup?.hourly === undefined ? backup?.every : 'hour';
     const schedule = `AWS takes a backup every ${interval}, counted from midnight UTC`;
     const remedy = `${schedule}. To take a backup now, run \`everswarm volumes backup NAME\`.`;
-    findings.push({ severity: 'note', what: `these volumes have no backup yet: ${names(young)}`, remedy });
+    findings.push({ severity: 'note', what: `these volumes have no backup yet: ${names(withoutFirstBackup)}`, remedy });
   }
   const local = surveyLocalData(cluster).volumes.flatMap(({ volume, isGlobal }) => (isGlobal ? [] : [volume]));
   if (local.length > 0) {

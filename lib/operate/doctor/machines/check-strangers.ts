@@ -8,10 +8,10 @@ const REMEDY =
 
 /** Reports Swarm nodes that are on no machine of the cluster. A manager among them has a vote and every secret. */
 export function checkStrangers({ overview: { strangers, quorum } }: DoctorFacts): CheckResult {
-  const finding = (role: StrangerSeen['role'], severity: Finding['severity'], may: string): readonly Finding[] => {
-    const found = strangers.filter((node) => node.role === role).map(({ id, what }) => `${what} (${id})`);
-    if (found.length === 0) return [];
-    const what = `not a machine of this cluster: ${shortList(found)}. A ${role} ${may}`;
+  const finding = (role: StrangerSeen['role'], severity: Finding['severity'], risk: string): readonly Finding[] => {
+    const nodeNames = strangers.filter((node) => node.role === role).map(({ id, what }) => `${what} (${id})`);
+    if (nodeNames.length === 0) return [];
+    const what = `not a machine of this cluster: ${shortList(nodeNames)}. A ${role} ${risk}`;
     return [{ check: 'strangers', severity, what, remedy: REMEDY }];
   };
   const looked = quorum.state === 'quorum';

@@ -9,18 +9,18 @@ export function checkTokens({ cluster }: DoctorFacts): CheckResult {
   const since = findLastTokenChange(cluster);
   if (since === undefined) return { check: 'tokens', said: 'there is no Swarm yet', looked: false, findings: [] };
   const hours = cluster.committed.deployment.tokenRotationHours ?? LIMITS.tokenRotationHours;
-  const old = cluster.now - since;
+  const age = cluster.now - since;
   const findings: Finding[] =
-    old <= 2 * hours * HOUR
+    age <= 2 * hours * HOUR
       ? []
       : [
           {
             check: 'tokens',
             severity: 'warning',
-            what: `the join tokens are ${formatAge(old)} old, but should be replaced every ${hours} h`,
+            what: `the join tokens are ${formatAge(age)} old, but should be replaced every ${hours} h`,
             remedy:
               'The controller replaces the tokens when it has nothing else to do. See `everswarm docs tokens-old`.',
           },
         ];
-  return { check: 'tokens', said: `${formatAge(old)} old`, looked: true, findings };
+  return { check: 'tokens', said: `${formatAge(age)} old`, looked: true, findings };
 }

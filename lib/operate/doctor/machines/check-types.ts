@@ -15,10 +15,12 @@ const MANUAL = '`everswarm docs ec2-has-no-capacity`';
  * on one, and which groups have none that they could use.
  */
 export function typeFindings(facts: DoctorFacts): readonly Finding[] {
-  return facts.cluster.groups.flatMap((group) => [inUse, undeclared, notOffered].flatMap((find) => find(facts, group)));
+  return facts.cluster.groups.flatMap((group) =>
+    [reportFallbackTypesInUse, recommendFallbackTypes, reportTypesNotOffered].flatMap((find) => find(facts, group)),
+  );
 }
 
-function inUse({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+function reportFallbackTypesInUse({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
   const machines = cluster.machines
     .filter((machine) => machine.group.name === name && fallbackTypeOf(machine) !== undefined)
     .map(({ logicalId, instance }) => `${logicalId ?? instance.id} (${instance.instanceType})`);
@@ -31,16 +33,16 @@ function inUse({ cluster }: DoctorFacts, { name, spec }: Group): readonly Findin
 /**
  * Recommends fallback types where nothing can take over for a lost machine: the only manager, or a machine with disks.
  */
-function undeclared({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
-  const homes = new Set([...(cluster.records.disks?.values() ?? [])].map(({ home }) => home));
-  const isNeeded = isOnlyManager(spec) || sortedLogicalIdsOf(spec).some((logicalId) => homes.has(logicalId));
+function recommendFallbackTypes({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+  const ipsWithDisks = new Set([...(cluster.records.disks?.values() ?? [])].map(({ home }) => home));
+  const isNeeded = isOnlyManager(spec) || sortedLogicalIdsOf(spec).some((logicalId) => ipsWithDisks.has(logicalId));
   if (!isNeeded || fallbackTypesOf(spec).length > 0) return [];
   const what = `services stay down if the group ${name} loses a machine while EC2 has no ${spec.instanceType} available`;
   const remedy = `Add \`fallbackTypes\` to the group in swarm.yaml. That change replaces no machine. See ${MANUAL}.`;
   return [{ check, severity: 'note', what, remedy }];
 }
 
-function notOffered({ cluster, offerings }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+function reportTypesNotOffered({ cluster, offerings }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
   const types = fallbackTypesOf(spec);
   if (types.length === 0 || offerings === undefined) return [];
   if (!offerings.seen) {

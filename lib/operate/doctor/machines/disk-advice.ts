@@ -1,4 +1,7 @@
-/** Says what fills the disk of a machine's engine, and which command frees the space without losing data. */
+/**
+ * The advice of `everswarm doctor` for a machine that is short of disk space: what fills Docker's disk, and which
+ * command frees the space without losing data.
+ */
 import { bytesInWords } from '../../../base/text/bytes.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
@@ -16,12 +19,15 @@ export interface DiskAdvice {
 type UserOfKind<Kind> = Extract<DiskUser, { kind: Kind }>;
 
 const NAMED_USERS = 3;
-/** Whatever takes a smaller share of the disk than this is not worth a person's time. */
+/**
+ * The share of a machine's disk that a task, a log, a volume or the images must take for `doctor` to name them.
+ * Anything smaller is not worth a person's time.
+ */
 const MIN_SHARE = 0.05;
 const LARGER_DISK = 'declare a larger disk (`everswarm docs disk-full`)';
 
 /** Quotes a text for a shell, because the machine chooses these texts and people paste the commands. */
-const word = (text: string): string => shellWord(printableLine(text));
+const quoteForShell = (text: string): string => shellWord(printableLine(text));
 
 function userInWords(user: DiskUser): string {
   switch (user.kind) {
@@ -40,25 +46,25 @@ function userInWords(user: DiskUser): string {
   }
 }
 
-function remedyForTask({ service, slot, largest }: UserOfKind<'task'>): string {
-  const exec = `everswarm exec${/^\d{1,6}$/.test(slot) ? ` --task ${slot}` : ''} ${word(service)}`;
+function adviseOnRunningTask({ service, slot, largest }: UserOfKind<'task'>): string {
+  const exec = `everswarm exec${/^\d{1,6}$/.test(slot) ? ` --task ${slot}` : ''} ${quoteForShell(service)}`;
   if (largest === null) return `Find the files with \`${exec} du -x /\`, and delete what may be lost.`;
-  const path = word(largest.path);
+  const path = quoteForShell(largest.path);
   if (largest.isTemporary) {
     const removal = largest.isFile ? `rm ${path}` : `find ${path} -xdev -type f -delete`;
     return `These files look temporary. If ${service} no longer needs them, run \`${exec} ${removal}\`.`;
   }
   const folder = largest.isFile ? largest.path.replace(/(?<=.)\/[^/]*$/, '') : largest.path;
-  const keep = `everswarm volumes keep ${word(`${service}:${folder}`)}`;
+  const keep = `everswarm volumes keep ${quoteForShell(`${service}:${folder}`)}`;
   return `These files may be data. Run \`${keep}\` to give them a disk, or delete them with \`${exec} rm -r ${path}\`.`;
 }
 
-function remedyForEndedTask({ service, why, id }: UserOfKind<'ended'>, machine: string): string {
+function adviseOnEndedTask({ service, why, id }: UserOfKind<'ended'>, machine: string): string {
   const prune = `\`everswarm machine prune ${machine}\``;
   switch (why) {
     case 'newest':
       return (
-        `A machine keeps the newest ended task of each service. Run \`everswarm restart ${word(service)}\`, ` +
+        `A machine keeps the newest ended task of each service. Run \`everswarm restart ${quoteForShell(service)}\`, ` +
         `so that another task is the newest, and then ${prune}.`
       );
     case 'last':
@@ -79,18 +85,18 @@ function remedyForEndedTask({ service, why, id }: UserOfKind<'ended'>, machine: 
   }
 }
 
-function remedyFor(user: DiskUser, machine: string): string {
+function adviseOnDiskUser(user: DiskUser, machine: string): string {
   switch (user.kind) {
     case 'removable':
       return `Run \`everswarm machine prune ${machine}\`, which keeps all data, and the previous image of each service.`;
     case 'images':
       return `Use smaller images, or ${LARGER_DISK}.`;
     case 'task':
-      return remedyForTask(user);
+      return adviseOnRunningTask(user);
     case 'log':
       return `Set \`max-size\` in \`logging.options\` of ${user.service}, deploy, and see \`everswarm docs disk-full\`.`;
     case 'ended':
-      return remedyForEndedTask(user, machine);
+      return adviseOnEndedTask(user, machine);
     case 'volume':
       return `No cleanup removes a volume. Delete files in the volume, or ${LARGER_DISK}.`;
   }
@@ -106,7 +112,8 @@ export function adviseOnDisk(machine: string, use: MachineDiskUse | undefined): 
     return { users: '', remedy: `Run \`everswarm machine prune ${machine}\`, or see \`everswarm docs disk-full\`.` };
   }
   const large = use.users.filter(({ bytes }) => bytes >= MIN_SHARE * (use.used + use.free)).slice(0, NAMED_USERS);
-  // No command frees the images that services need, so any other remedy comes first.
+  // The advice is about the largest item on the disk other than the services' images, because no command can free
+  // those. The images are chosen only if nothing else is large.
   const [first = large[0]] = large.filter(({ kind }) => kind !== 'images');
   if (first === undefined) {
     return { users: '', remedy: `No service takes much of the disk. Delete other files there, or ${LARGER_DISK}.` };
@@ -114,6 +121,6 @@ export function adviseOnDisk(machine: string, use: MachineDiskUse | undefined): 
   const named = large.map((user) => `${userInWords(user)} (${bytesInWords(user.bytes)})`);
   return {
     users: printableLine(`; the space goes to ${named.join(', and to ')}`),
-    remedy: printableLine(remedyFor(first, machine)),
+    remedy: printableLine(adviseOnDiskUser(first, machine)),
   };
 }

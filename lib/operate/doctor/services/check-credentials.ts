@@ -22,7 +22,10 @@ export interface RoleUser {
 
 type Facts = Pick<DoctorFacts, 'cluster' | 'answers' | 'roleUsers' | 'isSessionDenied'>;
 
-/** Names the services that can't get the credentials of their role, and why. @returns nothing if no role is in use */
+/**
+ * Reports the services that can't get the credentials of their IAM role, and why.
+ * @returns no result if neither `swarm.yaml` nor a service names a role
+ */
 export function checkCredentials(facts: Facts): readonly CheckResult[] {
   const { cluster, answers, roleUsers } = facts;
   const users = roleUsers ?? [];
@@ -56,16 +59,17 @@ export function howToServeRoles(
   spec: ClusterSpec | undefined,
 ): string {
   const groups = Object.entries(spec?.groups ?? {});
-  const [back] = groups.find(([, { flavor, servesRoles }]) => flavor !== 'vanilla' && !servesRoles) ?? [];
-  if (back !== undefined)
-    return `The rollout of ${back} was rolled back. Fix the cause, and run \`everswarm cluster apply\``;
+  const [rolledBackGroup] = groups.find(([, { flavor, servesRoles }]) => flavor !== 'vanilla' && !servesRoles) ?? [];
+  if (rolledBackGroup !== undefined)
+    return `The rollout of ${rolledBackGroup} was rolled back. Fix the cause, and run \`everswarm cluster apply\``;
   const [, managers] = groups.find(([, { flavor }]) => flavor === 'swarm-manager') ?? [];
-  const only = managers && machineCount(managers) === 1 ? machines.find(({ isManager }) => isManager) : undefined;
-  const other = machines.find((one) => one !== only);
+  const onlyManager =
+    managers && machineCount(managers) === 1 ? machines.find(({ isManager }) => isManager) : undefined;
+  const other = machines.find((machine) => machine !== onlyManager);
   return [
     other && `\`everswarm status\` shows the rollout, and \`everswarm machine replace ${other.id}\` replaces a machine`,
-    only &&
-      `The only manager waits for your consent: run \`everswarm machine replace ${only.id}\`. ` +
+    onlyManager &&
+      `The only manager waits for your consent: run \`everswarm machine replace ${onlyManager.id}\`. ` +
         'It comes back with its address and data, and its services pause until then',
   ]
     .filter(Boolean)
@@ -80,15 +84,16 @@ const warning = (what: string, remedy: string): Finding => ({
 });
 
 function judgeService({ name, stack, role, iamName, rival }: RoleUser, { cluster }: Facts): readonly Finding[] {
-  const present = new Map(Object.entries(cluster.committed.deployment.roles ?? {})).get(role);
+  const currentIamName = new Map(Object.entries(cluster.committed.deployment.roles ?? {})).get(role);
   const deploy = `\`everswarm deploy${stack === undefined ? '' : ` ${stack}`}\``;
   const lacks = (why: string, remedy: string) => [warning(`${name} gets no credentials: ${why}`, remedy)];
-  if (present === undefined) {
+  if (currentIamName === undefined) {
     const remedy = `Add it to \`roles\` and run \`npx cdk deploy\`, or change the label. Then run ${deploy}.`;
     return lacks(`the cluster has no role ${role}`, remedy);
   }
   if (iamName === undefined) return lacks(`it has the label of the role ${role}, but not its token`, `Run ${deploy}.`);
-  if (iamName !== present) return lacks(`its role ${role} was created again, with a new token`, `Run ${deploy}.`);
+  if (iamName !== currentIamName)
+    return lacks(`its role ${role} was created again, with a new token`, `Run ${deploy}.`);
   if (rival === undefined) return [];
   return [warning(`${name} has the variable ${rival}, so AWS's SDKs ignore its role`, `Remove it, and run ${deploy}.`)];
 }
@@ -122,7 +127,7 @@ function judgeMachines({ cluster, answers, roleUsers = [] }: Facts): readonly Fi
  */
 function judgeFailures({ cluster, answers, roleUsers }: Facts): readonly Finding[] {
   return Object.entries(cluster.committed.deployment.roles ?? {}).flatMap(([role, iamName]) => {
-    const failed = answers.flatMap((probe) => failuresOf(probe, iamName));
+    const failed = answers.flatMap((probe) => listRoleFailures(probe, iamName));
     const [first] = failed;
     if (first === undefined) return [];
     const ids = failed.map(({ id }) => id);
@@ -142,7 +147,7 @@ function judgeFailures({ cluster, answers, roleUsers }: Facts): readonly Finding
   });
 }
 
-function failuresOf({ instanceId: id, roles }: MachineProbe, iamName: string) {
-  const own = roles?.state === 'up' ? roles.failures.filter(({ role }) => role === iamName) : [];
-  return own.map(({ reason }) => ({ id, reason }));
+function listRoleFailures({ instanceId: id, roles }: MachineProbe, iamName: string) {
+  const failures = roles?.state === 'up' ? roles.failures.filter(({ role }) => role === iamName) : [];
+  return failures.map(({ reason }) => ({ id, reason }));
 }

@@ -23,12 +23,14 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
       ...(logicalId && { symptom: SYMPTOM.machine(logicalId) }),
     });
   };
-  const names = (some: readonly EbsVolumeSeen[]): string =>
-    shortList(some.map(({ id, logicalId }) => (logicalId === undefined ? id : `${id} (${logicalId})`)));
-  const addressed = overview.groups
+  const names = (ebsVolumes: readonly EbsVolumeSeen[]): string =>
+    shortList(ebsVolumes.map(({ id, logicalId }) => (logicalId === undefined ? id : `${id} (${logicalId})`)));
+  const fixedIpMachines = overview.groups
     .flatMap(({ machines }) => machines)
     .filter(({ logicalId }) => logicalId !== undefined);
-  const lost = addressed.filter(({ volumeId }) => volumeId === undefined).flatMap(({ logicalId }) => logicalId ?? []);
+  const lost = fixedIpMachines
+    .filter(({ volumeId }) => volumeId === undefined)
+    .flatMap(({ logicalId }) => logicalId ?? []);
   if (lost.length > 0) {
     add(
       'error',
@@ -37,11 +39,13 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
       lost[0],
     );
   }
-  const loose = volumes.filter(
+  const unattached = volumes.filter(
     ({ logicalId, mark, attachedTo }) => logicalId !== undefined && mark === undefined && attachedTo === undefined,
   );
-  const unclaimed = loose.filter(({ logicalId }) => !addressed.some((machine) => machine.logicalId === logicalId));
-  const waiting = loose.filter((volume) => !unclaimed.includes(volume));
+  const unclaimed = unattached.filter(
+    ({ logicalId }) => !fixedIpMachines.some((machine) => machine.logicalId === logicalId),
+  );
+  const waiting = unattached.filter((volume) => !unclaimed.includes(volume));
   if (waiting.length > 0) {
     const remedy = 'The controller attaches them when their machines run. See `everswarm status`.';
     add('warning', `these EBS volumes are not attached: ${names(waiting)}`, remedy, waiting[0]?.logicalId);
@@ -51,11 +55,11 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
     const remedy = 'This takes some seconds. If it takes minutes, see `everswarm docs held-stuck`.';
     add('warning', `these EBS volumes are being attached or detached: ${names(moving)}`, remedy);
   }
-  const kept = [...unclaimed, ...volumes.filter(({ mark }) => mark !== undefined)];
-  if (kept.length > 0) {
+  const unused = [...unclaimed, ...volumes.filter(({ mark }) => mark !== undefined)];
+  if (unused.length > 0) {
     add(
       'note',
-      `these EBS volumes are no longer used: ${names(kept)}`,
+      `these EBS volumes are no longer used: ${names(unused)}`,
       'The controller never deletes a volume. Delete them yourself if you no longer need their data.',
     );
   }
@@ -67,9 +71,9 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
       'Turn on EBS encryption by default, or pass a key to the construct. Then replace these volumes one by one.',
     );
   }
-  const own = new Set(addressed.map(({ instanceId }) => instanceId));
+  const fixedIpInstanceIds = new Set(fixedIpMachines.map(({ instanceId }) => instanceId));
   const unmounted = answers.filter(
-    ({ instanceId, volumeMounted: stateMounted }) => own.has(instanceId) && !stateMounted,
+    ({ instanceId, volumeMounted: stateMounted }) => fixedIpInstanceIds.has(instanceId) && !stateMounted,
   );
   if (unmounted.length > 0) {
     const which = shortList(unmounted.map(({ instanceId }) => instanceId));
@@ -81,7 +85,7 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
   }
   return {
     check: 'disks',
-    said: `${counted(addressed.length + overview.volumes.length, 'volume')}, all attached`,
+    said: `${counted(fixedIpMachines.length + overview.volumes.length, 'volume')}, all attached`,
     looked: true,
     findings: [...findings, ...diskFindings(facts)],
   };

@@ -38,14 +38,14 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
     said: answersInWords(ingress),
     looked: ingress.addresses !== undefined,
     findings: [
-      ...certificateFindings(certificate, at),
+      ...reportCertificateProblems(certificate, at),
       ...[...otherCertificates].flatMap(([domain, seen]) =>
-        certificateFindings(seen, at).map((one) => ({ ...one, what: `${domain}: ${one.what}` })),
+        reportCertificateProblems(seen, at).map((one) => ({ ...one, what: `${domain}: ${one.what}` })),
       ),
       ...findExpiringCertificates(facts.cluster).map(({ host, why }) =>
         finding('warning', `${host}: ${why}`, 'See `everswarm docs held-certificate`.'),
       ),
-      ...recordFindings(facts),
+      ...reportDnsProblems(facts),
       ...(unseen === undefined ? [] : [finding('warning', `AWS doesn't describe the load balancer: ${unseen}`, SEE)]),
       ...leaking.map(({ urls, service, reason }) =>
         finding(
@@ -55,7 +55,8 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
         ),
       ),
       ...silent.map(({ urls, service, state, reason }) =>
-        // A URL that is not open yet is only a warning, because the controller opens it within a minute.
+        // A URL whose load balancer rule doesn't exist yet gets a warning and not an error, because the controller
+        // creates the rule within a minute.
         ({
           symptom: SYMPTOM.service(service),
           ...finding(
@@ -72,31 +73,31 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
   };
 }
 
-function recordFindings({ hosts, cluster: { committed } }: DoctorFacts): readonly Finding[] {
+function reportDnsProblems({ hosts, cluster: { committed } }: DoctorFacts): readonly Finding[] {
   const [spec, deployment] = [committed.spec.ingress, committed.deployment.ingress];
   if (hosts === undefined) return [];
   const ingress = spec && deployment && { spec, deployment };
   const [only, ...others] = committed.deployment.publicAddresses ?? [];
   const machine = only !== undefined && others.length === 0 ? only : "<the address of the proxy's machine>";
-  const direct = (name: string) => `${name} A ${machine}`;
+  const formatARecord = (name: string) => `${name} A ${machine}`;
   const lacking = Map.groupBy(hosts.missing, ({ name }) =>
-    ingress ? listMissingRecords([name], ingress).join() : direct(name),
+    ingress ? listMissingRecords([name], ingress).join() : formatARecord(name),
   );
   return [
-    ...[...lacking].map(([record, own]) => {
-      const what = `there is no DNS record for ${shortList(own.map(({ name }) => name))}`;
+    ...[...lacking].map(([record, hostsOfRecord]) => {
+      const what = `there is no DNS record for ${shortList(hostsOfRecord.map(({ name }) => name))}`;
       return finding('warning', what, `Create \`${record}\` at your DNS provider.`);
     }),
     ...hosts.astray.map(({ name, leadsTo = [] }) => {
       const what = `${name} leads to ${shortList(leadsTo)}, not to the ${ingress ? 'load balancer' : 'cluster'}`;
-      const record = ingress ? formatDnsRecord(name, ingress) : direct(name);
+      const record = ingress ? formatDnsRecord(name, ingress) : formatARecord(name);
       const remedy = `Unless that is a proxy such as Cloudflare's, change the record to \`${record}\`.`;
       return finding('note', what, remedy);
     }),
   ];
 }
 
-function certificateFindings(certificate: DoctorFacts['certificate'], now: number): readonly Finding[] {
+function reportCertificateProblems(certificate: DoctorFacts['certificate'], now: number): readonly Finding[] {
   if (certificate === undefined) return [];
   if ('refused' in certificate) {
     const { refused, onlyHere = false } = certificate;

@@ -12,10 +12,10 @@ export function checkWorkloads({ cluster, overview }: DoctorFacts): CheckResult 
   const groups = cluster.groups;
   const managers = groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   const workers = overview.groups.filter(({ flavor }) => flavor === 'swarm-worker');
-  const findings: Finding[] = overview.unplaced.map((one) => ({
+  const findings: Finding[] = overview.unplaced.map((tasks) => ({
     check: 'workloads',
-    severity: one.isHopeless ? 'error' : 'warning',
-    what: `${one.service}: ${unplacedInWords(one)}`,
+    severity: tasks.isHopeless ? 'error' : 'warning',
+    what: `${tasks.service}: ${unplacedInWords(tasks)}`,
     remedy: 'See `everswarm docs workers`.',
   }));
   if (cluster.lastLoads?.isCut === true) {

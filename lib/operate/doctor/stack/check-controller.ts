@@ -17,8 +17,8 @@ export function checkAccess(facts: DoctorFacts): CheckResult {
   const findings: Finding[] = [];
   const place = { cluster: overview.cluster, region };
   const remedy = askForPolicy('view', place);
-  const onlyLooks = !wake.seen && isSessionDenied === true;
-  if (!wake.seen && !onlyLooks) {
+  const isReadOnly = !wake.seen && isSessionDenied === true;
+  if (!wake.seen && !isReadOnly) {
     const what = `can't invoke the controller, so your commands take up to a minute longer: ${wake.reason}`;
     findings.push({ check: 'access', severity: 'warning', what, remedy: askForPolicy('operate', place) });
   }
@@ -31,7 +31,7 @@ export function checkAccess(facts: DoctorFacts): CheckResult {
   if (first !== undefined) {
     findings.push({ check: 'access', severity: 'error', what: `can't ask the machines: ${first[1]}`, remedy });
   }
-  const said = onlyLooks
+  const said = isReadOnly
     ? `you can only look at ${overview.cluster}, so some checks are skipped`
     : `you can read ${overview.cluster} and invoke its controller`;
   return { check: 'access', said, looked: true, findings };
@@ -56,9 +56,9 @@ export function checkController({ overview }: DoctorFacts): CheckResult {
     const undo = recovery.begunAt === undefined ? ' `everswarm rescue recover --undo` still withdraws it.' : '';
     add('warning', what, `Follow it with \`everswarm status --watch\`.${undo}`);
   }
-  const broken = lastPass?.notWholeSince;
-  if (broken !== undefined && at - broken > MAX_REPAIR_TIME && !overview.whole) {
-    const what = `a machine or a disk has been missing, unhealthy or waiting for a change for ${formatAge(at - broken)}`;
+  const unhealthySince = lastPass?.notWholeSince;
+  if (unhealthySince !== undefined && at - unhealthySince > MAX_REPAIR_TIME && !overview.whole) {
+    const what = `a machine or a disk has been missing, unhealthy or waiting for a change for ${formatAge(at - unhealthySince)}`;
     const [cause] = findAlarmCauses(overview.findings, 'not-whole');
     const remedy = cause?.nextStep.text ?? '`everswarm status` shows which one, and what delays the repair.';
     findings.push({ check: 'controller', severity: 'error', what, remedy, ...(cause && { explainedBy: cause.kind }) });

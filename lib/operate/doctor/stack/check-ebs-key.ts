@@ -16,7 +16,7 @@ const AFTER_RESET =
  */
 export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'cluster' | 'ebsKey'>): CheckResult {
   const cluster = new Cluster({ ...input, observation: { ...input.observation, ebsKey } });
-  const found = (finding: Omit<Finding, 'check'>): CheckResult => ({
+  const toResult = (finding: Omit<Finding, 'check'>): CheckResult => ({
     check,
     said: '',
     looked: true,
@@ -24,7 +24,7 @@ export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'c
   });
   const problem = describeKeyProblem(cluster);
   if (problem !== undefined)
-    return found({ severity: 'error', what: problem, remedy: 'Until then, no machine comes back.' });
+    return toResult({ severity: 'error', what: problem, remedy: 'Until then, no machine comes back.' });
   if (!ebsKey.seen) {
     return { check, said: `can't read the default key for EBS: ${ebsKey.reason}`, looked: false, findings: [] };
   }
@@ -38,7 +38,7 @@ export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'c
       findings: [],
     };
   }
-  return found({
+  return toResult({
     severity: 'warning',
     what: "the account has its own key for EBS. Unless the key's policy allows the controller, no machine comes back",
     remedy: `To allow the key, ${allowKeyRemedy(key)}. ${AFTER_RESET} ${SEE}`,

@@ -14,34 +14,40 @@ const check = 'listeners';
 
 /** Checks who gets notifications. Its problems are only warnings, because the cluster works without notifications. */
 export function checkListeners({ listeners: seen, cluster }: ListenerFacts): CheckResult {
-  const only = (finding: Finding): CheckResult => ({ check, said: '', looked: true, findings: [finding] });
+  const toResult = (finding: Finding): CheckResult => ({ check, said: '', looked: true, findings: [finding] });
   switch (seen.kind) {
     case 'undeclared':
-      return only(warning('you get no message when a service is down: swarm.yaml has no `notify`', DECLARE_NOTIFY));
+      return toResult(warning('you get no message when a service is down: swarm.yaml has no `notify`', DECLARE_NOTIFY));
     case 'broken':
-      return only(warning(`you get no messages: ${seen.why}`, RESTORE_STACK));
+      return toResult(warning(`you get no messages: ${seen.why}`, RESTORE_STACK));
     case 'unknown': {
       const said = `can't check who gets messages: ${denialIn(seen.why)?.name ?? seen.why}`;
       return { check, said, looked: false, findings: [] };
     }
     case 'seen': {
-      const said = `messages go to ${seen.listeners.map(nameOf).join(', ')}`;
-      return { check, said, looked: true, findings: seen.listeners.flatMap((one) => findingsOf(one, cluster.now)) };
+      const said = `messages go to ${seen.listeners.map(describeListener).join(', ')}`;
+      return {
+        check,
+        said,
+        looked: true,
+        findings: seen.listeners.flatMap((listener) => reportDeliveryProblems(listener, cluster.now)),
+      };
     }
   }
 }
 
-function findingsOf(listener: Listener, now: number): readonly Finding[] {
+function reportDeliveryProblems(listener: Listener, now: number): readonly Finding[] {
   const { problem, delivery } = listener;
-  if (problem !== undefined) return [warning(`${nameOf(listener)} gets no messages: ${problem.what}`, problem.remedy)];
+  if (problem !== undefined)
+    return [warning(`${describeListener(listener)} gets no messages: ${problem.what}`, problem.remedy)];
   if (delivery?.problem === undefined) return [];
-  const what = `the last message to ${nameOf(listener)} failed ${formatAge(now - delivery.at)} ago: ${delivery.problem.what}`;
+  const what = `the last message to ${describeListener(listener)} failed ${formatAge(now - delivery.at)} ago: ${delivery.problem.what}`;
   return [
     warning(what, `${delivery.problem.remedy} A successful \`everswarm cluster notify test\` ends this warning.`),
   ];
 }
 
-function nameOf({ kind, to }: Listener): string {
+function describeListener({ kind, to }: Listener): string {
   return kind === 'chat' ? `the chat (secret ${to})` : to;
 }
 

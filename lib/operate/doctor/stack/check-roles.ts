@@ -13,11 +13,13 @@ export function checkRoles({ cluster, log }: DoctorFacts): CheckResult {
   if (!hasQuorum(cluster)) {
     return { check: 'roles', said: 'the managers have not listed the nodes', looked: false, findings: [] };
   }
-  const known = new Set(log.filter(showsPromotion).map(({ subject }) => subject));
+  const promotedIds = new Set(log.filter(showsPromotion).map(({ subject }) => subject));
   const promoted = cluster.machines
     .filter(({ group }) => group.spec.flavor === 'swarm-worker')
     .map(({ instance: { id } }) => ({ id, nodes: cluster.nodesOn(id) }))
-    .filter(({ id, nodes }) => known.has(id) || nodes.some((node) => known.has(node.id) || isManagerNode(node)));
+    .filter(
+      ({ id, nodes }) => promotedIds.has(id) || nodes.some((node) => promotedIds.has(node.id) || isManagerNode(node)),
+    );
   const demoted = cluster.managers.flatMap(({ logicalId, health }) =>
     health.kind === 'demoted' ? [machineAt(cluster, logicalId)?.id ?? logicalId] : [],
   );

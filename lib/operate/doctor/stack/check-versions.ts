@@ -28,9 +28,9 @@ export function checkVersions({ versions }: Pick<DoctorFacts, 'versions'>): Chec
   return { check: 'versions', said, looked: true, findings: [finding] };
 }
 
-function isBefore(one: string, other: string): boolean {
+function isBefore(version: string, otherVersion: string): boolean {
   // 1.0.0-rc.1 comes before 1.0.0.
-  if (one.startsWith(`${other}-`)) return true;
-  if (other.startsWith(`${one}-`)) return false;
-  return one.localeCompare(other, 'en', { numeric: true }) < 0;
+  if (version.startsWith(`${otherVersion}-`)) return true;
+  if (otherVersion.startsWith(`${version}-`)) return false;
+  return version.localeCompare(otherVersion, 'en', { numeric: true }) < 0;
 }

@@ -19,10 +19,10 @@ type Engine = Extract<EngineProbe, { state: 'up' }>;
  * answers, and then those of the machines that a first plan asks for.
  */
 export function planPass(model: ClusterModel): Plan {
-  ask(model, []);
+  simulateProbes(model, []);
   const first = plan(toPlanInput(model.cluster));
   if (first.ask.length === 0) return withoutDisks(first);
-  ask(model, first.ask);
+  simulateProbes(model, first.ask);
   return withoutDisks(plan(toPlanInput(model.cluster)));
 }
 
@@ -40,10 +40,10 @@ function withoutDisks({ actions, held, waiting, ...rest }: Plan): Plan {
 }
 
 /**
- * Simulates asking the machines for their health: fills in which SSM agents are online, and the answers of the managers
- * and of the given machines.
+ * Simulates the controller's health probe. It fills in which SSM agents are online, and the answers of the given
+ * machines and of all machines with a fixed IP address (logical ID), such as the managers.
  */
-function ask(model: ClusterModel, instanceIds: readonly string[]): void {
+function simulateProbes(model: ClusterModel, instanceIds: readonly string[]): void {
   const { cluster } = model;
   const booted = cluster.instances.filter(
     ({ id, state }) => state === 'running' && (model.machines.get(id)?.engine ?? 'booting') !== 'booting',
@@ -52,11 +52,11 @@ function ask(model: ClusterModel, instanceIds: readonly string[]): void {
   cluster.probes = new Map(
     booted
       .filter(({ id, logicalId }) => logicalId !== undefined || instanceIds.includes(id))
-      .map((instance) => [instance.id, answerOf(model, instance)]),
+      .map((instance) => [instance.id, simulateAnswer(model, instance)]),
   );
 }
 
-function answerOf({ cluster, machines, nodes }: ClusterModel, instance: InstanceSeen): ProbeOutcome {
+function simulateAnswer({ cluster, machines, nodes }: ClusterModel, instance: InstanceSeen): ProbeOutcome {
   const { engine, nodeId } = machines.get(instance.id) ?? {};
   const probe = healthyProbe(instance, cluster.now);
   if (engine === 'down') return { kind: 'answered', probe: { ...probe, engine: { state: 'down' } } };
@@ -86,7 +86,7 @@ function isMajorityReady(nodes: readonly SwarmNode[]): boolean {
   return voters.filter(({ state }) => state === 'ready').length * 2 > voters.length;
 }
 
-/** An engine that is in no Swarm. */
+/** What a simulated machine reports about its Docker Engine while that runs but is in no Swarm. */
 export const ENGINE_OUTSIDE_SWARM: Engine = {
   state: 'up',
   version: '26.1.5',
@@ -98,7 +98,7 @@ export const ENGINE_OUTSIDE_SWARM: Engine = {
   clusterId: undefined,
 };
 
-/** The answer of a healthy machine that has not joined a Swarm yet. */
+/** Builds a simulated machine's answer to the health probe: the machine is healthy, and has not joined a Swarm yet. */
 export function healthyProbe(instance: InstanceSeen, now: number): MachineProbe {
   return {
     instanceId: instance.id,
@@ -119,7 +119,7 @@ export function healthyProbe(instance: InstanceSeen, now: number): MachineProbe 
   };
 }
 
-/** The node of a healthy machine. */
+/** Builds the Swarm node of a healthy simulated machine, as `docker node inspect` would describe it. */
 export function healthyNode(
   { id: hostname, privateIp: address = '', logicalId }: Pick<InstanceSeen, 'id' | 'privateIp' | 'logicalId'>,
   { id, role, settings }: Pick<SwarmNode, 'id' | 'role' | 'settings'>,
@@ -141,7 +141,7 @@ export function healthyNode(
   };
 }
 
-/** The Raft state of a manager that works and is not the leader. */
+/** Builds the Raft status of a simulated manager at this IP address that is reachable and is not the leader. */
 export function raftAt(address: string): SwarmNode['raft'] {
   return { reachability: 'reachable', leader: false, address: `${address}:2377` };
 }

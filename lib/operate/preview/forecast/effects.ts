@@ -85,17 +85,17 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
   registerManager() {},
   deregisterManager() {},
   labelNodes(model, { sets }) {
-    for (const { hash, nodeIds } of sets) changeAll(model, nodeIds, (node) => ({ ...node, labelled: hash }));
+    for (const { hash, nodeIds } of sets) changeNodes(model, nodeIds, (node) => ({ ...node, labelled: hash }));
   },
   promoteNode: (model, { nodeId }) =>
     changeModelNode(model, nodeId, (node) => ({ ...node, role: 'manager', raft: raftAt(node.address) })),
   activateNodes: (model, { nodeIds }) =>
-    changeAll(model, nodeIds, (node) => ({ ...node, availability: 'active', drainedByUs: false, tasks: 2 })),
+    changeNodes(model, nodeIds, (node) => ({ ...node, availability: 'active', drainedByUs: false, tasks: 2 })),
   moveServices() {
     throw new Error('the model has no services');
   },
   drainNodes: (model, { nodeIds }) =>
-    changeAll(model, nodeIds, (node) => ({
+    changeNodes(model, nodeIds, (node) => ({
       ...node,
       availability: 'drain',
       drainedByUs: node.drainedByUs || node.availability === 'active',
@@ -113,19 +113,19 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
     model.nodes = model.nodes.filter(({ id }) => !nodeIds.includes(id));
   },
   leaveSwarm(model, { instanceId }) {
-    const held = model.cluster.volumes.find(({ attachedTo }) => attachedTo === instanceId);
-    if (held !== undefined) model.disks.delete(held.id);
+    const attachedVolume = model.cluster.volumes.find(({ attachedTo }) => attachedTo === instanceId);
+    if (attachedVolume !== undefined) model.disks.delete(attachedVolume.id);
     machineOf(model, instanceId).engine = 'blank';
   },
   beginRecovery({ cluster }, { recovery }) {
     cluster.records.recovery = { ...recovery, begunAt: cluster.now };
   },
   forceNewCluster(model, { instanceId }) {
-    const own = model.machines.get(instanceId)?.nodeId;
+    const survivorNodeId = model.machines.get(instanceId)?.nodeId;
     model.nodes = model.nodes.map((node) => ({
-      ...(node.id === own ? asReady(node) : asDown(node)),
-      role: node.id === own ? 'manager' : 'worker',
-      raft: node.id === own ? raftAt(node.address) : undefined,
+      ...(node.id === survivorNodeId ? asReady(node) : asDown(node)),
+      role: node.id === survivorNodeId ? 'manager' : 'worker',
+      raft: node.id === survivorNodeId ? raftAt(node.address) : undefined,
     }));
     electModelLeader(model);
   },
@@ -175,12 +175,12 @@ function restart(model: ClusterModel, { instanceId, suspicion }: ActionOf<'reboo
   electModelLeader(model);
 }
 
-function changeAll(model: ClusterModel, nodeIds: readonly string[], how: (node: SwarmNode) => SwarmNode): void {
-  for (const id of nodeIds) changeModelNode(model, id, how);
+function changeNodes(model: ClusterModel, nodeIds: readonly string[], change: (node: SwarmNode) => SwarmNode): void {
+  for (const id of nodeIds) changeModelNode(model, id, change);
 }
 
 function changeVolume({ cluster }: ClusterModel, id: string, fields: Partial<EbsVolumeSeen>): void {
-  cluster.volumes = cluster.volumes.map((one) => (one.id === id ? { ...one, ...fields } : one));
+  cluster.volumes = cluster.volumes.map((volume) => (volume.id === id ? { ...volume, ...fields } : volume));
 }
 
 function machineOf({ machines }: ClusterModel, id: string): ModelMachine {
@@ -195,13 +195,13 @@ function terminate(model: ClusterModel, ids: readonly string[]): void {
     changeModelNode(model, machines.get(id)?.nodeId, asDown);
     machines.delete(id);
   }
-  cluster.instances = cluster.instances.map((one) =>
-    ids.includes(one.id) && one.state !== 'terminated' ? { ...one, state: 'shutting-down' } : one,
+  cluster.instances = cluster.instances.map((instance) =>
+    ids.includes(instance.id) && instance.state !== 'terminated' ? { ...instance, state: 'shutting-down' } : instance,
   );
   electModelLeader(model);
 }
 
-/** Joins a machine to the Swarm. As on a real machine, nothing happens before the end of its boot. */
+/** Joins a simulated machine to the Swarm. As on a real machine, nothing happens until it has finished booting. */
 function join(model: ClusterModel, id: string, role: 'manager' | 'worker'): void {
   const { cluster } = model;
   const machine = machineOf(model, id);
@@ -215,8 +215,8 @@ function join(model: ClusterModel, id: string, role: 'manager' | 'worker'): void
   model.nodes = [...model.nodes, { ...node, tasks: 0, labelled: '' }];
   machine.nodeId = nodeId;
   machine.engine = 'active';
-  const held = cluster.volumes.find(({ attachedTo }) => attachedTo === id);
-  if (held !== undefined) model.disks.set(held.id, nodeId);
+  const attachedVolume = cluster.volumes.find(({ attachedTo }) => attachedTo === id);
+  if (attachedVolume !== undefined) model.disks.set(attachedVolume.id, nodeId);
   electModelLeader(model);
 }
 

@@ -13,7 +13,7 @@ import { advanceTime, type ClusterModel, toPlanInput } from './model.ts';
  * action succeeds.
  */
 export interface Forecast {
-  /** The final state of the cluster. */
+  /** The state of the simulated cluster at the end of the simulation. */
   readonly model: ClusterModel;
   readonly actions: readonly Action[];
   /**
@@ -48,7 +48,8 @@ export function runForecast(model: ClusterModel): Forecast {
   for (let passes = 0; passes < MAX_PASSES; passes += 1) {
     skipAlike(model, { actions, alike });
     const { actions: next, held, waiting } = planPass(model);
-    // The check of the backups doesn't count as work, because it comes every hour even while the cluster waits in vain.
+    // A round of the controller that only checks the backups counts as idle, because that check comes every hour even
+    // if nothing else makes progress.
     const isIdle = next.every(({ kind }) => kind === 'checkBackups');
     idlePasses = isIdle ? idlePasses + 1 : 0;
     const canChange = waiting.length > 0 || held.some(({ until }) => until !== undefined);
@@ -77,12 +78,14 @@ function skipAlike(
     if (alike.has(name) || pause !== undefined || hash === undefined || !launched.has(name)) continue;
     const isOld = (instance: InstanceSeen) => isOutdated({ group, instance });
     const wasReplaced = instances.some((instance) => isOld(instance) && ended.has(instance.id));
-    const rest = new Set(live.filter(isOld).map(({ id }) => id));
-    if (!wasReplaced || rest.size === 0 || live.length !== size || leaving.length > 0) continue;
-    alike.set(name, rest.size);
-    cluster.instances = cluster.instances.map((one) => (rest.has(one.id) ? { ...one, configHash: hash } : one));
+    const outdatedIds = new Set(live.filter(isOld).map(({ id }) => id));
+    if (!wasReplaced || outdatedIds.size === 0 || live.length !== size || leaving.length > 0) continue;
+    alike.set(name, outdatedIds.size);
+    cluster.instances = cluster.instances.map((simulated) =>
+      outdatedIds.has(simulated.id) ? { ...simulated, configHash: hash } : simulated,
+    );
     const settings = settingsHash(spec);
-    model.nodes = model.nodes.map((node) => (rest.has(node.hostname) ? { ...node, settings } : node));
+    model.nodes = model.nodes.map((node) => (outdatedIds.has(node.hostname) ? { ...node, settings } : node));
   }
 }
 

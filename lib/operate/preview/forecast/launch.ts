@@ -16,30 +16,32 @@ export function launchInModel(model: ClusterModel, action: LaunchAction, recorde
   const [spec, image] = [version?.spec.groups[group], version?.images[group]];
   if (spec === undefined) throw new Error(`version ${action.version} has no group ${group}`);
   const token = `${slot}#${generation}`;
-  const before = model.launched.get(token);
+  const earlierIds = model.launched.get(token);
   const hash = image && configHash(spec, image, group);
   const count = order.kind === 'subnet' ? order.count : 1;
-  const ids = before ?? Array.from({ length: count }, (_, index) => instanceId(model.serial + index + 1));
+  const ids = earlierIds ?? Array.from({ length: count }, (_, index) => formatInstanceId(model.serial + index + 1));
   model.launched.set(token, ids);
   const begun = newLaunch({ slot, group, instanceIds: ids, at: cluster.now, configHash: hash, placement: order });
   const unrecorded = recorded ? {} : { state: 'intended' as const, instanceIds: [], launchedAt: undefined };
   cluster.records.launches.set(slot, { ...begun, generation, failures, ...unrecorded });
-  if (before !== undefined) return;
+  if (earlierIds !== undefined) return;
   model.serial += count;
-  const place = order.kind === 'interface' ? cluster.interfaces.find(({ id }) => id === order.interfaceId) : undefined;
+  const networkInterface =
+    order.kind === 'interface' ? cluster.interfaces.find(({ id }) => id === order.interfaceId) : undefined;
   const logicalId = order.kind === 'interface' ? order.logicalId : undefined;
   for (const id of ids) {
     model.machines.set(id, { engine: 'booting', nodeId: undefined, settings: settingsHash(spec) });
-    const zone = order.kind === 'subnet' ? order.zone : (place?.zone ?? '');
-    const own = { id, group, logicalId, configHash: hash, zone, launchedAt: cluster.now };
-    cluster.instances.push({ ...newInstance(own), generation });
+    const zone = order.kind === 'subnet' ? order.zone : (networkInterface?.zone ?? '');
+    const instanceFields = { id, group, logicalId, configHash: hash, zone, launchedAt: cluster.now };
+    cluster.instances.push({ ...newInstance(instanceFields), generation });
   }
-  if (place === undefined) return;
-  if (place.status !== 'available') throw new Error(`${place.id} is in use by ${place.attachedTo}`);
-  const taken = { ...place, status: 'in-use', attachedTo: ids[0] };
-  cluster.interfaces = cluster.interfaces.map((one) => (one === place ? taken : one));
+  if (networkInterface === undefined) return;
+  if (networkInterface.status !== 'available')
+    throw new Error(`${networkInterface.id} is in use by ${networkInterface.attachedTo}`);
+  const taken = { ...networkInterface, status: 'in-use', attachedTo: ids[0] };
+  cluster.interfaces = cluster.interfaces.map((one) => (one === networkInterface ? taken : one));
 }
 
-function instanceId(serial: number): string {
+function formatInstanceId(serial: number): string {
   return `i-${serial.toString(16).padStart(17, '0')}`;
 }

@@ -16,15 +16,18 @@ import { freeInterface, freeStateVolume } from './parts.ts';
  */
 export function createClusterModel(cluster: Cluster, before: CommittedSpec = cluster.committed): ClusterModel {
   const { committed, observation, records, lastGoodGroups: former, now } = cluster;
-  const built = stillToBeDeployed(cluster);
-  const ids = Object.fromEntries(built.map(({ volume }) => [volume.logicalId, volume.id]));
+  const undeployed = simulateUndeployedResources(cluster);
+  const ids = Object.fromEntries(undeployed.map(({ volume }) => [volume.logicalId, volume.id]));
   const deployment = { ...committed.deployment, volumes: { ...committed.deployment.volumes, ...ids } };
   const model: ClusterModel = {
     cluster: {
-      committed: withoutTrials(built.length === 0 ? committed : { ...committed, deployment }),
+      committed: withoutTrials(undeployed.length === 0 ? committed : { ...committed, deployment }),
       instances: observation.instances.map((one) => (one.state === 'unknown' ? { ...one, state: 'running' } : one)),
-      interfaces: [...observation.interfaces, ...built.map(({ networkInterface }) => networkInterface)],
-      volumes: [...observation.volumes.filter(({ disk }) => disk === undefined), ...built.map(({ volume }) => volume)],
+      interfaces: [...observation.interfaces, ...undeployed.map(({ networkInterface }) => networkInterface)],
+      volumes: [
+        ...observation.volumes.filter(({ disk }) => disk === undefined),
+        ...undeployed.map(({ volume }) => volume),
+      ],
       agentsOnline: observation.agentsOnline,
       probes: undefined,
       records: openRecords({
@@ -61,7 +64,10 @@ export function createClusterModel(cluster: Cluster, before: CommittedSpec = clu
   return model;
 }
 
-/** True if the Swarm exists but doesn't list its nodes. The model then assumes that every machine is in the Swarm. */
+/**
+ * True if the real Swarm exists but can't list its nodes, because it has no known quorum. The simulated cluster then
+ * assumes that every machine is in the Swarm.
+ */
 function mustAssumeNodes({ swarm, records }: Cluster): boolean {
   return swarm.kind !== 'quorum' && records.genesis?.clusterId !== undefined;
 }
@@ -97,7 +103,7 @@ function addMissingManagers(model: ClusterModel, cluster: Cluster): void {
  * Simulates the network interfaces and volumes that `cdk deploy` will create for newly declared fixed IP addresses
  * (logical IDs).
  */
-function stillToBeDeployed({ committed, observation, groups }: Cluster) {
+function simulateUndeployedResources({ committed, observation, groups }: Cluster) {
   const { deployment, spec } = committed;
   const existing = new Set(observation.interfaces.map(({ logicalId }) => logicalId));
   const missing = groups

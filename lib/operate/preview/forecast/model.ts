@@ -24,11 +24,19 @@ export interface OpenCluster {
   volumes: EbsVolumeSeen[];
   agentsOnline: Observation['agentsOnline'];
   statusChecks?: Observation['statusChecks'];
-  /** The state of the overlay networks. @default every task reaches every other task */
+  /**
+   * Whether the simulated machines' tasks reach each other on the overlay networks. @default every task reaches every
+   * other task
+   */
   network?: Observation['network'];
-  /** The load balancer. @default there is none, so no step waits for it */
+  /**
+   * The rules and targets of the simulated load balancer. @default there is none, so no action of the controller waits
+   * for it
+   */
   balancer?: Observation['balancer'];
-  /** The machines' resources and the services' reservations. @default unknown */
+  /**
+   * The simulated machines' CPU and memory, and what the services reserve of them, for autoscaling. @default unknown
+   */
   loads?: Observation['loads'];
   probes: Map<string, ProbeOutcome> | undefined;
   records: OpenRecords;
@@ -76,13 +84,16 @@ export interface ModelMachine {
   settings: string;
 }
 
-/** A model of a cluster in which everything succeeds: every machine boots, and every engine answers. */
+/**
+ * A simulated cluster, on which the controller's planner runs to preview a change. Everything succeeds in it: every
+ * machine boots, and every Docker Engine answers.
+ */
 export interface ClusterModel {
   readonly cluster: OpenCluster;
   /** The nodes of the Swarm, as every manager lists them. */
   nodes: SwarmNode[];
   readonly machines: Map<string, ModelMachine>;
-  /** The node whose Raft state a volume has, by volume id. */
+  /** For each simulated EBS volume, by its ID: the ID of the Swarm node whose state is stored on it. */
   readonly disks: Map<string, string>;
   /** Every version of `swarm.yaml` that the simulated cluster has had, by version number. */
   readonly history: Map<number, CommittedSpec>;
@@ -91,7 +102,7 @@ export interface ClusterModel {
    * launches nothing.
    */
   readonly launched: Map<string, readonly string[]>;
-  /** The hashes of configurations whose machines never finish their boot. */
+  /** The hashes of the group configurations that are simulated as broken: machines with them never finish booting. */
   readonly doomed: Set<string>;
   serial: number;
 }
@@ -99,7 +110,10 @@ export interface ClusterModel {
 const RUNS_AFTER = 5 * SECOND;
 const BOOTED_AFTER = 15 * SECOND;
 
-/** Lets time pass: machines start, boot and terminate, and the managers elect a leader. */
+/**
+ * Advances the simulated cluster's clock. Meanwhile machines start, boot and terminate, and the managers elect a
+ * leader.
+ */
 export function advanceTime(model: ClusterModel, milliseconds: number): void {
   const { cluster } = model;
   cluster.now += milliseconds;
@@ -159,11 +173,11 @@ export function asDown(node: SwarmNode): SwarmNode {
 export function changeModelNode(
   model: ClusterModel,
   nodeId: string | undefined,
-  how: (node: SwarmNode) => SwarmNode,
+  change: (node: SwarmNode) => SwarmNode,
 ): void {
   const index = model.nodes.findIndex(({ id }) => id === nodeId);
   const node = model.nodes[index];
-  if (node !== undefined) model.nodes = model.nodes.with(index, { ...how(node), version: node.version + 1 });
+  if (node !== undefined) model.nodes = model.nodes.with(index, { ...change(node), version: node.version + 1 });
 }
 
 /** Elects a leader if there is none and a majority of the managers works. */

@@ -9,9 +9,9 @@ interface Place {
 
 type Launched = Pick<InstanceSeen, 'id' | 'group' | 'logicalId' | 'configHash' | 'zone' | 'launchedAt'>;
 
-/** An instance as EC2 lists it right after the launch. */
-export function newInstance(own: Launched): InstanceSeen {
-  return { ...own, state: 'pending', generation: 1, subnetId: undefined, privateIp: own.logicalId };
+/** Builds a simulated instance as EC2 lists it right after the launch, in the state `pending`. */
+export function newInstance(fields: Launched): InstanceSeen {
+  return { ...fields, state: 'pending', generation: 1, subnetId: undefined, privateIp: fields.logicalId };
 }
 
 export function freeInterface({ logicalId, zone }: Place, subnetId: string): InterfaceSeen {
@@ -31,8 +31,8 @@ type Begun = Pick<LaunchRecord, 'slot' | 'group' | 'instanceIds'> & {
 };
 
 /** Builds the controller's record of a simulated launch. Its EC2 request has only the fields that the planner reads. */
-export function newLaunch({ at, configHash, placement, ...own }: Begun): LaunchRecord {
-  const count = Math.max(1, own.instanceIds.length);
+export function newLaunch({ at, configHash, placement, ...fields }: Begun): LaunchRecord {
+  const count = Math.max(1, fields.instanceIds.length);
   const tags: LaunchRequest['tags'] = configHash === undefined ? {} : { [TAG.configHash]: configHash };
   const unread = { clientToken: '', imageId: '', instanceType: '', userData: '', rootVolume: undefined };
   const request = { ...unread, launchTemplate: { id: '', version: '' }, count, placement, tags };
@@ -43,5 +43,5 @@ export function newLaunch({ at, configHash, placement, ...own }: Begun): LaunchR
     failures: 0,
     lastError: undefined,
   } as const;
-  return { ...own, ...first, count, request, intendedAt: at, launchedAt: at, earlier: [] };
+  return { ...fields, ...first, count, request, intendedAt: at, launchedAt: at, earlier: [] };
 }

@@ -71,21 +71,25 @@ function listStillInUse(
     const isDropped = ({ logicalId, group }: Pick<InstanceSeen, 'logicalId' | 'group'>): boolean =>
       logicalId === undefined ? dropped.groups.has(group ?? '') : dropped.logicalIds.has(logicalId);
     const listed = new Set(instances.map(({ id }) => id));
-    const held = [...interfaces, ...volumes].filter(
+    const stillAttached = [...interfaces, ...volumes].filter(
       ({ logicalId, attachedTo }) => logicalId !== undefined && dropped.logicalIds.has(logicalId) && attachedTo,
     );
     const launched = launchedSlots(records);
-    const late = pendingLaunches(records, { listed, sentUntil: committed.committedAt, now: clock.now() }).filter(
+    const unlistedLaunches = pendingLaunches(records, {
+      listed,
+      sentUntil: committed.committedAt,
+      now: clock.now(),
+    }).filter(
       (slot) =>
         dropped.groups.has(launched.get(slot)?.group ?? '') ||
         [...dropped.logicalIds].some((id) => slot === slotOfLogicalId(id)),
     );
     return [
       ...instances
-        .filter((one) => one.state !== 'terminated' && isDropped(one))
+        .filter((instance) => instance.state !== 'terminated' && isDropped(instance))
         .map(({ id, state, logicalId, group }) => `${id} of ${logicalId ?? group} (${state})`),
-      ...held.map(({ id, attachedTo }) => `${id} (attached to ${attachedTo})`),
-      ...late.map((slot) => `the last launch of ${slot}`),
+      ...stillAttached.map(({ id, attachedTo }) => `${id} (attached to ${attachedTo})`),
+      ...unlistedLaunches.map((slot) => `the last launch of ${slot}`),
     ];
   });
 }

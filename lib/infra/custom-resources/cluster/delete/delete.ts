@@ -28,22 +28,22 @@ export async function handleDelete(
   tools: DeploymentTools,
   limit: TimeLimit,
 ): Promise<KeptVolumes> {
-  const named = request.ResourceProperties['Cluster'];
+  const requestedCluster = request.ResourceProperties['Cluster'];
   const stored = await loadStored(tools.store);
   const id = await findResourceToDelete(request, verified, tools);
-  const reason = whyKept(id, verified, stored);
+  const reason = explainWhyMachinesStay(id, verified, stored);
   if (reason !== undefined) {
     await keepCluster(reason, id, stored.committed, tools);
     return NOTHING_KEPT;
   }
-  if (named === tools.cluster) {
+  if (requestedCluster === tools.cluster) {
     const kept = await tearDown(tools, limit);
     // The load balancer's rules are removed after the machines, so that no problem with the rules keeps machines
     // running and costing money.
     if (hasIngress(request.ResourceProperties)) await removeAddresses(tools, limit);
     return kept;
   }
-  await refuseLiveCluster(named, tools);
+  await refuseLiveCluster(requestedCluster, tools);
   return NOTHING_KEPT;
 }
 
@@ -67,7 +67,7 @@ async function findResourceToDelete(
  * deletes the former resource of a renamed construct, a replaced one, and a new one whose creation failed. AWS doesn't
  * document whether the stack still lists a replaced one, so the stored `swarm.yaml` also names its resource.
  */
-function whyKept(
+function explainWhyMachinesStay(
   id: string | undefined,
   { isUpdate, other }: VerifiedRequest,
   { committed, unreadable }: StoredCluster,
@@ -118,10 +118,14 @@ async function findLastVersionOfOtherResource(newest: CommittedSpec, store: Stor
 }
 
 /**
- * Refuses to delete a resource that names another cluster if that cluster has machines. This function never creates
- * such a resource, so this only guards against mistakes.
+ * Refuses a Delete request that names another cluster than this Lambda function's, if that cluster has machines. The
+ * function never creates a custom resource for another cluster, so this only guards against mistakes.
  */
-async function refuseLiveCluster(named: unknown, { ec2, cluster }: DeploymentTools): Promise<void> {
-  if (typeof named !== 'string' || notTerminated((await readInstances(ec2, named)).instances).length === 0) return;
-  refuseOtherCluster([named], cluster);
+async function refuseLiveCluster(requestedCluster: unknown, { ec2, cluster }: DeploymentTools): Promise<void> {
+  if (
+    typeof requestedCluster !== 'string' ||
+    notTerminated((await readInstances(ec2, requestedCluster)).instances).length === 0
+  )
+    return;
+  refuseOtherCluster([requestedCluster], cluster);
 }

@@ -44,13 +44,13 @@ export async function keptEbsVolumes(
 function disksInWords(volumes: readonly EbsVolumeSeen[]): string | undefined {
   const disks = volumes.flatMap(({ id, disk }) => (disk === undefined ? [] : [{ id, ...disk }]));
   if (disks.length === 0) return undefined;
-  const priceOf = (sizeGiB: number) => formatDollars(sizeGiB * UNIT_PRICES.gp3);
+  const formatPrice = (sizeGiB: number) => formatDollars(sizeGiB * UNIT_PRICES.gp3);
   const all = disks
-    .map(({ id, volume, sizeGiB }) => `${volume} (${id}, ${sizeGiB} GiB, ${priceOf(sizeGiB)})`)
+    .map(({ id, volume, sizeGiB }) => `${volume} (${id}, ${sizeGiB} GiB, ${formatPrice(sizeGiB)})`)
     .sort(compareText);
   const named = all.filter((_, index) => all.slice(0, index + 1).join(', ').length <= MAX_CHARACTERS);
   const more = named.length === all.length ? '' : ` and ${all.length - named.length} more`;
-  const price = `${priceOf(disks.reduce((sum, { sizeGiB }) => sum + sizeGiB, 0))} a month in ${PRICE_LIST.region}`;
+  const price = `${formatPrice(disks.reduce((sum, { sizeGiB }) => sum + sizeGiB, 0))} a month in ${PRICE_LIST.region}`;
   return (
     `kept ${counted(disks.length, 'disk')} with the data of services, for ${price}: ${named.join(', ')}${more}. ` +
     '`everswarm cluster leftovers` lists all that stays.'

@@ -4,11 +4,17 @@ import { LIMITS } from '../../../../cluster/limits.ts';
 import type { LaunchRecord, Records } from '../../../../cluster/records.ts';
 import { filterUnreadable } from '../../../../cluster/unreadable.ts';
 
-/** What EC2 has listed so far, and when launches stopped. */
+/**
+ * What is needed to tell whether a launched machine may still appear in EC2: the instances that EC2 has listed so far,
+ * and when the controller stopped launching.
+ */
 export interface LaunchContext {
   /** Ids of instances that EC2 has listed, in any state. */
   readonly listed: { has(instanceId: string): boolean };
-  /** The latest time at which a launch with an unknown outcome can have been sent. */
+  /**
+   * The last moment at which the controller may have sent a launch request to EC2. It matters for launches whose result
+   * was never recorded.
+   */
   readonly sentUntil: Timestamp;
   readonly now: Timestamp;
 }

@@ -56,13 +56,13 @@ async function removeOnce(client: ElasticLoadBalancingV2Client, cluster: string)
   }
   const arns = groups.map(({ TargetGroupArn = '' }) => TargetGroupArn);
   const services = await servicesByArn(client, cluster, arns);
-  const own = groups.filter(({ TargetGroupArn = '' }) => services.has(TargetGroupArn));
+  const clusterGroups = groups.filter(({ TargetGroupArn = '' }) => services.has(TargetGroupArn));
   // A target group can't be deleted before its rules.
-  for (const balancer of new Set(own.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns))) {
+  for (const balancer of new Set(clusterGroups.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns))) {
     await ignoreNotFound(() => removeRules(client, cluster, balancer));
   }
   const left: string[] = [];
-  for (const { TargetGroupArn, TargetGroupName = '' } of own) {
+  for (const { TargetGroupArn, TargetGroupName = '' } of clusterGroups) {
     try {
       await ignoreNotFound(() => client.send(new DeleteTargetGroupCommand({ TargetGroupArn })));
     } catch (error) {

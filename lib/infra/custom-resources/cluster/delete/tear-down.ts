@@ -75,20 +75,21 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
   await store.log([{ at, kind: 'action', name: 'tear-down', subject: cluster, reason, fence: lease.fence }]);
 
   const { records } = await loadStored(store);
-  const seen = new Set<string>();
+  const listedIds = new Set<string>();
   let emptyChecks = 0;
   for (;;) {
     limit.signal.throwIfAborted();
     await store.renew(lease);
     const instances = (await ifAvailable(() => readInstances(tools.ec2, cluster)))?.instances;
-    for (const { id } of instances ?? []) seen.add(id);
-    const late = pendingLaunches(records, { listed: seen, sentUntil: at, now: clock.now() });
-    const gone = instances !== undefined && notTerminated(instances).length === 0 && late.length === 0;
-    const attached = gone ? await ifAvailable(() => attachmentsIn(tools.ec2, cluster, [...seen])) : undefined;
+    for (const { id } of instances ?? []) listedIds.add(id);
+    const unlistedLaunches = pendingLaunches(records, { listed: listedIds, sentUntil: at, now: clock.now() });
+    const gone = instances !== undefined && notTerminated(instances).length === 0 && unlistedLaunches.length === 0;
+    const attached = gone ? await ifAvailable(() => listAttachments(tools.ec2, cluster, [...listedIds])) : undefined;
     emptyChecks = attached?.length === 0 ? emptyChecks + 1 : 0;
     if (emptyChecks === EMPTY_CHECKS) break;
     if (instances !== undefined) await requestTermination(tools.ec2, notTerminated(instances));
-    if (clock.monotonic() + POLL_INTERVAL > limit.giveUpAt) throw stillThere(cluster, instances, late, attached);
+    if (clock.monotonic() + POLL_INTERVAL > limit.giveUpAt)
+      throw createInstancesLeftError(cluster, instances, unlistedLaunches, attached);
     await clock.sleep(POLL_INTERVAL, limit.signal);
   }
   return await logKeptVolumes(lease, tools);
@@ -106,15 +107,15 @@ async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: Depl
   return kept;
 }
 
-function stillThere(
+function createInstancesLeftError(
   cluster: string,
   instances: readonly InstanceSeen[] | undefined,
-  late: readonly string[],
+  unlistedLaunches: readonly string[],
   attached: readonly string[] = [],
 ): DeploymentError {
   const left = [
     ...notTerminated(instances ?? []).map(({ id, state }) => `${id} (${state})`),
-    ...late.map((slot) => `the last launch of ${slot}, which EC2 does not list yet`),
+    ...unlistedLaunches.map((slot) => `the last launch of ${slot}, which EC2 does not list yet`),
     ...attached,
   ];
   const remaining =
@@ -138,7 +139,7 @@ const MAX_FILTER_VALUES = 200;
  * @param instanceIds finds the interfaces of workers, which have no tags
  * @throws ObservationError, AWS's errors
  */
-async function attachmentsIn(
+async function listAttachments(
   client: EC2Client,
   cluster: string,
   instanceIds: readonly string[],

@@ -9,9 +9,9 @@ import { zoneOf } from '../../../../spec/settings/network.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 import type { DeploymentTools } from '../tools.ts';
 
-type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
+type SpecWithDeployment = Pick<CommittedSpec, 'spec' | 'deployment'>;
 
-export function adoptedBy({ deployment }: Placed): AdoptedStateVolumes {
+export function adoptedBy({ deployment }: SpecWithDeployment): AdoptedStateVolumes {
   return deployment.adoptedVolumes ?? {};
 }
 
@@ -20,15 +20,20 @@ export function adoptedBy({ deployment }: Placed): AdoptedStateVolumes {
  * which is unattached and in the right zone. With two volumes it would be unclear which one has the older state.
  * @throws DeploymentError `UnusableVolumes` with all problems
  */
-export async function refuseUnusableStateVolumes(declared: Placed, { ec2, cluster }: DeploymentTools): Promise<void> {
+export async function refuseUnusableStateVolumes(
+  declared: SpecWithDeployment,
+  { ec2, cluster }: DeploymentTools,
+): Promise<void> {
   const { spec } = declared;
   const adopted = adoptedBy(declared);
   const volumes = (await readEbsVolumes(ec2, cluster)).filter(isVolumePresent);
   const problems = [
     ...adoptionProblems(spec, adopted),
     ...partialAdoption(spec, adopted),
-    ...Object.entries(adopted).flatMap(([logicalId, id]) => whyUnusable(declared, volumes, logicalId, id, cluster)),
-    ...declaredLogicalIds(spec).flatMap(({ logicalId }) => whyAmbiguous(volumes, logicalId)),
+    ...Object.entries(adopted).flatMap(([logicalId, id]) =>
+      explainUnusableVolume(declared, volumes, logicalId, id, cluster),
+    ),
+    ...declaredLogicalIds(spec).flatMap(({ logicalId }) => explainSeveralVolumes(volumes, logicalId)),
   ];
   if (problems.length === 0) return;
   throw new DeploymentError('UnusableVolumes', `${problems.join('; ')}. Nothing was launched.`);
@@ -39,28 +44,30 @@ export async function refuseUnusableStateVolumes(declared: Placed, { ec2, cluste
  * another volume contains another state of the Swarm.
  * @throws DeploymentError `UnusableVolumes`
  */
-export function refuseAdoptionChange(before: Placed, after: Placed): void {
+export function refuseAdoptionChange(before: SpecWithDeployment, after: SpecWithDeployment): void {
   const known = new Set(declaredLogicalIds(before.spec).map(({ logicalId }) => logicalId));
-  const [was, is] = [adoptedBy(before), adoptedBy(after)];
+  const [adoptedBefore, adoptedAfter] = [adoptedBy(before), adoptedBy(after)];
   const others = declaredLogicalIds(after.spec)
     .map(({ logicalId }) => logicalId)
-    .filter((logicalId) => known.has(logicalId) && was[logicalId] !== is[logicalId]);
+    .filter((logicalId) => known.has(logicalId) && adoptedBefore[logicalId] !== adoptedAfter[logicalId]);
   if (others.length === 0) return;
-  const former = others.map((logicalId) => `${logicalId}: ${was[logicalId] ?? 'no adopted volume'}`).join(', ');
+  const former = others
+    .map((logicalId) => `${logicalId}: ${adoptedBefore[logicalId] ?? 'no adopted volume'}`)
+    .join(', ');
   throw new DeploymentError(
     'UnusableVolumes',
     `adoptVolumes can't change after the first deployment. Restore the previous values: ${former}`,
   );
 }
 
-function whyUnusable(
-  { spec, deployment }: Placed,
+function explainUnusableVolume(
+  { spec, deployment }: SpecWithDeployment,
   volumes: readonly EbsVolumeSeen[],
   logicalId: string,
   id: string,
   cluster: string,
 ): string[] {
-  const volume = volumes.find((one) => one.id === id);
+  const volume = volumes.find((candidate) => candidate.id === id);
   if (volume?.logicalId !== logicalId) {
     const tags = `Key=${TAG.cluster},Value=${cluster} Key=${TAG.logicalId},Value=${logicalId}`;
     return [
@@ -80,11 +87,13 @@ function whyUnusable(
   return [`${id} is in ${volume.zone}, but ${logicalId} is in ${zone}; copy the volume through a snapshot`];
 }
 
-function whyAmbiguous(volumes: readonly EbsVolumeSeen[], logicalId: string): string[] {
-  const own = volumes.filter((one) => one.logicalId === logicalId && one.mark === undefined).map(({ id }) => id);
-  if (own.length < 2) return [];
+function explainSeveralVolumes(volumes: readonly EbsVolumeSeen[], logicalId: string): string[] {
+  const volumeIds = volumes
+    .filter((candidate) => candidate.logicalId === logicalId && candidate.mark === undefined)
+    .map(({ id }) => id);
+  if (volumeIds.length < 2) return [];
   return [
-    `${logicalId} has several volumes: ${own.sort().join(', ')}. ` +
+    `${logicalId} has several volumes: ${volumeIds.sort().join(', ')}. ` +
       `Name the right one in adoptVolumes, and remove the tag ${TAG.logicalId} from the others`,
   ];
 }

@@ -31,7 +31,10 @@ const COMMIT_ATTEMPTS = 5;
 
 export interface AppliedSpec {
   readonly committed: CommittedSpec;
-  /** Whether a new version was stored. It is `false` if this spec was in force already. */
+  /**
+   * Whether a new version of `swarm.yaml` was stored in DynamoDB. It is `false` if the cluster already had these
+   * settings.
+   */
   readonly changed: boolean;
   /** The groups, fixed IP addresses and load balancer that the new `swarm.yaml` no longer declares. */
   readonly dropped: RemovedParts;
@@ -41,7 +44,7 @@ export interface ApplyContext {
   readonly former: DeclaredCluster | undefined;
   readonly hadIngress: boolean;
   readonly isRollback: boolean;
-  /** Whether the user keeps the volumes of a deleted stack. */
+  /** Whether the machines' EBS volumes stay when the stack is deleted (`volumeRemovalPolicy` is RETAIN). */
   readonly retainsVolumes: boolean;
   /** Throws if CloudFormation no longer waits for this request. */
   refuseCancelled(): Promise<void>;
@@ -79,13 +82,13 @@ async function commit(
     await refuseHarm(declared, stored, context, tools);
     const images = await checkAndPinImages(declared, { stored, context, tools }, running);
     const dropped = findDroppedParts(declared.spec, stored, context);
-    const wanted = { ...declared, images };
+    const proposed = { ...declared, images };
 
     const current = stored.unreadable === undefined ? stored.committed : undefined;
-    if (current !== undefined && isDeepStrictEqual(storable(wanted), storable(contentOf(current)))) {
+    if (current !== undefined && isDeepStrictEqual(storable(proposed), storable(contentOf(current)))) {
       return { committed: current, changed: false, dropped };
     }
-    const committed = await commitUnlessOvertaken(newest, wanted, tools);
+    const committed = await commitUnlessOvertaken(newest, proposed, tools);
     if (committed !== undefined) return { committed, changed: true, dropped };
     // Somebody else has stored a version of `swarm.yaml` meanwhile, so the loop tries again, with the AMIs of that
     // version.
@@ -131,7 +134,7 @@ async function checkAndPinImages(
 ): Promise<CommittedSpec['images']> {
   const { spec } = declared;
   const { isRollback } = context;
-  const earlier = isRollback ? await imagesOfEarlier(spec, newestVersion(stored), tools.store) : undefined;
+  const earlier = isRollback ? await findImagesOfEqualVersion(spec, newestVersion(stored), tools.store) : undefined;
   if (earlier === undefined) await refuseMissingTypes(stored.committed, declared, tools);
 
   const specs = listPreviousSpecs(stored, context);
@@ -143,7 +146,10 @@ async function checkAndPinImages(
   return earlier ?? (await pinImages(spec, known, tools, tools.clock.now()));
 }
 
-/** The specs that a request replaces: the one that CloudFormation had before, and the one in force. */
+/**
+ * The versions of `swarm.yaml` that a request replaces: the one in CloudFormation's previous template, and the one that
+ * is stored in DynamoDB.
+ */
 function listPreviousSpecs({ committed }: StoredCluster, { former }: ApplyContext): readonly ClusterSpec[] {
   return [former?.spec, committed?.spec].filter((spec) => spec !== undefined);
 }
@@ -161,10 +167,10 @@ function findDroppedParts(spec: ClusterSpec, stored: StoredCluster, context: App
  */
 async function commitUnlessOvertaken(
   newest: number,
-  wanted: DeclaredCluster & Pick<CommittedSpec, 'images'>,
+  proposed: DeclaredCluster & Pick<CommittedSpec, 'images'>,
   { store, clock, cluster }: DeploymentTools,
 ): Promise<CommittedSpec | undefined> {
-  const next = { ...wanted, committedAt: clock.now(), committedBy: 'cloudformation' };
+  const next = { ...proposed, committedAt: clock.now(), committedBy: 'cloudformation' };
   try {
     const committed = await store.commit(newest, next);
     const reason = `version ${committed.version} committed by cloudformation`;
@@ -178,7 +184,11 @@ async function commitUnlessOvertaken(
   }
 }
 
-/** Refuses a change that would harm the machines, or leave them without successors. @throws DeploymentError */
+/**
+ * Refuses a new `swarm.yaml` that would take a network interface, a volume or a disk from a machine, or with which new
+ * machines could not boot or join the Swarm.
+ * @throws DeploymentError
+ */
 async function refuseHarm(
   declared: DeclaredCluster,
   { committed, records, unreadable }: StoredCluster,
@@ -208,7 +218,7 @@ async function refuseHarm(
 }
 
 /** The AMIs of the newest stored version that equals this `swarm.yaml`, or `undefined` if there is no such version. */
-async function imagesOfEarlier(
+async function findImagesOfEqualVersion(
   spec: ClusterSpec,
   newest: number,
   store: Pick<Store, 'version'>,
@@ -224,7 +234,10 @@ function contentOf({ spec, deployment, images }: CommittedSpec) {
   return { spec, deployment, images };
 }
 
-/** Lets the controller repair the cluster again after a removal that was started but given up. */
+/**
+ * Lets the controller repair the cluster again after a deletion of the stack was started but given up.
+ * @returns whether that was necessary
+ */
 async function reactivate(context: ApplyContext, tools: DeploymentTools, limit: TimeLimit): Promise<boolean> {
   const { store } = tools;
   const { records } = await store.load();

@@ -33,11 +33,13 @@ interface Update extends Pick<DeploymentRequest, 'OldResourceProperties'> {
 }
 
 /**
- * Waits until the controller has created the services' rules on another listener, if this update gives them one. With a
- * new domain, the services then have their HTTPS addresses when the update ends. If that takes too long, it continues.
+ * If an update moves the services to another listener of the load balancer, waits until the controller has created
+ * their rules there. With a new domain, the services then have their HTTPS URLs when the update ends. If the wait takes
+ * too long, the update continues anyway.
  *
- * If the cluster loses its domain, CloudFormation deletes the former listener right after the answer, and its rules too.
- * @throws DeploymentError `AddressesNotMoved` if services would lose their addresses that way, except in a rollback
+ * The exception is a cluster that loses its domain, because CloudFormation deletes the HTTPS listener and its rules
+ * right after the response.
+ * @throws DeploymentError `AddressesNotMoved` if services would lose their URLs that way, except in a rollback
  */
 export async function awaitAddresses(update: Update, tools: Tools, limit: TimeLimit): Promise<void> {
   const { clock, store } = tools;
@@ -52,21 +54,22 @@ export async function awaitAddresses(update: Update, tools: Tools, limit: TimeLi
     // The rules are checked only once the controller has run with the new `swarm.yaml`. Until then, it may still delete
     // rules from the listener that stays.
     const isKnown = ((await ifAvailable(() => store.status()))?.specVersion ?? 0) >= version;
-    const now = isKnown ? await ifAvailable(() => unmovedRules(before.listenerArn, after, tools)) : undefined;
-    if (now?.length === 0) return;
-    if (now !== undefined && now.length < (left?.length ?? Number.POSITIVE_INFINITY)) movedAt = clock.monotonic();
-    left = now ?? left;
+    const unmoved = isKnown ? await ifAvailable(() => findUnmovedRules(before.listenerArn, after, tools)) : undefined;
+    if (unmoved?.length === 0) return;
+    if (unmoved !== undefined && unmoved.length < (left?.length ?? Number.POSITIVE_INFINITY))
+      movedAt = clock.monotonic();
+    left = unmoved ?? left;
     await clock.sleep(POLL_INTERVAL, limit.signal);
   }
   if (before.redirectListenerArn !== after || update.isRollback) return;
-  throw addressesNotMoved(left);
+  throw createNotMovedError(left);
 }
 
 /**
  * The error if the services' rules have not moved to the load balancer's other listener in time.
  * @param left the rules that have not moved, or `undefined` if they could never be read
  */
-function addressesNotMoved(left: readonly OwnRule[] | undefined): DeploymentError {
+function createNotMovedError(left: readonly OwnRule[] | undefined): DeploymentError {
   const hosts = left?.map(({ hosts, paths }) => `${hosts[0] ?? '*'}${paths[0] ?? ''}`);
   const why = left?.some(({ cookies }) => cookies !== undefined)
     ? 'the key of a private host needs HTTPS. Remove that service or its key'
@@ -82,7 +85,7 @@ function addressesNotMoved(left: readonly OwnRule[] | undefined): DeploymentErro
  * The cluster's rules that the listener `from` has and the listener `to` still lacks. Returns `undefined` if a rule was
  * deleted during the read.
  */
-async function unmovedRules(
+async function findUnmovedRules(
   from: string,
   to: string,
   { balancer, cluster }: Tools,
@@ -90,7 +93,7 @@ async function unmovedRules(
   const rulesOn = async (arn: string) => (await ignoreNotFound(() => listRules(balancer, arn))) ?? [];
   const [old, moved] = await Promise.all([rulesOn(from), rulesOn(to)]);
   const left = old.filter(
-    (rule) => !moved.some((one) => one.targetGroupArn !== undefined && haveSameConditions(one, rule)),
+    (rule) => !moved.some((movedRule) => movedRule.targetGroupArn !== undefined && haveSameConditions(movedRule, rule)),
   );
   return (await ignoreNotFound(() => separateOwnRules(left, (arns) => servicesByArn(balancer, cluster, arns))))?.own;
 }

@@ -66,11 +66,11 @@ async function endIfRefused(
   if (refused.length === 0) return;
   const { records } = await store.load();
   const tried = [...records.launches.values()].filter(({ intendedAt }) => intendedAt >= committedAt);
-  const now = refused.filter(({ subject }) =>
+  const recentRefusals = refused.filter(({ subject }) =>
     tried.some(({ slot, group }) => group === subject || slot === slotOfLogicalId(subject)),
   );
-  if (now.length === 0) return;
-  const reasons = [...Map.groupBy(now, ({ reason }) => reason)].map(
+  if (recentRefusals.length === 0) return;
+  const reasons = [...Map.groupBy(recentRefusals, ({ reason }) => reason)].map(
     ([reason, alike]) => `${alike.map(({ subject }) => subject).join(', ')}: ${reason}`,
   );
   throw new DeploymentError('LaunchRefused', `EC2 refuses machines of cluster "${cluster}": ${reasons.join('. ')}`);

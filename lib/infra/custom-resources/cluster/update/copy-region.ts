@@ -18,9 +18,10 @@ import type { DeploymentTools } from '../tools.ts';
 const OTHER_REGION_TIMEOUT = 20 * SECOND;
 
 /**
- * Refuses a new or changed `copyTo` whose Region denies this account, because a refused copy can stop the policy that takes
- * all backups. In every other case the deployment continues, so that no update and no rescue fails for `copyTo`.
- * @param previous the specs that the cluster has had until now; none for a new cluster
+ * Refuses a new or changed Region for the copies of backups (`copyTo`) if that Region denies this account, because a
+ * refused copy can stop the lifecycle policy that takes all backups. In every other case the deployment continues, so
+ * that `copyTo` can't block an update, or the rebuilding of a cluster from its backups.
+ * @param previous the versions of `swarm.yaml` that the cluster has had until now; none for a new cluster
  * @throws DeploymentError `UnusableCopyRegion`
  */
 export async function refuseDeniedCopyRegion(
@@ -29,16 +30,16 @@ export async function refuseDeniedCopyRegion(
   tools: DeploymentTools,
 ): Promise<void> {
   const copyTo = diskBackupOf(spec)?.copyTo;
-  if (copyTo === undefined || previous.some((one) => diskBackupOf(one)?.copyTo === copyTo)) return;
-  const there = await askCopyRegion(spec, tools);
-  if (there?.deniedTo === undefined) return;
+  if (copyTo === undefined || previous.some((previousSpec) => diskBackupOf(previousSpec)?.copyTo === copyTo)) return;
+  const copies = await askCopyRegion(spec, tools);
+  if (copies?.deniedTo === undefined) return;
   // The other Region's denial counts only if the same call works in the cluster's own Region. Otherwise the function's
   // new IAM permission may just not be in effect yet.
-  const here = await readOwnBackups(tools);
-  if (here === undefined) return;
-  const isRescue = previous.length === 0 && here.length > 0;
+  const ownBackups = await readOwnBackups(tools);
+  if (ownBackups === undefined) return;
+  const isRescue = previous.length === 0 && ownBackups.length > 0;
   if (isRescue) return;
-  const { what, remedy } = describeDeniedRegion(there.region, there.unknown ?? 'denied');
+  const { what, remedy } = describeDeniedRegion(copies.region, copies.unknown ?? 'denied');
   throw new DeploymentError('UnusableCopyRegion', `${what}. ${remedy}`);
 }
 
@@ -51,8 +52,8 @@ export async function askCopyRegion(spec: ClusterSpec, tools: DeploymentTools): 
   const region = copyRegionOf(diskBackupOf(spec), ownRegion);
   if (region === undefined) return undefined;
   const reading = readBackupCopies(tools.ec2In(region), tools.cluster, ownRegion);
-  const found = await awaitAtMost(reading, { clock: tools.clock, timeout: OTHER_REGION_TIMEOUT });
-  return found ?? { region, backups: undefined, unknown: 'no answer in time' };
+  const copies = await awaitAtMost(reading, { clock: tools.clock, timeout: OTHER_REGION_TIMEOUT });
+  return copies ?? { region, backups: undefined, unknown: 'no answer in time' };
 }
 
 /** The backups and copies of the cluster's disks in its own Region. @returns `undefined` if EC2 doesn't say */

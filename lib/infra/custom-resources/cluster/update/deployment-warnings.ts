@@ -20,16 +20,17 @@ const MAX_WARNING_BYTES = 2_400;
 const ARE_THEY_CURRENT = '`everswarm doctor` shows which of these warnings still apply.';
 
 /**
- * Finds what people should hear after `cdk deploy`, although it doesn't stop the deployment. The CDK prints the result as
- * outputs of the stack, which stay until the next change of the spec. What AWS doesn't answer gives no warning.
- * @returns the attributes `Warnings` and `NextCommandNote`
+ * Collects the warnings to show after `cdk deploy`, such as volumes that have backups but no disk. They don't stop the
+ * deployment. The CDK prints them as outputs of the stack, which stay until `swarm.yaml` changes again. A check is
+ * skipped if AWS doesn't answer it.
+ * @returns the custom resource's attributes `Warnings` and `NextCommandNote`
  */
 export async function collectWarnings(
   committed: CommittedSpec,
   tools: DeploymentTools,
 ): Promise<Record<string, string>> {
   const { spec } = committed;
-  const [backups, withDisks, aboutCopyRegion, aboutTypes] = await Promise.all([
+  const [backups, withDisks, copyRegionWarning, typeWarnings] = await Promise.all([
     readOwnBackups(tools),
     readVolumesWithDisks(tools),
     warnOfCopyRegion(spec, tools),
@@ -38,9 +39,9 @@ export async function collectWarnings(
   const unrestored = backups && withDisks ? findUnrestoredVolumes(backups, withDisks) : [];
   const warnings = [
     unrestored.length > 0 ? describeUnrestored(unrestored) : undefined,
-    aboutCopyRegion,
+    copyRegionWarning,
     findTooManyCopies(diskBackupOf(spec), await tools.ec2.config.region(), withDisks?.size ?? 0),
-    ...aboutTypes,
+    ...typeWarnings,
   ].filter((warning) => warning !== undefined);
   return {
     Warnings: warnings.length === 0 ? 'none' : `${joinWarnings(warnings)} ${ARE_THEY_CURRENT}`,
@@ -55,11 +56,11 @@ function joinWarnings(warnings: readonly DeploymentWarning[]): string {
 }
 
 async function warnOfCopyRegion(spec: ClusterSpec, tools: DeploymentTools): Promise<DeploymentWarning | undefined> {
-  const there = await askCopyRegion(spec, tools);
-  if (there?.unknown === undefined) return undefined;
-  if (there.deniedTo !== undefined) return describeDeniedRegion(there.region, there.unknown);
+  const copies = await askCopyRegion(spec, tools);
+  if (copies?.unknown === undefined) return undefined;
+  if (copies.deniedTo !== undefined) return describeDeniedRegion(copies.region, copies.unknown);
   return {
-    what: `${there.region}, the Region of volumes.backup.copyTo, did not answer (${there.unknown}), so copies may fail`,
+    what: `${copies.region}, the Region of volumes.backup.copyTo, did not answer (${copies.unknown}), so copies may fail`,
     remedy: 'Check the name of that Region.',
   };
 }

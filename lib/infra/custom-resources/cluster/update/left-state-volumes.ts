@@ -18,13 +18,13 @@ export async function retireLeftStateVolumes(
   { ec2, cluster }: Pick<DeploymentTools, 'ec2' | 'cluster'>,
 ): Promise<void> {
   const adopted = new Set(Object.values(adoptedBy(declared)));
-  const own = new Set(declaredLogicalIds(declared.spec).map(({ logicalId }) => logicalId));
+  const declaredIds = new Set(declaredLogicalIds(declared.spec).map(({ logicalId }) => logicalId));
   const left = (await readEbsVolumes(ec2, cluster)).filter(
     ({ id, logicalId, mark, state, byController }) =>
       byController === true &&
       mark === undefined &&
       state === 'available' &&
-      own.has(logicalId ?? '') &&
+      declaredIds.has(logicalId ?? '') &&
       !adopted.has(id),
   );
   if (left.length === 0) return;

@@ -30,9 +30,9 @@ export async function onlyManagerNote(
     );
   }
   const { launches, rollouts } = records;
-  const present = launches.get(slotOfLogicalId(logicalId))?.request;
+  const lastLaunch = launches.get(slotOfLogicalId(logicalId))?.request;
   const hash = image && configHash(group, image, name);
-  if (present === undefined || present.tags[TAG.configHash] === hash)
+  if (lastLaunch === undefined || lastLaunch.tags[TAG.configHash] === hash)
     return 'The machine has the declared configuration.';
   const waits = `NOT IN EFFECT YET: this deployment needs a new machine at ${logicalId}, which is an outage.`;
   const status = '`everswarm status` shows whether it still waits.';
@@ -40,7 +40,7 @@ export async function onlyManagerNote(
   if (pause !== undefined && pause.hash === hash) return `${waits} Its rollout is paused: see \`everswarm doctor\`.`;
   const command = `\`everswarm machine replace ${logicalId}\``;
   const isAutomatic =
-    allowsOutage(group) && architectureOf(present.instanceType) === architectureOf(group.instanceType);
+    allowsOutage(group) && architectureOf(lastLaunch.instanceType) === architectureOf(group.instanceType);
   return isAutomatic
     ? `${waits} It follows in the window (${windowText(spec)}), or now with ${command}. ${status}`
     : `${waits} To accept that, run ${command}. ${status}`;

@@ -11,14 +11,14 @@ export interface RemovedParts {
   readonly logicalIds: ReadonlySet<string>;
   /** The names of the removed groups that declared a `size`, and no fixed IP addresses. */
   readonly groups: ReadonlySet<string>;
-  /** Whether the load balancer is gone from the spec. */
+  /** Whether the new `swarm.yaml` removes the load balancer (`ingress`). */
   readonly ingress: boolean;
 }
 
 /**
- * Finds what a new `swarm.yaml` (spec) has removed, by comparing it with earlier versions.
- * @param before all specs that this one may replace: the one that CloudFormation had, and the one in force. They differ
- * if somebody else stored a version in between, or if a request arrives twice.
+ * Finds the groups, fixed IP addresses (logical IDs) and load balancer that a new `swarm.yaml` no longer declares.
+ * @param before the versions that it may replace: the one in CloudFormation's previous template, and the one stored in
+ * DynamoDB. They differ if somebody else stored a version in between, or if a request arrives twice.
  */
 export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, launches: LaunchedSlots): RemovedParts {
   const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));

@@ -8,7 +8,7 @@ import { zoneOf } from '../../../../spec/settings/network.ts';
 import type { ClusterSpec, Deployment } from '../../../../spec/spec.ts';
 import type { LaunchedSlots } from '../stored.ts';
 
-interface Placed {
+interface SpecWithDeployment {
   readonly spec: ClusterSpec;
   readonly deployment: Deployment;
 }
@@ -24,7 +24,11 @@ interface Placed {
  *
  * @throws DeploymentError `MachinesUprooted`
  */
-export function refuseResourceLoss(before: Placed, after: Placed, launches: LaunchedSlots): void {
+export function refuseResourceLoss(
+  before: SpecWithDeployment,
+  after: SpecWithDeployment,
+  launches: LaunchedSlots,
+): void {
   const uprooted = [
     ...declaredLogicalIds(before.spec)
       .filter(({ logicalId }) => launches.has(slotOfLogicalId(logicalId)))
@@ -32,7 +36,7 @@ export function refuseResourceLoss(before: Placed, after: Placed, launches: Laun
         const why = explainLoss(logicalId, before, after);
         return why === undefined ? [] : [`${logicalId} (group "${group}") ${why}`];
       }),
-    ...changedAllocations(before.spec, after.spec, launches),
+    ...listChangedAllocations(before.spec, after.spec, launches),
   ];
   if (uprooted.length === 0) return;
   throw new DeploymentError(
@@ -44,8 +48,8 @@ export function refuseResourceLoss(before: Placed, after: Placed, launches: Laun
 
 /** Refuses a change of `network.overlay`, which Docker reads only when it creates the Swarm. @throws DeploymentError */
 export function refuseOverlayChange(
-  { spec: before }: Pick<Placed, 'spec'>,
-  { spec: after }: Pick<Placed, 'spec'>,
+  { spec: before }: Pick<SpecWithDeployment, 'spec'>,
+  { spec: after }: Pick<SpecWithDeployment, 'spec'>,
 ): void {
   const [from, to] = [before, after].map(({ network: { overlay } }) => `${overlay.cidr} with /${overlay.subnetMask}`);
   if (from === to) return;
@@ -60,7 +64,7 @@ export function refuseOverlayChange(
  * Why a change would take the network interface, volume or role from the machine at this fixed IP address. Returns
  * `undefined` if the machine keeps them, or is removed anyway.
  */
-function explainLoss(logicalId: string, before: Placed, after: Placed): string | undefined {
+function explainLoss(logicalId: string, before: SpecWithDeployment, after: SpecWithDeployment): string | undefined {
   const flavorNow = flavorOf(logicalId, after.spec);
   if (flavorNow === undefined) return undefined;
   if (flavorOf(logicalId, before.spec) === 'swarm-manager' && flavorNow !== 'swarm-manager') {
@@ -75,7 +79,7 @@ function explainLoss(logicalId: string, before: Placed, after: Placed): string |
  * Names the groups that change from a `size` to fixed IP addresses (`logicalIds`). The controller would no longer
  * recognise their machines.
  */
-function changedAllocations(before: ClusterSpec, after: ClusterSpec, launches: LaunchedSlots): string[] {
+function listChangedAllocations(before: ClusterSpec, after: ClusterSpec, launches: LaunchedSlots): string[] {
   const launched = new Set([...launches.values()].map(({ group }) => group));
   return declaredSizes(before)
     .filter(({ group }) => launched.has(group) && after.groups[group]?.allocation.kind === 'logicalIds')
@@ -83,11 +87,11 @@ function changedAllocations(before: ClusterSpec, after: ClusterSpec, launches: L
 }
 
 function flavorOf(logicalId: string, spec: ClusterSpec) {
-  const declared = declaredLogicalIds(spec).find((one) => one.logicalId === logicalId);
+  const declared = declaredLogicalIds(spec).find((candidate) => candidate.logicalId === logicalId);
   return declared === undefined ? undefined : spec.groups[declared.group]?.flavor;
 }
 
-function subnetOf(logicalId: string, { spec, deployment }: Placed): string | undefined {
+function subnetOf(logicalId: string, { spec, deployment }: SpecWithDeployment): string | undefined {
   const index = zoneOf(spec.network, logicalId);
   return index === undefined ? undefined : deployment.subnets[index]?.id;
 }
@@ -98,7 +102,11 @@ function subnetOf(logicalId: string, { spec, deployment }: Placed): string | und
  * timeout.
  * @throws DeploymentError `HomeInUse`
  */
-export function refuseHomeLoss(before: Placed, after: Placed, records: Pick<Records, 'disks'>): void {
+export function refuseHomeLoss(
+  before: SpecWithDeployment,
+  after: SpecWithDeployment,
+  records: Pick<Records, 'disks'>,
+): void {
   const lost = findLostHomes(before, after, records).map(
     ({ logicalId, volumes }) => `${logicalId} has ${shortList(volumes)}`,
   );

@@ -34,12 +34,14 @@ export async function restoreProfiles(
   { ec2, cluster, clock }: Pick<DeploymentTools, 'ec2' | 'cluster' | 'clock'>,
   { signal }: Pick<TimeLimit, 'signal'>,
 ): Promise<void> {
-  const own = new Map(Object.entries(profiles).filter(([group, arn]) => groupOfProfile(arn, cluster) === group));
-  const until = clock.monotonic() + IAM_PROPAGATION_TIMEOUT;
+  const profileByGroup = new Map(
+    Object.entries(profiles).filter(([group, arn]) => groupOfProfile(arn, cluster) === group),
+  );
+  const deadline = clock.monotonic() + IAM_PROPAGATION_TIMEOUT;
   const replaceAll = async (): Promise<void> => {
-    for (const request of await planReplacements(ec2, cluster, own)) await replace(ec2, request);
+    for (const request of await planReplacements(ec2, cluster, profileByGroup)) await replaceProfile(ec2, request);
   };
-  const isTransient = (error: unknown) => TOO_EARLY.has(errorCode(error)) && clock.monotonic() < until;
+  const isTransient = (error: unknown) => TOO_EARLY.has(errorCode(error)) && clock.monotonic() < deadline;
   await retry(replaceAll, { clock, interval: PAUSE, signal, isTransient });
 }
 
@@ -47,13 +49,13 @@ export async function restoreProfiles(
 async function planReplacements(
   ec2: EC2Client,
   cluster: string,
-  own: ReadonlyMap<string, string>,
+  profileByGroup: ReadonlyMap<string, string>,
 ): Promise<readonly ReplaceIamInstanceProfileAssociationCommandInput[]> {
   const requests: ReplaceIamInstanceProfileAssociationCommandInput[] = [];
   const Filters = [{ Name: 'state', Values: ['associated'] }];
   for await (const page of paginateDescribeIamInstanceProfileAssociations({ client: ec2 }, { Filters })) {
     for (const { AssociationId, IamInstanceProfile } of page.IamInstanceProfileAssociations ?? []) {
-      const Arn = own.get(groupOfProfile(IamInstanceProfile?.Arn, cluster) ?? '');
+      const Arn = profileByGroup.get(groupOfProfile(IamInstanceProfile?.Arn, cluster) ?? '');
       if (Arn === undefined || Arn === IamInstanceProfile?.Arn) continue;
       requests.push({ AssociationId, IamInstanceProfile: { Arn } });
     }
@@ -61,7 +63,10 @@ async function planReplacements(
   return requests;
 }
 
-async function replace(ec2: EC2Client, request: ReplaceIamInstanceProfileAssociationCommandInput): Promise<void> {
+async function replaceProfile(
+  ec2: EC2Client,
+  request: ReplaceIamInstanceProfileAssociationCommandInput,
+): Promise<void> {
   try {
     await ec2.send(new ReplaceIamInstanceProfileAssociationCommand(request));
   } catch (error) {

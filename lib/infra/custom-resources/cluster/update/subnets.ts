@@ -21,17 +21,17 @@ export async function refuseOtherSubnets(
   if (isDeepStrictEqual(former, subnets)) return;
   const seen = await readSubnets(ec2, [...former, ...subnets]);
   if (seen === undefined) return;
-  const [home, other] = [former, subnets].map(([first]) => seen.get(first?.id ?? '')?.VpcId);
-  if (home !== undefined && other !== undefined && home !== other) {
-    const found = `The cluster is in ${home}. In ${other}, new machines could not reach it`;
+  const [currentVpc, newVpc] = [former, subnets].map(([first]) => seen.get(first?.id ?? '')?.VpcId);
+  if (currentVpc !== undefined && newVpc !== undefined && currentVpc !== newVpc) {
+    const found = `The cluster is in ${currentVpc}. In ${newVpc}, new machines could not reach it`;
     const remedy = 'Undo the change of `network.cidr` or of the VPC, or deploy a new cluster.';
     throw new DeploymentError('UnusableSubnets', `${found}. Nothing was changed. ${remedy}`);
   }
-  const problems = subnets.flatMap((subnet) => whyUnusable(subnet, seen.get(subnet.id)));
+  const problems = subnets.flatMap((subnet) => explainUnusableSubnet(subnet, seen.get(subnet.id)));
   if (problems.length > 0) throw new DeploymentError('UnusableSubnets', `${problems.join(' ')} Nothing was launched.`);
 }
 
-function whyUnusable({ id, zone, cidr }: Deployment['subnets'][number], seen: Subnet | undefined): string[] {
+function explainUnusableSubnet({ id, zone, cidr }: Deployment['subnets'][number], seen: Subnet | undefined): string[] {
   if (seen === undefined) return [`${id} does not exist, or its owner does not share it with this account.`];
   if (seen.CidrBlock !== cidr) {
     return [`${id} has the addresses ${seen.CidrBlock}, not ${cidr}. Set ipv4CidrBlock to its own block.`];

@@ -22,7 +22,10 @@ interface Machine {
 
 /** What the running machines reveal about a cluster that has lost its DynamoDB table. */
 export interface TakenOver {
-  /** The AMI of each group whose machines have the declared configuration. */
+  /**
+   * For each group whose running machines have the configuration that `swarm.yaml` declares: the AMI from which they
+   * were launched.
+   */
   readonly images: Readonly<Record<string, PinnedImage>>;
 }
 
@@ -75,18 +78,19 @@ async function describeInstances(ec2: EC2Client, live: readonly InstanceSeen[]):
   for (let from = 0; from < live.length; from += IDS_PER_CALL) {
     const InstanceIds = live.slice(from, from + IDS_PER_CALL).map(({ id }) => id);
     const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds }));
-    for (const one of Reservations.flatMap(({ Instances = [] }) => Instances)) described.set(one.InstanceId, one);
+    for (const instance of Reservations.flatMap(({ Instances = [] }) => Instances))
+      described.set(instance.InstanceId, instance);
   }
   return live.flatMap((seen) => {
-    const one = described.get(seen.id);
-    return one === undefined ? [] : [{ seen, described: one }];
+    const instance = described.get(seen.id);
+    return instance === undefined ? [] : [{ seen, described: instance }];
   });
 }
 
 function inferImages(machines: readonly Machine[], { spec }: DeclaredCluster): TakenOver['images'] {
   const pins = Object.entries(spec.groups).flatMap(([name, group]) => {
-    const own = machines.filter(({ seen }) => seen.group === name);
-    const pin = own
+    const groupMachines = machines.filter(({ seen }) => seen.group === name);
+    const pin = groupMachines
       .map(({ seen, described: { ImageId: imageId = '', RootDeviceName: rootDeviceName = '' } }) => ({
         pin: { imageId, rootDeviceName, pinnedAt: seen.launchedAt },
         hash: seen.configHash,
