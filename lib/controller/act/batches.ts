@@ -20,7 +20,10 @@ export interface BatchOutcomes {
   readonly left: number;
 }
 
-/** Runs one of the cluster's scripts (SSM documents) on up to 250 machines. */
+/**
+ * Runs one of the cluster's scripts (SSM documents) on many machines. Only the first 250 machines get the script, and
+ * the result counts the others in `left`.
+ */
 export function runScriptOnMany(
   document: DocumentKey,
   instanceIds: readonly string[],
@@ -30,7 +33,10 @@ export function runScriptOnMany(
   return inBatches(instanceIds, (batch) => runScript(document, batch, parameters, context));
 }
 
-/** Calls `act` for up to 250 machines, in parallel batches of 50. */
+/**
+ * Splits the instance IDs into batches of 50, which is the limit of one SSM command, and calls `act` for the batches in
+ * parallel. Only the first 250 machines are handled, and the result counts the others in `left`.
+ */
 export async function inBatches(
   instanceIds: readonly string[],
   act: (batch: readonly string[]) => Promise<ReadonlyMap<string, ActionOutcome>>,
@@ -39,7 +45,7 @@ export async function inBatches(
   const outcomes = await Promise.all(splitIntoBatches(asked, INSTANCES_PER_COMMAND).map(act));
   const succeeded: string[] = [];
   const refusals: Refusal[] = [];
-  for (const [id, outcome] of outcomes.flatMap((some) => [...some])) {
+  for (const [id, outcome] of outcomes.flatMap((batchOutcomes) => [...batchOutcomes])) {
     if (outcome.ok) succeeded.push(id);
     else refusals.push(outcome);
   }

@@ -13,8 +13,8 @@ export function matchingGroup(
   { committed, lastGoodGroups }: Pick<ActContext, 'committed' | 'lastGoodGroups'>,
   fits: (group: GroupSpec) => boolean,
 ): GroupSpec | undefined {
-  const known = [ownEntry(committed.spec.groups, name), lastGoodGroups.get(name)?.spec];
-  return known.find((group) => group !== undefined && fits(group));
+  const candidates = [ownEntry(committed.spec.groups, name), lastGoodGroups.get(name)?.spec];
+  return candidates.find((group) => group !== undefined && fits(group));
 }
 
 /**
@@ -27,11 +27,11 @@ export function committedAtVersion(
   { committed, lastGoodGroups }: Pick<ActContext, 'committed' | 'lastGoodGroups'>,
 ): CommittedSpec | ActionOutcome {
   if (version === committed.version) return committed;
-  const known = lastGoodGroups.get(group);
+  const lastGood = lastGoodGroups.get(group);
   const newest = ownEntry(committed.spec.groups, group);
-  if (known?.version === version && newest !== undefined) {
-    const spec = { ...committed.spec, values: known.values ?? committed.spec.values };
-    return withConfiguration({ ...committed, spec }, group, newest, known);
+  if (lastGood?.version === version && newest !== undefined) {
+    const spec = { ...committed.spec, values: lastGood.values ?? committed.spec.values };
+    return withConfiguration({ ...committed, spec }, group, newest, lastGood);
   }
   const message = `version ${version} of group "${group}" is not loaded; the next pass plans again`;
   return failed('NoSuchVersion', message, 'soon');

@@ -50,7 +50,7 @@ export async function runScript(
   const outcomes = await slots.use(instanceIds, async () => {
     // Check only now whether the plan is too old, because the command may have waited for other commands to end.
     if (!context.isCurrent() || signal.aborted) return undefined;
-    const order = commandId(document, values, context);
+    const order = createCommandId(document, values, context);
     return await runner.run({
       document,
       instanceIds,
@@ -76,7 +76,11 @@ export async function runScript(
  * Identifies one command by 16 hex digits, so that a machine can refuse a duplicate. Systems Manager may deliver a
  * command again minutes later, when it is outdated. If the controller later decides the same, that gets a new ID.
  */
-function commandId(document: DocumentKey, values: Readonly<Record<string, string>>, { clock }: ActContext): string {
+function createCommandId(
+  document: DocumentKey,
+  values: Readonly<Record<string, string>>,
+  { clock }: ActContext,
+): string {
   return createHash('sha256')
     .update(JSON.stringify([document, values, clock.now()]))
     .digest('hex')
@@ -118,8 +122,10 @@ function toActionOutcome(
 /** The script's own error message, or the last line of standard error. */
 export function extractScriptError(stderr: string): string {
   const lines = stderr.trim().split('\n');
-  const own = lines.findLast((line) => line.startsWith('everswarm: '));
-  return (own?.replace(/^everswarm: \d+ /, '') ?? lines.at(-1) ?? '').slice(0, 500) || 'the script gave no reason';
+  const scriptMessage = lines.findLast((line) => line.startsWith('everswarm: '));
+  return (
+    (scriptMessage?.replace(/^everswarm: \d+ /, '') ?? lines.at(-1) ?? '').slice(0, 500) || 'the script gave no reason'
+  );
 }
 
 function lastLine(stdout: string): string {

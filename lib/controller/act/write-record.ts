@@ -6,11 +6,11 @@ import type { ActContext } from './context.ts';
 export async function writeRecord(action: RecordAction, context: ActContext): Promise<ActionOutcome> {
   const write = buildRecordWrite(action, { records: context.records, now: context.clock.now() });
   if ('ok' in write) return write;
-  if (write.change !== undefined) await carryOut(write.change, context);
+  if (write.change !== undefined) await applyRecordChange(write.change, context);
   return succeededOutcome(write.detail);
 }
 
-function carryOut(change: RecordChange, { store, lease }: ActContext): Promise<void> {
+function applyRecordChange(change: RecordChange, { store, lease }: ActContext): Promise<void> {
   if ('remove' in change) return store.remove(lease, change.remove, change.id);
   switch (change.put) {
     case 'rollouts':

@@ -24,7 +24,10 @@ export interface JobBatchResult {
 /** Sends a batch of commands to a machine, through the SSM document `job-runs`. */
 export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: JobBatch): Promise<JobBatchResult> {
   const { instanceId, commands, signal } = batch;
-  const until = Math.min(clock.now() + EXPIRES_AFTER, ...commands.flatMap((one) => ('until' in one ? one.until : [])));
+  const until = Math.min(
+    clock.now() + EXPIRES_AFTER,
+    ...commands.flatMap((command) => ('until' in command ? command.until : [])),
+  );
   const parameters = {
     expires: String(Math.floor(until / SECOND)),
     step: commands[0].step,

@@ -71,11 +71,11 @@ export class JobChore implements Chore {
   }
 
   async run(context: ChoreContext): Promise<void> {
-    let round = await this.#round(context.cluster.records.jobs ?? { revision: 0, jobs: [] }, new Map(), context);
+    let round = await this.#runRound(context.cluster.records.jobs ?? { revision: 0, jobs: [] }, new Map(), context);
     const failures = [...(round?.failures ?? [])];
     if (round !== undefined && (round.isBehind || round.refusals.size > 0)) {
       if (round.isBehind) await this.#options.clock.sleep(CATCH_UP_AFTER, context.signal);
-      round = await this.#round(round.record, round.refusals, context);
+      round = await this.#runRound(round.record, round.refusals, context);
       failures.push(...(round?.failures ?? []));
     }
     if (failures.length > 0) throw new JobsError('JobCommandFailed', failures.join('; '));
@@ -84,7 +84,7 @@ export class JobChore implements Chore {
   /**
    * Lists the jobs, plans, stores the plan and sends its commands. Gives up if another controller has written first.
    */
-  async #round(before: JobsRecord, refusals: ReadonlyMap<string, string>, context: ChoreContext) {
+  async #runRound(before: JobsRecord, refusals: ReadonlyMap<string, string>, context: ChoreContext) {
     const { cluster, via, signal } = context;
     const askedAt = this.#options.clock.monotonic();
     const listed = await this.#options.list(via, signal);
@@ -96,11 +96,11 @@ export class JobChore implements Chore {
     }
     const now = this.#options.clock.now();
     const isPaused = cluster.records.pause !== undefined;
-    const moment = { now, mayAct, isPaused, via, refusals, oldestStray: findOldestStrayLaunch(cluster) };
-    const plan = this.#options.plan(before.jobs, { ...moment, list: listed.value });
+    const planContext = { now, mayAct, isPaused, via, refusals, oldestStray: findOldestStrayLaunch(cluster) };
+    const plan = this.#options.plan(before.jobs, { ...planContext, list: listed.value });
     const record = await this.#store(before, plan, now);
     if (record === undefined) return undefined;
-    const results = await this.#command(plan.commands, context);
+    const results = await this.#sendCommands(plan.commands, context);
     return {
       record,
       isBehind: plan.isBehind,
@@ -123,27 +123,29 @@ export class JobChore implements Chore {
    * Sends the commands for job runs, beginning with those that start a run. Each machine gets one batch at a time, so
    * that its SSM agent has room for repairs.
    */
-  async #command(commands: readonly JobCommand[], context: ChoreContext): Promise<readonly JobBatchResult[]> {
+  async #sendCommands(commands: readonly JobCommand[], context: ChoreContext): Promise<readonly JobBatchResult[]> {
     const { cluster, via, signal, mayAct } = context;
-    const machineOf = (command: JobCommand) => {
+    const chooseMachine = (command: JobCommand) => {
       if (command.step === 'start') return command.via;
       return command.step === 'stop' ? cluster.swarm.machines.get(command.nodeId) : via;
     };
     const results: JobBatchResult[] = [];
     const unstopped: JobCommand[] = [];
-    const commandOne = async ([instanceId, own]: [string | undefined, readonly JobCommand[]]) => {
+    const sendToMachine = async ([instanceId, machineCommands]: [string | undefined, readonly JobCommand[]]) => {
       for (const step of ['start', 'stop', 'cancel', 'remove']) {
-        const [first, ...others] = own.filter((one) => one.step === step).slice(0, MAX_RUNS_PER_BATCH);
+        const [first, ...others] = machineCommands
+          .filter((candidate) => candidate.step === step)
+          .slice(0, MAX_RUNS_PER_BATCH);
         if (instanceId === undefined || first === undefined || !(await mayAct())) continue;
         const result = await this.#options.send({ instanceId, commands: [first, ...others], signal });
         results.push(result);
         if (step === 'stop' && result.isReported) unstopped.push(first, ...others);
       }
     };
-    await Promise.all([...Map.groupBy(commands, machineOf)].map(commandOne));
+    await Promise.all([...Map.groupBy(commands, chooseMachine)].map(sendToMachine));
     // Cancel through a manager the runs that failed to stop, because an engine whose API hangs may still obey the
     // Swarm.
-    await commandOne([via, unstopped.map(({ run }) => ({ step: 'cancel', run }))]);
+    await sendToMachine([via, unstopped.map(({ run }) => ({ step: 'cancel', run }))]);
     return results;
   }
 }

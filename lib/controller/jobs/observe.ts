@@ -49,7 +49,7 @@ const ENTRY = z.union([
 
 /** Parses the report of the SSM document `jobs`. Returns `undefined` for any other text, or if a run may be missing. */
 export function parseJobReport(text: string, instanceId: string): JobList | undefined {
-  return parseListReport(text, instanceId, FORMAT, (lines, isCut) => {
+  return parseListReport(text, instanceId, FORMAT, (lines, isTruncated) => {
     const templates: JobTemplate[] = [];
     const runs: ListedRun[] = [];
     for (const entry of lines.map((line) => parseJsonField('job', line, ENTRY))) {
@@ -74,7 +74,7 @@ export function parseJobReport(text: string, instanceId: string): JobList | unde
     }
     // The manager's report lists runs before job definitions (templates). So a truncated report that has as many jobs
     // as a cluster may have lacks nothing that matters.
-    if (isCut && templates.length < JOB_LIMITS.inCluster) throw new ReportError('the list of jobs is cut');
+    if (isTruncated && templates.length < JOB_LIMITS.inCluster) throw new ReportError('the list of jobs is cut');
     return { templates, runs };
   });
 }

@@ -5,19 +5,24 @@ import { DISK_ACTIONS } from './disks/action-table.ts';
 import type { DiskAction } from './disks/actions.ts';
 import { ROLLOUT_ACTIONS } from './rollout/action-table.ts';
 
-/** The facts about one kind of action. */
+/**
+ * Describes one kind of action, such as `launch`: its text for people, how risky it is, what it concerns, and in which
+ * queue it runs.
+ */
 export interface ActionTraits<A> {
   /** What the action does, for people: `launch a machine`. */
   readonly words: string;
   /**
-   * `drastic`: based on outdated reports from the machines, the action could cost the quorum a manager, or stop a
-   * working machine, so the reports must be fresh.
+   * How much the action changes.
+   * `change`: an ordinary change in AWS or in the Swarm.
+   * `drastic`: the action needs fresh reports from the machines, because with outdated ones it could cost the quorum a
+   * manager, or stop a working machine.
    * `note`: the action only writes a record, so `status` and previews leave it out.
    */
   readonly effect: 'change' | 'drastic' | 'note';
   /**
-   * What the action concerns, as the event log names it: machines (by fixed IP address or instance id), groups or
-   * services.
+   * Returns the names of the things that the action concerns, as the event log shows them: machines (by fixed IP
+   * address or instance id), groups of machines, or services.
    */
   subjects(action: A): readonly string[];
   /**
@@ -25,7 +30,10 @@ export interface ActionTraits<A> {
    * @default its subjects
    */
   names?(action: A): readonly string[];
-  /** The name of the action's queue (lane). Actions in one queue run one after the other. @default its subjects */
+  /**
+   * Returns the name of the queue (lane) in which the action runs. Actions in one queue run one after the other, and
+   * different queues run in parallel. @default the names that `subjects` returns
+   */
   lane?(action: A): string;
 }
 
@@ -276,7 +284,10 @@ export function concernsBalancer({ kind }: Action): boolean {
   return BALANCER_KINDS.has(kind);
 }
 
-/** Names the kind of work for people, if no repair needs this action. Returns `undefined` for all other actions. */
+/**
+ * Names an action's kind of work for people, if the action changes the load balancer or looks after backups. No repair
+ * of a machine needs such work. Returns `undefined` for all other actions.
+ */
 export function describeSideWork(action: Action): string | undefined {
   if (concernsBalancer(action)) return 'changing the load balancer';
   return laneOf(action) === BACKUPS ? 'looking after backups' : undefined;

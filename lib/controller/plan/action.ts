@@ -309,7 +309,10 @@ export interface Held {
   readonly reason: string;
   /** When it is worth planning this postponed action again. `undefined` if something must change first. */
   readonly until: Timestamp | undefined;
-  /** Set if this entry only reports that a disk has waited too long for something. Says what kind of thing that is. */
+  /**
+   * Set if this entry only reports that a volume's disk has waited too long. It says what the disk waits for, such as
+   * `diskAttached`.
+   */
   readonly waitKind?: WaitKind;
 }
 

@@ -77,9 +77,10 @@ function planCheck(
 }
 
 /**
- * True if the check of the backups should wait until the controller has nothing else to do. The controller waits for
- * the check, which may hang with locks or copies, because another Region can hang for days. The check is put off only
- * for a while, because otherwise one machine that stays broken would stop all locking of backups.
+ * True if the hourly check of the backups should wait until the controller has nothing else to do.
+ * If backups are locked or copied, the check may hang and keep the controller waiting, because another Region can hang
+ * for days. The check is put off only for a while, because otherwise one machine that stays broken would stop all
+ * locking of backups.
  */
 function mayWaitForIdlePass({ committed, records, now }: Cluster): boolean {
   const { lock, copyTo } = diskBackupOf(committed.spec) ?? {};

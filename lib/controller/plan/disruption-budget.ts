@@ -26,8 +26,9 @@ import { isWithoutStateVolume } from './launch/lost-state-volumes.ts';
 import { formatIds, formatIdsWithVerb } from './named.ts';
 
 /*
- * What the controller may disrupt now. The checks differ on purpose, because each disruption costs the Swarm something
- * else. All of them count every member of the Raft group, also workers that a person has promoted.
+ * This file has the checks that say whether the controller may stop, restart or drain a machine now without risking the
+ * Swarm's quorum. The checks differ on purpose, because each disruption costs the Swarm something else. All of them
+ * count every member of the Raft group, also workers that a person has promoted.
  *
  * May this machine be repaired now?
  * - terminationRefusal: terminate a manager's running machine. That removes a vote for good.
@@ -43,7 +44,7 @@ import { formatIds, formatIdsWithVerb } from './named.ts';
  * May this change begin now?
  * - canAddVoter: add a voter. That raises the required majority.
  * - allVotersWork: start voluntary work, such as scale-in. That can wait until every voter works.
- * - canReplaceMachines: replace the machines of a group without an order.
+ * - canReplaceMachines: replace the machines of a group without a person's request.
  */
 
 /** Why the controller must not do something now. */
@@ -63,12 +64,13 @@ export function terminationRefusal(
   { logicalId, health }: Manager,
 ): Refusal | undefined {
   if (draft.terminates) return { rule: 'one-at-a-time', reason: 'another machine is being terminated' };
-  // A manager whose Docker never started in this boot doesn't count for the quorum, and only a new machine can help it.
+  // Allow the termination of a manager whose Docker daemon has never started since the machine booted. It contributes
+  // no vote to the quorum, and only a new machine can help it.
   if (health.kind === 'broken' && NEVER_BOOTED.has(health.symptom)) return undefined;
   if (cluster.swarm.kind === 'none' && isBeforeTheSwarm(cluster)) return undefined;
   if (!hasQuorum(cluster)) return quorumRefusal(cluster);
-  // Only other managers that vote in Raft must be healthy. One that hasn't joined, or is a worker, may be waiting for
-  // this one.
+  // Of the other managers, only those that vote in Raft must be healthy. A manager that hasn't joined yet, or whose
+  // node is a worker, may be waiting for this manager's repair.
   const isVoter = (id: string) => cluster.swarm.voters.some((node) => isMemberOf(node, id));
   const unhealthy = cluster.allManagers.filter(
     (other) => other.logicalId !== logicalId && other.health.kind !== 'healthy' && isVoter(other.logicalId),
@@ -98,14 +100,14 @@ export function workerRefusal(
   draft: Draft,
   { id }: Pick<InstanceSeen, 'id'>,
 ): Refusal | undefined {
-  const own = cluster.nodesOn(id).filter(mayVote);
-  if (own.length === 0) return undefined;
+  const votingNodes = cluster.nodesOn(id).filter(mayVote);
+  if (votingNodes.length === 0) return undefined;
   if (draft.terminates || draft.restarts) {
     return { rule: 'one-at-a-time', reason: 'another machine is being restarted or terminated' };
   }
   return refuseForUnhealthy(
     findFailedVoters(cluster)
-      .filter((node) => !own.includes(node))
+      .filter((node) => !votingNodes.includes(node))
       .map((node) => node.id),
   );
 }
@@ -169,8 +171,9 @@ export function restartRefusal(cluster: Cluster, draft: Draft, { logicalId, mach
 }
 
 /**
- * Postpones a restart while another manager's Docker daemon has no process. Starting that daemon can't harm the quorum,
- * and may bring a manager back. So that daemon is started first, but only once.
+ * Refuses the restart of a manager's Docker daemon while the daemon of another manager isn't running at all. Starting
+ * that other daemon can't harm the quorum, and may bring a manager back. So the controller tries that first, but only
+ * once.
  */
 function refuseForEndedEngines(cluster: Cluster, others: readonly Manager[]): Refusal | undefined {
   const ended = others.filter(({ machine, health }) => {
@@ -195,9 +198,9 @@ function hasNoProcess(cluster: Cluster, machine: Machine | undefined): boolean {
  */
 export function replacementRefusal(cluster: ClusterWithQuorum, machine: Machine | undefined): Refusal | undefined {
   const { managers, formerIds, swarm } = cluster;
-  const own = machine?.logicalId;
-  const unhealthy = managers.filter(({ logicalId, health }) => logicalId !== own && health.kind !== 'healthy');
-  const names = [...idsOf(unhealthy), ...failedVotersBeside(cluster, own).map(({ id }) => id)];
+  const ownLogicalId = machine?.logicalId;
+  const unhealthy = managers.filter(({ logicalId, health }) => logicalId !== ownLogicalId && health.kind !== 'healthy');
+  const names = [...idsOf(unhealthy), ...findOtherFailedVoters(cluster, ownLogicalId).map(({ id }) => id)];
   if (names.length > 0) {
     return { rule: 'rollout', reason: `${formatIdsWithVerb(names)} unhealthy; the rollout continues after the repair` };
   }
@@ -222,12 +225,13 @@ export function retirementRefusal(cluster: ClusterWithQuorum, logicalId: string)
     return { rule: 'retirement', reason: `not removing it while the controller replaces ${rolled.logicalId}` };
   }
   const areHealthy = managers.every(({ health }) => health.kind === 'healthy');
-  if (areHealthy && failedVotersBeside(cluster, logicalId).length === 0) return undefined;
+  if (areHealthy && findOtherFailedVoters(cluster, logicalId).length === 0) return undefined;
   return { rule: 'retirement', reason: 'another manager is unhealthy; the controller repairs it first' };
 }
 
 /**
- * Managers keep their tasks until another node can take them.
+ * Says why the managers that `swarm.yaml` declares without workloads must not be drained now: no other node could take
+ * their tasks. Returns `undefined` if one could.
  * @param isFreed true for the nodes of the managers that are declared without workloads
  */
 export function workloadsRefusal(
@@ -238,7 +242,7 @@ export function workloadsRefusal(
   return { rule: 'workloads', reason: 'no worker is ready, so the managers keep their tasks; check the workers' };
 }
 
-function failedVotersBeside(cluster: ClusterWithQuorum, logicalId: string | undefined): readonly SwarmNode[] {
+function findOtherFailedVoters(cluster: ClusterWithQuorum, logicalId: string | undefined): readonly SwarmNode[] {
   return findFailedVoters(cluster).filter((node) => logicalId === undefined || !isMemberOf(node, logicalId));
 }
 
@@ -272,7 +276,7 @@ function isVoteless(cluster: Cluster, draft: Draft, logicalId: string): boolean 
   if (isWithoutStateVolume(cluster, logicalId)) return true;
   if (draft.actions.some((action) => action.kind === 'launch' && action.slot === slotOfLogicalId(logicalId)))
     return false;
-  return cluster.instances.every((one) => one.logicalId !== logicalId || UNPOWERED.has(one.state));
+  return cluster.instances.every((instance) => instance.logicalId !== logicalId || UNPOWERED.has(instance.state));
 }
 
 /**

@@ -44,7 +44,10 @@ export class SideStepError extends EverswarmError {
   }
 }
 
-/** A plan that the parts of the planner add to, in the order of execution. */
+/**
+ * A plan while it is being written. Each part of the planner adds its actions, in the order in which they should run,
+ * along with what it postpones, waits for, or must ask the machines.
+ */
 export class Draft {
   readonly #actions: Action[] = [];
   /** The changes to nodes that are combined into one action, by the index of that action. */
@@ -97,23 +100,26 @@ export class Draft {
   actOnNode(kind: 'drainNodes' | 'activateNodes' | 'removeNodes', order: NodeOrder): void {
     const { nodeId, via } = order;
     if (this.impact.filter({ kind, nodeIds: [nodeId], via, reason: order.reason }) === undefined) return;
-    const known = [...this.#orders.keys()].find((at) => {
+    const existingIndex = [...this.#orders.keys()].find((at) => {
       const action = this.#actions[at];
       return action?.kind === kind && action.via === via;
     });
-    const index = known ?? this.#actions.length;
+    const index = existingIndex ?? this.#actions.length;
     const orders = [...(this.#orders.get(index) ?? []), order];
     if (orders.length > LIMITS.nodesInCommand) return;
     this.#orders.set(index, orders);
-    const reason = shortList([...new Set(orders.map((one) => one.reason))]);
-    this.#actions[index] = { kind, nodeIds: orders.map((one) => one.nodeId), via, reason };
+    const reason = shortList([...new Set(orders.map((nodeOrder) => nodeOrder.reason))]);
+    this.#actions[index] = { kind, nodeIds: orders.map((nodeOrder) => nodeOrder.nodeId), via, reason };
   }
 
   hold(rule: HeldRule, subject: string, reason: string, until?: number): void {
     this.#held.push({ rule, subject, reason, until });
   }
 
-  /** Reports as a problem (a hold) that a wait takes too long, and remembers what kind of wait it is. */
+  /**
+   * Reports to people that something has waited too long. Unlike `hold`, it also notes in the report what is waited
+   * for, such as `diskAttached`.
+   */
   holdForWait(rule: HeldRule, wait: PlannedWait, reason: string): void {
     this.#held.push({ rule, subject: wait.subject, reason, until: undefined, waitKind: wait.reason.kind });
   }
@@ -133,16 +139,16 @@ export class Draft {
   }
 
   /**
-   * Says that a wait will end within seconds, so that the controller skips asking the machines and can act again at
-   * once.
+   * Tells the controller not to ask the machines for their state in this round, because a wait will end within seconds.
+   * Asking can take 8 s, which would delay the action that follows the wait.
    */
   hurry(): void {
     this.#hurry = true;
   }
 
   /**
-   * Says that services are down until something happens that no event announces, so that the controller checks again
-   * soon.
+   * Tells the controller to check the cluster again soon, because services are down until something happens for which
+   * AWS sends no event, such as the end of a machine's boot.
    */
   press(): void {
     this.#isPressing = true;
@@ -235,7 +241,8 @@ export class Draft {
 }
 
 /**
- * Puts many machines that wait for the same thing into one line. The line has no count, which would keep changing it.
+ * Turns the planned waits into the lines of the status. If many machines wait for the same thing, they share one line,
+ * "many machines". That line has no count, because it would otherwise change with every machine.
  */
 function summariseWaits(cluster: Cluster, waiting: readonly PlannedWait[]): readonly Wait[] {
   const reasonKey = ({ reason }: PlannedWait) => waitKey(toStoredWait(reason, MANY));

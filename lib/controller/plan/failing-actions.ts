@@ -29,18 +29,18 @@ export function isFailureOf(action: Action, { kind, subject }: ActionFailure): b
   return kind === action.kind && subject === subjectOf(action);
 }
 
-function lastingFailures({ input }: Cluster): readonly ActionFailure[] {
+function listLastingFailures({ input }: Cluster): readonly ActionFailure[] {
   return input.lastFailures?.filter(({ isLasting }) => isLasting) ?? [];
 }
 
 /** True if an action on this machine or on its node keeps failing. */
 export function keepsFailingOn(cluster: Cluster, instanceId: string): boolean {
-  return lastingFailures(cluster).some(({ instanceIds }) => instanceIds.includes(instanceId));
+  return listLastingFailures(cluster).some(({ instanceIds }) => instanceIds.includes(instanceId));
 }
 
 /** Leaves out the actions that are waiting to be retried, and the actions queued after them, which depend on them. */
 export function dueActions(cluster: Cluster, actions: readonly Action[]): readonly Action[] {
-  const recent = lastingFailures(cluster).filter(({ at }) => Math.abs(cluster.now - at) < LIMITS.failingPause);
+  const recent = listLastingFailures(cluster).filter(({ at }) => Math.abs(cluster.now - at) < LIMITS.failingPause);
   if (recent.length === 0) return actions;
   const pausedLanes = new Set<string>();
   return actions.filter((action) => {
@@ -55,22 +55,23 @@ export function dueActions(cluster: Cluster, actions: readonly Action[]): readon
 
 /** Removes the actions that are waiting to be retried from the plan, and reports all actions that keep failing. */
 export function withFailuresHeld(cluster: Cluster, plan: Plan): Plan {
-  const failures = lastingFailures(cluster);
+  const failures = listLastingFailures(cluster);
   if (failures.length === 0) return plan;
   const actions = dueActions(cluster, plan.actions);
   const isStillNeeded = (failure: ActionFailure): boolean => {
     if (plan.actions.some((action) => isFailureOf(action, failure))) return true;
-    // A restart or a change of engine labels is repeated only after minutes, so the plan may lack it although it is
-    // due.
+    // Keep reporting the failure while the machine's problem, or the change of its engine labels, is still on record. A
+    // restart or such a change is repeated only after minutes, so the plan may lack the action although it is still
+    // needed.
     if (cluster.records.suspicions.has(failure.subject)) return true;
     if (failure.instanceIds.some((id) => hasBegunOperation(cluster, id, 'settings'))) return true;
-    // Keep reporting a recent failure while the plan has other actions, because one may have taken the failed action's
-    // turn.
+    // Keep reporting a recent failure while the plan has other actions. The failed action may be missing from the plan
+    // only because one of those goes first.
     return actions.length > 0 && cluster.now - failure.at < 2 * LIMITS.failingPause;
   };
   const bySubject = Map.groupBy(failures.filter(isStillNeeded), ({ subject }) => subject);
-  const held = [...bySubject].map(([subject, own]): Held => {
-    const reason = `${own.map((failure) => failure.reason).join('; ')}; see "everswarm docs held-action-fails"`;
+  const held = [...bySubject].map(([subject, subjectFailures]): Held => {
+    const reason = `${subjectFailures.map((failure) => failure.reason).join('; ')}; see "everswarm docs held-action-fails"`;
     return { rule: 'action-fails', subject, reason, until: undefined };
   });
   return { ...plan, actions, held: [...plan.held, ...held] };

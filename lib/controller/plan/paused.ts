@@ -14,7 +14,7 @@ export function pausePlan(plan: Plan, { by, reason, at }: Pause, cluster: string
     actions: [],
     held: [
       { rule: 'paused', subject: cluster, reason: why, until: undefined },
-      ...plan.held.map((one) => ({ ...one, until: undefined })),
+      ...plan.held.map((held) => ({ ...held, until: undefined })),
     ],
     waiting: [],
     ask: plan.ask,

@@ -59,15 +59,17 @@ import { withoutOutages } from './zone-outages.ts';
  * left.
  */
 const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
-  // This filter is first, because a wait begins when its filter sees the drain. Otherwise the waits of later filters
-  // could run out while the load balancer still delays the drain.
+  // Wait for the load balancer's health checks before anything else. The time limit of each filter's wait runs from
+  // when that filter first sees the drain, so the later waits could otherwise run out while the load balancer still
+  // delays the drain.
   delayUntilTargetsHealthy,
   // This filter delays no drain, only stopping a manager, so its place among the filters for drains doesn't matter.
   delayUntilRequestsEnd,
   // Wait for cron jobs before DNS names, because the names must resolve when the drain begins, and not minutes earlier.
   delayUntilJobsEnd,
   delayUntilNamesResolve,
-  // This filter is last, because it turns a drain into a restart of services, which no other filter would delay.
+  // Moving start-first services comes last, because it replaces a drain with a restart of those services, and the
+  // filters above would not delay that restart.
   moveServicesBeforeDrains,
 ];
 
@@ -97,8 +99,8 @@ export function plan(input: PlanInput): Plan {
     draft.hold('removing', cluster.name, 'the cluster is being deleted; to keep it, run "npx cdk deploy"');
     return draft.plan();
   }
-  const all = planWithin(cluster, determinePlanScope(cluster));
-  return pause === undefined ? all : pausePlan(all, pause, cluster.name);
+  const fullPlan = planWithin(cluster, determinePlanScope(cluster));
+  return pause === undefined ? fullPlan : pausePlan(fullPlan, pause, cluster.name);
 }
 
 function planWithin(seen: Cluster, scope: PlanScope): Plan {
@@ -123,8 +125,9 @@ function withoutOperations({ input }: Cluster): Cluster {
 }
 
 /**
- * Runs all planning steps and filters.
- * @param seen the cluster with its begun replacements and removals, even if `cluster` hides them
+ * Makes the whole plan: runs every part of the planner, and then the filters that delay or remove actions.
+ * @param seen the cluster as it really is. `cluster` differs only if rollouts are skipped, when it hides the
+ * replacements and removals that have begun
  */
 function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
   const isRecovering = cluster.records.recovery !== undefined;
@@ -132,24 +135,27 @@ function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
   planCluster(cluster, draft);
   // Disks and URLs are planned late, because their waits would otherwise block work that begins only in an empty plan.
   if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));
-  // A postponed rollout may continue at any time, so the manager that it is replacing gets requests again only if no
-  // other manager serves them (Safety 20).
+  // Plan the load balancer from the real state (`seen`), even if this plan skips rollouts, because a skipped rollout
+  // may continue at any time. So a manager that is being replaced gets requests again only if no other manager serves
+  // them (Safety 20).
   draft.side('addresses', () => planAddresses(servingManagers(seen).length > 0 ? seen : cluster, draft));
-  // These steps for backups come after all others, so that no repair waits for them.
+  // A postponed check of the backups and the deletion of expired snapshots are planned after everything else. They
+  // begin only in an otherwise empty plan, so that no repair waits for them.
   if (!isRecovering) draft.side('backups', () => planYieldingCheck(cluster, draft));
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
-  // Remove what is out of the plan's scope last, after all filters that add actions, waits or questions, so none
-  // escapes.
+  // Remove whatever concerns a zone with an outage, or something that this plan must not touch (`scope.ts`). This
+  // follows all filters that add actions, waits or questions, so that those are removed too.
   const allowed = withinScope(draft.scope, withoutOutages(cluster, gated ?? drafted));
   return withoutNeedlessShutdowns(cluster, withFailuresHeld(cluster, allowed));
 }
 
 function planCluster(cluster: Cluster, draft: Draft): void {
   const { recovery } = cluster.records;
-  // The next three calls also run while the Swarm is being rebuilt, because a rebuild sends commands to machines, waits
-  // until old ones have ended, and needs vCPUs.
+  // Restoring tags, forcing hanging shutdowns and terminating the KMS key's test instances also happen while a person
+  // has the Swarm rebuilt. A rebuild needs all three: it sends commands to tagged machines, waits until old machines
+  // have ended, and needs free vCPUs.
   restoreTags(cluster, draft);
   endHangingShutdowns(cluster, draft);
   endKeyTrials(cluster, draft);
@@ -169,7 +175,7 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   fillLogicalIds(cluster, draft);
   fillSizedGroups(cluster, draft);
 
-  // The next calls need no quorum, and stop no machine. Their order doesn't matter.
+  // The calls from here to `askManagers` need no quorum and stop no machine, so their order doesn't matter.
   draft.side('withdrawn AMIs', () => replaceGoneImages(cluster, draft));
   holdUndeclaredMachines(cluster, draft);
   holdUnknownVolumeStates(cluster, draft);
@@ -191,8 +197,8 @@ function planCluster(cluster: Cluster, draft: Draft): void {
     draft.hold('no-quorum', cluster.name, `${cluster.swarm.reason}; ${rest}`);
   }
   if (hasQuorum(cluster) && membershipIsOurs) planWithQuorum(cluster, draft);
-  // Backups are planned after the work that begins only in an empty plan, so that a tag or a check doesn't put that
-  // off.
+  // Backups are planned after the work that begins only in an empty plan, such as the rotation of join tokens.
+  // Otherwise tagging a volume for backups, or checking the backups, would put that work off.
   draft.side('backups', () => planBackups(cluster, draft));
 }
 
@@ -209,14 +215,15 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
   // repairs.
   planWorkers(cluster, draft);
   draft.side('rollouts', () => endOperations(cluster, draft));
-  // This step follows those that remove old members, so that it doesn't remove their nodes a second time.
+  // Dead nodes are removed after the calls above, which remove some old nodes themselves, so that no node is removed
+  // twice.
   planDeadNodes(cluster, draft);
-  // This precedes `removeFormerManagers` and `rollLogicalIds`, which do nothing if the plan already terminates a
-  // machine.
+  // Surplus machines are removed before `removeFormerManagers` and `rollLogicalIds` run, because those two must see
+  // whether the plan already terminates a machine, and do nothing if it does.
   draft.side('rollouts', () => removeSurplusMachines(cluster, draft));
 
-  // Drains precede labels, so that a failed label doesn't stop the drain of its node. Both precede the rollouts, so
-  // that the Swarm's leader doesn't change while their commands run.
+  // Drains are planned before node labels, so that a failure to label a node doesn't stop that node's drain. Drains and
+  // labels are planned before the rollouts, which then don't change the Swarm's leader while those commands run.
   draft.side('rollouts', () => {
     drainAsOrdered(cluster, draft);
     endDrains(cluster, draft);
@@ -238,18 +245,20 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
     // This follows `fillSizedGroups`: a plan can't launch twice for a group in one zone, and missing machines come
     // first.
     rollSizedGroups(cluster, draft);
-    // Machines that start no tasks still work in part. So they are repaired like in a rollout, with its records, and
-    // late, so that their repair postpones no other action.
+    // A machine that can't start new tasks still runs its existing ones. So its repair uses the same records as a
+    // rollout, and is planned late, so that it postpones no other action.
     planStartRepairs(cluster, draft);
-    // Demoting a manager may change the Swarm's leader. So this comes last, to see all risky actions and Swarm
-    // commands.
+    // Demoting a promoted worker may change the Swarm's leader. So it is planned after the rollouts and repairs, and
+    // can wait if the plan already has a risky action or a command for the Swarm.
     demotePromotedWorkers(cluster, draft);
   });
 
-  // The remaining work can wait, and begins only if the plan is empty. Otherwise it would begin in the middle of other
-  // work: a machine that joins, for example, would bring a token that was just rotated.
+  // The work from here on isn't urgent, and most of it begins only if the plan is otherwise empty, so that it never
+  // begins in the middle of other work. For example, a machine that is joining would bring a join token that has just
+  // been rotated.
   draft.side('join tokens', () => planRotation(cluster, draft));
-  // Groups of machines grow even if the plan has other work. This precedes `rebalance`, which avoids leaving machines.
+  // Autoscaling groups of machines grow even if the plan has other work. Their sizes are chosen before `rebalance`
+  // runs, so that it doesn't count on machines that are about to be removed.
   draft.side('sizes of groups', () => planSizes(cluster, draft));
   draft.side('placement', () => rebalance(cluster, draft));
   // This precedes the update of AMIs, so that no rollout begins while the overlay networks need a repair.
@@ -259,7 +268,9 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
 
 /** Restores the cluster's tag, which anyone with `ec2:DeleteTags` can remove. Machines without it get no commands. */
 function restoreTags({ instances }: Cluster, draft: Draft): void {
-  const instanceIds = instances.flatMap((one) => (one.untagged === true && isLive(one) ? [one.id] : []));
+  const instanceIds = instances.flatMap((instance) =>
+    instance.untagged === true && isLive(instance) ? [instance.id] : [],
+  );
   if (instanceIds.length === 0) return;
   draft.act({ kind: 'restoreTag', instanceIds, reason: "the cluster's tag was removed" });
 }

@@ -3,12 +3,18 @@ import type { LaunchRecord, RecordId, RecordOf, Records } from '../../cluster/re
 import type { Action, ActionKind, ActionOf } from './action.ts';
 import type { ActionOutcome } from './action-outcome.ts';
 
-/** The kinds of DynamoDB records that actions write. People's commands also write `rollouts` and `orders`. */
+/**
+ * The kinds of DynamoDB records that an action can write. `rollouts` and `orders` are listed separately, because
+ * people's commands write them too, so the store has special methods for them.
+ */
 type WrittenKind = PutKind | 'rollouts' | 'orders';
 type Put<K extends WrittenKind> = { readonly [P in K]: { readonly put: P; readonly record: RecordOf<P> } }[K];
 type Removal<K extends RemovedKind> = { readonly [P in K]: { readonly remove: P; readonly id: RecordId<P> } }[K];
 
-/** The new record of a kind, or the id of one that is no longer needed. */
+/**
+ * One change in DynamoDB: either a record to store (`put`), or the id of a record to delete (`remove`), each with the
+ * record's kind.
+ */
 export type RecordChange = Put<WrittenKind> | Removal<RemovedKind>;
 
 /** A change to a record, with its description for the event log. */

@@ -15,12 +15,19 @@ import { until } from '../../cluster/waits/wait-kinds.ts';
 import type { Held, Plan } from './action.ts';
 import { withoutNames } from './without-names.ts';
 
-/** What the controller waits for if EC2 has listed the instances, but not the EBS volumes or network interfaces. */
+/**
+ * What the status shows as the controller's wait while EC2 has listed the cluster's instances, but not yet its EBS
+ * volumes or network interfaces.
+ */
 export const HOLDINGS_LISTED = until('resourcesListed');
 
 const MAX_CAUSE_LENGTH = 400;
 
-/** What a plan leaves out, because a fact is missing or a part of the planner has failed (Safety 37). */
+/**
+ * Says which work and which machines one plan must leave out, because a DynamoDB record is unreadable, EC2's answer is
+ * incomplete, or a part of the planner has thrown an error (Safety 37). With `isStopped`, the plan has no actions at
+ * all.
+ */
 export interface PlanScope {
   readonly isStopped: boolean;
   readonly skipped: ReadonlySet<SkippableWork>;
@@ -32,15 +39,15 @@ export interface PlanScope {
 
 export function determinePlanScope(cluster: Cluster): PlanScope {
   const { unreadable = [], recovery } = cluster.records;
-  const holdings: (HeldWork & { readonly id?: string | undefined })[] = unreadable.flatMap(({ kind, id }) => {
-    const fate = IF_UNREADABLE[kind];
-    return typeof fate === 'string' ? [] : { ...fate, id };
+  const restrictions: (HeldWork & { readonly id?: string | undefined })[] = unreadable.flatMap(({ kind, id }) => {
+    const consequence = IF_UNREADABLE[kind];
+    return typeof consequence === 'string' ? [] : { ...consequence, id };
   });
-  if (cluster.observation.isPartial) holdings.push(ALL_BUT_WORKERS);
-  const skipped = new Set(holdings.flatMap(({ work }) => work));
+  if (cluster.observation.isPartial) restrictions.push(ALL_BUT_WORKERS);
+  const skipped = new Set(restrictions.flatMap(({ work }) => work));
   const untouched = withMachines(
     cluster,
-    holdings.flatMap((holding) => listHeldSubjects(cluster, holding, holding.id)),
+    restrictions.flatMap((restriction) => listHeldSubjects(cluster, restriction, restriction.id)),
   );
   // If any part of rebuilding the Swarm would be left out, plan nothing, because those parts depend on each other.
   const isStopped =
@@ -82,7 +89,8 @@ function listHeldSubjects(
     case 'all logical IDs':
       return [...groups.flatMap(({ spec }) => sortedLogicalIdsOf(spec)), ...formerIds];
     case 'its paused group': {
-      // The launches of a paused group need its last good configuration, which is the unreadable record.
+      // If the group's rollout is paused, launch none of its machines, because they would need the group's last good
+      // configuration, and that is the record that can't be read.
       const spec = groups.find(({ name, pause }) => name === id && pause !== undefined)?.spec;
       if (spec?.allocation.kind !== 'size') return spec === undefined ? [] : sortedLogicalIdsOf(spec);
       return committed.deployment.subnets.map(({ zone }) => slotOfZone(id, zone));
@@ -92,18 +100,20 @@ function listHeldSubjects(
 
 /** Adds the ids of the instances and nodes at those of the given names that are fixed IP addresses (logical IDs). */
 function withMachines(cluster: Cluster, subjects: readonly string[]): ReadonlySet<string> {
-  const own = subjects.flatMap((subject) => {
+  const instancesAndNodes = subjects.flatMap((subject) => {
     const instances = cluster.instances.filter(({ logicalId }) => logicalId === subject);
     return [...instances, ...instances.flatMap(({ id }) => cluster.nodesOn(id)), ...cluster.nodesAt(subject)];
   });
-  return new Set([...subjects, ...own.map(({ id }) => id)]);
+  return new Set([...subjects, ...instancesAndNodes.map(({ id }) => id)]);
 }
 
 function holdForUnreadable(cluster: Cluster, record: UnreadableRecord, isStopped: boolean): readonly Held[] {
-  const fate = IF_UNREADABLE[record.kind];
-  if (fate === 'discard') return [];
+  const consequence = IF_UNREADABLE[record.kind];
+  if (consequence === 'discard') return [];
   const held =
-    fate === 'stop' || isStopped ? ['everything'] : [...listHeldSubjects(cluster, fate, record.id), ...fate.work];
+    consequence === 'stop' || isStopped
+      ? ['everything']
+      : [...listHeldSubjects(cluster, consequence, record.id), ...consequence.work];
   const remedy = 'see "everswarm docs held-unreadable-record"';
   const reason = `${describeUnreadable(record)}; the controller holds ${held.join(', ')}; ${remedy}`;
   return [{ rule: 'unreadable-record', subject: record.key, reason, until: undefined }];

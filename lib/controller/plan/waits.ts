@@ -10,6 +10,6 @@ export function createWait(cluster: Cluster, reason: WaitReason, subject: string
 
 /** The plan's waits, with those of the given waits added that the plan doesn't have yet. */
 export function withWaits({ waiting }: Plan, waits: readonly Wait[]): readonly Wait[] {
-  const known = new Set(waiting.map(waitKey));
-  return [...waiting, ...waits.filter((wait) => !known.has(waitKey(wait)))];
+  const existingKeys = new Set(waiting.map(waitKey));
+  return [...waiting, ...waits.filter((wait) => !existingKeys.has(waitKey(wait)))];
 }

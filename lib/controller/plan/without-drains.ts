@@ -4,8 +4,9 @@ import { isDrainedForRemedy } from '../../cluster/starts/faults.ts';
 import type { Action, Plan } from './action.ts';
 
 /**
- * Removes the drains of these machines, and the actions that begin work on them.
- * @param machines the instance ids, by node id
+ * Takes the drains of some machines out of a plan's actions, together with the actions that record the start of their
+ * replacement or removal.
+ * @param machines the instance ids of those machines, by node id
  */
 export function withoutDrains(actions: Plan['actions'], machines: ReadonlyMap<string, string>): Plan['actions'] {
   const instances = new Set(machines.values());

@@ -4,8 +4,9 @@ import type { Plan } from './action.ts';
 import { withoutNames } from './without-names.ts';
 
 /**
- * Leaves zones alone that EC2 can't describe now, because what happens there is unknown (Safety 7). Other zones are
- * repaired as usual.
+ * Removes everything from a plan that concerns an availability zone whose instances EC2 can't describe now, and reports
+ * that outage. The controller changes nothing there, because the state of those machines is unknown (Safety 7). Other
+ * zones are repaired as usual.
  */
 export function withoutOutages(cluster: Cluster, plan: Plan): Plan {
   const { outages = [] } = cluster.observation;

@@ -74,7 +74,7 @@ export class ReplicaChore implements Chore {
     if (planned === undefined || orders.length === 0 || !(await mayAct())) return;
 
     const outcomes = await scale({ via, orders, signal });
-    const done = services.map((one) => (outcomes.get(one.id)?.kind === 'scaled' ? afterScaling(one) : one));
+    const done = services.map((entry) => (outcomes.get(entry.id)?.kind === 'scaled' ? afterScaling(entry) : entry));
     // If this write is lost, the next check sees the new number of replicas and logs the scaling.
     await this.#store(planned, { ...planned, services: done });
     const hasGrown = done.some(({ last }) => last?.at === now && last.to > last.from);
@@ -87,7 +87,7 @@ export class ReplicaChore implements Chore {
       const isRepeated = old?.asked?.from === service.replicas && old.asked.to === service.asked?.to;
       return outcome?.kind === 'failed' && !isRepeated ? [scaleFailure(service, outcome.reason)] : [];
     });
-    if (failures.length > 0) await store.log(this.#dated(failures));
+    if (failures.length > 0) await store.log(this.#toEventRecords(failures));
   }
 
   /**
@@ -99,17 +99,18 @@ export class ReplicaChore implements Chore {
     next: Omit<ScalingRecord, 'revision'>,
   ): Promise<ScalingRecord | undefined> {
     const { revision = 0, services = [], unlisted = 0 } = before ?? {};
-    const isSame = services.length === next.services.length && services.every((one, at) => one === next.services[at]);
+    const isSame =
+      services.length === next.services.length && services.every((entry, at) => entry === next.services[at]);
     if (isSame && unlisted === next.unlisted) return before;
     const record = { ...next, revision: revision + 1 };
-    const events = this.#dated(createReplicaEvents(before, record));
+    const events = this.#toEventRecords(createReplicaEvents(before, record));
     const { store } = this.#options;
     if (!(await store.putRevised('scaling', record, events.slice(0, MAX_EVENTS_PER_WRITE)))) return undefined;
     if (events.length > MAX_EVENTS_PER_WRITE) await store.log(events.slice(MAX_EVENTS_PER_WRITE));
     return record;
   }
 
-  #dated(events: readonly ReplicaEvent[]): readonly EventRecord[] {
+  #toEventRecords(events: readonly ReplicaEvent[]): readonly EventRecord[] {
     const { clock, correlationId } = this.#options;
     return events.map((event) => ({ ...event, at: clock.now(), fence: undefined, correlationId }));
   }

@@ -7,8 +7,8 @@ export type ReplicaEvent = Pick<EventRecord, 'kind' | 'name' | 'subject' | 'reas
 
 /** Creates the events for a changed scaling record: one for each scaling, and one for each new problem with labels. */
 export function createReplicaEvents(before: ScalingRecord | undefined, after: ScalingRecord): readonly ReplicaEvent[] {
-  const known = new Map(before?.services.map((one) => [one.id, one]));
-  const events = after.services.flatMap((service) => eventsOf(known.get(service.id), service));
+  const previousById = new Map(before?.services.map((entry) => [entry.id, entry]));
+  const events = after.services.flatMap((service) => createServiceEvents(previousById.get(service.id), service));
   const { unlisted = 0 } = after;
   if (unlisted <= (before?.unlisted ?? 0)) return events;
   const reason =
@@ -17,7 +17,10 @@ export function createReplicaEvents(before: ScalingRecord | undefined, after: Sc
   return [...events, { kind: 'warning', name: 'replicas-limit', subject: 'services', reason }];
 }
 
-function eventsOf(old: ScaledService | undefined, { name: subject, last, why }: ScaledService): ReplicaEvent[] {
+function createServiceEvents(
+  old: ScaledService | undefined,
+  { name: subject, last, why }: ScaledService,
+): ReplicaEvent[] {
   const events: ReplicaEvent[] = [];
   if (last !== undefined && last.at !== old?.last?.at) {
     const { from, to, used, target } = last;

@@ -74,8 +74,8 @@ async function setTargets(
   { balancer }: ActContext,
 ): Promise<void> {
   const present = (seen?.targets ?? []).filter(({ state }) => state !== 'draining');
-  await registerTargets(balancer, targetGroupArn, without(targets, present));
-  if (!isInUse(seen)) await deregisterTargets(balancer, targetGroupArn, without(present, targets));
+  await registerTargets(balancer, targetGroupArn, excludeTargets(targets, present));
+  if (!isInUse(seen)) await deregisterTargets(balancer, targetGroupArn, excludeTargets(present, targets));
 }
 
 /** True if a rule forwards requests to the target group, or names the group so that AWS checks its health. */
@@ -83,8 +83,13 @@ function isInUse(seen: RouteSeen | undefined): boolean {
   return lastRuleOf(seen) !== undefined || seen?.isSpare === true;
 }
 
-function without(targets: readonly BalancerTarget[], others: readonly BalancerTarget[]): readonly BalancerTarget[] {
-  return targets.filter(({ address, port }) => !others.some((one) => one.address === address && one.port === port));
+function excludeTargets(
+  targets: readonly BalancerTarget[],
+  others: readonly BalancerTarget[],
+): readonly BalancerTarget[] {
+  return targets.filter(
+    ({ address, port }) => !others.some((other) => other.address === address && other.port === port),
+  );
 }
 
 /** Removes a service from the load balancer. AWS deletes a target group only when no rule leads to it. */

@@ -7,7 +7,10 @@ import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 
 const QUOTA_REMEDY = `remove the label ${ADDRESS_LABELS.host} from a service, or raise this quota in Service Quotas`;
 
-/** What to do about errors that need an explanation. Source: the ELB API Reference, with the names of the SDK. */
+/**
+ * The advice for people that is added to some errors of the load balancer's API, and whether a retry helps soon.
+ * Source: the ELB API Reference, with the error names of the SDK.
+ */
 const REMEDIES: Readonly<Record<string, { readonly remedy: string; readonly retry: 'soon' | 'backoff' }>> = {
   PriorityInUseException: { remedy: 'the next pass chooses another one', retry: 'soon' },
   RuleNotFoundException: { remedy: 'the next pass plans again', retry: 'soon' },

@@ -39,9 +39,9 @@ export async function setRule(
 ): Promise<void> {
   const { balancer, committed } = context;
   const { cluster } = committed.spec;
-  const wanted = buildRuleConditions(address);
+  const conditions = buildRuleConditions(address);
   if (former !== undefined) {
-    const change = { RuleArn: former.ruleArn, Conditions: toRuleConditions(wanted) };
+    const change = { RuleArn: former.ruleArn, Conditions: toRuleConditions(conditions) };
     try {
       await balancer.send(new ModifyRuleCommand({ ...change, Actions: [buildForwardAction(targetGroupArn, former)] }));
     } catch (error) {
@@ -53,21 +53,23 @@ export async function setRule(
   }
   // Read the listener's rules again, because the controller's earlier read may have missed a rule that was just
   // created.
-  const known =
+  const currentRules =
     seen?.rule === undefined ? (await readRulesOfTargetGroup(targetGroupArn, { listenerArn }, context)).own : [];
-  const rule = seen?.rule ?? known.find((one) => one.targetGroupArn === targetGroupArn && !isCheckRule(one));
+  const rule =
+    seen?.rule ??
+    currentRules.find((candidate) => candidate.targetGroupArn === targetGroupArn && !isCheckRule(candidate));
   if (rule === undefined) {
     await balancer.send(
       new CreateRuleCommand({
         ListenerArn: listenerArn,
         Priority: priority,
-        Conditions: toRuleConditions(wanted),
+        Conditions: toRuleConditions(conditions),
         Actions: [buildForwardAction(targetGroupArn)],
         Tags: buildBalancerTags(cluster, address.serviceId),
       }),
     );
-  } else if (!haveSameConditions(rule, wanted)) {
-    await balancer.send(new ModifyRuleCommand({ RuleArn: rule.arn, Conditions: toRuleConditions(wanted) }));
+  } else if (!haveSameConditions(rule, conditions)) {
+    await balancer.send(new ModifyRuleCommand({ RuleArn: rule.arn, Conditions: toRuleConditions(conditions) }));
   }
 }
 
@@ -132,9 +134,11 @@ export async function readRulesOfTargetGroup(
   { balancer, committed }: ActContext,
 ): Promise<ListenerRules> {
   const listeners = redirectListenerArn === undefined ? [listenerArn] : [listenerArn, redirectListenerArn];
-  const all = (await Promise.all(listeners.map((arn) => listRules(balancer, arn)))).flat();
-  const naming = all.filter((rule) => rule.targetGroupArn === targetGroupArn || rule.spareGroupArn === targetGroupArn);
-  return await separateOwnRules(naming, (arns) => servicesByArn(balancer, committed.spec.cluster, arns));
+  const allRules = (await Promise.all(listeners.map((arn) => listRules(balancer, arn)))).flat();
+  const rulesOfGroup = allRules.filter(
+    (rule) => rule.targetGroupArn === targetGroupArn || rule.spareGroupArn === targetGroupArn,
+  );
+  return await separateOwnRules(rulesOfGroup, (arns) => servicesByArn(balancer, committed.spec.cluster, arns));
 }
 
 /**

@@ -22,7 +22,7 @@ export const DEREGISTRATION_DELAY = 70;
 const PROTOCOLS = { http: 'HTTP', https: 'HTTPS' } as const;
 
 /** A target group's health check, for which any status below 500 is healthy. Without a protocol, AWS would use HTTP. */
-const healthCheck = ({ healthPath, protocol }: Pick<ServiceAddress, 'healthPath' | 'protocol'>) => ({
+const buildHealthCheck = ({ healthPath, protocol }: Pick<ServiceAddress, 'healthPath' | 'protocol'>) => ({
   HealthCheckProtocol: PROTOCOLS[protocol],
   HealthCheckPath: healthPath,
   HealthCheckIntervalSeconds: 5,
@@ -68,7 +68,7 @@ export async function createTargetGroup(
       // AWS requires a default port, which is never used, because each target is registered with its own port.
       Port: 80,
       VpcId: ingress.vpcId,
-      ...healthCheck(address),
+      ...buildHealthCheck(address),
       Tags: buildBalancerTags(cluster, address.serviceId),
     }),
   );
@@ -82,7 +82,7 @@ export async function changeHealthPath(
   TargetGroupArn: string,
   address: Pick<ServiceAddress, 'healthPath' | 'protocol'>,
 ): Promise<void> {
-  await client.send(new ModifyTargetGroupCommand({ TargetGroupArn, ...healthCheck(address) }));
+  await client.send(new ModifyTargetGroupCommand({ TargetGroupArn, ...buildHealthCheck(address) }));
 }
 
 /** Sets the deregistration delay. Call this before the group gets targets, because AWS drains them for that long. */

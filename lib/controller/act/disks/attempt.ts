@@ -63,10 +63,10 @@ export async function recordResult(
   if (retry === 'backoff' || isLate) {
     const reason = `${describeWait(wait)}: ${message}`;
     // Remember which machines have a local Docker volume of this name, because a silent machine still has that volume.
-    const known = localOn ?? record.obstacle?.localOn;
+    const knownLocalOn = localOn ?? record.obstacle?.localOn;
     await store.put(lease, 'disks', {
       ...record,
-      obstacle: { ...obstructed, reason, at: clock.now(), localOn: known },
+      obstacle: { ...obstructed, reason, at: clock.now(), localOn: knownLocalOn },
     });
   }
   return failed(code, message, retry);

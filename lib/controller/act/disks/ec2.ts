@@ -30,7 +30,7 @@ export function allowDisk({ attempt }: ActionOf<'allowDisk'>, context: ActContex
   const { volume } = attempt.record;
   return runDiskStep(attempt, context, async () => {
     const snapshots = await readDiskSnapshots(context.ec2, context.committed.spec.cluster, volume);
-    const backup = snapshots.find((one) => isCurrentBackup(one) && one.state !== 'error');
+    const backup = snapshots.find((snapshot) => isCurrentBackup(snapshot) && snapshot.state !== 'error');
     if (backup === undefined) return { ok: true, detail: `${volume} has no backups`, learnt: { state: 'blank' } };
     const remedy =
       `To use the backup, run \`everswarm volumes restore ${volume}\`. ` +
@@ -106,7 +106,8 @@ export function attachDisk(
     try {
       return await attachVolume({ volumeId: diskId, instanceId, deviceName: device }, context);
     } catch (error) {
-      // EC2's list may not show yet that another disk has taken the device name.
+      // EC2 answers `InvalidParameterValue` if another disk has taken the device name. That is retried soon, because
+      // EC2's list of volumes may not have shown the other disk yet.
       if (errorCode(error) !== 'InvalidParameterValue') throw error;
       return failed(errorCode(error), withUnseenDisk(instanceId, errorMessage(error)), 'soon');
     }

@@ -56,8 +56,8 @@ export function withUnseenDisk(instanceId: string, message: string): string {
 
 function parseAnswer(instanceId: string, outcome: ActionOutcome, volume: string): ActionOutcome {
   if (!outcome.ok) return outcome;
-  const lines = outcome.detail.split('\n').filter((one) => one.startsWith(`${volume} `));
-  const line = lines.find((one) => one !== `${volume} ok`) ?? lines[0] ?? '';
+  const lines = outcome.detail.split('\n').filter((outputLine) => outputLine.startsWith(`${volume} `));
+  const line = lines.find((outputLine) => outputLine !== `${volume} ok`) ?? lines[0] ?? '';
   const [, word, ...rest] = line.split(' ');
   if (word === 'ok') return succeededOutcome(instanceId);
   const reason = `${instanceId}: ${rest.join(' ').slice(0, 300) || 'it gave no reason'}`;
@@ -92,7 +92,8 @@ export async function linkDisks(
   const outcomes = attempts.map((attempt) => {
     const { volume } = attempt.record;
     const answer = answers(volume);
-    // The disk's record gets the state `used` here, after which the disk is never formatted again.
+    // The result for a disk that the machine has mounted for Docker. It gives the disk's record in DynamoDB the state
+    // `used`, after which the disk is never formatted again.
     const linked: StepResult = { ok: true, detail: `${instanceId} offers ${volume}`, learnt: { state: 'used' } };
     const result = answer.ok
       ? linked
@@ -109,8 +110,8 @@ export async function reserveVolumes(
   const items = attempts.map(({ record, how }) => [record.volume, how]);
   const answers = new Map<string, Answers>();
   for (const round of splitIntoBatches(splitIntoBatches(machines, INSTANCES_PER_COMMAND), COMMANDS_AT_ONCE)) {
-    const some = await Promise.all(round.map((batch) => runStep('reserve', items, batch, context)));
-    for (const [id, answer] of some.flatMap((batch) => [...batch])) answers.set(id, answer);
+    const batchAnswers = await Promise.all(round.map((batch) => runStep('reserve', items, batch, context)));
+    for (const [id, answer] of batchAnswers.flatMap((batch) => [...batch])) answers.set(id, answer);
   }
   const outcomes = attempts.map((attempt) => {
     const refusals = machines.flatMap((instanceId): MachineRefusal[] => {
@@ -124,7 +125,8 @@ export async function reserveVolumes(
 
 function combineDiskOutcomes(outcomes: readonly ActionOutcome[]): ActionOutcome {
   return (
-    outcomes.find(({ ok }) => !ok) ?? succeededOutcome(shortList(outcomes.flatMap((one) => (one.ok ? one.detail : []))))
+    outcomes.find(({ ok }) => !ok) ??
+    succeededOutcome(shortList(outcomes.flatMap((outcome) => (outcome.ok ? outcome.detail : []))))
   );
 }
 
@@ -142,7 +144,8 @@ export function fillDisk({ attempt, diskId, instanceId }: ActionOf<'fillDisk'>, 
   return runDiskStep(attempt, context, async () => {
     const answer = await runStepOn('copy', { volume, diskId, instanceId }, context);
     if (!answer.ok && answer.code === 'Busy') return { ok: 'not yet', detail: answer.message };
-    // The copy may never succeed, because the machine may have lost its local volume, and the data with it.
+    // Tell people how to cancel a failed copy of a local volume to a disk. The copy may never succeed, because the
+    // machine may have lost its local volume, and the data with it.
     if (!answer.ok) {
       return {
         ...answer,
@@ -160,6 +163,6 @@ export function fillDisk({ attempt, diskId, instanceId }: ActionOf<'fillDisk'>, 
 export async function labelDisks({ labels, via }: ActionOf<'labelDisks'>, context: ActContext): Promise<ActionOutcome> {
   const items = labels.map(({ nodeId, volume, isOn }) => [nodeId, volume, isOn ? 'on' : 'off']);
   const answers = answersOf(await runStep('label', items, [via], context), via);
-  const what = labels.map(({ nodeId, volume, isOn }) => `${volume} is ${isOn ? '' : 'not '}on node ${nodeId}`);
-  return labels.map(({ volume }) => answers(volume)).find(({ ok }) => !ok) ?? succeededOutcome(shortList(what));
+  const descriptions = labels.map(({ nodeId, volume, isOn }) => `${volume} is ${isOn ? '' : 'not '}on node ${nodeId}`);
+  return labels.map(({ volume }) => answers(volume)).find(({ ok }) => !ok) ?? succeededOutcome(shortList(descriptions));
 }

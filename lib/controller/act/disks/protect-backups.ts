@@ -31,7 +31,7 @@ const MAX_REASON_LENGTH = 200;
 
 type BackupProtection = Omit<CheckedBackups, 'since' | 'newest'>;
 
-interface Protecting extends ActContext {
+interface ProtectionContext extends ActContext {
   readonly declared: DiskBackupSpec;
   /**
    * The volumes whose disk the controller has recorded in DynamoDB. Tags don't prove that a backup is ours, as anybody
@@ -69,7 +69,7 @@ export async function protectBackups(
   );
 }
 
-async function protectDailies({ region, backups }: RegionBackups, context: Protecting): Promise<LockedRegion> {
+async function protectDailies({ region, backups }: RegionBackups, context: ProtectionContext): Promise<LockedRegion> {
   const dailies = { region, backups: backups?.filter(({ kind }) => kind === 'daily') };
   const locked = await awaitAtMost(lockAll(context.ec2, dailies, context), {
     clock: context.clock,
@@ -78,35 +78,39 @@ async function protectDailies({ region, backups }: RegionBackups, context: Prote
   return locked ?? withUnknownLocks(dailies, NO_ANSWER, context);
 }
 
-async function protectCopies(ownRegion: string, context: Protecting): Promise<LockedRegion | undefined> {
+async function protectCopies(ownRegion: string, context: ProtectionContext): Promise<LockedRegion | undefined> {
   const { declared, committed, clock } = context;
   const region = copyRegionOf(declared, ownRegion);
   if (region === undefined) return undefined;
   const ec2 = context.ec2In(region);
-  let found: RegionBackups = { region, backups: undefined };
+  let regionBackups: RegionBackups = { region, backups: undefined };
   const readAndLock = async () => {
-    found = await readBackupCopies(ec2, committed.spec.cluster, ownRegion);
-    return await lockAll(ec2, found, context);
+    regionBackups = await readBackupCopies(ec2, committed.spec.cluster, ownRegion);
+    return await lockAll(ec2, regionBackups, context);
   };
   const locked = await awaitAtMost(readAndLock(), { clock, timeout: REGION_TIMEOUT });
-  return locked ?? withUnknownLocks(found, NO_ANSWER, context);
+  return locked ?? withUnknownLocks(regionBackups, NO_ANSWER, context);
 }
 
-function wantedLocks({ backups = [] }: RegionBackups, { declared, volumes, clock }: Protecting): MissingLock[] {
+function listLocksToSet(
+  { backups = [] }: RegionBackups,
+  { declared, volumes, clock }: ProtectionContext,
+): MissingLock[] {
   return findMissingLocks(backups, declared, clock.now()).filter(({ backup }) => volumes.includes(backup.volume));
 }
 
-function withUnknownLocks(found: RegionBackups, unknown: string, context: Protecting): LockedRegion {
-  const unlocked = new Map(wantedLocks(found, context).map(({ backup }) => [backup.volume, unknown]));
-  return { ...found, unknown, unlocked };
+function withUnknownLocks(regionBackups: RegionBackups, unknown: string, context: ProtectionContext): LockedRegion {
+  const unlocked = new Map(listLocksToSet(regionBackups, context).map(({ backup }) => [backup.volume, unknown]));
+  return { ...regionBackups, unknown, unlocked };
 }
 
-async function lockAll(ec2: EC2Client, listed: RegionBackups, context: Protecting): Promise<LockedRegion> {
-  const found = context.declared.lock === undefined ? listed : await withLocks(ec2, listed, context.committed.spec);
-  if (found.unknown !== undefined) return withUnknownLocks(found, found.unknown, context);
+async function lockAll(ec2: EC2Client, listed: RegionBackups, context: ProtectionContext): Promise<LockedRegion> {
+  const regionBackups =
+    context.declared.lock === undefined ? listed : await withLocks(ec2, listed, context.committed.spec);
+  if (regionBackups.unknown !== undefined) return withUnknownLocks(regionBackups, regionBackups.unknown, context);
   const ends = new Map<string, Timestamp>();
   const unlocked = new Map<string, string>();
-  await mapInBatches([...wantedLocks(found, context).entries()], LOCKS_AT_ONCE, async ([index, lock]) => {
+  await mapInBatches([...listLocksToSet(regionBackups, context).entries()], LOCKS_AT_ONCE, async ([index, lock]) => {
     const isInTime = index < LIMITS.lockedBackups && context.isCurrent();
     const failure = isInTime
       ? await tryLock(ec2, lock)
@@ -114,11 +118,11 @@ async function lockAll(ec2: EC2Client, listed: RegionBackups, context: Protectin
     if (failure === undefined) ends.set(lock.backup.id, context.clock.now() + lock.days * DAY);
     else unlocked.set(lock.backup.volume, failure);
   });
-  const backups = found.backups?.map((backup) => {
+  const backups = regionBackups.backups?.map((backup) => {
     const lockedUntil = ends.get(backup.id);
     return lockedUntil === undefined ? backup : { ...backup, lockedUntil };
   });
-  return { ...found, backups, unlocked };
+  return { ...regionBackups, backups, unlocked };
 }
 
 /** Locks a backup. Returns the reason if that fails. */
@@ -131,15 +135,17 @@ async function tryLock(ec2: EC2Client, { backup, days }: MissingLock): Promise<s
 function summariseProtection(
   volume: string,
   { here, copies }: { readonly here: LockedRegion; readonly copies: LockedRegion | undefined },
-  { declared, records, clock }: Protecting,
+  { declared, records, clock }: ProtectionContext,
 ): BackupProtection {
   const now = clock.now();
   const before = records.backupCheck?.volumes[diskBackupKey(volume)];
   const { daily, lockedUntil, copy } = summarizeBackups({ here, copies }, volume);
   const schedules = fingerprintSchedules(declared);
-  const [unlocked] = [here, copies].flatMap((one) => {
-    const why = one?.unlocked.get(volume);
-    return one && why ? { since: before?.unlocked?.since ?? now, region: one.region, why: shortened(why) } : [];
+  const [unlocked] = [here, copies].flatMap((lockedRegion) => {
+    const why = lockedRegion?.unlocked.get(volume);
+    return lockedRegion && why
+      ? { since: before?.unlocked?.since ?? now, region: lockedRegion.region, why: truncateReason(why) }
+      : [];
   });
   return {
     daily,
@@ -153,9 +159,9 @@ function summariseProtection(
 function withLastKnown(copy: CheckedBackups['copy'], before: CheckedBackups['copy']): CheckedBackups['copy'] {
   if (copy?.unknown === undefined) return copy;
   const { takenAt, lockedUntil } = before?.region === copy.region ? before : copy;
-  return { region: copy.region, takenAt: copy.takenAt ?? takenAt, lockedUntil, unknown: shortened(copy.unknown) };
+  return { region: copy.region, takenAt: copy.takenAt ?? takenAt, lockedUntil, unknown: truncateReason(copy.unknown) };
 }
 
-function shortened(reason: string): string {
+function truncateReason(reason: string): string {
   return reason.length <= MAX_REASON_LENGTH ? reason : `${reason.slice(0, MAX_REASON_LENGTH).toWellFormed()}…`;
 }

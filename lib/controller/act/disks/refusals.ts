@@ -63,21 +63,21 @@ export function explainDiskRefusals(
 }
 
 function describeLocalVolume({ volume, state }: DiskRecord, localOn: readonly string[]): string {
-  const found = `${shortList(localOn)} ${localOn.length === 1 ? 'has' : 'have'} a local volume with this name`;
+  const problem = `${shortList(localOn)} ${localOn.length === 1 ? 'has' : 'have'} a local volume with this name`;
   const what = state === 'wanted' ? 'copy its data, or add `--empty` to do without it' : 'set it aside';
-  return `${found}. Run \`everswarm volumes keep ${volume}\` to ${what}`;
+  return `${problem}. Run \`everswarm volumes keep ${volume}\` to ${what}`;
 }
 
 function describeClaimedLocalVolume({ volume, state }: DiskRecord, localOn: readonly string[], worker: string): string {
-  const others = localOn.filter((one) => one !== worker);
-  const too = others.length === 0 ? '' : ` (also: ${shortList(others)})`;
-  const found = `the worker ${worker} says that it has a local volume with this name${too}`;
+  const others = localOn.filter((instanceId) => instanceId !== worker);
+  const otherMachines = others.length === 0 ? '' : ` (also: ${shortList(others)})`;
+  const problem = `the worker ${worker} says that it has a local volume with this name${otherMachines}`;
   const keep = `everswarm volumes keep ${volume}`;
   const lie = 'If your services never used this volume there, the worker may be lying';
   const replace = `\`everswarm machine replace ${worker}\``;
-  if (state !== 'wanted') return `${found}. Run \`${keep}\` to set it aside. ${lie}: then also run ${replace}`;
+  if (state !== 'wanted') return `${problem}. Run \`${keep}\` to set it aside. ${lie}: then also run ${replace}`;
   const empty = `don't copy its data, but run \`${keep} --empty\`, which ignores this worker, and ${replace}`;
-  return `${found}. If that is your data, \`${keep}\` copies it to the disk. ${lie}: ${empty}`;
+  return `${problem}. If that is your data, \`${keep}\` copies it to the disk. ${lie}: ${empty}`;
 }
 
 function withAdviceAboutWorker(

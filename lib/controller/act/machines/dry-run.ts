@@ -56,7 +56,7 @@ export async function trySuccessor(
   try {
     const refusal = await findLaunchRefusal(ec2, request);
     if (!isUnauthorized(refusal) || isImageRefused(refusal)) return { kind: 'allowed' };
-    // EC2 appends an encoded explanation of some thousand characters.
+    // Cut off the encoded explanation that EC2 appends to a denied permission, because it has some thousand characters.
     const [message = ''] = errorMessage(refusal).split(' Encoded authorization failure message');
     return { kind: 'denied', reason: `${errorCode(refusal)}: ${message}` };
   } catch (error) {

@@ -107,7 +107,7 @@ export function runInstancesInput(request: LaunchRequest): RunInstancesCommandIn
     ClientToken: request.clientToken,
     LaunchTemplate: { LaunchTemplateId: request.launchTemplate.id, Version: request.launchTemplate.version },
     ImageId: request.imageId,
-    // The SDK's type lists only the instance types that it knows.
+    // The cast is needed because the SDK's type lists only the instance types that this version of the SDK knows.
     InstanceType: request.instanceType as _InstanceType,
     UserData: encodeUserData(request.userData).toString('base64'),
     // Machines without a fixed IP address may come in smaller numbers if EC2 lacks capacity. Another launch adds the

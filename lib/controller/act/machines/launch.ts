@@ -112,7 +112,7 @@ function listRecentLaunches(previous: LaunchRecord | undefined, now: Timestamp):
   if (previous === undefined) return [];
   const { instanceIds, launchedAt, earlier } = previous;
   const last = launchedAt === undefined ? [] : [{ instanceIds, launchedAt }];
-  return [...earlier, ...last].filter((launchMachines) => now - launchMachines.launchedAt < LIMITS.unlisted);
+  return [...earlier, ...last].filter((launch) => now - launch.launchedAt < LIMITS.unlisted);
 }
 
 async function handleRefusal(

@@ -8,17 +8,20 @@ import { matchingGroup } from '../earlier-configuration.ts';
 
 /** Changes the labels of running Docker daemons without a restart. The script skips daemons that have them already. */
 export async function applySettings(action: ActionOf<'applySettings'>, context: ActContext): Promise<ActionOutcome> {
-  const group = matchingGroup(action.group, context, (one) => settingsHash(one) === action.hash);
+  const group = matchingGroup(action.group, context, (candidate) => settingsHash(candidate) === action.hash);
   if (group === undefined) {
     const message = `group "${action.group}" has no settings with the hash ${action.hash}; the next pass plans again`;
     return failed('NoSuchSettings', message, 'soon');
   }
-  const parameters = { hash: action.hash, labels: labelLines(group) };
+  const parameters = { hash: action.hash, labels: encodeLabels(group) };
   return combineOutcomes(await runScriptOnMany('engine-settings', action.instanceIds, parameters, context));
 }
 
-/** Encodes one line per label as Base64, so that no shell interprets a value. No labels are encoded as one newline. */
-function labelLines({ labels }: GroupSpec): string {
+/**
+ * Encodes a group's engine labels as Base64, with one line for each label, so that no shell interprets a value. A group
+ * without labels gets a single newline.
+ */
+function encodeLabels({ labels }: GroupSpec): string {
   const lines = Object.entries(labels)
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([key, value]) => `${key}=${value}\n`);

@@ -23,7 +23,7 @@ export function findUnbuildableGroups(committed: CommittedSpec, records: Records
   );
 }
 
-/** Returns the message that `launchRequest` would throw for one of the group's machines, if there is one. */
+/** Returns the message that `buildLaunchRequest` would throw for one of the group's machines, if there is one. */
 export function findLaunchRequestProblem(committed: CommittedSpec, name: string, records: Records): string | undefined {
   const { spec, deployment, images } = committed;
   const group = ownEntry(spec.groups, name);
@@ -31,7 +31,7 @@ export function findLaunchRequestProblem(committed: CommittedSpec, name: string,
   if (group === undefined) return lacks('declaration');
   if (ownEntry(images, name) === undefined) return lacks('pinned image');
   if (ownEntry(deployment.launchTemplates, name) === undefined) return lacks('launch template');
-  const volumeOf = (logicalId: string) => nextVolume(records, logicalId);
+  const volumeOf = (logicalId: string) => predictNextVolume(records, logicalId);
   const key = textHash(JSON.stringify([spec, deployment, name, sortedLogicalIdsOf(group).map(volumeOf)]));
   if (!cachedProblems.has(key)) {
     if (cachedProblems.size >= MAX_CACHED_PROBLEMS) cachedProblems.clear();
@@ -44,7 +44,7 @@ export function findLaunchRequestProblem(committed: CommittedSpec, name: string,
  * Predicts the EBS volume of the next machine at a fixed IP address (logical ID), to check its boot script's size. The
  * script for a volume from a snapshot is longer, because it contains the names of all disks.
  */
-function nextVolume(records: Records, logicalId: string): BootVolume {
+function predictNextVolume(records: Records, logicalId: string): BootVolume {
   const placement = records.launches.get(slotOfLogicalId(logicalId))?.request.placement;
   const last = placement?.kind === 'interface' ? placement : undefined;
   const isRestored = last?.volumeHistory === 'snapshot' || records.recovery?.snapshots?.[logicalId] !== undefined;

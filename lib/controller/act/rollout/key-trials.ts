@@ -47,7 +47,7 @@ export async function tryKey(action: ActionOf<'tryKey'>, context: ActContext): P
   const request = { ...input, ClientToken, ...(securityGroupId && { SecurityGroupIds: [securityGroupId] }) };
   const { Instances = [] } = await context.ec2.send(new RunInstancesCommand(request));
   const instanceIds = Instances.flatMap(({ InstanceId }) => InstanceId ?? []);
-  await untilListed(instanceIds, context);
+  await waitUntilListed(instanceIds, context);
   return succeededOutcome(`launched ${instanceIds.join()}`);
 }
 
@@ -62,7 +62,7 @@ function chooseInTurn(choices: readonly string[], turn: number): string {
 /**
  * Waits briefly until EC2 lists the new instance, because until then the controller would keep repeating the launch.
  */
-async function untilListed(instanceIds: readonly string[], { ec2, clock, signal }: ActContext): Promise<void> {
+async function waitUntilListed(instanceIds: readonly string[], { ec2, clock, signal }: ActContext): Promise<void> {
   for (let second = 0; second < LISTED_WITHIN_SECONDS && !signal.aborted; second += 1) {
     if ((await describeInstances(ec2, instanceIds)).length > 0) return;
     await clock.sleep(SECOND);

@@ -30,10 +30,12 @@ export async function prepareManagerOutage(action: Preparation, context: ActCont
   };
   let step = 'the checks failed';
   try {
-    const next = await findLaunchProblem(version, action, context);
-    if (next !== undefined) return await refuse(`its next machine can't launch (${next})`);
-    const good = goodVersion === undefined ? undefined : await findLaunchProblem(goodVersion, action, context);
-    if (good !== undefined) return await refuse(`a rollback to its present configuration could not launch (${good})`);
+    const nextProblem = await findLaunchProblem(version, action, context);
+    if (nextProblem !== undefined) return await refuse(`its next machine can't launch (${nextProblem})`);
+    const rollbackProblem =
+      goodVersion === undefined ? undefined : await findLaunchProblem(goodVersion, action, context);
+    if (rollbackProblem !== undefined)
+      return await refuse(`a rollback to its present configuration could not launch (${rollbackProblem})`);
     step = 'its volume got no snapshot';
     const snapshotId = await takeSnapshotOnce(action, context);
     await store.put(lease, 'outage', outage);
@@ -70,7 +72,7 @@ async function buildDryRunRequest(
   { committed, store }: ActContext,
 ): Promise<LaunchRequest | string> {
   const source = version === committed.version ? committed : await store.version(version);
-  const [newest, spec] = [committed, source].map((one) => ownEntry(one?.spec.groups ?? {}, group));
+  const [newest, spec] = [committed, source].map((settings) => ownEntry(settings?.spec.groups ?? {}, group));
   const image = ownEntry(source?.images ?? {}, group);
   if (newest === undefined || spec === undefined || image === undefined) return `version ${version} lacks ${group}`;
   const order = { kind: 'interface', logicalId, interfaceId, volumeId } as const;
@@ -92,10 +94,10 @@ async function takeSnapshotOnce({ outage, group, place }: Preparation, { ec2, co
   const { cluster } = committed.spec;
   const Description = `${logicalId} before the replacement of ${instanceId}`;
   const taken = (await describeSnapshots(ec2, [{ Name: 'volume-id', Values: [place.volumeId] }])).find(
-    (one) =>
-      one.Description === Description &&
-      one.State !== 'error' &&
-      clock.now() - (one.StartTime?.getTime() ?? 0) < LIMITS.failedOutageChecks,
+    (snapshot) =>
+      snapshot.Description === Description &&
+      snapshot.State !== 'error' &&
+      clock.now() - (snapshot.StartTime?.getTime() ?? 0) < LIMITS.failedOutageChecks,
   );
   if (taken !== undefined) return taken.SnapshotId;
   const tags = { [TAG.cluster]: cluster, [TAG.group]: group, [TAG.logicalId]: logicalId };

@@ -73,7 +73,8 @@ async function handleFailedLookup(group: string, error: unknown, context: ActCon
 }
 
 /**
- * Stores a newer AMI in the group's settings, unless that AMI was rolled back before or the update must be postponed.
+ * Stores a newer AMI in the settings of a group of machines, so that a rollout follows. It only records the reason
+ * instead if this AMI was rolled back before, or if the planner has postponed the update (`hold`).
  */
 async function adoptImage(
   action: Refresh,

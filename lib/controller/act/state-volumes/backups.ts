@@ -47,13 +47,13 @@ export async function recordBackupCheck(
     const disks = [...(records.disks?.values() ?? [])].flatMap(({ volume, state }) => (state === 'used' ? volume : []));
     const { ofLogicalIds, ofDisks } = await readAllSnapshots(ec2, spec.cluster);
     const snapshots = [
-      ...ofLogicalIds.map((one) => ({ ...one, key: one.logicalId })),
-      ...ofDisks.filter(isCurrentBackup).map((one) => ({ ...one, key: diskBackupKey(one.volume) })),
+      ...ofLogicalIds.map((snapshot) => ({ ...snapshot, key: snapshot.logicalId })),
+      ...ofDisks.filter(isCurrentBackup).map((snapshot) => ({ ...snapshot, key: diskBackupKey(snapshot.volume) })),
     ].filter(({ state }) => state !== 'error');
     const keys = [...declaredLogicalIds(spec).map(({ logicalId }) => logicalId), ...disks.map(diskBackupKey)];
     const protection = await protectBackups(ofDisks, disks, context);
     const volumes = keys.map((key): [string, BackupCheck['volumes'][string]] => {
-      const newest = snapshots.find((one) => one.key === key)?.takenAt;
+      const newest = snapshots.find((snapshot) => snapshot.key === key)?.takenAt;
       const since = before?.volumes[key]?.since ?? at;
       const disk = [...(records.disks?.values() ?? [])].find(({ volume }) => diskBackupKey(volume) === key);
       const usable = disk && backupToRestore(ofDisks, { ...disk, source: sources?.[disk.diskId ?? ''] });
@@ -92,13 +92,16 @@ export async function expireSnapshots(
   const check = context.records.backupCheck;
   if (check?.expired === undefined) return outdatedOutcome();
   const isMeant = ({ id }: ExpiredSnapshot) => snapshotIds.includes(id);
-  await store.put(lease, 'backupCheck', { ...check, expired: check.expired.filter((one) => !isMeant(one)) });
+  await store.put(lease, 'backupCheck', { ...check, expired: check.expired.filter((snapshot) => !isMeant(snapshot)) });
   // Read the snapshots and the records again, because a person may since have decided to keep or restore a snapshot.
   const stillExpired = findExpiredSnapshots(await readDiskSnapshots(ec2, committed.spec.cluster), context);
   const { records } = await store.load();
   const ids = check.expired
     .filter(
-      (one) => isMeant(one) && stillExpired.some(({ id }) => id === one.id) && !isSnapshotOrdered(records, one.id),
+      (snapshot) =>
+        isMeant(snapshot) &&
+        stillExpired.some(({ id }) => id === snapshot.id) &&
+        !isSnapshotOrdered(records, snapshot.id),
     )
     .map(({ id }) => id);
   if (!context.isCurrent()) return outdatedOutcome();

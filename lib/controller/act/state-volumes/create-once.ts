@@ -34,14 +34,16 @@ export async function createVolumeOnce(
 ): Promise<{ readonly ok: true; readonly id: string | undefined } | FailedOutcome> {
   const later = Array.from({ length: ATTEMPTS_WITHOUT_PAUSE - 1 }, (_, index) => [...token, `${index + 1}`]);
   const last = [...token, `period ${Math.floor(context.clock.now() / RETRY_PERIOD)}`];
-  for (const each of [token, ...later, last]) {
-    const ClientToken = createHash('sha256').update(JSON.stringify(each)).digest('hex');
+  for (const tokenParts of [token, ...later, last]) {
+    const ClientToken = createHash('sha256').update(JSON.stringify(tokenParts)).digest('hex');
     try {
       const { VolumeId, State = '' } = await context.ec2.send(new CreateVolumeCommand({ ...input, ClientToken }));
       if (!LOST_VOLUME_STATES.has(State)) return { ok: true, id: VolumeId };
     } catch (error) {
       if (!isTokenMismatch(error)) throw error;
-      // EC2 refuses a token with the same error whether its volume was deleted or the settings have changed.
+      // EC2 refuses a used client token with the same error in two cases: the token's EBS volume was deleted, or the
+      // request's settings have changed. Look for a volume with other settings to tell them apart, and try the next
+      // token if there is none.
       const other = await findVolumeWithOtherSettings(input, context);
       if (other === undefined) continue;
       const message = `an earlier attempt has created ${other} with other settings; delete it if it stays unused`;
@@ -62,7 +64,7 @@ async function findVolumeWithOtherSettings(
   const tags = input.TagSpecifications?.flatMap(({ Tags = [] }) => Tags) ?? [];
   const Filters = tags.map(({ Key, Value = '' }) => ({ Name: `tag:${Key}`, Values: [Value] }));
   const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand({ Filters }));
-  const markOf = (some: Volume['Tags']) => tagOf(some, TAG.mark);
+  const markOf = (volumeTags: Volume['Tags']) => tagOf(volumeTags, TAG.mark);
   const isForThisOrder = ({ State, Tags, SnapshotId }: Volume): boolean =>
     !LOST_VOLUME_STATES.has(State ?? '') &&
     markOf(Tags) === markOf(tags) &&

@@ -40,7 +40,7 @@ export async function createVolume(action: CreateVolume, context: ActContext): P
   };
   const created = await createVolumeOnce(input, ['volume', spec.cluster, action.logicalId, action.token], context);
   if (!created.ok) return created;
-  await recordProof(action.logicalId, created.id, context);
+  await recordVolumeOwner(action.logicalId, created.id, context);
   return succeededOutcome(`created ${created.id ?? 'a volume'} in ${action.zone}`);
 }
 
@@ -48,7 +48,7 @@ export async function createVolume(action: CreateVolume, context: ActContext): P
  * Records in DynamoDB which machine's fixed IP address (logical ID) the new EBS volume belongs to. Tags can't prove
  * that, because anyone can change them.
  */
-async function recordProof(
+async function recordVolumeOwner(
   logicalId: string,
   madeVolumeId: string | undefined,
   { store, lease, records, clock }: ActContext,

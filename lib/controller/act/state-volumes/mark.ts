@@ -13,9 +13,9 @@ import { ebsVolumeById } from './attach.ts';
  */
 export async function markVolume(action: ActionOf<'markVolume'>, context: ActContext): Promise<ActionOutcome> {
   const { volumeId, mark } = action;
-  const found = await readMark(action, context);
-  if ('ok' in found) return found;
-  const { present } = found;
+  const tagOrOutcome = await readMark(action, context);
+  if ('ok' in tagOrOutcome) return tagOrOutcome;
+  const { present } = tagOrOutcome;
   if (present !== undefined && (present === mark || mark === 'retired')) {
     return succeededOutcome(`${volumeId} is tagged ${present} already`);
   }
@@ -29,9 +29,9 @@ export async function markVolume(action: ActionOf<'markVolume'>, context: ActCon
  */
 export async function unmarkVolume(action: ActionOf<'unmarkVolume'>, context: ActContext): Promise<ActionOutcome> {
   const { volumeId } = action;
-  const found = await readMark(action, context);
-  if ('ok' in found) return found;
-  const { present } = found;
+  const tagOrOutcome = await readMark(action, context);
+  if ('ok' in tagOrOutcome) return tagOrOutcome;
+  const { present } = tagOrOutcome;
   if (present !== 'retired' && present !== 'restoring') {
     return succeededOutcome(`${volumeId} is ${present === undefined ? 'not tagged' : `tagged ${present}`}`);
   }

@@ -9,7 +9,7 @@ import { runScriptOn } from '../script.ts';
 export async function labelNodes(action: ActionOf<'labelNodes'>, context: ActContext): Promise<ActionOutcome> {
   const lines: string[] = [];
   for (const set of action.sets) {
-    const group = matchingGroup(set.group, context, (one) => nodeLabelsHash(one, set.zone) === set.hash);
+    const group = matchingGroup(set.group, context, (candidate) => nodeLabelsHash(candidate, set.zone) === set.hash);
     if (group === undefined) {
       const message = `group "${set.group}" has no labels with the hash ${set.hash}; the next pass plans again`;
       return failed('NoSuchSettings', message, 'soon');

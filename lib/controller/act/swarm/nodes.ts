@@ -38,7 +38,7 @@ async function joinBatch(
 
 /** Demotes a manager to a worker. Succeeds if the node is a worker already, or gone. */
 export function demoteNode(action: ActionOf<'demoteNode'>, context: ActContext): Promise<ActionOutcome> {
-  return runScriptOn('node-demote', action.via, { node: action.nodeId, expires: shortExpiry(context) }, context);
+  return runScriptOn('node-demote', action.via, { node: action.nodeId, expires: formatShortExpiry(context) }, context);
 }
 
 export function removeNodes(action: ActionOf<'removeNodes'>, context: ActContext): Promise<ActionOutcome> {
@@ -72,7 +72,7 @@ export function activateNodes(action: ActionOf<'activateNodes'>, context: ActCon
 
 /** Makes a machine leave the Swarm. The script refuses if the machine is a manager that has a leader. */
 export function leaveSwarm(action: ActionOf<'leaveSwarm'>, context: ActContext): Promise<ActionOutcome> {
-  return runScriptOn('swarm-leave', action.instanceId, { expires: shortExpiry(context) }, context);
+  return runScriptOn('swarm-leave', action.instanceId, { expires: formatShortExpiry(context) }, context);
 }
 
 /**
@@ -81,13 +81,18 @@ export function leaveSwarm(action: ActionOf<'leaveSwarm'>, context: ActContext):
  */
 const VOTE_EXPIRES_AFTER = 20 * SECOND;
 
-function shortExpiry({ clock }: ActContext): string {
+function formatShortExpiry({ clock }: ActContext): string {
   return formatExpiry(clock, VOTE_EXPIRES_AFTER);
 }
 
 /** Stops a manager's Docker engine. The script first commits a write, which proves that the managers have a quorum. */
 export function stopEngine(action: ActionOf<'stopEngine'>, context: ActContext): Promise<ActionOutcome> {
-  return runScriptOn('engine-stop', action.instanceId, { node: action.nodeId, expires: shortExpiry(context) }, context);
+  return runScriptOn(
+    'engine-stop',
+    action.instanceId,
+    { node: action.nodeId, expires: formatShortExpiry(context) },
+    context,
+  );
 }
 
 /**
@@ -97,7 +102,7 @@ export function stopEngine(action: ActionOf<'stopEngine'>, context: ActContext):
 export async function restartEngine(action: ActionOf<'restartEngine'>, context: ActContext): Promise<ActionOutcome> {
   await context.store.put(context.lease, 'suspicions', action.suspicion);
   if (action.repair !== undefined) await context.store.put(context.lease, 'startRepairs', action.repair);
-  return await runScriptOn('engine-restart', action.instanceId, { expires: shortExpiry(context) }, context);
+  return await runScriptOn('engine-restart', action.instanceId, { expires: formatShortExpiry(context) }, context);
 }
 
 /**

@@ -42,12 +42,12 @@ export function planJobs(before: readonly JobRecord[], input: JobsInput): JobsPl
   const names = new Set([...templates.map(({ name }) => name), ...runs.keys(), ...records.keys()]);
   const plan = { jobs: [] as JobRecord[], messages: [] as JobMessage[], commands: [] as JobCommand[], isBehind: false };
   for (const name of [...names].sort(compareText)) {
-    const rank = templates.findIndex((one) => one.name === name);
+    const rank = templates.findIndex((candidate) => candidate.name === name);
     const template = templates[rank];
     const listed = runs.get(name) ?? [];
     const { job, isBehind } = planJob({ name, before: records.get(name), template, rank, listed }, input);
     if (template === undefined && listed.length === 0 && !job.runs.some(isRunOpen)) continue;
-    const news = dropUnwantedNews(job, records.get(name), template);
+    const news = dropMutedNotifications(job, records.get(name), template);
     const notified =
       plan.messages.length + 2 <= MAX_MESSAGES ? takeDueJobMessages(news, now) : { job: news, messages: [] };
     plan.jobs.push(notified.job);
@@ -67,7 +67,7 @@ export function planJobs(before: readonly JobRecord[], input: JobsInput): JobsPl
  * Drops a job's unreported failures and missed runs if its notifications are off, so that they don't delay a later
  * message.
  */
-function dropUnwantedNews(
+function dropMutedNotifications(
   { isQuiet, ...job }: JobRecord,
   before: JobRecord | undefined,
   template: JobTemplate | undefined,
@@ -75,9 +75,11 @@ function dropUnwantedNews(
   if (template?.notifies === true) return job;
   const silent = { ...job, failures: undefined, misses: undefined };
   if (template !== undefined) return { ...silent, isQuiet: true };
-  // A removed job's failure is still reported, because the run may have failed earlier, while no manager answered.
-  const isOwed = before?.schedule !== undefined && isQuiet !== true && job.failures?.untold?.outcome === 'failed';
-  return isOwed ? { ...silent, failures: job.failures } : silent;
+  // The cron job's service was removed. An unreported failure of its run is still reported, because the run may have
+  // failed before the removal, while no manager answered.
+  const mustReportFailure =
+    before?.schedule !== undefined && isQuiet !== true && job.failures?.untold?.outcome === 'failed';
+  return mustReportFailure ? { ...silent, failures: job.failures } : silent;
 }
 
 interface Job {
@@ -91,11 +93,11 @@ interface Job {
 
 function planJob(
   { name, before, template, rank, listed }: Job,
-  moment: JobPlanContext,
+  context: JobPlanContext,
 ): { job: JobRecord; isBehind: boolean } {
-  const { now } = moment;
+  const { now } = context;
   const { schedule, problem } = template === undefined ? {} : readTemplate(template, rank);
-  const runs = followRuns(name, before?.runs ?? [], listed, moment);
+  const runs = followRuns(name, before?.runs ?? [], listed, context);
   const beginning =
     template && schedule ? findUndecidedStart(before, template, schedule, now) : (before?.decidedUntil ?? 0);
   // A run that the Swarm lists must not start again, even if the job's record in DynamoDB is lost or outdated.
@@ -105,7 +107,7 @@ function planJob(
   );
   // If a job was deployed long ago but has no record, the DynamoDB table may have been lost.
   const isForgotten = before === undefined && now - (template?.changedAt ?? now) > JOB_LIMITS.lateness;
-  const forgottenAt = keepWhileAstray(isForgotten ? now : before?.forgottenAt, moment);
+  const forgottenAt = keepWhileUnknownRunIsPossible(isForgotten ? now : before?.forgottenAt, context);
   let job: JobRecord = { ...before, name, schedule, problem, decidedUntil, forgottenAt, runs };
   if (problem !== undefined && problem !== before?.problem) job = withProblem(job, problem);
   const wereOpen = new Set(before?.runs.filter(isRunOpen).map(({ due }) => due));
@@ -113,14 +115,14 @@ function planJob(
   if (schedule === undefined) return { job: trimHistory(job), isBehind: false };
 
   // On a machine that is cut off, a run continues beyond its time limit, until the node returns or is removed.
-  const isBusy = listed.some(({ phase }) => phase !== 'over') || mayBeAstray(runs, moment);
+  const isBusy = listed.some(({ phase }) => phase !== 'over') || mayBeAstray(runs, context);
   // Start no new run right after one was lost: its container may still be stopping, or the controller's last read of
   // the Swarm may still show its node.
   const isSettling = runs.some(({ due, outcome }) => wereOpen.has(due) && outcome === 'lost');
-  const mayAct = moment.mayAct && !isSettling && forgottenAt === undefined;
+  const mayAct = context.mayAct && !isSettling && forgottenAt === undefined;
   const { entries, isBehind } = decideDueTimes(
     { schedule, after: decidedUntil, runs, isBusy, isForgotten },
-    { ...moment, mayAct },
+    { ...context, mayAct },
   );
   for (const entry of entries) {
     job = withNews({ ...job, decidedUntil: entry.due, runs: withEntry(job.runs, entry) }, entry);
@@ -129,10 +131,11 @@ function planJob(
 }
 
 /**
- * Keeps the time at which a job's record was lost, as long as a machine launched before then is not in the Swarm. That
- * machine may still execute a run that neither DynamoDB nor the Swarm knows.
+ * Returns `forgottenAt`, the time at which a cron job's record in DynamoDB was found to be lost, as long as a machine
+ * launched before then is not in the Swarm. The job starts no run meanwhile, because that machine may still execute a
+ * run that neither DynamoDB nor the Swarm knows.
  */
-function keepWhileAstray(forgottenAt: number | undefined, { oldestStray = Infinity }: JobPlanContext) {
+function keepWhileUnknownRunIsPossible(forgottenAt: number | undefined, { oldestStray = Infinity }: JobPlanContext) {
   return forgottenAt !== undefined && oldestStray < forgottenAt ? forgottenAt : undefined;
 }
 

@@ -7,24 +7,33 @@ import { KILLED, NO_MEMORY } from '../../../cluster/services/symptoms.ts';
 import { runName } from '../../../spec/jobs/run-name.ts';
 import type { JobCommand } from './commands.ts';
 
-/** What the planner of jobs knows besides the records and the Swarm's list. */
+/**
+ * What the planner of cron jobs needs to know besides the jobs' records in DynamoDB and the manager's list of jobs and
+ * runs.
+ */
 export interface JobPlanContext {
   readonly now: Timestamp;
-  /** If false, no command can be sent, so the planner neither starts nor stops a run. */
+  /**
+   * False if the controller may send no commands to machines now. The planner then neither starts nor stops a run of a
+   * cron job.
+   */
   readonly mayAct: boolean;
   readonly isPaused: boolean;
   /** The manager that has listed the jobs. New runs are claimed for this manager, so that only it starts them. */
   readonly via: string;
   /**
-   * The launch time of the oldest machine that is not in the Swarm (see `oldestStrayOf`). @default every machine has a
-   * node
+   * The launch time of the oldest machine that is not in the Swarm (see `findOldestStrayLaunch`). @default every
+   * machine has a node
    */
   readonly oldestStray?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
   readonly refusals: ReadonlyMap<string, string>;
 }
 
-/** A command that begins just before it expires has ended after this time. */
+/**
+ * The longest time that a machine takes to execute the command that starts a run. A command may begin just before it
+ * expires, so the run counts as missed only this much later.
+ */
 const MAX_COMMAND_DURATION = MINUTE;
 
 /** Whether a run may still succeed. A run on a node that is down may succeed until its time limit. */
@@ -32,7 +41,10 @@ function mayStillSucceed({ phase, limitAt }: ListedRun, now: Timestamp): boolean
   return phase !== 'over' && (phase !== 'cut-off' || now < limitAt);
 }
 
-/** Whether the last run, which has no exit code, may continue on a machine that the Swarm no longer lists. */
+/**
+ * True if a cron job's last run may still be going on unseen: the run was lost or has timed out without an exit code,
+ * and a machine that is older than the run is no longer listed in the Swarm.
+ */
 export function mayBeAstray(runs: readonly RunRecord[], { oldestStray = Infinity }: JobPlanContext): boolean {
   const { outcome, exitCode, startedAt = 0 } = runs.find((run) => run.startedAt !== undefined) ?? {};
   return (outcome === 'lost' || outcome === 'timed-out') && exitCode === undefined && oldestStray < startedAt;
@@ -47,21 +59,21 @@ export function followRuns(
   job: string,
   before: readonly RunRecord[],
   listed: readonly ListedRun[],
-  moment: JobPlanContext,
+  context: JobPlanContext,
 ): readonly RunRecord[] {
   const followed = before.map((entry) => {
     const run = listed.find(({ due }) => due === entry.due);
-    if (run === undefined) return isRunOpen(entry) ? withoutService(job, entry, moment) : entry;
-    return isRunOpen(entry) || entry.startedAt === undefined ? withService(entry, run, moment) : entry;
+    if (run === undefined) return isRunOpen(entry) ? updateUnlistedRun(job, entry, context) : entry;
+    return isRunOpen(entry) || entry.startedAt === undefined ? updateListedRun(entry, run, context) : entry;
   });
   // Ignore runs that are older than a full history, because a restored Swarm can bring such runs back.
   const oldest = before.length < JOB_LIMITS.history ? 0 : (before.at(-1)?.due ?? 0);
   const unknown = listed.filter(({ due }) => due > oldest && !before.some((entry) => entry.due === due));
-  const adopted = unknown.map((run) => withService({ due: run.due, outcome: 'starting' }, run, moment));
+  const adopted = unknown.map((run) => updateListedRun({ due: run.due, outcome: 'starting' }, run, context));
   return [...followed, ...adopted].sort((a, b) => b.due - a.due);
 }
 
-function withoutService(job: string, entry: RunRecord, { now, refusals }: JobPlanContext): RunRecord {
+function updateUnlistedRun(job: string, entry: RunRecord, { now, refusals }: JobPlanContext): RunRecord {
   const { due, claim, startedAt } = entry;
   if (claim === undefined) return { due, outcome: 'lost', why: 'its service is gone', startedAt };
   const refusal = refusals.get(runName(job, due));
@@ -70,7 +82,7 @@ function withoutService(job: string, entry: RunRecord, { now, refusals }: JobPla
   return { due, outcome: 'missed', why: `no start on manager ${claim.via} was seen` };
 }
 
-function withService(entry: RunRecord, run: ListedRun, { now, mayAct }: JobPlanContext): RunRecord {
+function updateListedRun(entry: RunRecord, run: ListedRun, { now, mayAct }: JobPlanContext): RunRecord {
   const { due, createdAt: startedAt, phase, nodeId, limitAt } = run;
   if (!mayStillSucceed(run, now))
     return { due, startedAt, endedAt: run.endedAt, exitCode: run.exitCode, ...describeEnd(entry, run) };
@@ -118,7 +130,7 @@ export function planRunEndings(
 ): JobCommand[] {
   return listed.flatMap(({ name: run, due, phase, nodeId, graceSeconds, isCancelled }): JobCommand[] => {
     if (phase === 'over' || isCancelled) return [];
-    const entry = entries.find((one) => one.due === due);
+    const entry = entries.find((candidate) => candidate.due === due);
     // Cancel a run that the job's history counts as ended, but the Swarm doesn't. Its node is still down, or the Swarm
     // was restored from a backup.
     if (entry === undefined || !isRunOpen(entry)) return [{ step: 'cancel', run }];

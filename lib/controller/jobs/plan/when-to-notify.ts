@@ -5,7 +5,7 @@ import type { JobNewsRecord, JobRecord, RunRecord, UntoldDueTimes } from '../../
 /** A notification about a job that has failed or was missed. */
 export interface JobMessage extends UntoldDueTimes {
   readonly job: string;
-  /** True if a later run has succeeded. */
+  /** True if a later run of the cron job has succeeded, so that the notification can say that the problem is over. */
   readonly isOver: boolean;
 }
 

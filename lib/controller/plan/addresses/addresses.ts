@@ -30,23 +30,27 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
   const { balancer } = cluster.observation;
   reportUnseen(cluster, draft);
   if (balancer?.seen !== true) return;
-  const all = balancer.value.routes.toSorted((a, b) => compareText(a.targetGroupArn, b.targetGroupArn));
+  const allRoutes = balancer.value.routes.toSorted((a, b) => compareText(a.targetGroupArn, b.targetGroupArn));
   const routes = routesByService(balancer.value);
   const addresses = cluster.serviceAddresses?.addresses ?? [];
-  const unread = new Set(all.flatMap((route) => (route.unread === undefined ? [] : [route.serviceId])));
+  const unread = new Set(allRoutes.flatMap((route) => (route.unread === undefined ? [] : [route.serviceId])));
   const groups = new Map(
-    addresses.map((address) => [address.serviceId, classifyTargetGroups(address, routes.get(address.serviceId), all)]),
+    addresses.map((address) => [
+      address.serviceId,
+      classifyTargetGroups(address, routes.get(address.serviceId), allRoutes),
+    ]),
   );
   const ports = new Map(addresses.map(({ serviceId, port }) => [groups.get(serviceId)?.wanted, port]));
-  const former = [...groups.values()].flatMap((one) => one.former);
-  // A target group that a rule names only for health checks (a spare) keeps its targets until our rule no longer names
-  // it. Only then does AWS show whether another listener uses that target group.
+  const former = [...groups.values()].flatMap((serviceGroups) => serviceGroups.former);
+  // The previous target groups that our listener rule still names, but only so that AWS checks their health. Such a
+  // group keeps its targets until the rule no longer names it, because only then does AWS show whether another listener
+  // uses the group.
   const spares = former.filter(({ isSpare }) => isSpare === true);
-  const unwanted = unwantedRoutes(cluster, all);
+  const unwanted = findUnwantedRoutes(cluster, allRoutes);
   planTargets(
     cluster,
     draft,
-    all
+    allRoutes
       .filter((route) => !unwanted.includes(route) && !spares.includes(route) && !unread.has(route.serviceId))
       .map((route) => ({
         route,
@@ -62,14 +66,19 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
   removeSurplusRules(cluster, draft, routes);
   // Delete a previous target group only once it is empty. AWS lists a target until its last requests have had time to
   // end.
-  const done = former.filter((one) => (one.targets.length === 0 || spares.includes(one)) && !unread.has(one.serviceId));
-  for (const seen of pickInTurn(cluster, done.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
+  const deletable = former.filter(
+    (route) => (route.targets.length === 0 || spares.includes(route)) && !unread.has(route.serviceId),
+  );
+  for (const seen of pickInTurn(cluster, deletable.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
     const reason = 'the service now has another protocol';
     draft.act({ kind: 'closeAddress', seen, service: nameOf(cluster, seen), reason });
   }
 }
 
-/** AWS deletes a target group only when no rule names it. */
+/**
+ * True if the controller can delete the target group. It can't while a rule of another listener uses the group, because
+ * AWS deletes a target group only when no rule names it.
+ */
 function isClosable({ isUsedElsewhere }: RouteSeen): boolean {
   return isUsedElsewhere !== true;
 }
@@ -78,10 +87,13 @@ function isClosable({ isUsedElsewhere }: RouteSeen): boolean {
  * The load balancer's rules and target groups that no service needs. Empty while the list of services is unknown or
  * incomplete.
  */
-function unwantedRoutes({ swarm, serviceAddresses }: Cluster, all: readonly RouteSeen[]): readonly RouteSeen[] {
+function findUnwantedRoutes(
+  { swarm, serviceAddresses }: Cluster,
+  allRoutes: readonly RouteSeen[],
+): readonly RouteSeen[] {
   if (serviceAddresses === undefined || swarm.kind !== 'quorum' || swarm.services?.isCut === true) return [];
   const wanted = new Set(serviceAddresses.addresses.map(({ serviceId }) => serviceId));
-  return all.filter(({ serviceId }) => !wanted.has(serviceId));
+  return allRoutes.filter(({ serviceId }) => !wanted.has(serviceId));
 }
 
 /** The service's name, or its id if it is gone. */
@@ -115,8 +127,9 @@ function planRules(
   const priorities = assignRulePriorities(addresses, routes, seen);
   const kept = keptGuards(addresses, routes, seen);
   const moved = [...findMovedRules(addresses, routes, priorities), ...findMovedGuards(kept, priorities)];
-  // A rule must never stand before more exact rules, because it would get their requests. So a rule that moves forward
-  // gets its new conditions first, and a rule that moves back gets its new priority first.
+  // The listener rules that move to a later place in the order. A rule must never stand before rules with more exact
+  // hosts or paths, because it would get their requests. So a rule that moves forward gets its new conditions first,
+  // and a rule that moves back gets its new priority first.
   const movingBack = new Set(moved.filter(({ later }) => later > 0).map(({ ruleArn }) => ruleArn));
   if (moved.length > 0 && moved.every(({ later }) => later >= 0)) {
     const reason = 'exact hosts come before wildcards, and long paths before short ones';
@@ -128,20 +141,22 @@ function planRules(
   const priorityOf = ({ serviceId }: ServiceAddress) => priorities.get(serviceId) ?? 0;
   const mayTakePlace = (address: ServiceAddress): boolean => {
     const rule = routes.get(address.serviceId)?.rule;
-    // While rules move, no rule is created, because another rule may still have its priority.
+    // While listener rules are getting new priorities, create no rule, because another rule may still have the priority
+    // that it needs. An existing rule may change, unless it must move back first.
     if (moved.length > 0) return rule !== undefined && !movingBack.has(rule.arn);
-    // New conditions would get the requests of more exact rules that are still missing, so those rules come first.
+    // A listener rule with new hosts or paths would get the requests of more exact rules that don't exist yet. So it
+    // waits until those rules are created.
     const isNew = rule === undefined || !haveSameHostsAndPaths(rule, buildRuleConditions(address));
-    return !isNew || !missing.some((one) => priorityOf(one) < priorityOf(address) && isMoreExact(one, address));
+    return !isNew || !missing.some((other) => priorityOf(other) < priorityOf(address) && isMoreExact(other, address));
   };
   const freePriorities = moved.length === 0 ? priorities : new Map<string, number>();
   const unguarded = planGuards(cluster, draft, { seen, routes, kept, freePriorities, mayTakePlace });
 
   const openings = addresses.flatMap((address) => {
-    const own = groups.get(address.serviceId);
+    const serviceGroups = groups.get(address.serviceId);
     const priority = priorities.get(address.serviceId);
-    if (own === undefined || priority === undefined || unread.has(address.serviceId)) return [];
-    const opening = planOpening(cluster, draft, { address, groups: own, priority });
+    if (serviceGroups === undefined || priority === undefined || unread.has(address.serviceId)) return [];
+    const opening = planOpening(cluster, draft, { address, groups: serviceGroups, priority });
     return opening === undefined || unguarded.has(address.serviceId) || !mayTakePlace(address) ? [] : [opening];
   });
   for (const opening of pickInTurn(cluster, openings, MAX_CHANGES_PER_PASS.addresses)) draft.act(opening);
@@ -154,18 +169,23 @@ function findMovedRules(
   priorities: ReadonlyMap<string, number>,
 ): readonly MovedRule[] {
   const withRule = addresses.filter(({ serviceId }) => routes.get(serviceId)?.rule !== undefined);
-  const countBefore = (own: string, priorityOf: (serviceId: string) => number | undefined): number =>
-    withRule.filter(({ serviceId }) => (priorityOf(serviceId) ?? 0) < (priorityOf(own) ?? 0)).length;
+  const countBefore = (ownServiceId: string, priorityOf: (serviceId: string) => number | undefined): number =>
+    withRule.filter(({ serviceId }) => (priorityOf(serviceId) ?? 0) < (priorityOf(ownServiceId) ?? 0)).length;
   return addresses.flatMap((address): readonly MovedRule[] => {
     const rule = routes.get(address.serviceId)?.rule;
     const priority = priorities.get(address.serviceId);
     if (rule === undefined || priority === undefined || rule.priority === priority) return [];
-    // The priorities alone don't show how many rules this rule passes, because all rules may get new priorities.
-    const later =
+    // Count by how many places the listener rule moves back among the other rules. Comparing its old and its new
+    // priority doesn't show that, because all rules may get new priorities.
+    const placesBack =
       countBefore(address.serviceId, (id) => priorities.get(id)) -
       countBefore(address.serviceId, (id) => routes.get(id)?.rule?.priority);
     return [
-      { ruleArn: rule.arn, priority, later: haveSameHostsAndPaths(rule, buildRuleConditions(address)) ? 0 : later },
+      {
+        ruleArn: rule.arn,
+        priority,
+        later: haveSameHostsAndPaths(rule, buildRuleConditions(address)) ? 0 : placesBack,
+      },
     ];
   });
 }
@@ -192,8 +212,8 @@ function planOpening(
 ): ActionOf<'openAddress'> | undefined {
   const { wanted } = groups;
   const { port } = address;
-  const former = formerRule(groups);
-  const reason = whyOpening(address, groups, former);
+  const former = findFormerRule(groups);
+  const reason = whyRuleMustChange(address, groups, former);
   if (reason === undefined) {
     if (former !== undefined && isStarting(wanted)) draft.wait(until('targetHealthy'), address.service);
     return undefined;
@@ -203,9 +223,10 @@ function planOpening(
 }
 
 /** The service's rule, if that rule still leads to a target group with the service's previous protocol. */
-function formerRule({ serving, wanted }: ServiceGroups): FormerRule | undefined {
+function findFormerRule({ serving, wanted }: ServiceGroups): FormerRule | undefined {
   if (serving?.rule === undefined || serving === wanted) return undefined;
-  // AWS checks the health of a target group only once a rule names it.
+  // The previous target group keeps the requests until the listener rule also names the new group and the requests can
+  // move without failing. AWS checks the health of a target group only once a rule names it.
   const keepsRequests = wanted?.isSpare !== true || !canMoveRequests(wanted, serving);
   return { ruleArn: serving.rule.arn, targetGroupArn: serving.targetGroupArn, keepsRequests };
 }
@@ -219,7 +240,7 @@ function isStarting(route: RouteSeen | undefined): boolean {
  * Says why the service's rule or target group must change. Returns `undefined` if both are right, or if the change must
  * wait until the new target group is healthy.
  */
-function whyOpening(
+function whyRuleMustChange(
   address: ServiceAddress,
   { serving, wanted }: ServiceGroups,
   former: FormerRule | undefined,

@@ -43,9 +43,11 @@ export function keptGuards(
   seen: BalancerSeen,
 ): ReadonlyMap<string, GuardSeen> {
   const kept = [...buildSharedGuards(addresses), ...addresses.flatMap(buildGuards)].flatMap((guard) => {
-    const found = findGuard(seen, guard.id);
+    const existingRule = findGuard(seen, guard.id);
     const places = [guard.conditions, routes.get(serviceOfGuard(guard))?.rule ?? []].flat();
-    return found !== undefined && places.some((place) => haveSameHostsAndPaths(found, place)) ? [found] : [];
+    return existingRule !== undefined && places.some((place) => haveSameHostsAndPaths(existingRule, place))
+      ? [existingRule]
+      : [];
   });
   return new Map(kept.map((guard) => [guard.id, guard]));
 }
@@ -61,17 +63,17 @@ export function planGuards(cluster: Cluster, draft: Draft, facts: GuardFacts): R
   const addresses = cluster.serviceAddresses?.addresses ?? [];
   const services = new Map(listed.addressed?.map((service) => [service.id, service]));
   const guarded = [...buildSharedGuards(addresses), ...(facts.seen.guards ?? [])].map(serviceOfGuard);
-  const closed = [...services.values()].flatMap(({ id, labels }) => (hasPrivateLabels(labels) ? [id] : []));
-  const all = [...new Set([...guarded, ...closed])].sort().flatMap((serviceId) => {
-    const address = addresses.find((one) => one.serviceId === serviceId);
+  const privateServiceIds = [...services.values()].flatMap(({ id, labels }) => (hasPrivateLabels(labels) ? [id] : []));
+  const changesByService = [...new Set([...guarded, ...privateServiceIds])].sort().flatMap((serviceId) => {
+    const address = addresses.find((entry) => entry.serviceId === serviceId);
     const isPage = serviceId === serviceOfGuard(PAGE_GUARD);
-    const own = address !== undefined && facts.mayTakePlace(address) ? buildGuards(address) : [];
-    const wanted = isPage ? buildSharedGuards(addresses) : own;
-    const leaks = closed.includes(serviceId) ? findLeakingRules(facts.seen, serviceId, address?.access) : [];
+    const ownGuards = address !== undefined && facts.mayTakePlace(address) ? buildGuards(address) : [];
+    const wanted = isPage ? buildSharedGuards(addresses) : ownGuards;
+    const leaks = privateServiceIds.includes(serviceId) ? findLeakingRules(facts.seen, serviceId, address?.access) : [];
     const isKnown = services.has(serviceId) || listed.isCut !== true;
     const changes = keepFirstChangePerRule([
-      ...wanted.toReversed().flatMap((guard) => writeGuard(guard, facts) ?? []),
-      ...leaks.map((rule) => sealRule(rule, address, facts)),
+      ...wanted.toReversed().flatMap((guard) => planGuardChange(guard, facts) ?? []),
+      ...leaks.map((rule) => restrictRule(rule, address, facts)),
       ...(isKnown ? deleteNeedlessGuards(serviceId, address, facts) : []),
     ]);
     const service = isPage ? 'private hosts' : (services.get(serviceId)?.name ?? serviceId);
@@ -80,7 +82,7 @@ export function planGuards(cluster: Cluster, draft: Draft, facts: GuardFacts): R
   const due = [true, false].flatMap((isUrgent) =>
     pickInTurn(
       cluster,
-      all.filter(({ hasLeak }) => hasLeak === isUrgent),
+      changesByService.filter(({ hasLeak }) => hasLeak === isUrgent),
       MAX_CHANGES_PER_PASS.addresses,
     ),
   );
@@ -88,7 +90,9 @@ export function planGuards(cluster: Cluster, draft: Draft, facts: GuardFacts): R
     const reason = hasLeak ? 'the service no longer admits all who can reach it' : 'a private address has changed';
     draft.act({ kind: 'guardAddress', ...action, reason });
   }
-  return new Set(all.filter((one) => one.hasLeak || !due.includes(one)).map(({ serviceId }) => serviceId));
+  return new Set(
+    changesByService.filter((entry) => entry.hasLeak || !due.includes(entry)).map(({ serviceId }) => serviceId),
+  );
 }
 
 function keepFirstChangePerRule(changes: readonly RuleChange[]): readonly RuleChange[] {
@@ -101,27 +105,28 @@ function keepFirstChangePerRule(changes: readonly RuleChange[]): readonly RuleCh
  * Creates or changes a listener rule that restricts access. @returns `undefined` if it is right, or the change must
  * wait
  */
-function writeGuard(guard: GuardRule, { routes, kept, freePriorities }: GuardFacts): RuleChange | undefined {
+function planGuardChange(guard: GuardRule, { routes, kept, freePriorities }: GuardFacts): RuleChange | undefined {
   const { id, kind, conditions } = guard;
   const route = routes.get(serviceOfGuard(guard));
-  // While the cluster loses its domain, an access rule created too early would refuse visitors whom the redirect still
-  // serves.
+  // Wait until the service has its main rule if this access rule forwards to the service, or if another listener still
+  // uses the service's target group. That happens while the cluster loses its domain, when an access rule created too
+  // early would refuse visitors whom the redirect still serves.
   if (route?.rule === undefined && (kind === 'ranges' || route?.isUsedElsewhere === true)) return undefined;
   const target = kind === 'ranges' && route !== undefined ? { targetGroupArn: route.targetGroupArn } : {};
-  const found = kept.get(id);
-  if (found === undefined) {
+  const existingRule = kept.get(id);
+  if (existingRule === undefined) {
     const priority = freePriorities.get(id);
     return priority === undefined ? undefined : { verb: 'create', guard, priority, ...target };
   }
-  const isRight = haveSameConditions(found, conditions) && found.targetGroupArn === target.targetGroupArn;
-  return isRight ? undefined : { verb: 'change', arn: found.arn, conditions, ...target };
+  const isRight = haveSameConditions(existingRule, conditions) && existingRule.targetGroupArn === target.targetGroupArn;
+  return isRight ? undefined : { verb: 'change', arn: existingRule.arn, conditions, ...target };
 }
 
 /**
  * Closes a listener rule that admits too many visitors. A service's main rule gets its access key or allowed IP ranges
  * as a condition, and any other rule is deleted.
  */
-function sealRule(
+function restrictRule(
   { arn, hosts, paths }: RuleSeen,
   address: ServiceAddress | undefined,
   { routes }: GuardFacts,
@@ -142,11 +147,13 @@ function deleteNeedlessGuards(
     address !== undefined && main !== undefined && !haveSameConditions(main, buildRuleConditions(address));
   const hasStrayRule = seen.routes.some((route) => route.serviceId === serviceId && route.strayRule !== undefined);
   const stays = (guard: GuardSeen): boolean => {
-    // An access rule left on the HTTP listener stays until `removeStrayRules` deletes it with the service's rule there.
+    // A rule that restricts access and is left over on the HTTP listener stays as long as the private service has its
+    // own rule on that listener. The action `removeStrayRules` deletes both together.
     if (guard.isStray === true) return hasStrayRule && address?.access !== undefined;
-    // The allowed IP ranges keep their own rule until the main rule admits them.
+    // A rule that restricts access stays if it is still needed. The rule that forwards requests from the allowed IP
+    // ranges also stays while the service's main rule is changing, until the main rule admits those ranges.
     return kept.get(guard.id) === guard || (isChanging && guard.targetGroupArn !== undefined);
   };
-  const own = (seen.guards ?? []).filter((guard) => serviceOfGuard(guard) === serviceId);
-  return own.filter((guard) => !stays(guard)).map(({ arn }) => ({ verb: 'delete', arn }));
+  const ownGuards = (seen.guards ?? []).filter((guard) => serviceOfGuard(guard) === serviceId);
+  return ownGuards.filter((guard) => !stays(guard)).map(({ arn }) => ({ verb: 'delete', arn }));
 }

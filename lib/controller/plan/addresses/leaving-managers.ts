@@ -18,11 +18,12 @@ const NO_REQUESTS = until('requestsEnded');
 const TRANSIENT_SYMPTOMS: readonly HeldSymptom[] = ['unreachable', 'engine-down'];
 
 /**
- * Keeps a manager working until the load balancer no longer lists it, before its replacement, removal or restart. A
- * deregistered manager can still get requests for a minute. Two minutes after the deregistration, the work continues
- * anyway. The wait for the deregistration itself has no limit, but only while all managers are healthy, so that it
- * blocks no repair.
- * The only manager doesn't wait, because no other manager takes its requests, and each second would add to its outage.
+ * Delays the actions that stop a manager for its replacement, removal or restart, until the load balancer no longer
+ * lists the manager as a target. A deregistered target can still get requests for a minute.
+ * Two minutes after the deregistration, the manager is stopped anyway. The wait for the deregistration itself has no
+ * time limit as long as all managers are healthy, because only then does it block no repair.
+ * A cluster's only manager doesn't wait, because no other manager takes its requests, and each second would add to its
+ * outage.
  * Safety 20: a manager gets no new requests when it leaves.
  */
 export function delayUntilRequestsEnd(cluster: Cluster, plan: Plan): Plan {
@@ -34,26 +35,30 @@ export function delayUntilRequestsEnd(cluster: Cluster, plan: Plan): Plan {
   // yet.
   const isOpening = plan.actions.some((action) => action.kind === 'openAddress' && action.seen === undefined);
   const leaving = cluster.allManagers.flatMap(({ logicalId, machine, health }) => {
-    const own = targets.filter(({ address }) => address === logicalId);
-    // The manager may still serve requests if it has only missed one report, or has a transient problem while the load
-    // balancer drains it. Neither turns its planned stop into a repair, which wouldn't wait for the requests.
+    const managerTargets = targets.filter(({ address }) => address === logicalId);
+    // True if the manager may still be serving requests: it isn't known to be broken, or it has only a transient
+    // problem while the load balancer drains it. A missed report or such a problem must not turn its planned stop into
+    // a repair, because a repair doesn't wait for the requests to end.
     const mayWork =
       health.kind !== 'broken' ||
-      (TRANSIENT_SYMPTOMS.includes(health.symptom) && own.length > 0 && own.every(({ state }) => state === 'draining'));
+      (TRANSIENT_SYMPTOMS.includes(health.symptom) &&
+        managerTargets.length > 0 &&
+        managerTargets.every(({ state }) => state === 'draining'));
     const isVoluntary = machine !== undefined && mayWork && isAboutToStop(cluster, machine.instance);
-    if (!isVoluntary || (isKnown && own.length === 0 && !isOpening)) return [];
+    if (!isVoluntary || (isKnown && managerTargets.length === 0 && !isOpening)) return [];
     const ids = [machine.instance.id, ...cluster.nodesAt(logicalId).map(({ id }) => id)];
-    const what = isKnown && own.every(({ state }) => state === 'draining') ? NO_REQUESTS : DEREGISTERED;
+    const waitReason =
+      isKnown && managerTargets.every(({ state }) => state === 'draining') ? NO_REQUESTS : DEREGISTERED;
     return plan.actions.some((action) => stopsAnyOf(action, ids))
-      ? [{ ids, wait: createWait(cluster, what, logicalId) }]
+      ? [{ ids, wait: createWait(cluster, waitReason, logicalId) }]
       : [];
   });
   if (leaving.length === 0) return plan;
   const hasTime = cluster.allManagers.every(({ health }) => health.kind === 'healthy');
-  const kept = leaving
+  const delayedIds = leaving
     .filter(({ wait }) => cluster.now - wait.since < LIMITS.balancer || (hasTime && wait.kind === DEREGISTERED.kind))
     .flatMap(({ ids }) => ids);
-  const actions = plan.actions.filter((action) => !stopsAnyOf(action, kept));
+  const actions = plan.actions.filter((action) => !stopsAnyOf(action, delayedIds));
   return {
     ...plan,
     actions,

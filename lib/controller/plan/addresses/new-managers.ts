@@ -19,24 +19,26 @@ export function delayUntilTargetsHealthy(cluster: Cluster, plan: Plan): Plan {
   const { balancer } = cluster.observation;
   if (balancer === undefined) return plan;
   const begun = plan.actions.flatMap((action) => (action.kind === 'beginOperation' ? [action.operation] : []));
-  const next = cluster.allManagers.filter(
+  const leavingManagers = cluster.allManagers.filter(
     ({ machine, health }) =>
       health.kind === 'healthy' &&
       begun.some(
         ({ kind, instanceId }) => instanceId === machine?.instance.id && (kind === 'rolling' || kind === 'leaving'),
       ),
   );
-  if (next.length === 0) return plan;
-  const staying = servingManagers(cluster).filter((address) => next.every(({ logicalId }) => logicalId !== address));
+  if (leavingManagers.length === 0) return plan;
+  const staying = servingManagers(cluster).filter((address) =>
+    leavingManagers.every(({ logicalId }) => logicalId !== address),
+  );
   const waits = listWaitsForTargets(cluster, staying);
   if (waits.length === 0) return plan;
-  const all = { ...plan, waiting: withWaits(plan, waits) };
+  const planWithWaits = { ...plan, waiting: withWaits(plan, waits) };
   if (whyTargetsUnknown(cluster) === undefined && waits.every(({ since }) => cluster.now - since >= LIMITS.balancer))
-    return all;
-  const machines = next.flatMap(({ machine, logicalId }) =>
+    return planWithWaits;
+  const machines = leavingManagers.flatMap(({ machine, logicalId }) =>
     machine === undefined ? [] : cluster.nodesAt(logicalId).map(({ id }) => [id, machine.instance.id] as const),
   );
-  return { ...all, actions: withoutDrains(plan.actions, new Map(machines)) };
+  return { ...planWithWaits, actions: withoutDrains(plan.actions, new Map(machines)) };
 }
 
 function listWaitsForTargets(cluster: Cluster, staying: readonly string[]): readonly Wait[] {
@@ -44,7 +46,8 @@ function listWaitsForTargets(cluster: Cluster, staying: readonly string[]): read
   if (balancer?.seen !== true || whyTargetsUnknown(cluster) !== undefined)
     return [createWait(cluster, DESCRIBED, cluster.name)];
   const working = balancer.value.routes.filter(({ targets }) => targets.some(({ state }) => state === 'healthy'));
-  // A manager stays `unused` if the load balancer lacks its zone.
+  // True if the manager is ready for requests in this target group. The state `unused` counts too, because a target
+  // keeps that state for good if the load balancer isn't enabled in the target's zone.
   const isReady = ({ targets }: RouteSeen, manager: string) =>
     targets.some(({ address, state }) => address === manager && (state === 'healthy' || state === 'unused'));
   return staying

@@ -17,7 +17,7 @@ export function assignRulePriorities(
   routes: ReadonlyMap<string, RouteSeen>,
   seen: BalancerSeen,
 ): ReadonlyMap<string, number> {
-  const { routes: all, guards = [], foreignPriorities } = seen;
+  const { routes: allRoutes, guards = [], foreignPriorities } = seen;
   const present = new Map(
     addresses.flatMap(({ serviceId }): readonly [string, number][] => {
       const rule = routes.get(serviceId)?.rule;
@@ -25,11 +25,11 @@ export function assignRulePriorities(
     }),
   );
   for (const [id, { priority }] of keptGuards(addresses, routes, seen)) present.set(id, priority);
-  const own = new Set(present.values());
-  const others = all
+  const ownPriorities = new Set(present.values());
+  const others = allRoutes
     .flatMap(({ rule, surplusRules = [] }) => (rule === undefined ? surplusRules : [rule, ...surplusRules]))
     .concat(guards.filter(({ isStray }) => isStray !== true))
-    .flatMap(({ priority }) => (own.has(priority) ? [] : [priority]));
+    .flatMap(({ priority }) => (ownPriorities.has(priority) ? [] : [priority]));
   const taken = new Set([...foreignPriorities, ...others]);
   const order = listNeededRuleIds(sortByPrecedence(addresses, present));
   return fillPriorities(order, present, taken) ?? fillPriorities(order, new Map(), taken) ?? present;
@@ -53,11 +53,13 @@ function fillPriorities(
     }
     if (next <= last) return undefined;
     if (waiting.length > 0) {
-      const free = Array.from({ length: next - last - 1 }, (_, at) => last + 1 + at).filter((one) => !taken.has(one));
+      const free = Array.from({ length: next - last - 1 }, (_, at) => last + 1 + at).filter(
+        (candidate) => !taken.has(candidate),
+      );
       if (free.length < waiting.length) return undefined;
       const step = free.length / (waiting.length + 1);
-      waiting.forEach((one, at) => {
-        priorities.set(one, free[Math.floor(step * (at + 1))] ?? 0);
+      waiting.forEach((candidate, at) => {
+        priorities.set(candidate, free[Math.floor(step * (at + 1))] ?? 0);
       });
     }
     if (id !== undefined) priorities.set(id, next);
@@ -82,17 +84,23 @@ function sortByPrecedence(
   );
   const order: ServiceAddress[] = [];
   while (rest.length > 0) {
-    const next = rest.findIndex((one) => !rest.some((other) => isMoreExact(other, one)));
-    // Two services can each have a more exact host than the other one. Then their order stays.
+    const next = rest.findIndex((candidate) => !rest.some((other) => isMoreExact(other, candidate)));
+    // If each remaining service has another one with a more exact host, `next` is -1. That can happen to services with
+    // several hosts, and then their present order stays.
     order.push(...rest.splice(Math.max(0, next), 1));
   }
   return order;
 }
 
-/** True if a request that matches the rules of both services belongs to the first service. */
-export function isMoreExact(one: ServiceAddress, other: ServiceAddress): boolean {
-  return hostsOf(one).some((host) =>
-    hostsOf(other).some((wide) => (host === wide ? one.path.length > other.path.length : matchesWildcard(wide, host))),
+/**
+ * True if the first service has a more exact host (`a.example.com` against `*.example.com`) or, for the same host, a
+ * longer path than the other service. A request that matches both belongs to the first service.
+ */
+export function isMoreExact(address: ServiceAddress, other: ServiceAddress): boolean {
+  return hostsOf(address).some((host) =>
+    hostsOf(other).some((wide) =>
+      host === wide ? address.path.length > other.path.length : matchesWildcard(wide, host),
+    ),
   );
 }
 

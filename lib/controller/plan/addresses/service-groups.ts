@@ -24,12 +24,12 @@ export function classifyTargetGroups(
   route: RouteSeen | undefined,
   all: readonly RouteSeen[],
 ): ServiceGroups {
-  const own = all.filter((one) => one.serviceId === serviceId);
+  const ownGroups = all.filter((group) => group.serviceId === serviceId);
   const serving = route?.rule === undefined ? undefined : route;
-  const wanted = [...(route === undefined ? [] : [route]), ...own].find((one) => one.protocol === protocol);
+  const wanted = [...(route === undefined ? [] : [route]), ...ownGroups].find((group) => group.protocol === protocol);
   const isIdle = ({ rule, strayRule, isUsedElsewhere }: RouteSeen) =>
     rule === undefined && strayRule === undefined && isUsedElsewhere !== true;
-  const former = own.filter((one) => one !== wanted && isIdle(one));
+  const former = ownGroups.filter((group) => group !== wanted && isIdle(group));
   return { serving, wanted, former };
 }
 

@@ -18,17 +18,18 @@ import { canMoveRequests } from './service-groups.ts';
 export function planStrayRuleRemoval(cluster: Cluster, draft: Draft, routes: ReadonlyMap<string, RouteSeen>): void {
   const { balancer } = cluster.observation;
   if (balancer?.seen !== true) return;
-  const { routes: all, guards = [] } = balancer.value;
-  const strays = all
+  const { routes: allRoutes, guards = [] } = balancer.value;
+  const strays = allRoutes
     .flatMap((route) => (route.strayRule === undefined ? [] : [{ route, rule: route.strayRule }]))
     .sort((a, b) => b.rule.priority - a.rule.priority || compareText(a.rule.arn, b.rule.arn));
   const staying: RuleSeen[] = [];
   const leaving: string[] = [];
-  // The last rule is deleted first. Otherwise a rule with a wildcard would get the requests of a more exact rule.
+  // Go through the HTTP listener's rules from the last to the first, which is also the order of their deletion.
+  // Otherwise a later rule with a wildcard would get the requests of a more exact rule that is already gone.
   for (const { route, rule } of strays) {
-    const isOver = isReplaced(cluster, route, rule, routes) && !staying.some((other) => mayTakeFrom(rule, other));
-    const walls = guards.filter((guard) => guard.isStray === true && serviceOfGuard(guard) === route.serviceId);
-    if (isOver) leaving.push(...walls.map(({ arn }) => arn), rule.arn);
+    const mayDelete = isReplaced(cluster, route, rule, routes) && !staying.some((other) => mayTakeFrom(rule, other));
+    const accessRules = guards.filter((guard) => guard.isStray === true && serviceOfGuard(guard) === route.serviceId);
+    if (mayDelete) leaving.push(...accessRules.map(({ arn }) => arn), rule.arn);
     else staying.push(rule);
   }
   if (leaving.length === 0) return;

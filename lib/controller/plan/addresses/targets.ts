@@ -43,7 +43,8 @@ export function isAboutToStop(cluster: Cluster, instance: InstanceSeen): boolean
 export function managersFor(cluster: Cluster, route: RouteSeen | undefined, port: number): readonly string[] {
   const registered = (route?.targets ?? []).filter(({ state }) => state !== 'draining');
   const serving = servingManagers(cluster);
-  // A manager that isn't known to work keeps its old port, and gets the new port when it works again.
+  // The managers that are registered already and don't leave. If such a manager isn't known to work, it isn't moved to
+  // the service's new port until it works again, unless no manager works at all.
   const staying = registered
     .filter(({ address }) => whyLeaving(cluster, address) === undefined)
     .filter((target) => target.port === port || serving.length === 0)
@@ -54,10 +55,11 @@ export function managersFor(cluster: Cluster, route: RouteSeen | undefined, port
 function registerWorking(cluster: Cluster, draft: Draft, wanted: readonly WantedTargets[]): void {
   for (const logicalId of servingManagers(cluster)) {
     const targets = wanted.flatMap(({ route, port }) => {
-      // For a service without a rule, `openAddress` registers the managers before it creates the rule.
+      // Skip a target group that should have no targets, or that no listener rule names yet. For a service without a
+      // rule, the action `openAddress` registers the managers before it creates the rule.
       if (port === undefined || (lastRuleOf(route) === undefined && route.isSpare !== true)) return [];
       if (isBarred(cluster, route, port)) return [];
-      const isThere = registeredAt(route, logicalId).some((target) => target.port === port);
+      const isThere = listRegisteredTargets(route, logicalId).some((target) => target.port === port);
       return isThere ? [] : [{ targetGroupArn: route.targetGroupArn, port }];
     });
     if (targets.length === 0) continue;
@@ -73,9 +75,9 @@ function registerWorking(cluster: Cluster, draft: Draft, wanted: readonly Wanted
 function deregisterLeaving(cluster: Cluster, draft: Draft, wanted: readonly WantedTargets[], logicalId: string): void {
   const why = whyLeaving(cluster, logicalId);
   const targets = wanted.flatMap(({ route, port }) => {
-    const own = registeredAt(route, logicalId);
-    const former = why === undefined && port !== undefined ? findReplacedTargets(own, port) : own;
-    const leaving = own.filter((target) => former.includes(target) || isBarred(cluster, route, target.port));
+    const managerTargets = listRegisteredTargets(route, logicalId);
+    const former = why === undefined && port !== undefined ? findReplacedTargets(managerTargets, port) : managerTargets;
+    const leaving = managerTargets.filter((target) => former.includes(target) || isBarred(cluster, route, target.port));
     return leaving.map((target) => ({ targetGroupArn: route.targetGroupArn, port: target.port }));
   });
   if (targets.length === 0) return;
@@ -93,18 +95,21 @@ function isBarred({ swarm }: Cluster, { serviceId }: RouteSeen, port: number): b
   return swarm.kind === 'quorum' && listBarredPorts(swarm.services?.addressed ?? [], serviceId).includes(port);
 }
 
-function registeredAt({ targets }: RouteSeen, logicalId: string): readonly TargetSeen[] {
+function listRegisteredTargets({ targets }: RouteSeen, logicalId: string): readonly TargetSeen[] {
   return targets.filter(({ address, state }) => address === logicalId && state !== 'draining');
 }
 
 /**
- * The manager's targets at previous ports that can go. A healthy one stays until the target at the new port is healthy,
- * because the old tasks of a service under update still answer there.
+ * Finds a manager's targets that are at a service's previous ports and can be deregistered. A healthy target stays
+ * until the target at the new port is healthy, because the old tasks of a service under update still answer at the old
+ * port.
  */
-function findReplacedTargets(own: readonly TargetSeen[], port: number): readonly TargetSeen[] {
-  const successor = own.find((target) => target.port === port);
+function findReplacedTargets(managerTargets: readonly TargetSeen[], port: number): readonly TargetSeen[] {
+  const successor = managerTargets.find((target) => target.port === port);
   if (successor === undefined) return [];
-  return own.filter((target) => target !== successor && (successor.state === 'healthy' || target.state !== 'healthy'));
+  return managerTargets.filter(
+    (target) => target !== successor && (successor.state === 'healthy' || target.state !== 'healthy'),
+  );
 }
 
 /**
@@ -115,8 +120,11 @@ function whyLeaving(cluster: Cluster, address: string): string | undefined {
   const machine = machineAt(cluster, address);
   if (machine === undefined) {
     const { interfaces } = cluster.observation;
-    // EC2 may omit a machine from one answer.
-    const mayBeThere = interfaces.some((one) => one.logicalId === address && one.attachedTo !== undefined);
+    // EC2 may omit a machine from one answer. So the manager stays a target as long as the network interface with its
+    // IP address is attached to an instance.
+    const mayBeThere = interfaces.some(
+      (networkInterface) => networkInterface.logicalId === address && networkInterface.attachedTo !== undefined,
+    );
     return mayBeThere ? undefined : `no machine runs at ${address}`;
   }
   if (machine.state !== 'running' && machine.state !== 'unknown') return `${machine.id} is ${machine.state}`;

@@ -6,9 +6,14 @@ import type { WaitReason } from '../../../cluster/waits/wait-kinds.ts';
  * An attempt at an operation on a volume's disk. If it fails for more than a moment, the volume's record stores why.
  */
 export interface DiskAttempt {
-  /** The volume's record in DynamoDB as the planner saw it. It stays current, because a plan writes it only once. */
+  /**
+   * The volume's record in DynamoDB, as it was when the action was planned. The action may write it back with changes,
+   * because no other action of the same plan writes this record.
+   */
   readonly record: DiskRecord;
-  /** What the volume is waiting for, which this operation should bring about, such as its disk being attached. */
+  /**
+   * What this operation should bring about, such as `diskAttached`. The status shows it as what the volume waits for.
+   */
   readonly step: WaitReason;
   /** True if the operation has taken so long that even a transient failure is stored and reported. */
   readonly isLate: boolean;
@@ -23,7 +28,8 @@ export type NameReservation = 'keep' | 'aside' | 'free';
 export interface ReservationRequest {
   readonly how: NameReservation;
   /**
-   * Set if the volume proceeds even if these workers refuse to reserve its name. `isPartial`: others aren't even asked.
+   * Set if the volume's name counts as reserved even if the workers in `workers` refuse to reserve it. `isPartial` is
+   * true if there are further workers, which aren't even asked because they don't work.
    */
   readonly waives?: { readonly workers: readonly string[]; readonly isPartial: boolean } | undefined;
 }
@@ -37,7 +43,7 @@ export interface ReservingMachines {
 
 /** An action on the disk of one volume. The plan pairs it with a `DiskAttempt`. */
 export type DiskStep =
-  /** Makes sure that no backup has the volume's name. Then the volume may get an empty disk. */
+  /** Allows a Docker volume to get an empty EBS disk, after checking that no backup has the volume's name. */
   | { readonly kind: 'allowDisk' }
   | {
       readonly kind: 'createDisk';
@@ -55,7 +61,7 @@ export type DiskStep =
   | { readonly kind: 'snapshotDisk'; readonly diskId: string }
   /** Takes a snapshot before a failing disk is mounted again. That snapshot doesn't count as a backup. */
   | { readonly kind: 'snapshotFailedDisk'; readonly diskId: string }
-  /** Has the machine unmount the disk, which stays attached. */
+  /** Has a machine unmount a failing disk, so that it can be mounted again. The disk stays attached to the instance. */
   | { readonly kind: 'unmountDisk'; readonly diskId: string; readonly instanceId: string }
   /** Copies the machine's local volume to the disk. */
   | { readonly kind: 'fillDisk'; readonly diskId: string; readonly instanceId: string }
@@ -70,7 +76,7 @@ export type DiskAction =
       readonly kind: 'reserveVolumes';
       readonly attempts: readonly (DiskAttempt & ReservationRequest)[];
     } & ReservingMachines)
-  /** Has a machine check its disks, and offer them to Docker. */
+  /** Has a machine check and mount the disks that are attached to it, so that Docker can use them as volumes. */
   | { readonly kind: 'linkDisks'; readonly attempts: readonly DiskAttempt[]; readonly instanceId: string }
   | { readonly kind: 'labelDisks'; readonly labels: readonly DiskLabel[]; readonly via: string };
 

@@ -23,7 +23,7 @@ export function findAttachedMachine(
 }
 
 export function isInOutage({ observation }: Cluster, zone: string): boolean {
-  return observation.outages?.some((one) => one.zone === zone) === true;
+  return observation.outages?.some((outage) => outage.zone === zone) === true;
 }
 
 /** The next step to attach the disk to this machine. @returns `undefined` once the disk is attached */
@@ -33,8 +33,8 @@ export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: Instanc
   if (disk.attachedTo === machine.id && disk.attachment !== 'detaching') {
     return disk.attachment === 'attaching' ? waitStep(what, `replace ${machine.id}`) : undefined;
   }
-  const first = toDetach(cluster, disk);
-  if (first !== undefined) return first;
+  const detachStep = toDetach(cluster, disk);
+  if (detachStep !== undefined) return detachStep;
   if (machine.state !== 'running') return waitStep(until('namedInstanceStarted', machine.id), SEE_STATUS);
   const device = chooseDevice(cluster, disk, machine);
   if (device === undefined) {
@@ -68,15 +68,15 @@ export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | 
 function chooseDevice(cluster: Cluster, disk: EbsVolumeSeen, machine: InstanceSeen): string | undefined {
   const { diskVolumes, disks } = cluster;
   const used = new Set(diskVolumes.flatMap(({ attachedTo, device }) => (attachedTo === machine.id ? [device] : [])));
-  const before = disks.filter(({ seen, machine: home, order, record: { change } }) => {
+  const earlierDisks = disks.filter(({ seen, machine: diskMachine, order, record: { change } }) => {
     // When a local volume is copied, its new disk is attached to the machine with the data before it goes to its own
     // machine.
     const from = order?.what === 'copy' && change?.isCopied !== true ? order.from : undefined;
-    const [own, to] =
-      from === undefined ? [seen, home] : [diskById(cluster, change?.diskId), findCopySource(cluster, from)];
-    return to?.id === machine.id && own?.state === 'available' && own.id < disk.id;
+    const [diskToAttach, destination] =
+      from === undefined ? [seen, diskMachine] : [diskById(cluster, change?.diskId), findCopySource(cluster, from)];
+    return destination?.id === machine.id && diskToAttach?.state === 'available' && diskToAttach.id < disk.id;
   });
-  return DEVICES.filter((device) => !used.has(device))[before.length];
+  return DEVICES.filter((device) => !used.has(device))[earlierDisks.length];
 }
 
 /**

@@ -38,11 +38,11 @@ const NO_LIST = waitStep(until('volumeUseListed'), SEE_STATUS);
  */
 export function planDisks(cluster: Cluster, draft: Draft): void {
   const use = volumeUseOf(cluster);
-  const wishes = collectWishes(use);
+  const requestedDisks = collectRequestedDisks(use);
   const disks = new Map(cluster.disks.map((disk) => [disk.volume, disk]));
   const names = new Set([
     ...disks.keys(),
-    ...wishes.keys(),
+    ...requestedDisks.keys(),
     ...(cluster.records.diskOrders?.keys() ?? []),
     ...cluster.diskVolumes.flatMap(({ disk }) => disk?.volume ?? []),
   ]);
@@ -53,7 +53,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   const steps = new DiskSteps(cluster, draft);
   for (const volume of [...names].sort(compareText)) {
     const disk = disks.get(volume);
-    const demand = { volume, wish: wishes.get(volume), use };
+    const demand = { volume, wish: requestedDisks.get(volume), use };
     const next =
       toTakeAttached(cluster, volume, disk) ??
       (disk ? chooseNextStep(cluster, disk, demand) : chooseFirstStep(cluster, demand));
@@ -61,7 +61,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
     // skip asking them in this round, which would delay repairs.
     if (isAsked || next.next !== 'act' || next.action.kind === 'attachDisk') steps.add(volume, disk?.record, next);
     if (disk === undefined) continue;
-    askHolders(cluster, draft, disk);
+    askMachinesOfDisk(cluster, draft, disk);
     watchBoot(cluster, draft, disk);
   }
   steps.finish();
@@ -73,18 +73,25 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   planDiskLabels(cluster, draft, { use, served: new Set(served.map(({ volume }) => volume)) });
 }
 
-/** The wanted disk of each volume. If services disagree, the first chooses the machine, and the largest size counts. */
-function collectWishes(use: VolumeUseSeen | undefined): ReadonlyMap<string, DiskWish> {
-  const wishes = new Map<string, DiskWish>();
+/**
+ * Collects the disk that services ask for with their labels, by the volume's name. If several services disagree about a
+ * volume, the first by name chooses the machine, and the largest size counts.
+ */
+function collectRequestedDisks(use: VolumeUseSeen | undefined): ReadonlyMap<string, DiskWish> {
+  const requestedDisks = new Map<string, DiskWish>();
   const services = use?.services.toSorted((a, b) => compareText(a.name, b.name)) ?? [];
-  for (const wish of services.flatMap((service) => service.wishes)) {
-    const first = wishes.get(wish.volume) ?? wish;
-    wishes.set(wish.volume, { ...wish, ...first, sizeGiB: Math.max(first.sizeGiB, wish.sizeGiB) });
+  for (const requestedDisk of services.flatMap((service) => service.wishes)) {
+    const first = requestedDisks.get(requestedDisk.volume) ?? requestedDisk;
+    requestedDisks.set(requestedDisk.volume, {
+      ...requestedDisk,
+      ...first,
+      sizeGiB: Math.max(first.sizeGiB, requestedDisk.sizeGiB),
+    });
   }
-  return wishes;
+  return requestedDisks;
 }
 
-function askHolders(cluster: Cluster, draft: Draft, { record, machine }: Disk): void {
+function askMachinesOfDisk(cluster: Cluster, draft: Draft, { record, machine }: Disk): void {
   const ids = [record.diskId, record.change?.diskId, ...(record.former ?? [])];
   for (const holder of [machine, ...ids.map((id) => findAttachedMachine(cluster, diskById(cluster, id)))]) {
     if (holder?.state === 'running' && cluster.answerOf(holder.id) === undefined) draft.ask(holder.id);
@@ -105,14 +112,14 @@ function watchBoot({ now, observation }: Cluster, draft: Draft, { record, seen, 
 }
 
 /** Chooses what to do next for a volume that has no record in DynamoDB. */
-function chooseFirstStep(cluster: Cluster, { volume, wish, use }: VolumeDemand): NextDiskStep {
+function chooseFirstStep(cluster: Cluster, { volume, wish: requestedDisk, use }: VolumeDemand): NextDiskStep {
   const order = cluster.records.diskOrders?.get(volume);
   if (order?.what === 'release' || order?.what === 'move') return { next: 'close-order' };
   if (use === undefined) return order === undefined ? NO_DISK_STEP : NO_LIST;
-  const known = hasTracesOfDisk(cluster, use, volume) ? { isLost: true } : {};
-  if (order === undefined) return (wish && toRecordWish(cluster, wish, known)) ?? NO_DISK_STEP;
-  const sizeGiB = order.what === 'copy' ? order.sizeGiB : (wish?.sizeGiB ?? 1);
-  const record = { ...newRecord(cluster, { volume, home: order.home, sizeGiB }), ...known };
+  const lossMarker = hasTracesOfDisk(cluster, use, volume) ? { isLost: true } : {};
+  if (order === undefined) return (requestedDisk && toRecordWish(cluster, requestedDisk, lossMarker)) ?? NO_DISK_STEP;
+  const sizeGiB = order.what === 'copy' ? order.sizeGiB : (requestedDisk?.sizeGiB ?? 1);
+  const record = { ...newRecord(cluster, { volume, home: order.home, sizeGiB }), ...lossMarker };
   return recordStep(record, `${order.by} gave an order`);
 }
 
@@ -131,63 +138,78 @@ function chooseNextStep(cluster: Cluster, disk: Disk, demand: VolumeDemand): Nex
   if (record.change !== undefined && record.change.order !== order?.at) {
     return recordStep(withoutChange(record), 'its order was withdrawn');
   }
-  if (order !== undefined && record.state !== 'ended') return toObey(cluster, disk, order, demand.use);
+  if (order !== undefined && record.state !== 'ended') return chooseStepForOrder(cluster, disk, order, demand.use);
   if (record.state === 'ended') {
     if (record.isReserved === false) return { next: 'forget' };
     return demand.use === undefined ? NO_DISK_STEP : (toRetireFormer(cluster, record) ?? toReserve(cluster, 'free'));
   }
-  return record.diskId === undefined ? toBegin(cluster, disk, demand) : toKeep(cluster, disk, demand);
+  return record.diskId === undefined
+    ? chooseStepWithoutDisk(cluster, disk, demand)
+    : chooseStepWithDisk(cluster, disk, demand);
 }
 
-function toObey(cluster: Cluster, disk: Disk, order: DiskOrder, use: VolumeUseSeen | undefined): NextDiskStep {
+function chooseStepForOrder(
+  cluster: Cluster,
+  disk: Disk,
+  order: DiskOrder,
+  use: VolumeUseSeen | undefined,
+): NextDiskStep {
   const { record } = disk;
   const { change } = record;
   if (change === undefined) {
     // Copying a local volume to a disk renames the local volumes, so every machine must reserve the volume's name
     // again.
-    const again = order.what === 'copy' && { isReserved: undefined, waiver: undefined };
-    return recordStep({ ...record, ...again, change: { order: order.at } }, `${order.by} gave the order ${order.what}`);
+    const reservationReset = order.what === 'copy' && { isReserved: undefined, waiver: undefined };
+    return recordStep(
+      { ...record, ...reservationReset, change: { order: order.at } },
+      `${order.by} gave the order ${order.what}`,
+    );
   }
   const next = use === undefined ? NO_LIST : toCarryOut(cluster, { ...disk, order, change, use });
-  // Until a person's request (such as a move) stops the services, their disk still follows when its machine is
-  // replaced.
+  // While a person's request (such as a move) is waiting and hasn't stopped the volume's services yet, keep attaching
+  // and mounting the present disk, so that it still follows when its machine is replaced.
   const served =
     isIdle(next) && record.state === 'used' && change.isStopping !== true ? toServe(cluster, disk) : undefined;
   return served?.next === 'act' || served?.next === 'link' ? served : next;
 }
 
 /** The next step for a volume whose first disk doesn't exist yet. */
-function toBegin(cluster: Cluster, disk: Disk, { wish, use }: VolumeDemand): NextDiskStep {
+function chooseStepWithoutDisk(cluster: Cluster, disk: Disk, { wish: requestedDisk, use }: VolumeDemand): NextDiskStep {
   const { volume, record } = disk;
   if (use === undefined) return NO_LIST;
-  // In the state `blank`, keep creating the disk even if no service wants it, because EC2 may already have the request.
+  // The state `blank` means that the volume may get an empty disk. Keep creating that disk even if no service asks for
+  // it now, because EC2 may already have the request.
   if (record.state === 'blank') return toCreateFirst(cluster, disk);
-  if (wish === undefined && record.isLost !== true) {
+  if (requestedDisk === undefined && record.isLost !== true) {
     return use.isCut
       ? NO_DISK_STEP
       : recordStep({ ...record, state: 'ended', isReserved: undefined }, 'no service asks for it');
   }
-  const first = toRetireFormer(cluster, record) ?? (wish && toRecordWish(cluster, wish, record));
+  const first = toRetireFormer(cluster, record) ?? (requestedDisk && toRecordWish(cluster, requestedDisk, record));
   if (first !== undefined) return first;
   return record.isLost === true
     ? (holdForOtherDisk(cluster, volume) ?? holdLost(volume))
     : toCreateFirst(cluster, disk);
 }
 
-/** The next step for a volume with a disk. */
-function toKeep(cluster: Cluster, disk: Disk, { wish, use }: VolumeDemand): NextDiskStep {
+/**
+ * Chooses the next step for a volume that has a disk and no pending request: keep the disk attached and mounted, retire
+ * previous disks, keep the volume's name reserved, and grow the disk.
+ */
+function chooseStepWithDisk(cluster: Cluster, disk: Disk, { wish: requestedDisk, use }: VolumeDemand): NextDiskStep {
   const { record } = disk;
   const urgent = toRecordSuspectPeriod(cluster, disk) ?? toRemount(cluster, disk, use) ?? toServe(cluster, disk);
   if (urgent !== undefined && !isIdle(urgent)) return urgent;
   if (use === undefined) return urgent ?? NO_DISK_STEP;
-  // A previous disk must get its tag even while the current disk waits for something.
+  // Tag and detach the volume's previous disks even while its current disk waits for something, because an untagged
+  // previous disk could later be mistaken for the current one.
   const former = toRetireFormer(cluster, record);
   if (former !== undefined && !isIdle(former)) return former;
   const rest =
     urgent ??
     former ??
     (isCleared(record) ? undefined : toReserve(cluster, 'keep')) ??
-    toAdjust(cluster, disk, wish?.sizeGiB ?? 0) ??
+    toAdjust(cluster, disk, requestedDisk?.sizeGiB ?? 0) ??
     toAskAgain(cluster, record);
   return rest ?? (record.obstacle === undefined ? NO_DISK_STEP : recordStep(record, 'its obstacle is gone'));
 }

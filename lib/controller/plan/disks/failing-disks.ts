@@ -40,14 +40,16 @@ export function inodeHolds(cluster: Cluster): readonly Held[] {
     const reason = `the volume's disk has ${shortage}; ${remedy}`;
     return [{ rule: 'inodes', subject: volumeSubject(volume), reason, until: undefined }];
   });
-  const machines = new Map(findTroubledMachineDisks(cluster).map((known) => [known.instanceId, known]));
+  const machines = new Map(
+    findTroubledMachineDisks(cluster).map((machineDisk) => [machineDisk.instanceId, machineDisk]),
+  );
   const ofMachines = holdMachines(cluster, 'inodes', (id) => {
     const shortage = machines.get(id)?.inodeShortage;
     return shortage && `${shortage}; ${remedy}`;
   });
   const unwritable = holdMachines(cluster, 'disk-fails', (id) => {
     if (machines.get(id)?.isRootUnwritable !== true || findMachineTrouble(cluster, id) !== undefined) return undefined;
-    return `the machine's SSM agent can't run scripts, so its root disk is probably full or read-only; ${replaceAdvice(id)}`;
+    return `the machine's SSM agent can't run scripts, so its root disk is probably full or read-only; ${adviseReplacement(id)}`;
   });
   return [...ofVolumes, ...ofMachines, ...unwritable];
 }
@@ -63,12 +65,12 @@ function holdMachines(cluster: Cluster, rule: HeldRule, why: (id: string) => str
   return [{ ...first, subject: cluster.name, reason }];
 }
 
-function replaceAdvice(instanceId: string): string {
+function adviseReplacement(instanceId: string): string {
   return `run "everswarm machine replace ${instanceId}"`;
 }
 
 function findMachineTrouble(cluster: Cluster, id: string): string | undefined {
-  const replace = replaceAdvice(id);
+  const replace = adviseReplacement(id);
   // Don't report a disk problem if EC2 says that the machine's host has failed, because another repair handles that.
   if (cluster.observation.statusChecks?.get(id)?.hostFailedSince !== undefined) return undefined;
   if (hasImpairedEbs(cluster, id)) return `${describeImpairedEbs(id)}; if it lasts, ${replace}`;
@@ -86,7 +88,8 @@ type Trouble = Pick<Held, 'rule' | 'reason'>;
 
 function findVolumeTrouble(cluster: Cluster, disk: Disk): Trouble | undefined {
   const { record, machine, link } = disk;
-  // The machine's own report notifies people once for all its volumes, so this report only shows in `everswarm status`.
+  // EC2 reports that the EBS volumes of the disk's machine complete no I/O. The rule `disk` only shows in `everswarm
+  // status` and notifies nobody, because the report about the machine notifies people once for all its volumes.
   if (hasImpairedEbs(cluster, machine?.id)) return { rule: 'disk', reason: describeImpairedEbs(machine?.id) };
   const open = openRemountOf(disk);
   if (open !== undefined) return describeRemount(cluster, disk, open);
@@ -98,11 +101,11 @@ function findVolumeTrouble(cluster: Cluster, disk: Disk): Trouble | undefined {
 }
 
 function describeRemount({ now }: Cluster, { record }: Disk, { diskId, fault, at }: DiskRemount): Trouble {
-  const found = `the volume's disk ${diskId} at ${record.home} ${FAULT_WORDS[fault]}`;
+  const problem = `the volume's disk ${diskId} at ${record.home} ${FAULT_WORDS[fault]}`;
   if (record.obstacle === undefined && now - at < LIMITS.stuck) {
     const steps = 'the controller takes a snapshot, stops its services and mounts it again';
-    return { rule: 'remount', reason: `${found}; ${steps}` };
+    return { rule: 'remount', reason: `${problem}; ${steps}` };
   }
   const why = record.obstacle === undefined ? '' : `: ${record.obstacle.reason}`;
-  return { rule: 'disk-fails', reason: `${found}, and is not mounted again${why}; ${SEE_DOCS}` };
+  return { rule: 'disk-fails', reason: `${problem}, and is not mounted again${why}; ${SEE_DOCS}` };
 }

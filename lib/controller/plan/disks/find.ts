@@ -21,18 +21,26 @@ export function newRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<Disk
 export function toTakeAttached(cluster: Cluster, volume: string, disk: Disk | undefined): NextDiskStep | undefined {
   const record = disk?.record;
   if (record?.change !== undefined || findAttachedMachine(cluster, disk?.seen) !== undefined) return undefined;
-  const known = [record?.diskId, ...(record?.former ?? [])];
-  const [found, ...others] = disksNamed(cluster, volume)
-    .filter(({ id, mark }) => mark === undefined && !known.includes(id))
-    // A machine's root volume is attached too, but has another device name.
-    .filter((one) => findAttachedMachine(cluster, one)?.logicalId !== undefined && DEVICES.includes(one.device ?? ''));
-  const home = findAttachedMachine(cluster, found)?.logicalId;
-  if (found === undefined || home === undefined || others.length > 0) return undefined;
-  const why = `its disk ${found.id} is attached to ${home}`;
-  return recordStep({ ...recordOfExisting(cluster, found, { volume, home }), isReserved: true }, why);
+  const recordedDiskIds = [record?.diskId, ...(record?.former ?? [])];
+  const [attachedDisk, ...others] = disksNamed(cluster, volume)
+    .filter(({ id, mark }) => mark === undefined && !recordedDiskIds.includes(id))
+    // Accept only the device names that the controller gives to disks. A machine's root volume is attached too, and
+    // could be given the volume's tags, but it has another device name.
+    .filter(
+      (candidate) =>
+        findAttachedMachine(cluster, candidate)?.logicalId !== undefined && DEVICES.includes(candidate.device ?? ''),
+    );
+  const home = findAttachedMachine(cluster, attachedDisk)?.logicalId;
+  if (attachedDisk === undefined || home === undefined || others.length > 0) return undefined;
+  const why = `its disk ${attachedDisk.id} is attached to ${home}`;
+  return recordStep({ ...createRecordForExistingDisk(cluster, attachedDisk, { volume, home }), isReserved: true }, why);
 }
 
-function recordOfExisting(cluster: Cluster, seen: EbsVolumeSeen, place: Pick<DiskWish, 'volume' | 'home'>): DiskRecord {
+function createRecordForExistingDisk(
+  cluster: Cluster,
+  seen: EbsVolumeSeen,
+  place: Pick<DiskWish, 'volume' | 'home'>,
+): DiskRecord {
   return { ...newRecord(cluster, { ...place, sizeGiB: seen.disk?.sizeGiB ?? 0 }), state: 'used', diskId: seen.id };
 }
 
@@ -40,11 +48,15 @@ function recordOfExisting(cluster: Cluster, seen: EbsVolumeSeen, place: Pick<Dis
  * The first step for a volume that a service asks for, and that has no disk on record.
  * @param present the volume's record, or what is known about a volume without a record
  */
-export function toRecordWish(cluster: Cluster, wish: DiskWish, present: Partial<DiskRecord>): NextDiskStep | undefined {
-  const { volume, home } = wish;
-  const named = disksNamed(cluster, volume).find(({ id, mark }) => id === wish.diskId && mark === undefined);
-  if (present.home === home && present.sizeGiB === wish.sizeGiB && named === undefined) return undefined;
-  const others = cluster.disks.filter((one) => one.volume !== volume);
+export function toRecordWish(
+  cluster: Cluster,
+  requestedDisk: DiskWish,
+  present: Partial<DiskRecord>,
+): NextDiskStep | undefined {
+  const { volume, home } = requestedDisk;
+  const named = disksNamed(cluster, volume).find(({ id, mark }) => id === requestedDisk.diskId && mark === undefined);
+  if (present.home === home && present.sizeGiB === requestedDisk.sizeGiB && named === undefined) return undefined;
+  const others = cluster.disks.filter((candidate) => candidate.volume !== volume);
   if (!listHomes(cluster.committed).some(({ logicalId }) => logicalId === home)) {
     const problem = 'that is not the IP address of a machine with `logicalIds` that runs services';
     return holdStep(`a service asks for a disk at ${home}, but ${problem}. Deploy it again`);
@@ -54,9 +66,10 @@ export function toRecordWish(cluster: Cluster, wish: DiskWish, present: Partial<
       `the cluster has ${DISK_LIMITS.inCluster} disks already. Delete one with \`everswarm volumes delete\``,
     );
   }
-  if (named !== undefined) return recordStep(recordOfExisting(cluster, named, wish), `a service names ${named.id}`);
+  if (named !== undefined)
+    return recordStep(createRecordForExistingDisk(cluster, named, requestedDisk), `a service names ${named.id}`);
   const { isReserved, isLost } = present;
-  return recordStep({ ...newRecord(cluster, wish), isReserved, isLost }, 'a service asks for a disk');
+  return recordStep({ ...newRecord(cluster, requestedDisk), isReserved, isLost }, 'a service asks for a disk');
 }
 
 /** The next step towards the first disk of a volume. Anything that may hold its data forbids an empty disk. */

@@ -11,10 +11,11 @@ import type { DiskLabel } from './actions.ts';
 import { findAttachedMachine } from './attachments.ts';
 
 /**
- * Labels the node of each machine that offers a disk, so that the disk's services start there. Only the volume's record
- * takes a label away, so a machine that doesn't answer keeps its services (Safety 7).
+ * Sets a volume's Swarm node label on the machine that has mounted the volume's disk, so that the volume's services
+ * start there. A label is removed only because of the volume's record in DynamoDB, so a machine that doesn't answer
+ * keeps its services (Safety 7).
  * Safety 21: without the label, a service waits instead of starting with an empty volume.
- * @param served the names of the volumes whose machines offer their disks now
+ * @param served the names of the volumes whose disks are mounted on their machines now
  */
 export function planDiskLabels(
   cluster: ClusterWithQuorum,
@@ -22,13 +23,21 @@ export function planDiskLabels(
   { use, served }: { readonly use: VolumeUseSeen; readonly served: ReadonlySet<string> },
 ): void {
   const disks = new Map(cluster.disks.map((disk) => [disk.volume, disk]));
-  const isRight = (nodeId: string, volume: string): boolean => {
+  const mayKeepLabel = (nodeId: string, volume: string): boolean => {
     const disk = disks.get(volume);
-    // A node's label shows that the volume had a disk. So it stays until the volume's record, which this plan writes,
-    // says so.
+    // The volume has no record in DynamoDB, so the node label is evidence that it once had a disk. If a disk is
+    // attached or a service asks for one, this plan writes a record, and the label stays until that record holds the
+    // evidence.
     if (disk === undefined) {
-      const isAttached = disksNamed(cluster, volume).some((one) => findAttachedMachine(cluster, one) !== undefined);
-      return isAttached || use.services.some(({ wishes }) => wishes.some((wish) => wish.volume === volume));
+      const isAttached = disksNamed(cluster, volume).some(
+        (candidate) => findAttachedMachine(cluster, candidate) !== undefined,
+      );
+      return (
+        isAttached ||
+        use.services.some(({ wishes: requestedDisks }) =>
+          requestedDisks.some((requestedDisk) => requestedDisk.volume === volume),
+        )
+      );
     }
     if (disk.record.state === 'wanted') return disk.record.isLost !== true;
     // The nodes are also looked up by machine, because people can change the Docker label that has a node's fixed IP
@@ -36,10 +45,10 @@ export function planDiskLabels(
     const nodes = [...cluster.nodesAt(disk.record.home), ...cluster.nodesOn(disk.machine?.id ?? '')];
     return mayServicesRun(disk) && nodes.some(({ id }) => id === nodeId);
   };
-  const off = use.labelled.flatMap(({ nodeId, volumes }) =>
-    volumes.filter((volume) => !isRight(nodeId, volume)).map((volume) => ({ nodeId, volume, isOn: false })),
+  const labelsToRemove = use.labelled.flatMap(({ nodeId, volumes }) =>
+    volumes.filter((volume) => !mayKeepLabel(nodeId, volume)).map((volume) => ({ nodeId, volume, isOn: false })),
   );
-  const on = cluster.disks.flatMap((disk): DiskLabel[] => {
+  const labelsToSet = cluster.disks.flatMap((disk): DiskLabel[] => {
     const { volume, machine } = disk;
     if (machine === undefined || !served.has(volume) || !mayServicesRun(disk)) return [];
     return cluster
@@ -49,7 +58,7 @@ export function planDiskLabels(
       .map(({ id }) => ({ nodeId: id, volume, isOn: true }));
   });
   const unknown = unreadableVolumes(cluster.records);
-  const labels = [...off.toSorted(compareLabels), ...on.toSorted(compareLabels)]
+  const labels = [...labelsToRemove.toSorted(compareLabels), ...labelsToSet.toSorted(compareLabels)]
     .filter(({ volume }) => !unknown.includes(volume))
     .slice(0, LIMITS.nodesInCommand);
   if (labels.length === 0) return;

@@ -42,29 +42,29 @@ export function withoutChange(record: DiskRecord): DiskRecord {
 }
 
 /**
- * The next step of a person's request to move, restore, copy or release a volume. The controller takes the node label
- * away, so that the services stop, and detaches the disk when the machine has unmounted it. Another zone gets a new
- * disk from a snapshot. The record names a new disk only when that is ready, so a cancelled request leaves the volume
- * as it was.
+ * Chooses the next step of a person's request to move, restore, copy or delete (release) a volume.
+ * The controller removes the volume's node label, so that its services stop, and detaches the disk once the machine has
+ * unmounted it. For a move to another zone, it creates a new disk there from a snapshot. The volume's record names a
+ * new disk only when that disk is ready, so a cancelled request leaves the volume as it was.
  */
 export function toCarryOut(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
   const { order } = disk;
-  if (order.what === 'release') return toRelease(cluster, disk);
-  const home = listHomes(cluster.committed).find(({ logicalId }) => logicalId === order.home);
-  if (home === undefined)
+  if (order.what === 'release') return chooseReleaseStep(cluster, disk);
+  const destination = listHomes(cluster.committed).find(({ logicalId }) => logicalId === order.home);
+  if (destination === undefined)
     return holdStep(
       `${order.home} is not the IP address of a machine with \`logicalIds\` that runs services; ${WITHDRAW}`,
     );
   switch (order.what) {
     case 'move':
-      return toMove(cluster, disk, home);
+      return chooseMoveStep(cluster, disk, destination);
     case 'copy':
-      return toCopy(cluster, { ...disk, order }, home);
+      return chooseCopyStep(cluster, { ...disk, order }, destination);
     case 'restore':
       if (!isCleared(disk.record)) return toReserve(cluster, 'keep');
-      return toUseSnapshot(cluster, disk, home, order);
+      return chooseRestoreStep(cluster, disk, destination, order);
     case 'adopt':
-      return toAdopt(cluster, { ...disk, order }, home);
+      return chooseAdoptStep(cluster, { ...disk, order }, destination);
   }
 }
 
@@ -77,77 +77,86 @@ function finishOrder({ record, order }: OrderedDisk, result: Partial<DiskRecord>
 }
 
 /** Stops the volume's services by removing its node label. @returns `undefined` once no node has the label */
-function toStop(disk: OrderedDisk): NextDiskStep | undefined {
+function chooseStopStep(disk: OrderedDisk): NextDiskStep | undefined {
   if (disk.change.isStopping !== true) return recordProgress(disk, { isStopping: true }, 'its services must stop');
   return isLabelled(disk.use, disk.volume) ? waitStep(until('servicesStopped'), SEE_STATUS) : undefined;
 }
 
-function toStopAndDetach(cluster: Cluster, disk: OrderedDisk, seen: EbsVolumeSeen): NextDiskStep | undefined {
-  if (!isInOutage(cluster, seen.zone)) return toStop(disk) ?? toDetach(cluster, seen);
+function chooseStopAndDetachStep(cluster: Cluster, disk: OrderedDisk, seen: EbsVolumeSeen): NextDiskStep | undefined {
+  if (!isInOutage(cluster, seen.zone)) return chooseStopStep(disk) ?? toDetach(cluster, seen);
   return holdStep(
     `the volume's disk is in ${seen.zone}, which has an outage. Wait, or ${WITHDRAW} and move it with \`--from-backup\``,
   );
 }
 
-function toMove(cluster: Cluster, disk: OrderedDisk, home: Home): NextDiskStep {
+function chooseMoveStep(cluster: Cluster, disk: OrderedDisk, destination: Home): NextDiskStep {
   const { record, seen, change } = disk;
   if (record.state === 'blank') {
-    // No service has used this disk, so the volume just gets another empty disk at its new machine.
+    // No service has used the volume's disk yet, so nothing needs to move. The disk is given up, and the volume gets
+    // another empty disk at its new machine.
     const former = [...(record.former ?? []), ...(record.diskId === undefined ? [] : [record.diskId])];
     return finishOrder(
       disk,
-      { home: home.logicalId, diskId: undefined, since: cluster.now, former },
+      { home: destination.logicalId, diskId: undefined, since: cluster.now, former },
       'it has no data yet',
     );
   }
   if (record.state !== 'used') return holdStep(`the volume has no disk that could move; ${WITHDRAW}`);
-  if (change.snapshotId !== undefined) return toUseSnapshot(cluster, disk, home, { snapshotId: change.snapshotId });
+  if (change.snapshotId !== undefined)
+    return chooseRestoreStep(cluster, disk, destination, { snapshotId: change.snapshotId });
   if (seen === undefined || seen.state === 'error') return toHandleMissingDisk(record, seen);
-  const arrived = finishOrder(disk, { home: home.logicalId }, `its machine is now ${home.logicalId}`);
-  if (seen.zone === home.zone) {
-    return record.home === home.logicalId ? arrived : (toStopAndDetach(cluster, disk, seen) ?? arrived);
+  const arrived = finishOrder(disk, { home: destination.logicalId }, `its machine is now ${destination.logicalId}`);
+  if (seen.zone === destination.zone) {
+    return record.home === destination.logicalId ? arrived : (chooseStopAndDetachStep(cluster, disk, seen) ?? arrived);
   }
   const snapshot = actionStep(until('snapshotTaken', seen.id), { kind: 'snapshotDisk', diskId: seen.id });
-  return toStopAndDetach(cluster, disk, seen) ?? snapshot;
+  return chooseStopAndDetachStep(cluster, disk, seen) ?? snapshot;
 }
 
 type Snapshot = Pick<OrderOf<'restore'>, 'snapshotId' | 'copyOf'>;
 
-function toUseSnapshot(
+function chooseRestoreStep(
   cluster: Cluster,
   disk: OrderedDisk,
-  home: Home,
+  destination: Home,
   { snapshotId, copyOf }: Snapshot,
 ): NextDiskStep {
   const { diskId } = disk.change;
   const source = { snapshotId, ...(copyOf !== undefined && { copyOf }) };
-  if (diskId === undefined) return toCreate(cluster, { zone: home.zone, sizeGiB: disk.record.sizeGiB, ...source });
-  return toSwitch(cluster, disk, home, diskId);
+  if (diskId === undefined)
+    return toCreate(cluster, { zone: destination.zone, sizeGiB: disk.record.sizeGiB, ...source });
+  return chooseSwitchStep(cluster, disk, destination, diskId);
 }
 
-function toAdopt(cluster: Cluster, disk: OrderedDisk<OrderOf<'adopt'>>, home: Home): NextDiskStep {
+function chooseAdoptStep(cluster: Cluster, disk: OrderedDisk<OrderOf<'adopt'>>, destination: Home): NextDiskStep {
   const { diskId } = disk.order;
   const named = disksNamed(cluster, disk.volume).find(({ id }) => id === diskId);
-  if (named?.zone !== home.zone) return holdStep(`${home.zone} has no disk ${diskId} with its tags; ${WITHDRAW}`);
+  if (named?.zone !== destination.zone)
+    return holdStep(`${destination.zone} has no disk ${diskId} with its tags; ${WITHDRAW}`);
   if (disk.change.diskId !== diskId) return recordProgress(disk, { diskId }, `${diskId} becomes its disk`);
-  return toSwitch(cluster, disk, home, diskId);
+  return chooseSwitchStep(cluster, disk, destination, diskId);
 }
 
 /** Replaces the volume's current disk with another disk. The services stop only when the other disk is ready. */
-function toSwitch(cluster: Cluster, disk: OrderedDisk, home: Home, diskId: string): NextDiskStep {
+function chooseSwitchStep(cluster: Cluster, disk: OrderedDisk, destination: Home, diskId: string): NextDiskStep {
   const { record, seen } = disk;
   const next = diskById(cluster, diskId);
   if (next === undefined || next.state === 'creating' || next.state === 'error' || isInOutage(cluster, next.zone)) {
     return waitStep(until('diskAvailable', diskId), `${SEE_HEALTH}, or ${WITHDRAW}`);
   }
-  const first =
-    toStop(disk) ?? (seen === undefined || isOutOfReach(cluster, seen) ? undefined : toDetach(cluster, seen));
-  if (first !== undefined) return first;
+  const earlierStep =
+    chooseStopStep(disk) ?? (seen === undefined || isOutOfReach(cluster, seen) ? undefined : toDetach(cluster, seen));
+  if (earlierStep !== undefined) return earlierStep;
   if (next.mark !== undefined)
     return actionStep(until('diskUntagged', diskId), { kind: 'markDisk', diskId, mark: undefined });
   const former = [...(record.former ?? []), ...(record.diskId === undefined ? [] : [record.diskId])];
-  const result = { state: 'used', diskId, home: home.logicalId, former: former.filter((id) => id !== diskId) } as const;
-  return finishOrder(disk, { ...result, isLost: undefined }, `its disk is ${diskId}, at ${home.logicalId}`);
+  const result = {
+    state: 'used',
+    diskId,
+    home: destination.logicalId,
+    former: former.filter((id) => id !== diskId),
+  } as const;
+  return finishOrder(disk, { ...result, isLost: undefined }, `its disk is ${diskId}, at ${destination.logicalId}`);
 }
 
 /** True if no machine can unmount the disk, and the Swarm runs no task that could write to it. */
@@ -159,7 +168,7 @@ function isOutOfReach(cluster: Cluster, disk: EbsVolumeSeen): boolean {
 }
 
 /** Fills a new disk on the machine that has the local data, and then moves that disk to the volume's own machine. */
-function toCopy(cluster: Cluster, disk: OrderedDisk<OrderOf<'copy'>>, home: Home): NextDiskStep {
+function chooseCopyStep(cluster: Cluster, disk: OrderedDisk<OrderOf<'copy'>>, destination: Home): NextDiskStep {
   const { volume, record, order, change, use } = disk;
   if (use.services.some(({ local }) => local.includes(volume))) {
     return waitStep(until('localVolumeReleased'), `run \`everswarm volumes keep ${volume}\` again`);
@@ -167,28 +176,32 @@ function toCopy(cluster: Cluster, disk: OrderedDisk<OrderOf<'copy'>>, home: Home
   if (order.from !== undefined && change.isCopied !== true) {
     if (record.state !== 'wanted')
       return holdStep(`the volume has a disk already, which a copy must not replace; ${WITHDRAW}`);
-    return toFill(cluster, disk, order.from);
+    return chooseFillStep(cluster, disk, order.from);
   }
   // Record the disk with the copied data before any local volume is renamed, so that no crash can lead to an empty
   // disk.
   if (change.isCopied === true && record.state === 'wanted') {
-    const filled = { state: 'used', diskId: change.diskId, home: home.logicalId, isReserved: false } as const;
+    const filled = { state: 'used', diskId: change.diskId, home: destination.logicalId, isReserved: false } as const;
     const rest = { order: change.order, isCopied: true, isStopping: true };
     return recordStep({ ...record, ...filled, isLost: undefined, change: rest }, `${change.diskId} has its data`);
   }
   if (!isCleared(record)) {
-    return order.from === undefined ? toGiveUpLocal(cluster, home.logicalId) : toReserve(cluster, 'aside');
+    return order.from === undefined ? toGiveUpLocal(cluster, destination.logicalId) : toReserve(cluster, 'aside');
   }
   if (record.state === 'wanted' && record.isLost !== true) {
-    return finishOrder(disk, { state: 'blank', home: home.logicalId, sizeGiB: order.sizeGiB }, 'it begins empty');
+    return finishOrder(
+      disk,
+      { state: 'blank', home: destination.logicalId, sizeGiB: order.sizeGiB },
+      'it begins empty',
+    );
   }
   if (change.isCopied !== true) return finishOrder(disk, {}, 'no local volume is in its way');
   const { seen } = disk;
-  if (seen?.mark === undefined) return toMove(cluster, disk, home);
+  if (seen?.mark === undefined) return chooseMoveStep(cluster, disk, destination);
   return actionStep(until('diskUntagged', seen.id), { kind: 'markDisk', diskId: seen.id, mark: undefined });
 }
 
-function toFill(cluster: Cluster, { order, change }: OrderedDisk<OrderOf<'copy'>>, from: string): NextDiskStep {
+function chooseFillStep(cluster: Cluster, { order, change }: OrderedDisk<OrderOf<'copy'>>, from: string): NextDiskStep {
   const source = findCopySource(cluster, from);
   if (source === undefined || !isLive(source) || source.state === 'unknown') {
     return waitStep(until('sourceRunning', from), `if that machine is gone, ${WITHDRAW}`);
@@ -201,11 +214,12 @@ function toFill(cluster: Cluster, { order, change }: OrderedDisk<OrderOf<'copy'>
   return toAttach(cluster, next, source) ?? fill;
 }
 
-function toRelease(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
+function chooseReleaseStep(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
   const { record, seen } = disk;
-  // Keep the volume's record. Machines still reserve its name, so a new record would count as having lost a disk again.
+  // A person gives up the data of a volume whose disk was lost. Keep the volume's record in DynamoDB, because machines
+  // still reserve the volume's name, and a new record would take that for the trace of a lost disk again.
   if (record.isLost === true)
-    return toStop(disk) ?? finishOrder(disk, { isLost: undefined }, 'a person gave up its data');
+    return chooseStopStep(disk) ?? finishOrder(disk, { isLost: undefined }, 'a person gave up its data');
   const ended = finishOrder(disk, { state: 'ended', diskId: undefined }, 'a person gave up its disk');
   if (seen === undefined) return ended;
   const mark = actionStep(until('diskTagged', seen.id, 'retired'), {
@@ -213,6 +227,6 @@ function toRelease(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
     diskId: seen.id,
     mark: 'retired',
   });
-  const first = seen.state === 'error' ? undefined : toStopAndDetach(cluster, disk, seen);
-  return first ?? (seen.mark === 'retired' ? ended : mark);
+  const earlierStep = seen.state === 'error' ? undefined : chooseStopAndDetachStep(cluster, disk, seen);
+  return earlierStep ?? (seen.mark === 'retired' ? ended : mark);
 }

@@ -30,9 +30,9 @@ export function toRemount(cluster: Cluster, disk: Disk, use: VolumeUseSeen | und
   if (link === undefined) return undefined;
   if (remount?.step === 'mount') return recordRemount(disk, { ...remount, step: 'done' }, 'its disk is mounted again');
   const fault = link.fileSystem?.fault;
-  if (fault === undefined) return remount && toForget(cluster, disk, remount);
-  // Remount only once, and not without a quorum, when no service would stop, or while EBS does no I/O and an unmount
-  // hangs.
+  if (fault === undefined) return remount && chooseForgetRemountStep(cluster, disk, remount);
+  // Don't mount the failing disk again if that was done already, if the Swarm has no quorum (the volume's services
+  // couldn't be stopped), or while EBS completes no I/O (the unmount would hang).
   if (remount?.step === 'done' || use === undefined || hasImpairedEbs(cluster, machine.id)) return undefined;
   if (remount !== undefined)
     return actionStep(until('snapshotTaken', seen.id), { kind: 'snapshotFailedDisk', diskId: seen.id });
@@ -40,8 +40,12 @@ export function toRemount(cluster: Cluster, disk: Disk, use: VolumeUseSeen | und
   return recordRemount(disk, begun, `its disk ${FAULT_WORDS[fault]}`);
 }
 
-/** Forgets the remount of a disk that shows no fault, if the remount was not needed or has worked for long enough. */
-function toForget({ now }: Cluster, disk: Disk, { step, at }: DiskRemount): NextDiskStep | undefined {
+/**
+ * Removes the note that a disk is being or was mounted again from the volume's record, now that the disk shows no
+ * fault. That happens if the fault passed before the services were stopped, or once the disk has worked for long
+ * enough.
+ */
+function chooseForgetRemountStep({ now }: Cluster, disk: Disk, { step, at }: DiskRemount): NextDiskStep | undefined {
   if (step === 'snapshot') return recordRemount(disk, undefined, 'the fault of its disk has passed');
   const hasRecovered = disk.link?.fileSystem !== undefined && now - at >= LIMITS.remountAgain;
   return hasRecovered ? recordRemount(disk, undefined, 'its disk still works after it was mounted again') : undefined;

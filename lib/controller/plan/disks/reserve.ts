@@ -14,8 +14,8 @@ const RESERVATION_WAITS: Readonly<Record<NameReservation, WaitReason>> = {
 };
 
 /**
- * A machine that may have a local Docker volume, or a fixed IP address (logical ID) whose machine is missing and may
- * too.
+ * A machine that may have a local Docker volume with the name that a disk is about to get. A fixed IP address (logical
+ * ID) whose machine is missing counts too, because its EBS volume may hold such a Docker volume.
  */
 interface Holder {
   /** The machine's instance id, or its fixed IP address if the machine is missing. */
@@ -28,7 +28,7 @@ interface Holder {
 function listPossibleHolders(cluster: Cluster): readonly Holder[] {
   const { groups, instances, committed, allManagers, machines, healthy } = cluster;
   const holder = (name: string, logicalId: string | undefined, works: boolean): Holder => {
-    return { name, logicalId, works, isWorker: !allManagers.some((one) => one.logicalId === logicalId) };
+    return { name, logicalId, works, isWorker: !allManagers.some((candidate) => candidate.logicalId === logicalId) };
   };
   // Broken machines are not asked, because a command that hangs would delay their repair.
   const broken = new Set(machines.map(({ instance }) => instance.id).filter((id) => !healthy.has(id)));
@@ -38,9 +38,16 @@ function listPossibleHolders(cluster: Cluster): readonly Holder[] {
       .filter((logicalId) => liveMachineAt(cluster, logicalId) === undefined)
       .map((logicalId) => holder(logicalId, logicalId, false)),
     ...instances
-      .filter((one) => isLive(one) && ownEntry(committed.spec.groups, one.group ?? '')?.flavor !== 'vanilla')
-      .map((one) =>
-        holder(one.id, one.logicalId, one.state === 'running' && one.untagged !== true && !broken.has(one.id)),
+      .filter(
+        (candidate) =>
+          isLive(candidate) && ownEntry(committed.spec.groups, candidate.group ?? '')?.flavor !== 'vanilla',
+      )
+      .map((candidate) =>
+        holder(
+          candidate.id,
+          candidate.logicalId,
+          candidate.state === 'running' && candidate.untagged !== true && !broken.has(candidate.id),
+        ),
       ),
   ];
 }
@@ -49,45 +56,51 @@ function listPossibleHolders(cluster: Cluster): readonly Holder[] {
  * Asks all machines to reserve a volume's name for its disk or to release it, or waits for a machine that can't answer.
  * @param isWaived says whether the volume may continue without that machine's consent
  */
-function toAsk(cluster: Cluster, how: NameReservation, isWaived?: (holder: Holder) => boolean): NextDiskStep {
-  const all = listPossibleHolders(cluster);
-  const absent = all.find((one) => !one.works && isWaived?.(one) !== true);
+function chooseAskMachinesStep(
+  cluster: Cluster,
+  how: NameReservation,
+  isWaived?: (holder: Holder) => boolean,
+): NextDiskStep {
+  const holders = listPossibleHolders(cluster);
+  const absent = holders.find((candidate) => !candidate.works && isWaived?.(candidate) !== true);
   if (absent !== undefined) return waitStep(until('possibleHolderWorking', absent.name), SEE_STATUS);
-  const asked = all.filter(({ works }) => works);
+  const asked = holders.filter(({ works }) => works);
   const names = (fits: (holder: Holder) => boolean) => asked.filter(fits).map(({ name }) => name);
   const on = { machines: names(() => true), workers: names(({ isWorker }) => isWorker) };
-  const waives = isWaived && { workers: names(isWaived), isPartial: asked.length < all.length };
+  const waives = isWaived && { workers: names(isWaived), isPartial: asked.length < holders.length };
   return { next: 'reserve', what: RESERVATION_WAITS[how], how, on, waives };
 }
 
 /** Has all machines reserve the volume's name, so that Docker creates no local volume with it, or release the name. */
 export function toReserve(cluster: Cluster, how: NameReservation): NextDiskStep {
-  return toAsk(cluster, how);
+  return chooseAskMachinesStep(cluster, how);
 }
 
 /**
  * Renames local volumes whose data a person has given up. Of the workers, only the one that gets the disk must confirm
  * that, so that another worker can't block the disk (Safety 17).
  */
-export function toGiveUpLocal(cluster: Cluster, home: string): NextDiskStep {
-  return toAsk(cluster, 'aside', ({ isWorker, logicalId }) => isWorker && logicalId !== home);
+export function toGiveUpLocal(cluster: Cluster, machineAddress: string): NextDiskStep {
+  return chooseAskMachinesStep(cluster, 'aside', ({ isWorker, logicalId }) => isWorker && logicalId !== machineAddress);
 }
 
 /**
- * True if all machines have reserved the volume's name for its disk, or the volume may proceed without some of them.
+ * True if no local Docker volume can stand in the way of the volume's disk: all machines have reserved the volume's
+ * name for the disk, or a person's request has waived the consent of some workers.
  */
 export function isCleared({ isReserved, waiver }: DiskRecord): boolean {
   return isReserved === true || waiver !== undefined;
 }
 
 /**
- * Asks the workers again that were skipped when the volume's name was reserved, so that an honest worker renames its
- * local volume as soon as it can. The volume doesn't wait for their answers.
+ * Asks those workers again to reserve a volume's name that were skipped the first time, because they refused or didn't
+ * work. An honest worker then renames its local Docker volume of that name as soon as it can. The volume's disk doesn't
+ * wait for their answers.
  */
 export function toAskAgain(cluster: Cluster, { waiver }: DiskRecord): NextDiskStep | undefined {
   if (waiver === undefined) return undefined;
   const pause = Math.max(RETRY_AFTER, (waiver.askedAt - waiver.since) * SHARE_OF_WAIT);
   if (Math.abs(cluster.now - waiver.askedAt) < pause || !listPossibleHolders(cluster).every(({ works }) => works))
     return undefined;
-  return toAsk(cluster, 'aside', ({ isWorker }) => isWorker);
+  return chooseAskMachinesStep(cluster, 'aside', ({ isWorker }) => isWorker);
 }

@@ -9,17 +9,21 @@ import { findAttachedMachine, isInOutage, SEE_STATUS, toAttach, toDetach } from 
 import { actionStep, holdStep, type NextDiskStep, recordStep, waitStep } from './steps.ts';
 import { isAtOnlyManager, SEE_OTHER_ZONE } from './stranded.ts';
 
-/** The next step until the volume's machine offers the disk to Docker. @returns `undefined` once the machine does */
+/**
+ * Chooses the next step that makes a volume's disk usable for Docker on the volume's machine: attach the disk, detach a
+ * previous disk, and mount the disk.
+ * @returns `undefined` once the disk is mounted
+ */
 export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined {
   const { record, seen, machine, link } = disk;
   if (seen === undefined || seen.state === 'error') return toHandleMissingDisk(record, seen);
   const held = holdUnattachable(cluster, disk, seen);
   if (held !== undefined) return held;
   if (machine === undefined) return waitStep(until('homeHasMachine', record.home), SEE_STATUS);
-  const first = toAttach(cluster, seen, machine) ?? toFreeFormer(cluster, record, machine);
-  if (first !== undefined) return first;
+  const earlierStep = toAttach(cluster, seen, machine) ?? chooseDetachFormerStep(cluster, record, machine);
+  if (earlierStep !== undefined) return earlierStep;
   if (judgeDiskOffer(cluster, disk) === 'unknown') return { next: 'unknown', machine };
-  if (link === undefined) return toLink(cluster, machine, until('diskMounted', machine.id));
+  if (link === undefined) return chooseMountStep(cluster, machine, until('diskMounted', machine.id));
   return record.state === 'blank' ? recordStep({ ...record, state: 'used' }, 'its disk is formatted') : undefined;
 }
 
@@ -30,10 +34,10 @@ function holdUnattachable(cluster: Cluster, disk: Disk, seen: EbsVolumeSeen): Ne
   const { volume, record, home } = disk;
   const move = `\`everswarm volumes move ${volume} IP_ADDRESS`;
   if (isInOutage(cluster, seen.zone)) {
-    const found = `the volume's disk is in ${seen.zone}, which has an outage`;
-    if (measureStrandedTime(cluster, disk) !== undefined) return holdStep(found);
+    const problem = `the volume's disk is in ${seen.zone}, which has an outage`;
+    if (measureStrandedTime(cluster, disk) !== undefined) return holdStep(problem);
     const way = isAtOnlyManager(cluster, disk) ? SEE_OTHER_ZONE : `${move} --from-backup\``;
-    return holdStep(`${found}. To run its services elsewhere: ${way}`);
+    return holdStep(`${problem}. To run its services elsewhere: ${way}`);
   }
   if (home === undefined) return holdStep(`the volume's machine ${record.home} no longer runs services. Run ${move}\``);
   if (home.zone !== seen.zone)
@@ -58,7 +62,7 @@ export function toHandleMissingDisk({ volume, diskId }: DiskRecord, seen: EbsVol
   return waitStep(until('diskListed', String(diskId)), `restore its tags; if it was deleted, ${restore}`);
 }
 
-function toLink(cluster: Cluster, { id }: InstanceSeen, what: WaitReason): NextDiskStep {
+function chooseMountStep(cluster: Cluster, { id }: InstanceSeen, what: WaitReason): NextDiskStep {
   const answer = cluster.answerOf(id);
   if (answer?.kind !== 'answered') return waitStep(what, SEE_STATUS);
   const { engine, boot } = answer.probe;
@@ -71,19 +75,26 @@ function toLink(cluster: Cluster, { id }: InstanceSeen, what: WaitReason): NextD
 }
 
 /** Detaches a volume's previous disk from the machine, because Docker would keep using it while it is mounted there. */
-function toFreeFormer(cluster: Cluster, { former = [] }: DiskRecord, machine: InstanceSeen): NextDiskStep | undefined {
-  const there = former.map((id) => diskById(cluster, id)).find((one) => one?.attachedTo === machine.id);
-  return there && toDetach(cluster, there);
+function chooseDetachFormerStep(
+  cluster: Cluster,
+  { former = [] }: DiskRecord,
+  machine: InstanceSeen,
+): NextDiskStep | undefined {
+  const attachedFormerDisk = former
+    .map((id) => diskById(cluster, id))
+    .find((candidate) => candidate?.attachedTo === machine.id);
+  return attachedFormerDisk && toDetach(cluster, attachedFormerDisk);
 }
 
 /**
- * Tags and detaches the volume's previous disks. A disk that is out of reach, or that EC2 doesn't list, stays on
- * record.
+ * Chooses the next step for the disks that a volume no longer uses: tag each as `stale`, detach it, and remove it from
+ * the volume's record. A disk stays in the record while EC2 doesn't list it, or its zone or machine can't be reached.
  */
 export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskStep | undefined {
   for (const id of record.former ?? []) {
     const seen = diskById(cluster, id);
-    // An unlisted disk may only have lost its tags. If it is still attached, it would later pass for the newest disk.
+    // Keep a previous disk in the record if EC2 doesn't list it, because it may only have lost its tags. If it is still
+    // attached, it would otherwise be mistaken for the volume's newest disk later.
     if (seen === undefined || isInOutage(cluster, seen.zone)) continue;
     if (seen.mark !== 'stale') {
       return actionStep(until('diskTagged', id, 'stale'), { kind: 'markDisk', diskId: id, mark: 'stale' });
@@ -93,7 +104,10 @@ export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskSt
       if (cluster.answerOf(holder.id)?.kind === 'answered') return toDetach(cluster, seen);
       continue;
     }
-    return recordStep({ ...record, former: record.former?.filter((one) => one !== id) }, `${id} is no longer used`);
+    return recordStep(
+      { ...record, former: record.former?.filter((candidate) => candidate !== id) },
+      `${id} is no longer used`,
+    );
   }
   return undefined;
 }
@@ -112,5 +126,7 @@ export function toAdjust(
   const sizeGiB = Math.max(record.sizeGiB, wantedGiB, present);
   if (sizeGiB > record.sizeGiB) return recordStep({ ...record, sizeGiB }, `its size is ${sizeGiB} GiB`);
   if (present < sizeGiB) return actionStep(until('diskGrown', String(sizeGiB)), { kind: 'growDisk', diskId });
-  return link.sizeGiB < present ? toLink(cluster, machine, until('fileSystemGrown', String(present))) : undefined;
+  return link.sizeGiB < present
+    ? chooseMountStep(cluster, machine, until('fileSystemGrown', String(present)))
+    : undefined;
 }

@@ -30,7 +30,9 @@ export const SHARE_OF_WAIT = 1 / 8;
  * What to do next for a volume. Each volume gets one such step in a plan, so that two actions never write its record.
  */
 export type NextDiskStep =
-  /** Nothing is to do for the volume, or the controller must first ask the machines for their state. */
+  /**
+   * The volume needs no action now: either all is well, or the controller must first ask the machines for their state.
+   */
   | { readonly next: 'nothing' }
   /** The volume's machine has not answered. The volume's services may well be running. */
   | { readonly next: 'unknown'; readonly machine: InstanceSeen }
@@ -66,7 +68,7 @@ export class DiskSteps {
   readonly #links = new Map<string, DiskAttempt[]>();
   readonly #reservations: (DiskAttempt & ReservationRequest)[] = [];
   readonly #waits = new Set<string>();
-  readonly #silentHomes = new Set<InstanceSeen>();
+  readonly #silentMachines = new Set<InstanceSeen>();
   #reservers: ReservingMachines = { machines: [] };
 
   constructor(cluster: Cluster, draft: Draft) {
@@ -82,7 +84,7 @@ export class DiskSteps {
       case 'nothing':
         return;
       case 'unknown':
-        this.#silentHomes.add(step.machine);
+        this.#silentMachines.add(step.machine);
         return;
       case 'record':
         draft.act({ kind: 'recordDisk', record: { ...step.record, obstacle: undefined }, reason: step.why });
@@ -108,7 +110,7 @@ export class DiskSteps {
   }
 
   finish(): void {
-    for (const home of this.#silentHomes) this.#nameSilent(home);
+    for (const machine of this.#silentMachines) this.#reportSilentWorker(machine);
     for (const [instanceId, attempts] of this.#links) {
       this.#draft.act({ kind: 'linkDisks', instanceId, attempts, reason: `the disk is attached to ${instanceId}` });
     }
@@ -130,10 +132,10 @@ export class DiskSteps {
   /**
    * Reports a worker that has a disk and doesn't answer. No repair would name it, because it is healthy to the Swarm.
    */
-  #nameSilent(home: InstanceSeen): void {
-    const answer = this.#cluster.answerOf(home.id);
-    if (answer?.kind !== 'silent' || !this.#cluster.healthy.has(home.id)) return;
-    this.#draft.hold('silent', home.logicalId ?? home.id, unansweredHealth(home, answer).reason);
+  #reportSilentWorker(machine: InstanceSeen): void {
+    const answer = this.#cluster.answerOf(machine.id);
+    if (answer?.kind !== 'silent' || !this.#cluster.healthy.has(machine.id)) return;
+    this.#draft.hold('silent', machine.logicalId ?? machine.id, unansweredHealth(machine, answer).reason);
   }
 
   /** Adds a wait to the plan. @returns true if the wait has taken too long */

@@ -35,14 +35,14 @@ export function holdStranded(cluster: Cluster, draft: Draft, use: VolumeUseSeen 
     const lasted = measureStrandedTime(cluster, disk);
     if (lasted === undefined || advised.has(disk)) continue;
     const stranded = findTiedDisks(cluster, disk, use);
-    for (const one of stranded.all) advised.add(one);
+    for (const tiedDisk of stranded.all) advised.add(tiedDisk);
     // Advise nothing if a person has already requested a change to one of these disks. That request reports its own
     // problems.
     if (stranded.all.some(({ order }) => order !== undefined)) continue;
 
     const state = disk.machine?.state === 'unknown' ? 'has been out of reach' : 'has had no machine';
-    const found = `its IP address ${disk.record.home} ${state} for ${formatAge(lasted)}`;
-    draft.hold('stranded', volumeSubject(disk.volume), `${found}. ${adviseMove(cluster, stranded)}`);
+    const problem = `its IP address ${disk.record.home} ${state} for ${formatAge(lasted)}`;
+    draft.hold('stranded', volumeSubject(disk.volume), `${problem}. ${adviseMove(cluster, stranded)}`);
   }
 }
 
@@ -61,21 +61,24 @@ function findTiedDisks({ disks }: Cluster, first: Disk, use: VolumeUseSeen | und
   return { first, all: disks.filter(({ volume }) => tied.has(volume)), constraints };
 }
 
-function volumesOf({ wishes, constraints = [] }: VolumeUserSeen): readonly string[] {
-  return [...wishes.map(({ volume }) => volume), ...constraints.flatMap((one) => followedVolume(one) ?? [])];
+function volumesOf({ wishes: requestedDisks, constraints = [] }: VolumeUserSeen): readonly string[] {
+  return [
+    ...requestedDisks.map(({ volume }) => volume),
+    ...constraints.flatMap((constraint) => followedVolume(constraint) ?? []),
+  ];
 }
 
 function adviseMove(cluster: Cluster, stranded: StrandedDisks): string {
   const { first, all, constraints } = stranded;
   const withData = all.filter(({ record }) => record.state === 'used');
-  const areFree = withData.every(({ seen }) => seen?.state === 'available' && !isInOutage(cluster, seen.zone));
+  const areDetached = withData.every(({ seen }) => seen?.state === 'available' && !isInOutage(cluster, seen.zone));
   const { loss, withoutBackup } = assessBackups(cluster, withData);
-  if (!areFree && withoutBackup.length > 0) {
+  if (!areDetached && withoutBackup.length > 0) {
     const lack = `there is no complete backup of ${shortList(withoutBackup)}`;
     return `No move is possible: a disk is out of reach, and ${lack}. Wait for EC2`;
   }
   if (isAtOnlyManager(cluster, first)) {
-    const price = areFree ? 'loses nothing if `everswarm volumes backup` succeeds first' : `loses ${loss}`;
+    const price = areDetached ? 'loses nothing if `everswarm volumes backup` succeeds first' : `loses ${loss}`;
     return `No move is possible without the only manager. Wait, or follow ${SEE_OTHER_ZONE}, which ${price}`;
   }
   if (constraints === undefined) return 'A move needs managers with a leader. Then `everswarm status` names it';
@@ -84,16 +87,16 @@ function adviseMove(cluster: Cluster, stranded: StrandedDisks): string {
   if (withoutDisk !== undefined)
     return `No move is possible while its services use ${withoutDisk.volume}, which has no disk`;
 
-  const home = chooseNewHome(cluster, stranded, areFree);
-  if (home === undefined) {
+  const destination = chooseDestination(cluster, stranded, areDetached);
+  if (destination === undefined) {
     const remedy =
       'add a worker with `logicalIds` in another zone that meets them. Then `everswarm status` names the move';
     return `No other machine with \`logicalIds\` works, has room, and meets the constraints of its services. Wait, or ${remedy}`;
   }
-  const move = `everswarm volumes move ${first.volume} ${home.logicalId}`;
-  const others = all.filter((one) => one !== first).map(({ volume }) => volume);
+  const move = `everswarm volumes move ${first.volume} ${destination.logicalId}`;
+  const others = all.filter((other) => other !== first).map(({ volume }) => volume);
   const along = others.length === 0 ? '' : `takes ${shortList(others)} along, and `;
-  if (areFree) return `Wait, or run \`${move}\`. That ${along}loses nothing`;
+  if (areDetached) return `Wait, or run \`${move}\`. That ${along}loses nothing`;
   return `Wait, or run \`${move} --from-backup\`. That ${along}loses ${loss}`;
 }
 
@@ -110,20 +113,21 @@ function assessBackups({ records, now }: Cluster, disks: readonly Disk[]) {
 }
 
 /**
- * Chooses the machine to propose for disks whose machine stays away. A detached disk moves fastest within its zone, but
- * an unreachable disk should leave its zone.
+ * Chooses the machine that the controller suggests to people as the target of `everswarm volumes move`, for disks whose
+ * own machine is missing or unreachable. Detached disks move fastest within their zone, but unreachable
+ * disks should leave their zone.
  */
-function chooseNewHome(cluster: Cluster, { first, all, constraints = [] }: StrandedDisks, areFree: boolean) {
+function chooseDestination(cluster: Cluster, { first, all, constraints = [] }: StrandedDisks, areFree: boolean) {
   const volumes = all.map(({ volume }) => volume);
   const taken = listTakenHomes(cluster.records, volumes);
-  const disksAt = ({ logicalId }: Home) => taken.filter((home) => home === logicalId).length;
+  const disksAt = ({ logicalId }: Home) => taken.filter((candidate) => candidate === logicalId).length;
   const processor = first.home && architectureOf(first.home.spec.instanceType);
   const hasProcessor = ({ spec }: Home) => architectureOf(spec.instanceType) === processor;
   const isInBestZone = ({ zone }: Home) => (zone === first.seen?.zone) === areFree;
   const isInGroup = ({ group }: Home) => group === first.home?.group;
   return listHomes(cluster.committed)
-    .filter((home) => runsTasks(cluster, home) && unmetConstraint(constraints, home) === undefined)
-    .filter((home) => disksAt(home) + all.length <= DISK_LIMITS.atOneHome)
+    .filter((candidate) => runsTasks(cluster, candidate) && unmetConstraint(constraints, candidate) === undefined)
+    .filter((candidate) => disksAt(candidate) + all.length <= DISK_LIMITS.atOneHome)
     .toSorted(
       (a, b) =>
         Number(hasProcessor(b)) - Number(hasProcessor(a)) ||

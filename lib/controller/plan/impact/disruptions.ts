@@ -5,7 +5,8 @@ import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Action, ActionKind } from '../action.ts';
 
 /**
- * How an action disrupts a machine. With `end`, the machine's group decides whether the machine is replaced or removed.
+ * How an action disrupts a machine: it drains the machine's node, restarts the machine or its Docker daemon, or
+ * terminates the machine (`end`). Whether a terminated machine is replaced or removed depends on its group.
  */
 export type DisruptionStep = 'drain' | 'restart' | 'end';
 
@@ -150,7 +151,10 @@ function findMachinesOfNodes(cluster: Cluster, nodeIds: readonly string[]): read
 /** Keeps track of the machines that stay in each group, while one plan disrupts more and more of them. */
 export class StayingMachines {
   readonly #cluster: Cluster;
-  /** By group: the instance ids of its live machines that are not being removed or disrupted. */
+  /**
+   * The instance ids of the live machines that are neither being removed nor disrupted by this plan, by the name of
+   * their group.
+   */
   readonly #byGroup = new Map<string | undefined, Set<string>>();
 
   constructor(cluster: Cluster) {
@@ -170,8 +174,8 @@ export class StayingMachines {
   }
 
   #listGroup(name: string | undefined): Set<string> {
-    const known = this.#byGroup.get(name);
-    if (known !== undefined) return known;
+    const cached = this.#byGroup.get(name);
+    if (cached !== undefined) return cached;
     const live = this.#findGroup(name)?.live ?? [];
     const staying = new Set(live.filter((instance) => !isBeingRemoved(this.#cluster, instance)).map(({ id }) => id));
     this.#byGroup.set(name, staying);
@@ -183,7 +187,11 @@ export class StayingMachines {
   }
 }
 
-/** The part of a disruptive action that concerns the allowed machines. @returns `undefined` if nothing is left */
+/**
+ * Removes the machines in `refused`, and their nodes, from an action that drains, removes or terminates several
+ * machines.
+ * @returns `undefined` if no machine is left, or if the action can't be split
+ */
 export function withoutMachines({ swarm }: Cluster, action: Action, refused: readonly string[]): Action | undefined {
   if (action.kind === 'terminate') {
     const instanceIds = action.instanceIds.filter((id) => !refused.includes(id));

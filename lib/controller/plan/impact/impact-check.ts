@@ -1,7 +1,8 @@
 /**
- * The one check in front of every drain, restart, reboot and termination of a machine that still works (Safety 46).
- * `Draft` passes each action through it, so no part of the planner can forget it. A part calls it by itself only to
- * choose another machine, or to explain why an action is postponed.
+ * This file checks what would stop or be lost before a machine that still works is drained, restarted, rebooted or
+ * terminated (Safety 46).
+ * `Draft` passes each action through this check, so no part of the planner can forget it. A part of the planner calls
+ * the check directly only to choose another machine, or to explain why an action is postponed.
  * Why: docs/decisions/0062-one-check-before-each-disruption.md
  */
 
@@ -45,11 +46,17 @@ import { type DisruptionStep, findDisruptedMachines, StayingMachines, withoutMac
 
 /** Why a machine must not be disrupted now. */
 export interface ImpactRefusal {
-  /** The rule under which the postponed action is reported. `undefined` if the plan already reports this refusal. */
+  /**
+   * The name under which the status and the event log report the postponed action, such as `window`. `undefined` if it
+   * needs no report of its own, because the plan already has a wait or a report for the same cause.
+   */
   readonly rule: HeldRule | undefined;
   /** A clause that fits after "because", followed by what a person can do. */
   readonly reason: string;
-  /** True if the reason lies on this machine, so that another machine of its group may be disrupted. @default false */
+  /**
+   * True if the refusal is caused by something on this machine, such as local data, so that another machine of the same
+   * group may be disrupted instead. @default false
+   */
   readonly isOwn?: boolean;
 }
 
@@ -58,18 +65,21 @@ interface Verdict {
   readonly refusal: ImpactRefusal | undefined;
 }
 
-const EVIDENCE = until('impactKnown');
+const IMPACT_KNOWN = until('impactKnown');
 const DOING = { drain: 'draining', restart: 'restarting', replace: 'replacing', remove: 'removing' } as const;
 
 /**
- * Checks for one plan whether working machines may be stopped. The first verdict about a machine applies to the whole
- * plan.
+ * Decides whether the actions of one plan may drain, restart or terminate machines that still work. The decision about
+ * each machine is remembered, so that all parts of the planner get the same answer.
  */
 export class ImpactCheck {
   readonly #cluster: Cluster;
   readonly #draft: Draft;
   readonly #verdicts = new Map<string, Verdict>();
-  /** The machines that the plan may disrupt. The next field has those whose disruption it reports as postponed. */
+  /**
+   * The instance ids of the machines that this plan is allowed to disrupt. `#held` has those of the machines whose
+   * disruption the plan already reports as postponed.
+   */
   readonly #admitted = new Set<string>();
   readonly #held = new Set<string>();
   readonly #staying: StayingMachines;
@@ -83,14 +93,21 @@ export class ImpactCheck {
     this.#staying = new StayingMachines(cluster);
   }
 
-  /** The part of the action that the check allows. @returns `undefined` if it allows nothing */
+  /**
+   * Returns the action without the machines that must not be disrupted now, and reports why they are left out.
+   * @returns `undefined` if nothing of the action may run
+   */
   filter(action: Action): Action | undefined {
     const disrupted = findDisruptedMachines(this.#cluster, action);
     const refused = disrupted?.instanceIds.filter((id) => !this.admit(id, disrupted.step)) ?? [];
     return refused.length === 0 ? action : withoutMachines(this.#cluster, action, refused);
   }
 
-  /** True if the plan may disrupt the machine. Otherwise the reason is added to the plan. */
+  /**
+   * Asks for permission to drain, restart or terminate a machine in this plan. If it is given, later checks count the
+   * machine as away. Otherwise the plan reports the reason.
+   * @returns true if the disruption is allowed
+   */
   admit(instanceId: string, step: DisruptionStep): boolean {
     const verdict = this.#judge(instanceId, step);
     if (verdict === undefined) return true;
@@ -114,13 +131,14 @@ export class ImpactCheck {
   }
 
   /**
-   * What the controller must find out about machines before it disrupts them. Until then, the check assumes the best.
+   * The machines about which the controller must find out more before it acts, such as the data and images that only
+   * they have. Until the answers are there, the check allows their disruption, and the controller then plans again.
    */
   get question(): ImpactQuestion | undefined {
     if (this.#unasked.size === 0) return undefined;
     const instanceIds = [...this.#unasked.keys()].sort();
-    // A cluster's only manager needs no dry run of its replacement's launch here, because `prepareOutage` makes one,
-    // also for the last configuration that worked.
+    // True if a dry run must show that EC2 would launch the machine's replacement. A cluster's only manager needs no
+    // dry run here, because the action `prepareOutage` makes one, also for the last configuration that worked.
     const isReplaced = (id: string) => {
       const disruption = this.#unasked.get(id);
       const group = this.#cluster.groups.find(({ name }) => name === disruption?.instance.group);
@@ -129,14 +147,19 @@ export class ImpactCheck {
     return { instanceIds, replacedIds: instanceIds.filter(isReplaced) };
   }
 
-  /** Checks one machine, at most once for each plan. @returns `undefined` if the machine needs no check */
+  /**
+   * Decides whether one machine may be disrupted, or returns the decision that this plan has already made about it.
+   * @returns `undefined` if the machine doesn't work, so that it needs no check
+   */
   #judge(instanceId: string, step: DisruptionStep): Verdict | undefined {
     const cluster = this.#cluster;
     const instance = cluster.instancesById.get(instanceId);
     if (instance === undefined || !isWorking(cluster, instance)) return undefined;
-    const known = this.#verdicts.get(instanceId);
-    // A drain is the first step of the other disruptions. But an allowed drain says nothing about a termination.
-    if (known !== undefined && (step !== 'end' || losesMachine(known.disruption))) return known;
+    const earlierVerdict = this.#verdicts.get(instanceId);
+    // Reuse the earlier decision about this machine, because every disruption begins with a drain. Only a termination
+    // is checked again after a drain or a restart, because it can lose more than they do.
+    if (earlierVerdict !== undefined && (step !== 'end' || losesMachine(earlierVerdict.disruption)))
+      return earlierVerdict;
     const ending = this.#staying.needsSuccessor(instance) ? 'replace' : 'remove';
     const disruption = { instance, alongWith: this.#admitted, kind: step === 'end' ? ending : step } as const;
     const hasStarted = isBeingRemoved(cluster, instance) || isDrainedForRemedy(cluster, instanceId);
@@ -146,8 +169,9 @@ export class ImpactCheck {
   }
 
   /**
-   * Checks a machine whose drain has begun. Such work is finished, so that no service stays stopped halfway (Safety
-   * 11). Only if the KMS key for EBS has changed during the drain does the machine go back to work (Safety 38).
+   * Checks a machine whose drain has already begun. Its replacement or removal normally continues, so that no service
+   * stays stopped halfway (Safety 11). It is refused only if the KMS key for EBS has changed during the drain, and the
+   * machine then takes tasks again (Safety 38).
    */
   #checkKeyAgain(instance: InstanceSeen): ImpactRefusal | undefined {
     const cluster = this.#cluster;
@@ -165,7 +189,7 @@ export class ImpactCheck {
     return (
       refuseLosses(disruption, findUnacceptedLosses(cluster, disruption, impact.losses)) ??
       (group && refuseOutsideWindow(cluster, { disruption, group, impact })) ??
-      this.#waitForEvidence(disruption) ??
+      this.#waitForAnswers(disruption) ??
       (group && disruption.kind === 'replace' ? this.#checkSuccessor(group) : undefined)
     );
   }
@@ -175,17 +199,17 @@ export class ImpactCheck {
    * what the next answer would forbid. The wait has a time limit, so that a silent machine or API can't block updates
    * forever.
    */
-  #waitForEvidence(disruption: Disruption): ImpactRefusal | undefined {
+  #waitForAnswers(disruption: Disruption): ImpactRefusal | undefined {
     const cluster = this.#cluster;
     const seen = cluster.observation.impact;
     const { id, logicalId = id } = disruption.instance;
-    if (seen === undefined || (seen.isPostponed !== true && !lacksEvidence(cluster, disruption))) return undefined;
-    // Keep this wait in the plan even after its time limit. Otherwise it would begin again if another rule delays the
-    // drain.
-    this.#draft.wait(EVIDENCE, logicalId);
-    const isOverdue = cluster.now - cluster.waitingSince(EVIDENCE, logicalId) >= LIMITS.impactEvidence;
+    if (seen === undefined || (seen.isPostponed !== true && !lacksAnswers(cluster, disruption))) return undefined;
+    // Wait for the machine's answer about what a disruption would stop. The wait stays in the plan even after its time
+    // limit, because it would otherwise start from zero if something else delays the drain.
+    this.#draft.wait(IMPACT_KNOWN, logicalId);
+    const isOverdue = cluster.now - cluster.waitingSince(IMPACT_KNOWN, logicalId) >= LIMITS.impactEvidence;
     if (isOverdue && seen.isPostponed !== true) return undefined;
-    return { rule: undefined, reason: `the controller waits for ${describeWaitReason(EVIDENCE, logicalId)}` };
+    return { rule: undefined, reason: `the controller waits for ${describeWaitReason(IMPACT_KNOWN, logicalId)}` };
   }
 
   /**
@@ -196,7 +220,8 @@ export class ImpactCheck {
     if (!hasSuccessor(this.#cluster, group)) {
       return { rule: 'impact', reason: 'no new machine can be launched; run "everswarm doctor"' };
     }
-    // If the only manager can't be replaced for another reason, a test launch for the KMS key would only cost money.
+    // Skip the test of the KMS key for EBS if the replacement of the cluster's only manager is already refused for
+    // another reason, because the test launches an instance, which would only cost money.
     const isRefusedAnyway = isOnlyManager(group.spec) && this.#cluster.records.outage?.problem !== undefined;
     if (isRefusedAnyway) return undefined;
     const isProven = this.#provenKeys.get(group) ?? proveKey(this.#cluster, this.#draft, group);
@@ -206,16 +231,20 @@ export class ImpactCheck {
   }
 }
 
-/** False for a machine that is dead or frozen, or that has never worked. Its repair needs no check (Safety 37). */
+/**
+ * True if the machine still works, so that disrupting it needs a check. A machine that is dead or frozen, or that has
+ * never worked, is repaired without a check (Safety 37).
+ */
 function isWorking(cluster: Cluster, instance: InstanceSeen): boolean {
-  // Nothing is checked without a quorum, or while a person has the Swarm rebuilt, which ends all managers but one.
+  // No machine counts as working while the Swarm has no quorum, or while a person has it rebuilt from one manager,
+  // because that rebuild must terminate all other managers.
   if (instance.state !== 'running' || !hasQuorum(cluster) || cluster.records.recovery !== undefined) return false;
-  const machine = cluster.atLogicalIds.find((one) => one.instance.id === instance.id);
+  const machine = cluster.atLogicalIds.find((candidate) => candidate.instance.id === instance.id);
   if (machine?.isUsable === false) return false;
   const group = cluster.groups.find(({ name }) => name === instance.group);
   if (group?.spec.flavor === 'vanilla') return cluster.healthy.has(instance.id);
   if (!cluster.nodesOn(instance.id).some(mayRunTasks)) return false;
-  const manager = cluster.allManagers.find((one) => one.machine?.instance.id === instance.id);
+  const manager = cluster.allManagers.find((candidate) => candidate.machine?.instance.id === instance.id);
   return !isBroken(manager?.health ?? cluster.workerHealth(instance));
 }
 
@@ -231,9 +260,10 @@ function losesMachine({ kind }: Disruption): boolean {
 }
 
 /**
- * True if the controller has asked what a disruption would stop, and an answer is missing that could have shown a loss.
+ * True if the controller has asked what a machine's disruption would stop, but one of the answers is missing: EC2's dry
+ * run of the replacement, the list of services, or the machine's list of the data and images that only it has.
  */
-function lacksEvidence(cluster: Cluster, disruption: Disruption): boolean {
+function lacksAnswers(cluster: Cluster, disruption: Disruption): boolean {
   const { instance } = disruption;
   const { machines, workloads } = cluster.observation.impact ?? {};
   const seen = machines?.get(instance.id);
@@ -243,7 +273,7 @@ function lacksEvidence(cluster: Cluster, disruption: Disruption): boolean {
   if (cause === 'failed-ami' || cluster.nodesOn(instance.id).length === 0) return false;
   if (workloads === undefined) return true;
   const mayHaveData =
-    !isAcceptedBy(cause, 'local-data') && surveyLocalData(cluster).volumes.some((one) => !one.isGlobal);
+    !isAcceptedBy(cause, 'local-data') && surveyLocalData(cluster).volumes.some((candidate) => !candidate.isGlobal);
   const mayHaveImage = workloads.services.some(({ isImageMissing }) => isImageMissing);
   return seen.copies === undefined && losesOwnDisk(disruption) && (mayHaveData || mayHaveImage);
 }

@@ -13,8 +13,8 @@ import type { LaunchRecord } from '../../../cluster/records.ts';
 import type { LaunchAction } from '../action.ts';
 
 /**
- * The reasons to postpone a launch, from the mildest to the most severe. With `refused`, only a person can fix the
- * cause.
+ * The reasons to postpone a launch after failures, from the mildest to the most severe: a short pause (`backoff`), an
+ * error that only a person can fix (`refused`), and a long pause after many failures in a row (`parked`).
  */
 const RULES = ['backoff', 'refused', 'parked'] as const satisfies readonly HeldRule[];
 type LaunchRule = (typeof RULES)[number];

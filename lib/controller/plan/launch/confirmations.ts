@@ -16,16 +16,16 @@ import { formatIdsWithVerb } from '../named.ts';
  */
 export function planConfirmations(cluster: Cluster, draft: Draft): void {
   const { machines, healthy, records } = cluster;
-  // Skip an IP address or zone (slot) with a new launch in this plan, because that launch replaces the record to
-  // confirm.
+  // The IP addresses and zones (slots) for which this plan launches a machine. Their previous launch isn't confirmed,
+  // because the new launch replaces its record in DynamoDB.
   const launching = new Set(draft.actions.flatMap((action) => (action.kind === 'launch' ? [action.slot] : [])));
   for (const slot of [...new Set(machines.map(slotOf))].sort(compareText)) {
     const record = records.launches.get(slot);
     if (record === undefined || record.confirmedAt !== undefined || launching.has(slot)) continue;
     // Some machines of a large launch may be gone already. All that are left must be healthy.
-    const there = record.instanceIds.filter((id) => isThere(cluster, record, id));
-    const working = there.filter((id) => healthy.has(id));
-    if (working.length === 0 || !there.every((id) => healthy.has(id) || isGivenUp(cluster, id))) continue;
+    const remainingIds = record.instanceIds.filter((id) => mayStillExist(cluster, record, id));
+    const working = remainingIds.filter((id) => healthy.has(id));
+    if (working.length === 0 || !remainingIds.every((id) => healthy.has(id) || isGivenUp(cluster, id))) continue;
     draft.act({
       kind: 'confirmLaunch',
       slot,
@@ -41,7 +41,7 @@ function isGivenUp(cluster: Cluster, instanceId: string): boolean {
 }
 
 /** True for a live machine, and for a machine that is so new that EC2 may not list it yet. */
-function isThere({ instancesById, now }: Cluster, { launchedAt = 0 }: LaunchRecord, id: string): boolean {
+function mayStillExist({ instancesById, now }: Cluster, { launchedAt = 0 }: LaunchRecord, id: string): boolean {
   const instance = instancesById.get(id);
   return instance === undefined ? now - launchedAt < LIMITS.visibility : isLive(instance);
 }

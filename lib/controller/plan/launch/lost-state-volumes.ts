@@ -72,7 +72,7 @@ function isLostForSure(
     draft.act({ kind: 'recordMissingVolume', missing: { logicalId, since: cluster.now }, reason });
     return false;
   }
-  if (hasLostDisk(cluster, logicalId)) return true;
+  if (hasLostStateVolume(cluster, logicalId)) return true;
   const due = missing.since + LIMITS.volumeLost;
   const reason = `EC2 does not list ${name}; checking again before it counts as lost`;
   draft.hold('volume-lost', logicalId, reason, due);
@@ -80,7 +80,7 @@ function isLostForSure(
 }
 
 /** True if EC2 has not listed the volume for so long that it counts as lost. */
-function hasLostDisk({ records, now }: Cluster, logicalId: string): boolean {
+function hasLostStateVolume({ records, now }: Cluster, logicalId: string): boolean {
   const missing = records.missingVolumes.get(logicalId);
   return missing !== undefined && now >= missing.since + LIMITS.volumeLost;
 }
@@ -97,9 +97,9 @@ function whyNotReplaced(cluster: Cluster, { group, logicalId, stale }: WithoutSt
     });
   if (!stale && !isGivenUp(logicalId) && lost.length > 1) {
     const others = lost.filter((id) => id !== logicalId);
-    const too =
+    const otherVolumes =
       others.length === 1 ? `the volume of ${formatIds(others)} is` : `the volumes of ${formatIds(others)} are`;
-    return `${too} missing too; check that the volumes exist and have their tags, or run "npx cdk deploy"`;
+    return `${otherVolumes} missing too; check that the volumes exist and have their tags, or run "npx cdk deploy"`;
   }
   if (group.spec.flavor === 'vanilla') return membersToRepairFirst(cluster, group, logicalId);
   if (group.spec.flavor !== 'swarm-manager') return undefined;
@@ -131,7 +131,7 @@ function hasGivenUpState(cluster: Cluster, logicalId: string): boolean {
  * @returns true once the controller has asked all of them
  */
 function haveAnswered(cluster: Cluster, draft: Draft, { group, logicalId }: WithoutStateVolume): boolean {
-  const others = cluster.machines.filter((one) => one.group === group && one.logicalId !== logicalId);
+  const others = cluster.machines.filter((candidate) => candidate.group === group && candidate.logicalId !== logicalId);
   const unasked = others.filter(({ instance }) => findAnswer(cluster, instance) === undefined);
   for (const { instance } of unasked) draft.ask(instance.id);
   if (unasked.length > 0) draft.wait(until('membersAnswered'), logicalId);
@@ -144,7 +144,9 @@ function haveAnswered(cluster: Cluster, draft: Draft, { group, logicalId }: With
  */
 function membersToRepairFirst(cluster: Cluster, group: Group, logicalId: string): string | undefined {
   const healthy = new Set(
-    cluster.machines.flatMap((one) => (cluster.healthy.has(one.instance.id) ? (one.logicalId ?? []) : [])),
+    cluster.machines.flatMap((candidate) =>
+      cluster.healthy.has(candidate.instance.id) ? (candidate.logicalId ?? []) : [],
+    ),
   );
   const unhealthy = sortedLogicalIdsOf(group.spec).filter((id) => id !== logicalId && !healthy.has(id));
   if (unhealthy.length === 0) return undefined;
@@ -155,10 +157,12 @@ function membersToRepairFirst(cluster: Cluster, group: Group, logicalId: string)
  * True if the EBS volume for this fixed IP address is lost and no machine there uses one. Such a manager can't vote.
  */
 export function isWithoutStateVolume(cluster: Cluster, logicalId: string): boolean {
-  if (hasLostDisk(cluster, logicalId)) return true;
+  if (hasLostStateVolume(cluster, logicalId)) return true;
   const attachment = findAttachment(cluster, logicalId);
   if (typeof attachment === 'string' || attachment.volume === undefined) return false;
   const { volume } = attachment;
-  const machines = cluster.observation.instances.filter((one) => one.logicalId === logicalId && isLive(one));
+  const machines = cluster.observation.instances.filter(
+    (candidate) => candidate.logicalId === logicalId && isLive(candidate),
+  );
   return machines.length > 0 && machines.every((machine) => waitsForOtherVolume(cluster, machine, volume));
 }

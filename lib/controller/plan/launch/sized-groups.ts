@@ -16,16 +16,18 @@ import { launchReadiness, mildestRule, type NextLaunch, type NotReady } from './
 export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
   for (const sized of cluster.sizedGroups) {
     const { group, size, instances, live, leaving } = sized;
-    const stopped = instances.filter((one) => one.state === 'stopped').map((one) => one.id);
+    const stopped = instances.filter((candidate) => candidate.state === 'stopped').map((candidate) => candidate.id);
     if (stopped.length > 0) {
       const reason = `${group.name} can't use stopped machines`;
       draft.act({ kind: 'terminate', instanceIds: stopped, reason });
     }
-    for (const { id } of live.filter((one) => one.state === 'pending')) draft.wait(until('instanceStarted'), id);
+    for (const { id } of live.filter((candidate) => candidate.state === 'pending'))
+      draft.wait(until('instanceStarted'), id);
     const expected = planUnsettled(cluster, draft, sized);
     const missing = size - live.length - expected;
-    // Launch nothing while the group's machines are being removed, unless that removal keeps failing (Safety 37). A
-    // machine that fails to leave still counts towards the group's size (Safety 1).
+    // Launch no machine while other machines of the group are being removed, unless their removal keeps failing (Safety
+    // 37). Even then, a machine that fails to leave counts towards the group's size, so the group doesn't grow beyond
+    // it (Safety 1).
     const isShrinking = leaving.some(({ instance }) => !keepsFailingOn(cluster, instance.id));
     if (isShrinking || missing <= 0) continue;
     spreadLaunches(cluster, draft, {
@@ -130,7 +132,10 @@ function findVanishedMachines({ committed, records, instancesById, now }: Cluste
 interface MissingMachines {
   readonly group: Group;
   readonly missing: number;
-  /** The group's machines that stay. New machines go to the zone that has the fewest of them. */
+  /**
+   * The group's existing machines that will stay. Each new machine is launched in the zone that has the fewest of these
+   * machines.
+   */
   readonly beside: readonly InstanceSeen[];
   readonly why: string;
 }
@@ -139,7 +144,7 @@ interface ZonePlan {
   readonly zone: string;
   readonly subnetId: string;
   readonly next: NextLaunch;
-  /** How many machines stay in the zone. */
+  /** How many of the group's existing machines are in this zone and will stay. */
   readonly have: number;
   /** How many machines the plan launches in the zone. */
   launch: number;
@@ -159,7 +164,7 @@ export function spreadLaunches(cluster: Cluster, draft: Draft, wanted: MissingMa
     const emptiest = open.reduce((best, zone) => (zone.have + zone.launch < best.have + best.launch ? zone : best));
     emptiest.launch += 1;
   }
-  for (const zone of zones.filter((one) => one.launch > 0)) {
+  for (const zone of zones.filter((candidate) => candidate.launch > 0)) {
     draft.act({
       kind: 'launch',
       slot: slotOfZone(group.name, zone.zone),
@@ -185,7 +190,7 @@ function surveyZones(cluster: Cluster, draft: Draft, { group, beside }: MissingM
     if (draft.scope.untouched.has(slot)) continue;
     const outcome = judgeLaunchOutcome(cluster, slot);
     if (outcome.kind === 'unfinished' || outcome.kind === 'unseen' || outages.has(subnet.zone)) continue;
-    const have = beside.filter((one) => one.zone === subnet.zone).length;
+    const have = beside.filter((candidate) => candidate.zone === subnet.zone).length;
     const base = { zone: subnet.zone, subnetId: subnet.id, have, launch: 0 };
     if (outcome.kind === 'never') {
       zones.push({ ...base, next: { generation: 1, failures: 0 } });

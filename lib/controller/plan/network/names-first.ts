@@ -6,7 +6,7 @@ import type { Plan } from '../action.ts';
 import { createWait, withWaits } from '../waits.ts';
 import { voluntaryDrains, withoutDrains } from '../without-drains.ts';
 
-/** A delayed drain waits until the tasks find all services by name. */
+/** What the status shows while a drain is delayed because tasks can't yet resolve the DNS names of all services. */
 const NAMES = until('namesResolved');
 
 /**
@@ -23,14 +23,14 @@ export function delayUntilNamesResolve(cluster: Cluster, plan: Plan): Plan {
     const wait = createWait(cluster, NAMES, instanceId);
     return { what, wait, isOver: cluster.now - wait.since >= LIMITS.names };
   });
-  const known = new Set(plan.held.flatMap(({ rule, subject }) => (rule === 'names' ? [subject] : [])));
+  const alreadyReported = new Set(plan.held.flatMap(({ rule, subject }) => (rule === 'names' ? [subject] : [])));
   const held = wrong
-    .filter(({ wait, isOver }) => isOver && !known.has(wait.subject))
+    .filter(({ wait, isOver }) => isOver && !alreadyReported.has(wait.subject))
     .map(({ what, wait: { subject } }) => {
       return { rule: 'names' as const, subject, reason: `${what}; the drain follows`, until: undefined };
     });
-  const all = { ...plan, held: [...plan.held, ...held] };
+  const planWithReports = { ...plan, held: [...plan.held, ...held] };
   const waits = wrong.filter(({ isOver }) => !isOver).map(({ wait }) => wait);
-  if (waits.length === 0) return all;
-  return { ...all, actions: withoutDrains(plan.actions, voluntary), waiting: withWaits(plan, waits) };
+  if (waits.length === 0) return planWithReports;
+  return { ...planWithReports, actions: withoutDrains(plan.actions, voluntary), waiting: withWaits(plan, waits) };
 }

@@ -24,8 +24,8 @@ export function planNetworkRepairs(cluster: ClusterWithQuorum, draft: Draft): vo
   }
   for (const [instanceId, { hopelessEntries }] of network) {
     if (hopelessEntries === 0) continue;
-    const found = `the machine's tasks can't reach ${counted(hopelessEntries, 'address')} on other machines`;
-    const reason = `${found}; run "systemctl restart docker" on the machine`;
+    const problem = `the machine's tasks can't reach ${counted(hopelessEntries, 'address')} on other machines`;
+    const reason = `${problem}; run "systemctl restart docker" on the machine`;
     draft.hold('forwarding', instanceId, reason);
   }
   for (const { instanceId, wrong } of machinesWithWrongNames(cluster)) {

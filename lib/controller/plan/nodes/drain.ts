@@ -19,9 +19,11 @@ interface Leaving {
 }
 
 /**
- * Drains a node whose machine leaves, and waits until its tasks have ended. A task may take as long as its service's
- * `stop_grace_period`. A drain by a person stays as it is. Only a repair skips a drain that is overdue.
- * @returns true if the machine may leave: no tasks are left, or their time is over
+ * Drains a node before its machine is stopped, and waits until the node's tasks have ended. A task may take as long as
+ * its service's `stop_grace_period`. A node that a person has drained already isn't changed.
+ * If the time is up before the drain has even begun, a repair goes ahead without it, but a voluntary drain gets its
+ * time again.
+ * @returns true if the machine may be stopped: no tasks are left, or their time is over
  */
 export function drainBeforeLeaving(
   cluster: ClusterWithQuorum,
@@ -31,11 +33,12 @@ export function drainBeforeLeaving(
 ): boolean {
   const { swarm, records, now } = cluster;
   if (!mayRunTasks(node)) return true;
-  const volunteer = findVoluntarilyDrained(cluster, node.id);
-  // Start-first services need extra time, because their tasks start on other machines first (`successorsFirst`).
-  const mayMove = swarm.services?.services.some(({ startsFirst }) => startsFirst) ?? volunteer !== undefined;
+  const voluntarilyDrainedId = findVoluntarilyDrained(cluster, node.id);
+  // The drain gets extra time if a service has the label `everswarm.drain=start-first`, because that service's tasks
+  // are started on other machines before the drain (`moveServicesBeforeDrains`).
+  const mayMove = swarm.services?.services.some(({ startsFirst }) => startsFirst) ?? voluntarilyDrainedId !== undefined;
   if (now - since >= (mayMove ? LIMITS.successor : 0) + LIMITS.drain + (node.stopGrace ?? 0)) {
-    const operation = volunteer === undefined ? undefined : records.operations.get(volunteer);
+    const operation = voluntarilyDrainedId === undefined ? undefined : records.operations.get(voluntarilyDrainedId);
     if (operation === undefined || node.availability === 'drain') return true;
     // The drain was postponed beyond its time limit and hasn't begun, so the time for the node's tasks to end starts
     // again.

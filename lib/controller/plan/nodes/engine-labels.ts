@@ -71,7 +71,11 @@ interface Attempts {
   readonly nextAt: Timestamp;
 }
 
-/** Reads the attempts from the record. Each pause is as long as all attempts before it, so the pauses double. */
+/**
+ * Reads from a machine's record when these engine labels were first and last applied, and computes the time of the next
+ * attempt. Each pause is as long as the time since the first attempt, so the pauses double, up to a limit.
+ * @returns `undefined` if the record is about other labels
+ */
 function readAttempts(applied: SettingsOperation, hash: string): Attempts | undefined {
   if (applied.hash !== hash) return undefined;
   const { since: first, appliedAt: last } = applied;
@@ -80,6 +84,6 @@ function readAttempts(applied: SettingsOperation, hash: string): Attempts | unde
 
 function whyHeld(group: string, { last, nextAt }: Attempts): string {
   const [before, next] = [last, nextAt].map((at) => new Date(at).toISOString());
-  const found = `the machine's node does not show the engine labels of ${group}, last applied at ${before}`;
-  return `${found}; the controller tries again at ${next}`;
+  const problem = `the machine's node does not show the engine labels of ${group}, last applied at ${before}`;
+  return `${problem}; the controller tries again at ${next}`;
 }

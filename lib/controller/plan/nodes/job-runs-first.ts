@@ -17,7 +17,8 @@ export function delayUntilJobsEnd(cluster: Cluster, plan: Plan): Plan {
     .map(([nodeId, instanceId]) => ({ nodeId, wait: createWait(cluster, RUNS, instanceId) }));
   const delayed = busy.filter(({ wait }) => cluster.now - wait.since < JOB_LIMITS.drain);
   const machines = new Map(delayed.map(({ nodeId, wait }) => [nodeId, wait.subject]));
-  // An expired wait stays in the plan until the drain. Otherwise it would begin again if another rule delays the drain.
+  // Keep each wait for a cron job in the plan until the node is drained, even after its time limit. Otherwise the wait
+  // would start from zero if something else delays the drain.
   const waits = busy.map(({ wait }) => wait);
   return { ...plan, actions: withoutDrains(plan.actions, machines), waiting: withWaits(plan, waits) };
 }

@@ -51,8 +51,9 @@ export function isNodeOnMachine({ address, raft }: SwarmNode, { privateIp }: Ins
 }
 
 /**
- * Chooses the group settings whose labels the machine gets. A machine with an outdated configuration keeps its labels,
- * because it may lack what the new ones promise. In a paused rollout it gets the labels of the last good configuration.
+ * Chooses the version of the group's settings from which a machine's node gets its labels. A machine with an outdated
+ * configuration doesn't get the newest labels, because it may lack what they promise. It keeps its labels or, in a
+ * paused rollout, gets those of the last good configuration.
  */
 function chooseSpecForLabels({ lastGoodGroups: former }: Cluster, machine: Machine): GroupSpec | undefined {
   return isOutdated(machine) ? former.get(machine.group.name)?.spec : machine.group.spec;

@@ -22,16 +22,17 @@ export function removeFormerManagers(cluster: ClusterWithQuorum, draft: Draft): 
   const hasNode = (logicalId: string) => swarm.nodes.some((node) => isMemberOf(node, logicalId));
   const isRemaining = (logicalId: string) => machineAt(cluster, logicalId) !== undefined || hasNode(logicalId);
   for (const logicalId of formerIds) if (!isRemaining(logicalId)) tagVolumesAsRetired(cluster, draft, logicalId);
-  const homes = formerIds.filter((logicalId) => isRemaining(logicalId) && servesDisks(cluster, logicalId));
-  for (const logicalId of homes) {
+  const managersWithDisks = formerIds.filter((logicalId) => isRemaining(logicalId) && servesDisks(cluster, logicalId));
+  for (const logicalId of managersWithDisks) {
     draft.hold('retirement', logicalId, `not removing it: ${describeHomeInUse(volumesAt(cluster.records, logicalId))}`);
   }
-  const removable = formerIds.filter((logicalId) => isRemaining(logicalId) && !homes.includes(logicalId));
+  const removable = formerIds.filter((logicalId) => isRemaining(logicalId) && !managersWithDisks.includes(logicalId));
   if (removable.length === 0 || draft.terminates) return;
   const isLeader = (logicalId: string) => leadsAt(swarm, logicalId);
   // A dead member goes first, because it still counts for the quorum.
   const dead = new Set(removable.filter((logicalId) => isDeadMember(cluster, logicalId)));
-  // A machine outside the Swarm goes next, because it needs no drain, for which the other machines may wait long.
+  // After dead members comes a machine whose node has already left the Swarm, because it can be terminated at once,
+  // while the other machines may wait long for their drain.
   const canEnd = (logicalId: string) => !hasNode(logicalId) && retirementRefusal(cluster, logicalId) === undefined;
   const [next] = [...removable].sort(
     (a, b) =>
@@ -118,8 +119,8 @@ function isDeadMember(cluster: ClusterWithQuorum, logicalId: string): boolean {
 /**
  * Finds another healthy manager that can run the commands to demote the manager at this fixed IP address (logical ID).
  */
-function findOtherManager({ agreeingManagers: witnesses, voters }: QuorumView, logicalId: string): string | undefined {
-  return witnesses.find(({ nodeId }) => {
+function findOtherManager({ agreeingManagers, voters }: QuorumView, logicalId: string): string | undefined {
+  return agreeingManagers.find(({ nodeId }) => {
     const node = voters.find(({ id }) => id === nodeId);
     return node !== undefined && isHealthyVoter(node) && !isMemberOf(node, logicalId);
   })?.instanceId;

@@ -2,8 +2,9 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Draft } from '../draft.ts';
 
 /**
- * Removes the `retired` tag from an EBS volume whose IP address is in `swarm.yaml` again, once its machine is healthy.
- * With the tag, the controller would neither bring the volume back for a quorum nor choose it to rebuild the Swarm.
+ * Removes the tag `retired` from the EBS volume of a manager whose IP address was removed from `swarm.yaml` and is now
+ * back in it, once the manager's machine is healthy. If the tag stayed, the controller would not bring the volume back
+ * to restore a quorum, nor choose it to rebuild the Swarm.
  */
 export function planReturnedStateVolumes(cluster: Cluster, draft: Draft): void {
   const users = new Map(

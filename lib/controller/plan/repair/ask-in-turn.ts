@@ -9,10 +9,12 @@ import type { Draft } from '../draft.ts';
  * takes turns, a minute apart.
  */
 export function askInTurn(cluster: Cluster, draft: Draft, machines: readonly Machine[]): void {
-  const known = machines.filter(({ instance }) => instance.state === 'running' && hasWorked(cluster, instance));
-  const turns = Math.ceil(known.length / LIMITS.command);
+  const machinesToProbe = machines.filter(
+    ({ instance }) => instance.state === 'running' && hasWorked(cluster, instance),
+  );
+  const turns = Math.ceil(machinesToProbe.length / LIMITS.command);
   const turn = Math.floor(cluster.now / LIMITS.askInTurn) % turns;
-  known.forEach(({ instance }, index) => {
+  machinesToProbe.forEach(({ instance }, index) => {
     if (index % turns === turn && cluster.answerOf(instance.id) === undefined) draft.ask(instance.id);
   });
 }

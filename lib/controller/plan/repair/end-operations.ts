@@ -38,7 +38,8 @@ function isUnderWay(cluster: Cluster, machine: Machine, { kind, since }: Operati
     case 'handed-over':
       return cluster.now - since < LIMITS.handedOver;
     case 'settings':
-      // `planEngineLabels` ends this operation once the node shows the labels.
+      // A change of engine labels always counts as under way here, because `planEngineLabels` deletes its record once
+      // the node shows the new labels.
       return true;
   }
 }

@@ -24,14 +24,16 @@ import { planRepair } from './repair.ts';
  * moment.
  */
 export function askManagers(cluster: Cluster, draft: Draft): void {
-  const suspects = cluster.instances.filter(
+  const machinesWithProblems = cluster.instances.filter(
     ({ id }) => cluster.records.suspicions.has(id) && !hasBegunOperation(cluster, id, 'leaving'),
   );
   const managers = cluster.allManagers.flatMap(({ machine }) => machine?.instance ?? []);
-  // Also ask managers that this plan must not change. `allManagers` may lack them, but their answers help prove the
-  // quorum.
-  const held = cluster.instances.filter(({ id }) => draft.scope.untouched.has(id) && cluster.trustedManagers.has(id));
-  for (const instance of [...managers, ...held, ...suspects]) {
+  // The managers that this plan must not change, for example because their record is unreadable. `allManagers` may lack
+  // them, but they are asked too, because their answers help to prove the quorum.
+  const untouchedManagers = cluster.instances.filter(
+    ({ id }) => draft.scope.untouched.has(id) && cluster.trustedManagers.has(id),
+  );
+  for (const instance of [...managers, ...untouchedManagers, ...machinesWithProblems]) {
     if (instance.state === 'running' && findAnswer(cluster, instance) === undefined) draft.ask(instance.id);
   }
 }

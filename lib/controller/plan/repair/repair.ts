@@ -13,7 +13,10 @@ import { HANGING_SHUTDOWN } from '../hanging-shutdowns.ts';
 /** Says why a way to repair a machine, such as a restart, is not allowed now. Returns `undefined` if it is allowed. */
 export type RemedyGate = () => Refusal | undefined;
 
-/** A running machine with its health, and the checks before each remedy. */
+/**
+ * A running machine that may need a repair, with its health. `restart` and `replace` say whether the controller may
+ * restart or replace this machine now.
+ */
 export interface RepairSubject {
   /** The machine's name in messages. */
   readonly name: string;
@@ -21,7 +24,10 @@ export interface RepairSubject {
   readonly health: Health;
   readonly restart: RemedyGate;
   readonly replace: RemedyGate;
-  /** Plans the next step of joining as a new member, or says why that is not allowed. */
+  /**
+   * Plans the next step by which a manager drops its Raft state and joins the Swarm as a new member. Returns the
+   * refusal instead if that isn't safe now. Only managers have this function.
+   */
   readonly rejoin?: (reason: string) => Refusal | undefined;
 }
 
@@ -56,9 +62,10 @@ function clearSuspicion(
   } else if (isRefuted(cluster, id, suspicion)) {
     const reason = `${subject} answers and no longer shows "${suspicion.symptom}"`;
     draft.act({ kind: 'absolve', instanceId: id, reason });
-  } else if (localState(cluster, id) === 'locked' && suspicion.symptom !== LOCKED) {
-    // Record only that Docker waits for its unlock key (autolock), because it can show whether it starts only after
-    // that. The record keeps the time of the last restart.
+  } else if (readLocalSwarmState(cluster, id) === 'locked' && suspicion.symptom !== LOCKED) {
+    // Docker now waits for its unlock key (autolock), so record that as the machine's problem instead of deleting the
+    // record: whether Docker really starts shows only after it is unlocked. The record keeps the time of the last
+    // restart.
     const locked = { ...suspicion, symptom: LOCKED, since: cluster.now };
     const reason = `${subject} waits for its unlock key`;
     draft.act({ kind: 'suspect', suspicion: locked, reason });
@@ -83,11 +90,11 @@ const SELF_REPORTED: ReadonlySet<string> = new Set<HeldSymptom>([
  */
 function isRefuted(cluster: Cluster, instanceId: string, { symptom }: Suspicion): boolean {
   if (symptom === 'silent') return cluster.answerOf(instanceId)?.kind === 'answered';
-  return SELF_REPORTED.has(symptom) && localState(cluster, instanceId) === 'active';
+  return SELF_REPORTED.has(symptom) && readLocalSwarmState(cluster, instanceId) === 'active';
 }
 
 /** The Swarm state that the machine's engine reports, or `undefined` if the engine did not answer. */
-function localState(cluster: Cluster, instanceId: string): string | undefined {
+function readLocalSwarmState(cluster: Cluster, instanceId: string): string | undefined {
   const outcome = cluster.answerOf(instanceId);
   if (outcome?.kind !== 'answered') return undefined;
   const { engine } = outcome.probe;

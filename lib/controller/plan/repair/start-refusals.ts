@@ -47,11 +47,12 @@ export function whyPersonDecides(cluster: ClusterWithQuorum, step: StartRepairSt
  * True if other machines still can't start tasks after they were repaired. One worker's report is not enough, because
  * it may lie (Safety 17). A new machine that fails like the one that it has replaced counts as two.
  */
-function haveRemediesFailedElsewhere(cluster: ClusterWithQuorum, own: Machine): boolean {
+function haveRemediesFailedElsewhere(cluster: ClusterWithQuorum, machine: Machine): boolean {
   const { machines, records } = cluster;
-  // A repair that has begun to drain the machine is finished (Safety 11).
-  if (isDrainedForRemedy(cluster, own.instance.id)) return false;
-  const failing = machines.filter((other) => other !== own && hasProvenFault(cluster, other.instance.id));
+  // Once the machine's drain for this repair has begun, failures on other machines no longer stop the repair, so that
+  // it isn't left half done (Safety 11).
+  if (isDrainedForRemedy(cluster, machine.instance.id)) return false;
+  const failing = machines.filter((other) => other !== machine && hasProvenFault(cluster, other.instance.id));
   const uncured = failing.filter(({ instance }) => records.startRepairs?.get(instance.id)?.tried !== undefined);
   const isTrusted = ({ instance }: Machine) => cluster.trustedManagers.has(instance.id);
   return uncured.length >= 2 || uncured.some(isTrusted) || failing.some((other) => isFailedSuccessor(cluster, other));
@@ -67,9 +68,9 @@ function isFailedSuccessor({ records, instances }: ClusterWithQuorum, machine: M
   );
   const { group, logicalId, launchedAt } = machine.instance;
   const older = instances.filter(
-    (one) => one.group === group && one.logicalId === logicalId && one.launchedAt < launchedAt,
+    (instance) => instance.group === group && instance.logicalId === logicalId && instance.launchedAt < launchedAt,
   );
-  return replacements.some((at) => launchedAt >= at && older.every((one) => one.launchedAt < at));
+  return replacements.some((at) => launchedAt >= at && older.every((instance) => instance.launchedAt < at));
 }
 
 /** Says why the repair of a machine that can't start tasks must wait for other machines, or returns `undefined`. */
@@ -102,15 +103,16 @@ function whyWaveWaits(cluster: ClusterWithQuorum, draft: Draft, step: StartRepai
   const { machine, fault, remedy } = step;
   const peers = cluster.machines.filter(({ group }) => group.spec.flavor === machine.group.spec.flavor);
   const failing = peers.filter(({ instance }) => hasProvenFault(cluster, instance.id)).length;
-  // Count one failing machine fewer before a restart or reboot, so that one lying machine can't postpone it (Safety
-  // 17).
+  // Repairs wait while many machines fail at once. For a restart or a reboot, count one failing machine fewer, so that
+  // a single machine that lies about failing can't postpone it (Safety 17).
   const counted = remedy === 'replace' ? failing : failing - 1;
   return isWave(counted, peers.length) ? waveRefusal(cluster, draft, fault.since)?.reason : undefined;
 }
 
 /**
- * True while another machine that can't start tasks is being repaired. Its turn ends by the clock, so no machine can
- * keep it (Safety 17).
+ * True while the controller repairs another machine that can't start tasks, so that this machine's repair must wait.
+ * The other machine's turn ends after a fixed time, whatever it reports, so that no machine can block all others
+ * (Safety 17).
  */
 export function isTurnOfAnother({ records, now }: ClusterWithQuorum, draft: Draft, instanceId: string): boolean {
   const planned = draft.dueActions.flatMap((action) => ('repair' in action ? (action.repair ?? []) : []));

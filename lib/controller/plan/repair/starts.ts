@@ -23,15 +23,17 @@ import { isTurnOfAnother, type StartRepairStep, whyPersonDecides, whyRemedyWaits
 const AFTER_REMEDY = {
   restart: { timeout: LIMITS.suspicion, next: 'reboot' },
   reboot: { timeout: LIMITS.reboot, next: 'replace' },
-  // A machine that still exists after its replacement needs no new test: the termination has failed, or was cancelled.
+  // If the machine still exists after the controller has decided to replace it, the termination has failed or was
+  // cancelled. So the replacement is tried again at once, without waiting for another test container.
   replace: { timeout: -Infinity, next: 'replace' },
 } as const;
 
 const DOING = { restart: 'restarting Docker', reboot: 'rebooting it', replace: 'replacing it' } as const;
 
 /**
- * Repairs machines on which tasks can't start (Safety 39): restarts Docker, then reboots, then replaces. Each of these
- * needs another failed test container. The problem is reported under one rule throughout, so that people hear of a
+ * Repairs machines on which tasks can't start (Safety 39): restarts Docker, then reboots the machine, then replaces it.
+ * Before each of these steps, another test container must have failed to start.
+ * The status reports the problem under the same name (`TASKS_FAIL`) during all steps, so that people are notified of a
  * repair that takes long.
  */
 export function planStartRepairs(cluster: ClusterWithQuorum, draft: Draft): void {
@@ -52,7 +54,10 @@ export function planStartRepairs(cluster: ClusterWithQuorum, draft: Draft): void
   }
 }
 
-/** Reports machines that can't start tasks and that the plan doesn't name. The cluster may still count as healthy. */
+/**
+ * Returns reports for the status about the machines that can't start tasks and that the plan's reports (`held`) don't
+ * mention yet. These reports aren't part of the plan, so the cluster may still count as healthy.
+ */
 export function unplannedStartFaults(cluster: Cluster, held: readonly Held[]): readonly Held[] {
   return listStartFaults(cluster)
     .filter(({ name }) => !held.some(({ rule, subject }) => rule === TASKS_FAIL && subject === name))
@@ -89,7 +94,8 @@ function findObstacle(cluster: ClusterWithQuorum, draft: Draft, step: StartRepai
 function checkImpact({ impact }: Draft, { fault, repair, remedy }: StartRepairStep): string | undefined {
   const step = remedy === 'replace' ? 'end' : 'restart';
   const refusal = impact.findRefusal(fault.instanceId, step);
-  // People have already been told that a repair is under way, so its refusal is added to the plan, which notifies them.
+  // If an earlier step of this repair was tried, people have been told that a repair is under way. So call `admit`,
+  // which adds the refusal to the plan, so that they learn that the repair is blocked.
   if (refusal !== undefined && repair.tried !== undefined) impact.admit(fault.instanceId, step);
   return refusal?.reason;
 }
@@ -118,7 +124,8 @@ function applyRemedy(cluster: ClusterWithQuorum, draft: Draft, step: StartRepair
   }
   if (!drainFirst(cluster, draft, step)) return;
   if (remedy === 'replace') {
-    // The drain stays on record, because EC2 may refuse the termination.
+    // Record that the machine is being replaced, unless that is recorded already. The record keeps the time of the
+    // drain, so that the node stays drained if EC2 refuses the termination.
     const isRecorded = step.repair.tried?.remedy === 'replace';
     if (!isRecorded) draft.act({ kind: 'recordStartRepair', repair: { ...step.repair, ...repair }, reason });
     draft.act({ kind: 'terminate', instanceIds: [instanceId], reason: `${reason}; a new machine replaces it` });
@@ -166,6 +173,8 @@ function isOrderObsolete(cluster: Cluster, { instanceId, tried }: StartRepair): 
 function isOver(cluster: Cluster, { instanceId, group, tried }: StartRepair): boolean {
   if (tried === undefined) return true;
   if (cluster.now - tried.at < LIMITS.remedyRemembered || hasProvenFault(cluster, instanceId)) return false;
-  const successors = cluster.instances.filter((one) => one.group === group && one.launchedAt >= tried.at);
+  const successors = cluster.instances.filter(
+    (instance) => instance.group === group && instance.launchedAt >= tried.at,
+  );
   return tried.remedy !== 'replace' || !successors.some(({ id }) => hasProvenFault(cluster, id));
 }

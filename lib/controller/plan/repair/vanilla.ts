@@ -15,9 +15,7 @@ import { planRepair } from './repair.ts';
 
 /** Repairs machines outside the Swarm, with or without a quorum. */
 export function planVanillaRepairs(cluster: Cluster, draft: Draft): void {
-  const machines = cluster.machines.filter(
-    ({ group, isUsable: complete }) => complete && group.spec.flavor === 'vanilla',
-  );
+  const machines = cluster.machines.filter(({ group, isUsable }) => isUsable && group.spec.flavor === 'vanilla');
   askInTurn(cluster, draft, machines);
   for (const machine of machines) {
     const { instance } = machine;
@@ -49,8 +47,9 @@ function sharedFaultRefusal(cluster: Cluster, machine: Machine, remedy: 'restart
 }
 
 /**
- * Allows only one restart at a time if the group may form a majority, or if only the machine's services are unhealthy.
- * What those services need may be gone for all machines.
+ * Refuses to restart a machine outside the Swarm while another machine of its group is restarting. That applies to
+ * groups with fixed IP addresses, whose software may need a majority of its members. It also applies to a reboot for
+ * unhealthy services, because something that those services need may be gone for all machines.
  */
 function refuseSecondRestart(
   cluster: Cluster,
@@ -65,12 +64,14 @@ function refuseSecondRestart(
     return (
       cluster.now - restartedAt < LIMITS.engine ||
       draft.dueActions.some(
-        (one) => (one.kind === 'restartEngine' || one.kind === 'rebootMachine') && one.instanceId === id,
+        (candidate) =>
+          (candidate.kind === 'restartEngine' || candidate.kind === 'rebootMachine') && candidate.instanceId === id,
       )
     );
   };
   const other = cluster.machines.find(
-    (one) => one.group === group && one.instance.id !== instance.id && isRestarting(one.instance),
+    (candidate) =>
+      candidate.group === group && candidate.instance.id !== instance.id && isRestarting(candidate.instance),
   );
   return other && { rule: 'one-at-a-time', reason: `${machineNameOf(other)} is restarting` };
 }
@@ -78,19 +79,20 @@ function refuseSecondRestart(
 /** Allows only one replacement at a time, because a fault that breaks many machines would break the new ones too. */
 function refuseSecondReplacement(cluster: Cluster, draft: Draft, { group, instance }: Machine): Refusal | undefined {
   if (draft.terminates) return { rule: 'one-at-a-time', reason: 'another machine is being replaced' };
-  const members = cluster.machines.filter((one) => one.group === group);
+  const members = cluster.machines.filter((candidate) => candidate.group === group);
   // A machine that has lost its EBS volume doesn't count as missing, because it gets one only after the others are
   // repaired.
   const vacant = sortedLogicalIdsOf(group.spec).filter((id) => members.every(({ logicalId }) => logicalId !== id));
   const expected = machineCount(group.spec) - vacant.filter((id) => isWithoutStateVolume(cluster, id)).length;
   if (members.length < expected) return { rule: 'one-at-a-time', reason: `${group.name} already lacks a machine` };
-  // The limit uses EC2's launch time, so that a machine that never finishes its boot can't block other replacements.
-  const coming = members.find(
-    (one) =>
-      one.instance.id !== instance.id &&
-      cluster.now - one.instance.launchedAt < LIMITS.wave &&
-      cluster.healthOf(one).kind === 'starting',
+  // Wait for another machine of the group that is still starting. That wait has a time limit, counted from the
+  // machine's launch in EC2, so that a machine that never finishes its boot can't block other replacements.
+  const startingMachine = members.find(
+    (candidate) =>
+      candidate.instance.id !== instance.id &&
+      cluster.now - candidate.instance.launchedAt < LIMITS.wave &&
+      cluster.healthOf(candidate).kind === 'starting',
   );
-  if (coming === undefined) return undefined;
-  return { rule: 'one-at-a-time', reason: `${machineNameOf(coming)} is still starting` };
+  if (startingMachine === undefined) return undefined;
+  return { rule: 'one-at-a-time', reason: `${machineNameOf(startingMachine)} is still starting` };
 }

@@ -3,9 +3,12 @@ import { LIMITS } from '../../../cluster/limits.ts';
 import type { Refusal } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 
-/** True if so many machines fail at once that a common, passing cause is likelier than many broken machines. */
-export function isWave(failing: number, all: number): boolean {
-  return failing > 1 && failing > all * LIMITS.waveShare;
+/**
+ * True if so many machines fail at once that a shared, temporary cause, such as a network failure, is more likely than
+ * that many broken machines.
+ */
+export function isWave(failing: number, total: number): boolean {
+  return failing > 1 && failing > total * LIMITS.waveShare;
 }
 
 /**
@@ -22,7 +25,8 @@ export function waveRefusal(cluster: Cluster, draft: Draft, since: number): Refu
 const JOINING_STATES: ReadonlySet<string> = new Set(['starting', 'blank']);
 
 /**
- * True while a new worker has yet to join. The limit counts from its launch, so an endless boot blocks no replacement.
+ * True while a newly launched worker hasn't joined the Swarm yet. A worker counts only for a limited time after its
+ * launch, so that a boot that never ends can't block the replacement of other workers.
  */
 function isWorkerJoining(cluster: Cluster): boolean {
   return cluster.machines

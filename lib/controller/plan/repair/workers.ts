@@ -14,7 +14,7 @@ import { isWave, waveRefusal } from './wave.ts';
 /** Repairs workers that stay, and joins new ones to the Swarm. */
 export function planWorkers(cluster: ClusterWithQuorum, draft: Draft): void {
   const workers = cluster.machines
-    .filter(({ group, isUsable: complete }) => complete && group.spec.flavor === 'swarm-worker')
+    .filter(({ group, isUsable }) => isUsable && group.spec.flavor === 'swarm-worker')
     .map((machine) => ({ ...machine, health: cluster.workerHealth(machine.instance) }));
   // Workers with extra software (flavors) are asked directly, because the Swarm doesn't know whether that software
   // works.

@@ -7,7 +7,10 @@ import type { ActionTraits } from '../action-table.ts';
 const OUTAGE = 'the only manager';
 const KEY = 'the key for EBS';
 
-/** The actions that decide about a rollout. */
+/**
+ * Describes the kinds of action that belong to rollouts of new machine configurations and AMIs: their text for people,
+ * their effect, and what they concern. These entries are part of `ACTIONS` in `../action-table.ts`.
+ */
 export const ROLLOUT_ACTIONS = {
   settleRollout: {
     words: 'record that its configuration works',

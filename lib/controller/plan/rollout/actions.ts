@@ -10,7 +10,8 @@ export interface PrepareOutage {
   readonly group: string;
   readonly version: number;
   /**
-   * The version of the cluster's settings that last worked. @default there is none, or it is the same as the next one
+   * The version of the cluster's settings that last worked for this group, to which a failed replacement would roll
+   * back. @default no version has worked yet, or it has the same configuration as `version`
    */
   readonly goodVersion?: number;
   readonly place: { readonly zone: string; readonly interfaceId: string; readonly volumeId: string };

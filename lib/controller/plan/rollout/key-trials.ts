@@ -47,8 +47,8 @@ export function proveKey(cluster: Cluster, draft: Draft, group: Group): boolean 
 }
 
 function tryKey(cluster: Cluster, draft: Draft, { group, key }: { group: Group; key: string }): void {
-  const own = cluster.machines.filter((machine) => machine.group === group);
-  const used = own.flatMap(({ instance }) => instance.subnetId ?? []);
+  const groupMachines = cluster.machines.filter((machine) => machine.group === group);
+  const used = groupMachines.flatMap(({ instance }) => instance.subnetId ?? []);
   const subnetIds = cluster.committed.deployment.subnets.map(({ id }) => id);
   draft.act({
     kind: 'tryKey',

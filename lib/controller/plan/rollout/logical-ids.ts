@@ -40,9 +40,9 @@ export function rollLogicalIds(cluster: ClusterWithQuorum, draft: Draft): void {
     machine !== undefined && hasBegunOperation(cluster, machine.instance.id, 'rolling') ? [machine] : [],
   );
   for (const group of new Set([...begun, ...atLogicalIds].map((machine) => machine.group))) {
-    const own = atLogicalIds.filter((machine) => machine.group === group);
-    holdPausedRollout(draft, group, own);
-    const old = own.filter((machine) => isReplacementDue(cluster, machine));
+    const groupMachines = atLogicalIds.filter((machine) => machine.group === group);
+    holdPausedRollout(draft, group, groupMachines);
+    const old = groupMachines.filter((machine) => isReplacementDue(cluster, machine));
     const [first] = old;
     if (first === undefined) continue;
     if (isOnlyManager(group.spec)) {
@@ -50,7 +50,8 @@ export function rollLogicalIds(cluster: ClusterWithQuorum, draft: Draft): void {
       if (!rollOnlyManager(cluster, draft, first)) continue;
     } else if (group.spec.flavor === 'swarm-manager') rollManagers(cluster, draft, { group, old });
     else rollOthers(cluster, draft, { group, old });
-    // One group at a time: while one of its machines is away, all others must stay.
+    // Stop after the first group with work to do, because only one machine with a fixed IP address may be away at a
+    // time, across all groups.
     return;
   }
 }
@@ -64,21 +65,23 @@ function rollOnlyManager(cluster: ClusterWithQuorum, draft: Draft, machine: Mach
   }
   if (holdWithoutConsent(cluster, draft, machine)) return false;
   const hasStarted = hasBegunOperation(cluster, machine.instance.id, 'rolling');
-  // Work on other machines must end first, because nothing could finish it during the only manager's outage.
+  // Before the only manager's replacement begins, the replacements and removals of other machines must end, because
+  // nothing could finish them while the Swarm has no manager.
   const isBusy = (id: string) => hasBegunOperation(cluster, id, 'rolling') || hasBegunOperation(cluster, id, 'leaving');
   if (!hasStarted && cluster.machines.some(({ instance }) => isBusy(instance.id))) {
     draft.wait(until('otherMachinesReplaced'), machineNameOf(machine));
     return false;
   }
-  // Before the only manager gets a new AMI, the test of that AMI must record what works with the current one.
+  // Before the only manager gets a new AMI, wait until the controller has recorded which services work with the current
+  // AMI, because the test of the new AMI compares against that record.
   const { trial, pause } = machine.group;
   if (trial !== undefined && pause === undefined && trial.record?.baseline === undefined) return false;
   // Check first whether the machine may be stopped, because otherwise the snapshot before its replacement would be in
   // vain.
   if (!draft.impact.admit(machine.instance.id, 'end')) return false;
   if (!planOutagePreparation(cluster, draft, machine)) return !draft.isHeld('outage-checks');
-  if (hasStarted) replace(cluster, draft, machine);
-  else begin(cluster, draft, machine);
+  if (hasStarted) continueReplacement(cluster, draft, machine);
+  else beginReplacement(cluster, draft, machine);
   return true;
 }
 
@@ -86,16 +89,17 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
   const { records, managers, swarm } = cluster;
   const begun = old.find(({ instance }) => hasBegunOperation(cluster, instance.id, 'rolling'));
   const isLeader = (machine: Machine) => isAtLogicalId(machine) && leadsAt(swarm, machine.logicalId);
-  // A machine whose replacement is urgent may be unhealthy. All others must be healthy.
+  // Choose the next manager: one whose replacement has begun, or else one whose replacement is urgent. That manager may
+  // be unhealthy itself, but all other managers must be healthy.
   const urgent = old.filter(({ instance }) => isReplacementUrgent(cluster, instance));
-  const next = begun ?? urgent.find((one) => !isLeader(one)) ?? urgent[0];
+  const next = begun ?? urgent.find((candidate) => !isLeader(candidate)) ?? urgent[0];
   const refusal = replacementRefusal(cluster, next);
   if (refusal !== undefined) {
     draft.hold(refusal.rule, group.name, refusal.reason);
     return;
   }
   if (begun !== undefined) {
-    replace(cluster, draft, begun);
+    continueReplacement(cluster, draft, begun);
     return;
   }
   const others = managers.filter(({ logicalId }) => logicalId !== next?.logicalId);
@@ -127,7 +131,7 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
     );
     return;
   }
-  begin(cluster, draft, target);
+  beginReplacement(cluster, draft, target);
 }
 
 /** Has the leader hand over to another manager before its replacement, which comes last. */
@@ -149,38 +153,41 @@ function handOver({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { g
 }
 
 /**
- * Replaces machines with fixed IP addresses that aren't managers: workers, and machines outside the Swarm.
- * Safety 19: a member of such a group (an ensemble) leaves only while all others work.
+ * Replaces the next outdated machine of a group that has fixed IP addresses but no managers: workers, or machines
+ * outside the Swarm.
+ * Safety 19: the software on such a group may need a majority of its members, so a member leaves only while all others
+ * work.
  */
 function rollOthers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
-  const own = cluster.machines.filter((machine) => machine.group === group);
-  const isHealthy = ({ instance, isUsable: complete }: Machine) => complete && cluster.healthy.has(instance.id);
+  const groupMachines = cluster.machines.filter((machine) => machine.group === group);
+  const isHealthy = ({ instance, isUsable }: Machine) => isUsable && cluster.healthy.has(instance.id);
   const begun = old.find(({ instance }) => hasBegunOperation(cluster, instance.id, 'rolling'));
   const next = begun ?? old.find(({ instance }) => isReplacementUrgent(cluster, instance));
-  const unhealthy = own.filter((machine) => machine !== next && !isHealthy(machine));
-  if (unhealthy.length > 0 || own.length < machineCount(group.spec) || !allVotersWork(cluster)) {
+  const unhealthy = groupMachines.filter((machine) => machine !== next && !isHealthy(machine));
+  if (unhealthy.length > 0 || groupMachines.length < machineCount(group.spec) || !allVotersWork(cluster)) {
     draft.hold('rollout', group.name, 'a machine is missing or unhealthy; the rollout continues after the repair');
     return;
   }
   if (begun !== undefined) {
-    replace(cluster, draft, begun);
+    continueReplacement(cluster, draft, begun);
     return;
   }
-  const others = own.filter((machine) => machine !== next);
+  const others = groupMachines.filter((machine) => machine !== next);
   const recent = others.find((machine) => !hasBeenHealthyLongEnough(cluster, machine));
   const target = next ?? preferredForTrial(cluster, group, old)[0];
   if (recent !== undefined) draft.wait(until('newMachineProved'), machineNameOf(recent));
-  else if (target !== undefined && draft.impact.admit(target.instance.id, 'end')) begin(cluster, draft, target);
+  else if (target !== undefined && draft.impact.admit(target.instance.id, 'end'))
+    beginReplacement(cluster, draft, target);
 }
 
-function begin(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): void {
+function beginReplacement(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): void {
   const operation = { kind: 'rolling', instanceId: machine.instance.id, since: cluster.now } as const;
   draft.act({ kind: 'beginOperation', operation, reason: whyReplacing(cluster, machine) });
-  drain(cluster, draft, machine, cluster.now);
+  drainForReplacement(cluster, draft, machine, cluster.now);
 }
 
 /** Drains the machine for its replacement. @returns true once the machine's node may leave */
-function drain(cluster: ClusterWithQuorum, draft: Draft, machine: Machine, since: number): boolean {
+function drainForReplacement(cluster: ClusterWithQuorum, draft: Draft, machine: Machine, since: number): boolean {
   const [node] = cluster.nodesOf(machine);
   const leaving = { since, name: machineNameOf(machine), reason: whyReplacing(cluster, machine) };
   return node === undefined || drainBeforeLeaving(cluster, draft, node, leaving);
@@ -190,11 +197,14 @@ function whyReplacing(cluster: Cluster, machine: Machine): string {
   return `replacing ${machine.instance.id} at ${machineNameOf(machine)}: ${explainReplacement(cluster, machine)}`;
 }
 
-/** Continues a replacement: drain, stop, terminate. Each step follows once the effect of the last one is visible. */
-function replace(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): void {
+/**
+ * Plans the next step of a machine's replacement that has begun: drain its node, stop Docker, and terminate the
+ * instance. Each step follows once the controller sees the effect of the previous one.
+ */
+function continueReplacement(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): void {
   const { instance, group } = machine;
   const since = cluster.records.operations.get(instance.id)?.since ?? cluster.now;
-  if (!drain(cluster, draft, machine, since)) return;
+  if (!drainForReplacement(cluster, draft, machine, since)) return;
   const [node] = cluster.nodesOf(machine);
   const reason = whyReplacing(cluster, machine);
   // Stop Docker in advance only on one of several managers. On the only manager, that would leave no quorum for the
@@ -202,10 +212,11 @@ function replace(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): vo
   const isManager = group.spec.flavor === 'swarm-manager' && !isOnlyManager(group.spec);
   const answer = findAnswer(cluster, instance);
   const stopped = answer?.kind === 'answered' && answer.probe.engine.state === 'down';
-  // A silent machine can't stop its engine. That is safe to skip, because all other managers are healthy (Safety 2).
-  const isMute = answer?.kind === 'silent' && cluster.now - since >= LIMITS.drain;
+  // True if the machine doesn't answer and its time to drain is over. It can't be told to stop Docker, so it is
+  // terminated directly. That is safe, because all other managers are healthy (Safety 2).
+  const isUnreachable = answer?.kind === 'silent' && cluster.now - since >= LIMITS.drain;
   const votes = node !== undefined && mayRunTasks(node) && node.raft?.reachability === 'reachable';
-  if (isManager && votes && !stopped && !isMute) {
+  if (isManager && votes && !stopped && !isUnreachable) {
     draft.act({ kind: 'stopEngine', instanceId: instance.id, nodeId: node.id, reason });
     return;
   }

@@ -100,7 +100,8 @@ export function replaceBrokenOnlyManager(cluster: Cluster, draft: Draft): void {
   if (!hasBegunOperation(cluster, instanceId, 'rolling')) {
     draft.act({ kind: 'beginOperation', operation: { kind: 'rolling', instanceId, since: cluster.now }, reason });
   } else if (cluster.now - since < LIMITS.drain) {
-    // The manager may only have missed an answer, so it gets some time to show a quorum for an orderly drain.
+    // Wait a while before terminating the only manager without a drain. It may only have missed one answer, and if it
+    // shows a quorum again, it gets an orderly drain instead.
     draft.wait(until('quorumForDrain'), machineNameOf(machine));
   } else draft.act({ kind: 'terminate', instanceIds: [instanceId], reason });
 }

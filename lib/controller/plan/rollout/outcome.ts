@@ -29,7 +29,7 @@ function judgeRollout(cluster: ClusterWithQuorum, draft: Draft, group: Group): v
   const { name, hash, pause, rollout } = group;
   if (holdUnbuildable(cluster, draft, group)) return;
   if (hash === undefined || pause !== undefined) return;
-  if (returnFromTrial(cluster, draft, group)) return;
+  if (rollBackFailedAmi(cluster, draft, group)) return;
   const members = cluster.machines.filter((machine) => machine.group === group);
   if (rollout.good?.hash !== hash && group.trial === undefined && isDone(cluster, group, members)) {
     const good = { version: cluster.committed.version, hash };
@@ -50,7 +50,7 @@ function judgeRollout(cluster: ClusterWithQuorum, draft: Draft, group: Group): v
  * meanwhile.
  * @returns true if the test of the group's new AMI has failed
  */
-function returnFromTrial({ now, committed }: Cluster, draft: Draft, { name, rollout, trial }: Group): boolean {
+function rollBackFailedAmi({ now, committed }: Cluster, draft: Draft, { name, rollout, trial }: Group): boolean {
   const why = trial?.record?.failure?.why;
   if (trial === undefined || why === undefined) return false;
   const { hash, imageId } = trial.subject;
@@ -113,7 +113,7 @@ function whyMachinesFailed(cluster: ClusterWithQuorum, group: Group, record: Lau
   const since = Math.max(record.launchedAt ?? record.intendedAt, group.rollout.resumedAt ?? 0);
   const latestStart = cluster.now - timeout * SECOND;
   if (record.state !== 'launched' || since > latestStart) return undefined;
-  const couldJoin = () => joinableSince(cluster, record.slot) <= latestStart;
+  const couldJoin = () => findJoinableSince(cluster, record.slot) <= latestStart;
   const unhealthy = record.instanceIds.filter(
     (id) => !cluster.healthy.has(id) && isStillLive(cluster, id) && isOverdue(cluster, group, id, couldJoin),
   );
@@ -121,13 +121,16 @@ function whyMachinesFailed(cluster: ClusterWithQuorum, group: Group, record: Lau
 }
 
 /**
- * Since when the controller could have joined a new manager to the Swarm. A machine that has booted waits until the
- * managers allow another voter, so its `timeout` counts only from then. It starts again when another manager is replaced.
+ * Returns since when the controller could have joined a new manager to the Swarm. A manager that has booted must wait
+ * until the other managers allow another voter, so the rollout's `timeout` counts only from then. The time starts again
+ * whenever another manager is replaced.
  */
-function joinableSince(cluster: ClusterWithQuorum, slot: string): number {
+function findJoinableSince(cluster: ClusterWithQuorum, slot: string): number {
   if (!canAddVoter(cluster.swarm)) return cluster.now;
   const slots = new Set(cluster.managers.map(({ logicalId }) => slotOfLogicalId(logicalId)));
-  const others = [...cluster.records.launches.values()].filter((one) => slots.has(one.slot) && one.slot !== slot);
+  const others = [...cluster.records.launches.values()].filter(
+    (launch) => slots.has(launch.slot) && launch.slot !== slot,
+  );
   return Math.max(0, ...others.map(({ launchedAt = 0, confirmedAt = 0 }) => Math.max(launchedAt, confirmedAt)));
 }
 
@@ -139,7 +142,8 @@ function isOverdue(cluster: Cluster, group: Group, instanceId: string, couldJoin
   const instance = cluster.instancesById.get(instanceId);
   if (instance === undefined) return false;
   const { kind } = cluster.healthOf({ group, instance, logicalId: instance.logicalId });
-  // A machine isn't overdue if its state is unknown, or if it is outside the Swarm and hasn't had enough time to join.
+  // A machine hasn't had its chance if the controller hasn't asked for its state yet, or if it has booted without
+  // joining the Swarm (`blank`) and couldn't have been joined for long enough.
   return kind !== 'notAsked' && (kind !== 'blank' || couldJoin());
 }
 

@@ -20,7 +20,7 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
   const due = groups.filter((group) => canReplaceMachines(group) && isAmiCheckDue(cluster, group));
   const first = firstToRefresh(cluster, due);
   if (first === undefined || !draft.isIdle || !allVotersWork(cluster)) return;
-  const next = chooseStandIn(cluster, first) ?? first;
+  const next = chooseSubstituteGroup(cluster, first) ?? first;
   if (!groups.every((group) => isAtRest(cluster, group, next))) return;
   const expired = `the image of ${first.name} was pinned more than ${first.spec.update.refresh} ago`;
   const reason = next === first ? expired : `${expired}, and ${next.name} can try a newer one without stopping a disk`;
@@ -32,10 +32,10 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
 }
 
 /**
- * If each machine of a group has a disk, chooses another group to try a newer AMI first, although its AMI isn't old
- * yet.
+ * Chooses another group of machines to test a newer AMI first, if every machine of `group` has a service's disk, so
+ * that testing there would stop a service. The other group gets the newer AMI although its own isn't old yet.
  */
-function chooseStandIn(cluster: Cluster, group: Group): Group | undefined {
+function chooseSubstituteGroup(cluster: Cluster, group: Group): Group | undefined {
   if (findRefreshRefusal(cluster, group) !== undefined) return undefined;
   const isReady = (other: Group) =>
     canReplaceMachines(other) &&
@@ -47,22 +47,24 @@ function chooseStandIn(cluster: Cluster, group: Group): Group | undefined {
 }
 
 /**
- * True if it is time to look for a newer AMI. A postponed update still looks daily, as it matters only if there is one.
+ * True if it is time to look for a newer AMI for the group. While the group's update is postponed, the controller still
+ * looks every day, because people only need to hear of the delay if a newer AMI exists.
  */
 function isAmiCheckDue(cluster: Cluster, group: Group): boolean {
   if (cluster.unbuildable?.has(group.name)) return false;
   const isDue = isRefreshDue(cluster, group);
   if (!isDue && !wasRefreshHeld(cluster, group)) return false;
   if (findRefreshRefusal(cluster, group) === undefined) return !awaitsWindow(cluster, group);
-  // If the list of local volumes is unknown now, it may be known in the window, so the check waits until then.
+  // The update is refused for now. If that is only because the list of local Docker volumes is incomplete, the list may
+  // be complete by the maintenance window, so look for a newer AMI only then.
   return isDue && (surveyLocalData(cluster).isComplete || !awaitsWindow(cluster, group));
 }
 
 /** True if all machines of the group are healthy and no rollout is in progress or paused. */
 function isAtRest(cluster: Cluster, group: Group, next: Group): boolean {
   if (countInService(cluster, group) !== machineCount(group.spec)) return false;
-  // A rollout that waits for a person or for the maintenance window must not keep other groups from updating their
-  // AMIs.
+  // True if this group's unfinished rollout doesn't count, because it waits for a person or for the maintenance window.
+  // Such a wait can be long, and must not keep other groups from updating their AMIs.
   const mayWait = !canReplaceMachines(group) || (isOnlyManager(group.spec) && group !== next);
   return mayWait || group.rollout.good?.hash === group.hash;
 }

@@ -20,11 +20,10 @@ import { holdPausedRollout } from './outcome.ts';
 
 /**
  * Rolls out a new configuration to groups declared by size. It launches new machines within the surge. Once they have
- * been healthy for `healthySeconds`, it marks as many old machines for removal as the group can spare. `removeSurplus`
- * then drains, removes and terminates them. The first machine with a new configuration is replaced alone, so that a bad
- * one harms no more than that.
- *
- * The progress is not stored: the machines' tags show it.
+ * been healthy for `healthySeconds`, it marks as many old machines for removal as the group can spare.
+ * `removeSurplusMachines` then drains, removes and terminates them.
+ * The first machine with a new configuration is replaced alone, so that a bad configuration harms only one machine. The
+ * progress is not stored, because the machines' tags show it.
  */
 export function rollSizedGroups(cluster: ClusterWithQuorum, draft: Draft): void {
   for (const sized of cluster.sizedGroups) {
@@ -35,7 +34,7 @@ export function rollSizedGroups(cluster: ClusterWithQuorum, draft: Draft): void 
     if (fault !== undefined && cluster.now < fault.until)
       draft.hold('shared-fault', group.name, describeSharedFault(fault), fault.until);
     if (old.length === 0) continue;
-    if (allVotersWork(cluster)) roll(cluster, draft, { ...sized, old });
+    if (allVotersWork(cluster)) rollGroup(cluster, draft, { ...sized, old });
     else draft.hold('rollout', group.name, 'a manager is unhealthy; the rollout continues after the repair');
   }
 }
@@ -45,11 +44,12 @@ interface Rolling extends SizedGroup {
   readonly old: readonly Machine[];
 }
 
-function roll(cluster: ClusterWithQuorum, draft: Draft, rolling: Rolling): void {
+function rollGroup(cluster: ClusterWithQuorum, draft: Draft, rolling: Rolling): void {
   const { group, size, staying, old } = rolling;
   const progress = measureProgress(cluster, rolling);
   const { proven, urgent, hasUnproven, spare, surge } = progress;
-  // If the group may not exceed its size (no surge), an old machine must leave before a new one can come.
+  // 1 if an old machine must be removed before a new one can be launched, because the group is full and its update
+  // policy allows no extra machines (no surge). Otherwise 0.
   const mustLeaveFirst = surge === 0 && staying.length === size ? 1 : 0;
   const alreadyReplaced = hasUnproven ? 0 : Math.max(mustLeaveFirst, staying.length - size);
   const remove = (instance: InstanceSeen) => {
@@ -59,7 +59,8 @@ function roll(cluster: ClusterWithQuorum, draft: Draft, rolling: Rolling): void 
   };
   const healthyOld = old.filter(({ instance }) => cluster.healthy.has(instance.id));
   const outcomes = [
-    // An urgent machine can go as soon as enough other machines are healthy, or a new machine has taken its place.
+    // First remove the unhealthy machines whose replacement is urgent: all of them if enough other machines are
+    // healthy, and otherwise as many as have already been replaced by a new machine.
     removeAllowed(draft, urgent, { count: spare >= 0 ? urgent.length : alreadyReplaced, remove }),
     removeAllowed(draft, sortForRemoval(cluster, healthyOld), { count: spare, remove }),
   ];
@@ -81,10 +82,14 @@ interface RolloutProgress {
   /** The unhealthy machines whose replacement is urgent. */
   readonly urgent: readonly InstanceSeen[];
   /**
-   * True if a machine has not been healthy for long enough, for example because it is new, and isn't urgently replaced.
+   * True if the group has a machine that hasn't been healthy for `healthySeconds` yet, for example because it is new.
+   * The machines in `urgent` don't count.
    */
   readonly hasUnproven: boolean;
-  /** How many of its lastingly healthy machines the group can do without. Negative if it has too few. */
+  /**
+   * How many machines the group can lose now and still have as many healthy ones as its update policy demands. Only
+   * machines that have been healthy for `healthySeconds` count. Negative if the group has too few already.
+   */
   readonly spare: number;
   /** How many machines the group may have above its size. */
   readonly surge: number;
@@ -130,7 +135,9 @@ function launchSuccessors(
 const MAX_SKIPPED = 3;
 
 /**
- * Removes the first `count` machines that may safely be stopped, so that one that may not doesn't keep all others old.
+ * Begins to remove up to `count` of the candidates. A machine that may not be stopped, for example because it has local
+ * data, is skipped, so that it doesn't block the rollout for all other machines.
+ * @returns `group-waits` if a refusal applies to the whole group
  */
 function removeAllowed(
   draft: Draft,
@@ -149,7 +156,10 @@ function removeAllowed(
   return removed + skipped === 0 ? 'none-due' : 'planned';
 }
 
-/** Limits a rollout to one machine at a time. The new machine comes first if the declared policy has a surge. */
+/**
+ * Limits a rollout to one machine at a time. If the group's update policy allows extra machines (a surge), the new
+ * machine is launched before the old one is removed. Otherwise the old machine leaves first.
+ */
 function limitToOneMachine({ surge, unavailable }: RolloutAllowance): RolloutAllowance {
   return surge > 0 ? { surge: 1, unavailable: 0 } : { surge: 0, unavailable: Math.min(1, unavailable) };
 }

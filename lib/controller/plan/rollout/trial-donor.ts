@@ -45,10 +45,10 @@ const FAILURES_TO_AVOID_NODE = 5;
  * @returns `undefined` if the machine needs no tasks, or no other machine can give any
  */
 export function assignDonor(
-  trying: DonorSearch,
+  search: DonorSearch,
   { evidence, finding }: { readonly evidence: TrialEvidence; readonly finding: TrialJudgement },
 ): TrialCandidate | undefined {
-  const { cluster } = trying;
+  const { cluster } = search;
   const { candidate, services } = evidence;
   const isRetry = candidate.donor !== undefined;
   const runsTasks = services.some(({ mode, runningHere }) => mode === 'replicated' && runningHere > 0);
@@ -58,7 +58,7 @@ export function assignDonor(
   const retries = (candidate.retries ?? 0) + (isRetry ? 1 : 0);
   if (failures >= FAILURES_TO_AVOID_NODE || (isRetry && failures === 0)) return undefined;
   if (retries > countAllowedRetries(cluster, candidate)) return undefined;
-  const donor = chooseDonor(trying);
+  const donor = chooseDonor(search);
   return donor && { ...candidate, donor, retries, finding: undefined };
 }
 
@@ -71,7 +71,10 @@ function countAllowedRetries({ now }: Cluster, { finding }: TrialCandidate): num
   return isVerdictDue ? MAX_RETRIES + 1 : MAX_RETRIES;
 }
 
-/** The old machine with the most tasks that has no data, and whose tasks can start elsewhere. */
+/**
+ * Chooses the machine to drain so that its tasks start on the machine that tests a new AMI. Of the machines with the
+ * old AMI that have no disks or local data, and that may be drained, it takes the one with the most tasks.
+ */
 function chooseDonor({ cluster, draft, members }: DonorSearch): TrialCandidate['donor'] {
   const tasksOn = (machine: Machine) => cluster.nodesOf(machine)[0]?.tasks ?? 0;
   const donor = members

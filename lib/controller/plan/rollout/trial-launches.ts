@@ -22,8 +22,9 @@ export function oneMachineOnTrial(cluster: Cluster, plan: Plan): Plan {
 
 function isOnlyLaunch(cluster: Cluster, { actions }: Plan, { group, slot, order }: ActionOf<'launch'>): boolean {
   if (order.kind === 'subnet' && order.count > 1) return false;
-  if (actions.some((one) => one.kind === 'launch' && one.group === group && one.slot !== slot)) return false;
-  // EC2 may not list the machine of the last launch yet.
-  const others = [...cluster.records.launches.values()].filter((one) => one.group === group && one.slot !== slot);
-  return others.every((one) => judgeLaunchOutcome(cluster, one.slot).kind !== 'unseen');
+  if (actions.some((other) => other.kind === 'launch' && other.group === group && other.slot !== slot)) return false;
+  // The group's latest launches for other IP addresses or zones. If EC2 doesn't list the machine of such a launch yet,
+  // that machine may already have the new AMI.
+  const others = [...cluster.records.launches.values()].filter((other) => other.group === group && other.slot !== slot);
+  return others.every((other) => judgeLaunchOutcome(cluster, other.slot).kind !== 'unseen');
 }

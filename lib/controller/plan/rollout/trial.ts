@@ -36,17 +36,17 @@ interface TrialStep {
 }
 
 /**
- * Tries a new AMI on one machine (Safety 40): notes what works, lets the rollout bring that machine, gives it tasks, and
- * records the verdict. Until then `isReplacementDue` keeps the other machines. `planRolloutOutcomes` rolls back.
- *
- * Groups take turns, so that a bad AMI reaches only one.
+ * Tests a new AMI on one machine before the other machines get it (Safety 40). It records which services work with the
+ * old AMI, lets the rollout replace one machine, moves tasks to that machine, and records whether the AMI has passed.
+ * Until then, `isReplacementDue` keeps the other machines. `planRolloutOutcomes` rolls a failed AMI back. Only one
+ * group tests at a time, so that a bad AMI reaches only one group.
  */
 export function planTrials(cluster: ClusterWithQuorum, draft: Draft): void {
   const open = cluster.groups.flatMap((group): TrialStep[] => {
     const { trial, pause, name } = group;
     if (trial === undefined || trial.record?.failure !== undefined) return [];
     if (pause !== undefined || cluster.unbuildable?.has(name)) return [];
-    return [{ cluster, draft, group, trial, members: cluster.machines.filter((one) => one.group === group) }];
+    return [{ cluster, draft, group, trial, members: cluster.machines.filter((machine) => machine.group === group) }];
   });
   const groups = open.map(({ group }) => group);
   const next = groups.find(({ trial }) => trial?.newcomers[0] !== undefined) ?? firstToRefresh(cluster, groups);
@@ -61,16 +61,18 @@ function planTrial(step: TrialStep): void {
   const { imageId, pinnedAt } = trial.subject;
   const elsewhere = failedTrials(cluster.records, imageId).find(({ at }) => at > pinnedAt)?.failure;
   const { baseline, candidate } = trial.record ?? {};
-  if (wasImageRefused(cluster.records, group.name, trial.formerImage.imageId)) pass(step, 'the former AMI is gone');
-  else if (elsewhere !== undefined) fail(step, elsewhere);
+  if (wasImageRefused(cluster.records, group.name, trial.formerImage.imageId))
+    recordAmiPassed(step, 'the former AMI is gone');
+  else if (elsewhere !== undefined) recordAmiFailed(step, elsewhere);
   else if (baseline === undefined || isBaselineOld(step)) takeBaseline(step);
   else if (candidate === undefined) findCandidate(step);
-  else examine(step, baseline, candidate);
+  else examineTestMachine(step, baseline, candidate);
 }
 
 /**
- * True if the record of what works with the old AMI (the baseline) must be taken again. After a pause or a wait for a
- * person's consent, the first machine with the new AMI may come days later.
+ * True if the controller must record again which services work with the old AMI (the baseline), because that record is
+ * too old and no machine has the new AMI yet. After a pause, or a wait for a person's consent, that machine may come
+ * days later.
  */
 function isBaselineOld({ cluster, trial, members }: TrialStep): boolean {
   const isAtRest = members.every(({ instance }) => !isBeingRemoved(cluster, instance));
@@ -87,7 +89,11 @@ function takeBaseline(step: TrialStep): void {
     draft.waitForAws({ what: BASELINE, remedy: 'check "docker service ls" on a manager' }, group.name);
     return;
   }
-  note(step, { at: cluster.now, baseline: takeTrialBaseline(cluster, seen) }, 'noted what works before the new AMI');
+  recordTrialProgress(
+    step,
+    { at: cluster.now, baseline: takeTrialBaseline(cluster, seen) },
+    'noted what works before the new AMI',
+  );
 }
 
 /**
@@ -99,24 +105,24 @@ function findCandidate(step: TrialStep): void {
   const instanceId = trial.newcomers.find((id) => cluster.healthy.has(id));
   if (instanceId !== undefined) {
     const candidate = { instanceId, since: cluster.now, setbacks: 0 };
-    note(step, { candidate }, `${instanceId} tries ${trial.subject.imageId}`);
+    recordTrialProgress(step, { candidate }, `${instanceId} tries ${trial.subject.imageId}`);
   } else if (trial.needsMachine && members.length >= machineCount(group.spec) && !members.some(isOutdated)) {
-    pass(step, 'no machine is left to try it');
+    recordAmiPassed(step, 'no machine is left to try it');
   }
 }
 
-function examine(step: TrialStep, baseline: TrialBaseline, candidate: TrialCandidate): void {
+function examineTestMachine(step: TrialStep, baseline: TrialBaseline, candidate: TrialCandidate): void {
   const { cluster, draft } = step;
   const { instanceId, donor } = candidate;
   if (hasEnded(cluster, candidate)) {
-    fail(step, { why: `${instanceId} has ended during its trial` });
+    recordAmiFailed(step, { why: `${instanceId} has ended during its trial` });
     return;
   }
   showProgress(step, candidate);
   if (donor !== undefined && cluster.now < donor.until) {
     if (!drainDonor(cluster, draft, donor.instanceId)) return;
     const released = { ...candidate, donor: { ...donor, until: cluster.now } };
-    note(step, { candidate: released }, `${donor.instanceId} may take tasks again`);
+    recordTrialProgress(step, { candidate: released }, `${donor.instanceId} may take tasks again`);
     return;
   }
   const node = cluster.nodesOn(instanceId).find(({ state }) => state === 'ready');
@@ -128,7 +134,7 @@ function examine(step: TrialStep, baseline: TrialBaseline, candidate: TrialCandi
   const reach = seen?.reach.get(instanceId);
   // Without answers from both the manager and the machine, the new AMI is neither accepted nor rejected (Safety 7).
   if (seen?.services === undefined || reach === undefined) return;
-  weighFinding(step, {
+  judgeTestMachine(step, {
     baseline,
     candidate,
     services: seen.services,
@@ -155,9 +161,10 @@ function showProgress({ cluster, draft, group }: TrialStep, { instanceId, since,
 }
 
 /**
- * Records what the test of a new AMI shows now, and accepts or rejects the AMI once that result has lasted long enough.
+ * Judges whether services work on the machine that tests a new AMI, and records the result. Once the same result has
+ * lasted long enough, the AMI is accepted or rejected.
  */
-function weighFinding(step: TrialStep, evidence: TrialEvidence): void {
+function judgeTestMachine(step: TrialStep, evidence: TrialEvidence): void {
   const { cluster, group } = step;
   const { candidate } = evidence;
   const finding = judgeTrial(cluster, evidence);
@@ -165,33 +172,43 @@ function weighFinding(step: TrialStep, evidence: TrialEvidence): void {
   if (kind === 'works' && awaitsLoadBalancer(cluster, evidence)) return;
   const withDonor = assignDonor(step, { evidence, finding });
   if (withDonor !== undefined) {
-    note(step, { candidate: withDonor }, `${candidate.instanceId} needs the tasks of ${withDonor.donor?.instanceId}`);
+    recordTrialProgress(
+      step,
+      { candidate: withDonor },
+      `${candidate.instanceId} needs the tasks of ${withDonor.donor?.instanceId}`,
+    );
     return;
   }
   if (candidate.finding?.kind !== kind) {
     const setbacks = candidate.setbacks + (kind === 'fails' ? 1 : 0);
     const begun = { kind, why, isConclusive, since: cluster.now };
-    if (setbacks >= MAX_SETBACKS) fail(step, { why });
-    else note(step, { candidate: { ...candidate, setbacks, finding: begun } }, why);
+    if (setbacks >= MAX_SETBACKS) recordAmiFailed(step, { why });
+    else recordTrialProgress(step, { candidate: { ...candidate, setbacks, finding: begun } }, why);
     return;
   }
   const lasted = cluster.now - candidate.finding.since;
-  if (kind === 'works' && lasted >= LIMITS.trialWorks) accept(step, evidence, why);
-  if (kind === 'fails' && hasFailureLasted(cluster, finding, candidate.finding.since)) fail(step, finding);
-  if (kind === 'starting' && lasted >= group.spec.update.timeout * SECOND) fail(step, finding);
+  if (kind === 'works' && lasted >= LIMITS.trialWorks) acceptIfTested(step, evidence, why);
+  if (kind === 'fails' && hasFailureLasted(cluster, finding, candidate.finding.since)) recordAmiFailed(step, finding);
+  if (kind === 'starting' && lasted >= group.spec.update.timeout * SECOND) recordAmiFailed(step, finding);
 }
 
-function accept(step: TrialStep, { candidate, services }: TrialEvidence, why: string): void {
+function acceptIfTested(step: TrialStep, { candidate, services }: TrialEvidence, why: string): void {
   const { cluster, trial, members } = step;
   const isIdle = services.every(({ runningHere }) => runningHere === 0);
   if (isIdle && members.some((machine) => isOutdated(machine) && hasTasks(cluster, machine))) {
     const idle = [...(trial.record?.idle ?? []), candidate.instanceId];
-    note(step, { candidate: undefined, idle }, `${candidate.instanceId} gets no task; the next machine is tried too`);
-  } else pass(step, why);
+    recordTrialProgress(
+      step,
+      { candidate: undefined, idle },
+      `${candidate.instanceId} gets no task; the next machine is tried too`,
+    );
+  } else recordAmiPassed(step, why);
 }
 
 /**
- * Returns the machines' answers for the test of a new AMI, or has the controller ask for them if that delays no repair.
+ * Returns the machines' reports for the test of a new AMI. If the controller doesn't have them yet, it returns
+ * `undefined` and has the controller ask for them, unless the plan has actions that a repair may need, which asking
+ * would delay.
  */
 function askForTrial({ cluster, draft }: TrialStep, question: TrialQuestion): TrialSeen | undefined {
   const { network, trial } = cluster.observation;
@@ -201,18 +218,26 @@ function askForTrial({ cluster, draft }: TrialStep, question: TrialQuestion): Tr
   return trial;
 }
 
-function note({ cluster, draft, group, trial }: TrialStep, change: Partial<TrialRecord>, reason: string): void {
+function recordTrialProgress(
+  { cluster, draft, group, trial }: TrialStep,
+  change: Partial<TrialRecord>,
+  reason: string,
+): void {
   const record = { ...trial.subject, at: cluster.now, ...trial.record, ...change };
   draft.act({ kind: 'recordTrial', group: group.name, trial: record, reason });
 }
 
 const ENDED = { baseline: undefined, candidate: undefined, idle: undefined } as const;
 
-function pass(step: TrialStep, why: string): void {
-  note(step, { ...ENDED, at: step.cluster.now }, `all machines may get ${step.trial.subject.imageId}: ${why}`);
+function recordAmiPassed(step: TrialStep, why: string): void {
+  recordTrialProgress(
+    step,
+    { ...ENDED, at: step.cluster.now },
+    `all machines may get ${step.trial.subject.imageId}: ${why}`,
+  );
 }
 
-function fail(step: TrialStep, { why, isConclusive }: Omit<TrialFinding, 'kind'>): void {
+function recordAmiFailed(step: TrialStep, { why, isConclusive }: Omit<TrialFinding, 'kind'>): void {
   const reason = `${step.trial.subject.imageId} has failed: ${why}`;
-  note(step, { ...ENDED, at: step.cluster.now, failure: { why, isConclusive } }, reason);
+  recordTrialProgress(step, { ...ENDED, at: step.cluster.now, failure: { why, isConclusive } }, reason);
 }

@@ -24,14 +24,17 @@ import { refreshTime } from '../../../spec/groups/update-policy.ts';
 import type { Draft } from '../draft.ts';
 import { returnsByItself } from './outcome.ts';
 
-/** The only manager's new machine has failed. */
+/**
+ * Describes how the replacement of a cluster's only manager has failed: its launch was refused, or the new machine
+ * doesn't work.
+ */
 interface Failure {
   readonly why: string;
   /** The hash of the failed machine's configuration. */
   readonly hash: string | undefined;
   /**
-   * The failed machine, if it may be terminated because a person has accepted the only manager's outage. Otherwise it
-   * is gone, or a repair ends it.
+   * The id of the failed instance, if the rollback may terminate it because a person has accepted the only manager's
+   * outage. Without an id, the instance is already gone, or the normal repair terminates it.
    */
   readonly instanceId?: string;
 }
@@ -48,13 +51,13 @@ export function planWayBack(cluster: Cluster, draft: Draft): void {
   // More managers may be declared during the outage, but they can't join before the only manager is back.
   const logicalId = only ?? cluster.records.outage?.logicalId;
   if (logicalId === undefined) return;
-  const manager = cluster.allManagers.find((one) => one.logicalId === logicalId);
+  const manager = cluster.allManagers.find((candidate) => candidate.logicalId === logicalId);
   if (manager === undefined || (only === undefined && hasQuorum(cluster))) {
     draft.act({ kind: 'closeOutage', reason: `${logicalId} is no longer the only manager` });
     return;
   }
   if (manager.machine !== undefined && manager.health.kind === 'healthy') {
-    settle(cluster, draft, manager.machine);
+    finishReplacement(cluster, draft, manager.machine);
     return;
   }
   const failure = findFailedMachine(cluster, draft, manager) ?? findFailedLaunch(cluster, group, manager);
@@ -83,7 +86,7 @@ function planRollback(cluster: Cluster, draft: Draft, group: Group, { why, hash,
  * Records that the only manager's replacement is over once its machine is healthy, and rolls back a failed
  * configuration if that needs no person.
  */
-function settle(cluster: Cluster, draft: Draft, machine: Machine): void {
+function finishReplacement(cluster: Cluster, draft: Draft, machine: Machine): void {
   const { group, instance } = machine;
   const { name, pause, rollout } = group;
   const { outage } = cluster.records;
@@ -95,8 +98,8 @@ function settle(cluster: Cluster, draft: Draft, machine: Machine): void {
   }
   if (outage === undefined) return;
   const isOld = instance.id === outage.instanceId;
-  // A person's consent to the only manager's outage also covers going back from a failed AMI, but not hours later
-  // (Safety 2).
+  // True if a person's consent to the only manager's outage still applies, so that the controller may cause a second
+  // outage to go back from a failed AMI. The consent expires, so that this doesn't happen hours later (Safety 2).
   const isCovered = !isOld && instance.configHash === outage.hash && cluster.now < outageChecksExpiry(outage);
   if (isCovered && orderFormerAmi(cluster, draft, machine)) return;
   const isOnTrial = isCovered && group.trial !== undefined;
@@ -104,7 +107,8 @@ function settle(cluster: Cluster, draft: Draft, machine: Machine): void {
     ? !isReplacementDue(cluster, machine) || findOutageConsent(cluster, machine) === undefined
     : hasBeenHealthyLongEnough(cluster, machine) && !isOnTrial;
   if (isOver) draft.act({ kind: 'closeOutage', reason: `${instance.id} is healthy and stays` });
-  else if (outage.failing !== undefined) note(draft, { ...outage, failing: undefined }, `${instance.id} is healthy`);
+  else if (outage.failing !== undefined)
+    recordOutage(draft, { ...outage, failing: undefined }, `${instance.id} is healthy`);
 }
 
 /**
@@ -131,21 +135,26 @@ function findFailedMachine(cluster: Cluster, draft: Draft, { machine, health }: 
   const outage = openOutage(cluster);
   if (instanceId === outage?.instanceId) return undefined;
   if (health.kind === 'broken' && NEVER_BOOTED.has(health.symptom)) return { why: health.reason, hash };
-  // The machine stays if another manager has Raft state, because that manager may need this machine's vote.
-  const isAlone = cluster.trustedAnswers.every((one) => one.instanceId === instanceId || one.raftState === 'none');
+  // True if no other manager has Raft state. Otherwise the failing machine isn't terminated, because that other manager
+  // may need its vote for a quorum.
+  const isAlone = cluster.trustedAnswers.every(
+    (candidate) => candidate.instanceId === instanceId || candidate.raftState === 'none',
+  );
   if (outage === undefined || !isAlone || !isHealthConclusive(cluster, machine)) return undefined;
   const { timeout } = machine.group.spec.update;
   const since = Math.max(machine.instance.launchedAt, machine.group.rollout.resumedAt ?? 0);
-  // A machine that has been healthy once runs the services again, so its silence proves nothing (Safety 7).
+  // The rollout's timeout applies only to a machine that has never been healthy. A machine that has been healthy runs
+  // the services again, so a missing answer from it proves nothing (Safety 7).
   const wasHealthy = cluster.newestLaunches.get(instanceId)?.confirmedAt !== undefined;
   const isLate = !wasHealthy && cluster.now - since >= timeout * SECOND;
   if (!isLate && health.kind !== 'broken') return undefined;
   const why = health.kind === 'broken' ? health.reason : `${instanceId} did not become healthy within ${timeout} s`;
   if (outage.failing?.instanceId !== instanceId) {
-    note(draft, { ...outage, failing: { instanceId, since: cluster.now } }, why);
+    recordOutage(draft, { ...outage, failing: { instanceId, since: cluster.now } }, why);
     return undefined;
   }
-  // One observation is not enough (Safety 8). Before the time is up, a restart of the engine gets its chance first.
+  // The time from which the new machine counts as failed. It must keep failing for a while, because one observation is
+  // not enough (Safety 8). If the rollout's timeout hasn't passed yet, there is also time to try a restart of Docker.
   const due = outage.failing.since + LIMITS.suspicion + (isLate ? 0 : LIMITS.engine);
   if (cluster.now >= due) return { why, hash, instanceId };
   draft.wait(until('onlyManagerRecovered'), outage.logicalId);
@@ -153,8 +162,9 @@ function findFailedMachine(cluster: Cluster, draft: Draft, { machine, health }: 
 }
 
 /**
- * True if the machine's health says something about its configuration. It doesn't if the probe itself has failed, or if
- * any machine on this volume would have to wait for a person (Safety 7).
+ * True if the machine's bad health can be blamed on its configuration. It can't if the health probe itself has failed,
+ * or if a machine with any configuration would have the same problem, such as a full EBS volume or a locked Swarm
+ * (Safety 7).
  */
 function isHealthConclusive(cluster: Cluster, machine: Machine): boolean {
   const health = cluster.healthOf(machine);
@@ -166,9 +176,15 @@ function isHealthConclusive(cluster: Cluster, machine: Machine): boolean {
 
 /** Finds a failed launch of the only manager. A single failure counts, because the services are down meanwhile. */
 function findFailedLaunch(cluster: Cluster, group: Group, { logicalId, machine }: Manager): Failure | undefined {
-  const fate = judgeLaunchOutcome(cluster, slotOfLogicalId(logicalId));
-  if (machine !== undefined || fate.kind !== 'settled' || fate.alive > 0 || fate.failures === 0) return undefined;
-  const { record } = fate;
+  const launchOutcome = judgeLaunchOutcome(cluster, slotOfLogicalId(logicalId));
+  if (
+    machine !== undefined ||
+    launchOutcome.kind !== 'settled' ||
+    launchOutcome.alive > 0 ||
+    launchOutcome.failures === 0
+  )
+    return undefined;
+  const { record } = launchOutcome;
   if (chooseNextFallback(cluster, group, record) !== undefined) return undefined;
   if (record.intendedAt < (group.rollout.resumedAt ?? 0)) return undefined;
   // A launch with a withdrawn AMI doesn't count, because pausing the rollout would keep the controller from replacing
@@ -178,6 +194,6 @@ function findFailedLaunch(cluster: Cluster, group: Group, { logicalId, machine }
   return { why: `the launch for ${logicalId} failed${cause}`, hash: record.request.tags[TAG.configHash] };
 }
 
-function note(draft: Draft, outage: Outage, reason: string): void {
+function recordOutage(draft: Draft, outage: Outage, reason: string): void {
   draft.act({ kind: 'recordOutage', outage, reason });
 }

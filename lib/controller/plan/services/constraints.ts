@@ -18,7 +18,7 @@ export function describeMachineFacts(
     ['node.hostname', node.hostname],
     ['node.role', node.role],
     ['node.labels.zone', instance.zone],
-    ...declaredFacts(group.spec),
+    ...listDeclaredFacts(group.spec),
   ]);
 }
 
@@ -27,7 +27,7 @@ export function predictMachineFacts(group: GroupSpec): MachineFacts {
   return new Map([
     ['node.labels.zone', undefined],
     ['node.role', 'worker'],
-    ...declaredFacts(group),
+    ...listDeclaredFacts(group),
     [OTHER_LABELS, ''],
   ]);
 }
@@ -35,7 +35,7 @@ export function predictMachineFacts(group: GroupSpec): MachineFacts {
 const OTHER_LABELS = 'other labels';
 const LABEL = /^(node|engine)\.labels\./;
 
-function declaredFacts({ labels, instanceType }: GroupSpec): readonly [string, string][] {
+function listDeclaredFacts({ labels, instanceType }: GroupSpec): readonly [string, string][] {
   return [
     ['node.platform.os', 'linux'],
     ['node.platform.arch', architectureOf(instanceType) === 'arm64' ? 'aarch64' : 'x86_64'],
@@ -71,5 +71,7 @@ export function unmetConstraint(constraints: readonly string[], { spec, zone, lo
     ['node.labels.zone', new Map(Object.entries(spec.labels)).get('zone') ?? zone],
     [`engine.labels.${LOGICAL_ID_LABEL}`, logicalId],
   ]);
-  return constraints.find((one) => followedVolume(one) === undefined && !certainlyMeetsConstraints([one], facts));
+  return constraints.find(
+    (constraint) => followedVolume(constraint) === undefined && !certainlyMeetsConstraints([constraint], facts),
+  );
 }

@@ -33,9 +33,10 @@ export function rebalance(cluster: ClusterWithQuorum, draft: Draft): void {
   if (!cluster.groups.every((group) => countInService(cluster, group) === machineCount(group.spec))) return;
   const places = listPlaces(cluster, new Set(draft.loads?.spare.map(({ group }) => group)));
   if (places.some(({ age }) => age < LIMITS.quiet)) return;
-  // Services with local volumes stay, because a task that moves leaves its local volumes behind.
+  // Don't move a service that has local Docker volumes, because its tasks would leave their data behind. While the list
+  // of local volumes is incomplete, no service is moved.
   const { volumes, isComplete } = surveyLocalData(cluster);
-  const mayMove = ({ name }: SwarmService) => isComplete && !volumes.some((one) => one.services.includes(name));
+  const mayMove = ({ name }: SwarmService) => isComplete && !volumes.some((volume) => volume.services.includes(name));
   const crowded = services.services.find((service) => mayMove(service) && isCrowded(service, places));
   if (crowded === undefined) return;
   const { id, name } = crowded;
@@ -70,9 +71,10 @@ function isCrowded(service: SwarmService, places: readonly Place[]): boolean {
   const { spreads, isMovable, update, replicas, tasks, changedFor, constraints } = service;
   const running = tasks.reduce((sum, { isRunning, count }) => sum + (isRunning ? count : 0), 0);
   if (!spreads || !isMovable || update === 'paused' || running !== replicas) return false;
-  const own = ({ node }: Place) => tasks.reduce((sum, { nodeId, count }) => sum + (nodeId === node.id ? count : 0), 0);
-  const tasksAt = (place: Place) => (replicas === 1 ? place.node.tasks : own(place));
-  const most = Math.max(...places.filter((place) => own(place) > 0).map((place) => tasksAt(place) ?? 0));
+  const countServiceTasks = ({ node }: Place) =>
+    tasks.reduce((sum, { nodeId, count }) => sum + (nodeId === node.id ? count : 0), 0);
+  const tasksAt = (place: Place) => (replicas === 1 ? place.node.tasks : countServiceTasks(place));
+  const most = Math.max(...places.filter((place) => countServiceTasks(place) > 0).map((place) => tasksAt(place) ?? 0));
   return places.some((place) => {
     const isNew = place.age < changedFor;
     return (

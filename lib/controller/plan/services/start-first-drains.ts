@@ -21,7 +21,10 @@ interface ThreatenedService {
   readonly next:
     | { readonly kind: 'restart' }
     | { readonly kind: 'wait' }
-    /** The drain follows, although it interrupts the service. */
+    /**
+     * The service can't be moved first, for the reason in `why`. The node is drained anyway, which interrupts the
+     * service.
+     */
     | { readonly kind: 'give up'; readonly why: string };
 }
 
@@ -32,19 +35,19 @@ interface ThreatenedService {
  * node. If the new tasks don't run in time, it drains the node without them. It changes no settings of a service, so a
  * crash leaves nothing to restore. This keeps Safety 18.
  */
-export function moveServicesBeforeDrains(cluster: Cluster, given: Plan): Plan {
-  if (listDrainedNodes(given).length === 0 || !hasQuorum(cluster)) return given;
+export function moveServicesBeforeDrains(cluster: Cluster, originalPlan: Plan): Plan {
+  if (listDrainedNodes(originalPlan).length === 0 || !hasQuorum(cluster)) return originalPlan;
   const { services } = cluster.swarm;
-  if (services === undefined) return holdVoluntaryDrains(cluster, given, UNLISTED);
-  const plan = services.lacksSome === true ? holdVoluntaryDrains(cluster, given, CUT) : given;
+  if (services === undefined) return holdVoluntaryDrains(cluster, originalPlan, UNLISTED);
+  const plan = services.lacksSome === true ? holdVoluntaryDrains(cluster, originalPlan, TRUNCATED) : originalPlan;
   const threatened = findThreatenedServices(cluster, new Set(listDrainedNodes(plan)));
   const waits = threatened.flatMap(({ service, next }) =>
     next.kind === 'wait' ? [createWait(cluster, until('successorsRunning'), service.name)] : [],
   );
   const actions = plan.actions.flatMap((action): readonly Action[] => {
     if (action.kind !== 'drainNodes') return [action];
-    const own = threatened.filter(({ nodeIds }) => action.nodeIds.some((id) => nodeIds.has(id)));
-    return [...planMoves(cluster, action, own), ...keepUndelayedDrain(action, own)];
+    const affectedServices = threatened.filter(({ nodeIds }) => action.nodeIds.some((id) => nodeIds.has(id)));
+    return [...planMoves(cluster, action, affectedServices), ...keepUndelayedDrain(action, affectedServices)];
   });
   return { ...plan, actions, waiting: withWaits(plan, waits) };
 }
@@ -54,7 +57,7 @@ function listDrainedNodes({ actions }: Plan): readonly string[] {
 }
 
 const UNLISTED = { cause: 'no manager can list the services', remedy: 'check "docker service ls" on a manager' };
-const CUT = {
+const TRUNCATED = {
   cause: "a manager's report has no room for all services with a label for drains or rebalancing",
   remedy: 'remove these labels from some services',
 };
@@ -63,7 +66,7 @@ const CUT = {
  * Postpones all voluntary drains while the list of services is incomplete, because any of them could end the last task
  * of a service with the label `everswarm.drain=start-first` (Safety 7).
  */
-function holdVoluntaryDrains(cluster: ClusterWithQuorum, plan: Plan, { cause, remedy }: typeof CUT): Plan {
+function holdVoluntaryDrains(cluster: ClusterWithQuorum, plan: Plan, { cause, remedy }: typeof TRUNCATED): Plan {
   const voluntary = new Map(
     listDrainedNodes(plan).flatMap((nodeId) => {
       const instanceId = findVoluntarilyDrained(cluster, nodeId);
@@ -102,12 +105,17 @@ function planMoves(
   return [{ kind: 'moveServices', nodeIds, services, via, reason }];
 }
 
-/** Keeps the drain for the nodes that need no delay. Its reason names the services that it interrupts after all. */
+/**
+ * Reduces a drain action to the nodes that don't have to wait for a start-first service. If draining those nodes
+ * interrupts such a service, because it can't be moved, the action's reason says so.
+ */
 function keepUndelayedDrain(drain: Drain, threatened: readonly ThreatenedService[]): readonly Action[] {
   const nodeIds = drain.nodeIds.filter((id) => !isDelayed(threatened, id));
   if (nodeIds.length === 0) return [];
-  const interrupted = threatened.flatMap(({ service, nodeIds: own, next }) =>
-    next.kind === 'give up' && nodeIds.some((id) => own.has(id)) ? [`${service.name} is interrupted: ${next.why}`] : [],
+  const interrupted = threatened.flatMap(({ service, nodeIds: serviceNodeIds, next }) =>
+    next.kind === 'give up' && nodeIds.some((id) => serviceNodeIds.has(id))
+      ? [`${service.name} is interrupted: ${next.why}`]
+      : [],
   );
   return [{ ...drain, nodeIds, reason: [drain.reason, ...interrupted].join('; ') }];
 }
@@ -123,11 +131,11 @@ function findThreatenedServices(
   const others = swarm.nodes.filter(({ id }) => !drained.has(id));
   const staying = new Set(others.filter(takesTasks).map(({ id }) => id));
   return (swarm.services?.services ?? []).flatMap((service): readonly ThreatenedService[] => {
-    const own = service.tasks.flatMap(({ nodeId = '' }) => (drained.has(nodeId) ? [nodeId] : []));
-    if (!service.startsFirst || own.length === 0) return [];
+    const drainedNodeIds = service.tasks.flatMap(({ nodeId = '' }) => (drained.has(nodeId) ? [nodeId] : []));
+    if (!service.startsFirst || drainedNodeIds.length === 0) return [];
     const worksElsewhere = service.tasks.some(({ nodeId = '', isRunning }) => isRunning && staying.has(nodeId));
     if (worksElsewhere && !isUpdating(service)) return [];
-    return [{ service, nodeIds: new Set(own), next: chooseNextStep(service, others) }];
+    return [{ service, nodeIds: new Set(drainedNodeIds), next: chooseNextStep(service, others) }];
   });
 }
 
@@ -138,8 +146,8 @@ function chooseNextStep(service: SwarmService, others: readonly SwarmNode[]): Th
   const mayComeBack = others.some((node) => isUnknownToLeader(node) && node.availability === 'active');
   const noPlace = (why: string) => (mayComeBack ? ({ kind: 'wait' } as const) : giveUp(why));
   if (!others.some(takesTasks)) return noPlace('no other machine takes tasks');
-  const isHomeless = changedFor >= LIMITS.placement && tasks.some(({ nodeId }) => nodeId === undefined);
-  if (isHomeless) return noPlace('no other machine can run it');
+  const hasUnplacedTask = changedFor >= LIMITS.placement && tasks.some(({ nodeId }) => nodeId === undefined);
+  if (hasUnplacedTask) return noPlace('no other machine can run it');
   if (isUpdating(service)) return { kind: 'wait' };
   if (update === 'running') return giveUp(`its update takes longer than ${LIMITS.successor / MINUTE} min`);
   if (update === 'paused') return giveUp('its update is paused');

@@ -26,10 +26,11 @@ export function mayHaveLocalData(cluster: Cluster): boolean {
 }
 
 /**
- * The groups that keep machines only because of local data.
- * Safety 24: shrinking ends no machine with such data.
- * @param spare the machines that can leave
- * @param regardless the machines that could leave if no machine had local data
+ * Finds the autoscaling groups that could shrink, but keep machines because those have data in local Docker volumes,
+ * and says why.
+ * Safety 24: shrinking terminates no machine with such data.
+ * @param spare the machines that can be removed
+ * @param regardless the machines that could be removed if no machine had local data
  */
 export function keptGroups(
   cluster: Cluster,
@@ -39,7 +40,8 @@ export function keptGroups(
   if (regardless.length === 0) return [];
   const leaving = surveyLocalData(cluster).isComplete ? spare : [];
   return regardless.flatMap(({ group, instanceIds }) => {
-    if (instanceIds.length <= (leaving.find((one) => one.group === group)?.instanceIds.length ?? 0)) return [];
+    if (instanceIds.length <= (leaving.find((unneeded) => unneeded.group === group)?.instanceIds.length ?? 0))
+      return [];
     const machines = instanceIds.flatMap((id) => cluster.instancesById.get(id) ?? []);
     const why = findLocalDataRefusal(cluster, machines);
     const remedy = adviseOnLocalData(findLocalDataOn(cluster, machines));

@@ -31,7 +31,10 @@ export interface PackingMachine {
   readonly facts: MachineFacts;
   /** The resources of the machine that no task has reserved. */
   readonly free: PackingResources;
-  /** How many tasks the machine has for the key of each `TasksPerMachineLimit`. */
+  /**
+   * How many tasks on this machine count against each limit (`TasksPerMachineLimit`), by the limit's key, such as a
+   * port in host mode.
+   */
   readonly held: ReadonlyMap<string, number>;
 }
 
@@ -77,21 +80,22 @@ export function packTasks(
   const launches = new Map<string, number>();
   const homeless: HomelessTasks[] = [];
   for (const load of [...loads].sort(
-    bySize([...launchable.map(({ room }) => room), ...places.map(({ free }) => free)]),
+    createSizeComparison([...launchable.map(({ room }) => room), ...places.map(({ free }) => free)]),
   )) {
     const allowed = open.filter(({ facts }) => load.fits(facts));
     for (let left = load.count; left > 0; left -= 1) {
-      const found = allowed.find((place) => hasRoom(place, load)) ?? addMachineFor(load, launchable, launches);
-      if (typeof found === 'string') {
+      const machineOrReason =
+        allowed.find((place) => hasRoom(place, load)) ?? addMachineFor(load, launchable, launches);
+      if (typeof machineOrReason === 'string') {
         // The remaining tasks of the service are identical, so they find no machine either.
-        homeless.push({ name: load.name, count: left, why: found });
+        homeless.push({ name: load.name, count: left, why: machineOrReason });
         break;
       }
-      if (!allowed.includes(found)) {
-        open.push(found);
-        allowed.push(found);
+      if (!allowed.includes(machineOrReason)) {
+        open.push(machineOrReason);
+        allowed.push(machineOrReason);
       }
-      put(found, load);
+      placeTask(machineOrReason, load);
     }
   }
   return { launches, homeless, places: open };
@@ -107,13 +111,13 @@ export function packTasksBadly(
   places: readonly PackingMachine[],
 ): readonly PackingMachine[] | undefined {
   const open = places.map(copyForPacking);
-  for (const load of [...loads].sort(bySize(places.map(({ free }) => free))).reverse()) {
+  for (const load of [...loads].sort(createSizeComparison(places.map(({ free }) => free))).reverse()) {
     const allowed = open.filter(({ facts }) => load.fits(facts));
     for (let left = load.count; left > 0; left -= 1) {
       const [first, ...others] = allowed.filter((place) => hasRoom(place, load));
       if (first === undefined) return undefined;
-      put(
-        others.reduce((best, one) => (one.free.memoryMiB > best.free.memoryMiB ? one : best), first),
+      placeTask(
+        others.reduce((best, candidate) => (candidate.free.memoryMiB > best.free.memoryMiB ? candidate : best), first),
         load,
       );
     }
@@ -130,7 +134,7 @@ function copyForPacking(place: PackingMachine): OpenPlace {
   return { ...place, held: new Map(place.held) };
 }
 
-function put(place: OpenPlace, { reserved, limits }: TaskLoad): void {
+function placeTask(place: OpenPlace, { reserved, limits }: TaskLoad): void {
   place.free = subtractResources(place.free, reserved);
   for (const { key } of limits) place.held.set(key, (place.held.get(key) ?? 0) + 1);
 }
@@ -145,7 +149,7 @@ function addMachineFor(
   const empty = ({ group, facts, room }: LaunchableMachine): OpenPlace => {
     return { id: `new ${group} ${launches.get(group) ?? 0}`, facts, free: room, held: new Map() };
   };
-  const large = allowed.filter((one) => hasRoom(empty(one), load));
+  const large = allowed.filter((candidate) => hasRoom(empty(candidate), load));
   if (large.length === 0) return 'too large';
   const chosen = large.find(({ group, most }) => (launches.get(group) ?? 0) < most);
   if (chosen === undefined) return 'full';
@@ -164,7 +168,7 @@ export function subtractResources(from: PackingResources, taken: PackingResource
 }
 
 /** Returns a stable comparison that puts those tasks first which need the largest share of a machine. */
-function bySize(rooms: readonly PackingResources[]): (a: TaskLoad, b: TaskLoad) => number {
+function createSizeComparison(rooms: readonly PackingResources[]): (a: TaskLoad, b: TaskLoad) => number {
   const cpus = rooms.reduce((most, room) => Math.max(most, room.cpus), 1);
   const memory = rooms.reduce((most, room) => Math.max(most, room.memoryMiB), 1);
   const share = ({ reserved }: TaskLoad) => Math.max(reserved.cpus / cpus, reserved.memoryMiB / memory);

@@ -27,14 +27,14 @@ export function toTaskLoad(service: ServiceLoad, count: number): TaskLoad {
     name,
     count,
     reserved,
-    limits: limitsOf(service),
+    limits: listPerMachineLimits(service),
     fits: (facts) =>
       certainlyMeetsConstraints(constraints, facts) &&
       (architectures.length === 0 || architectures.includes(facts.get('node.platform.arch') ?? '')),
   };
 }
 
-function limitsOf({ id, mostPerNode, hostPorts }: ServiceLoad): TaskLoad['limits'] {
+function listPerMachineLimits({ id, mostPerNode, hostPorts }: ServiceLoad): TaskLoad['limits'] {
   const ports = hostPorts.map((key) => ({ key, most: 1 }));
   return mostPerNode === undefined ? ports : [{ key: id, most: mostPerNode }, ...ports];
 }
@@ -47,19 +47,19 @@ export interface OwnPlace extends PackingMachine {
 
 /** The machines that take tasks, with the resources that are left on them. */
 export function listPackingMachines(cluster: ClusterWithQuorum, loads: LoadsSeen): readonly OwnPlace[] {
-  const resources = new Map(loads.machines.map((one) => [one.nodeId, one.resources]));
+  const resources = new Map(loads.machines.map((candidate) => [candidate.nodeId, candidate.resources]));
   const byNode = tasksByNode(loads);
   return cluster.machines
     .flatMap((machine) => {
       const node = cluster.nodesOf(machine).find(takesTasks);
       if (node === undefined) return [];
-      const all = resources.get(node.id);
-      if (all === undefined) return [];
+      const totalResources = resources.get(node.id);
+      if (totalResources === undefined) return [];
       const held = new Map<string, number>();
-      let free = all;
+      let free = totalResources;
       for (const { service, count } of byNode.get(node.id) ?? []) {
-        free = subtractResources(free, times(service.reserved, count));
-        for (const { key } of limitsOf(service)) held.set(key, (held.get(key) ?? 0) + count);
+        free = subtractResources(free, multiplyResources(service.reserved, count));
+        for (const { key } of listPerMachineLimits(service)) held.set(key, (held.get(key) ?? 0) + count);
       }
       const { group, instance } = machine;
       return [
@@ -82,16 +82,16 @@ interface TasksHere {
 }
 
 function tasksByNode({ services }: LoadsSeen): ReadonlyMap<string, readonly TasksHere[]> {
-  const all = new Map<string, TasksHere[]>();
+  const byNode = new Map<string, TasksHere[]>();
   for (const service of services) {
     for (const { nodeId, count } of service.tasks) {
       if (nodeId === undefined) continue;
-      const here = all.get(nodeId);
-      if (here === undefined) all.set(nodeId, [{ service, count }]);
+      const here = byNode.get(nodeId);
+      if (here === undefined) byNode.set(nodeId, [{ service, count }]);
       else here.push({ service, count });
     }
   }
-  return all;
+  return byNode;
 }
 
 /** Adds to each machine the tasks that it runs, in order to find out which machines are not needed. */
@@ -102,7 +102,8 @@ export function addRunningTasks(
 ): readonly OccupiedMachine[] {
   const byNode = tasksByNode(loads);
   return places.map((place) => {
-    // The tasks of a global service need no other place, because each machine has its own.
+    // The tasks that would have to move if this machine were removed. Tasks of global services don't count, because
+    // every other machine already runs its own.
     const here = (byNode.get(place.id) ?? []).filter(({ service }) => service.mode !== 'global');
     return {
       ...place,
@@ -120,7 +121,7 @@ function mustStay({ swarm }: ClusterWithQuorum, service: ServiceLoad, nodeId: st
   const { id, mode, reserved, tasks } = service;
   if (mode === 'job' || reservesNothing(reserved)) return true;
   if (tasks.some((other) => other.nodeId !== undefined && other.nodeId !== nodeId)) return false;
-  const labelled = swarm.services?.services.find((one) => one.id === id);
+  const labelled = swarm.services?.services.find((candidate) => candidate.id === id);
   return !(labelled?.startsFirst === true && labelled.isMovable);
 }
 
@@ -136,13 +137,13 @@ export function listLaunchableMachines(
   elastic: readonly ElasticGroup[],
 ): readonly LaunchableMachine[] {
   return elastic.flatMap(({ group: { name, spec }, size, range }) => {
-    const whole = findMachineSize(cluster, loads, spec);
-    if (whole === undefined) return [];
+    const machineSize = findMachineSize(cluster, loads, spec);
+    if (machineSize === undefined) return [];
     const facts = predictMachineFacts(spec);
     const everywhere = loads.services.filter(
       ({ mode, ...rest }) => mode === 'global' && certainlyMeetsConstraints(rest.constraints, facts),
     );
-    const room = everywhere.reduce((left, { reserved }) => subtractResources(left, reserved), whole);
+    const room = everywhere.reduce((left, { reserved }) => subtractResources(left, reserved), machineSize);
     return [{ group: name, facts, room, most: range.max - size }];
   });
 }
@@ -154,14 +155,14 @@ function findMachineSize(
   spec: GroupSpec,
 ): PackingResources | undefined {
   const alike = cluster.machines.filter(
-    (one) => (fallbackTypeOf(one) ?? one.group.spec.instanceType) === spec.instanceType,
+    (candidate) => (fallbackTypeOf(candidate) ?? candidate.group.spec.instanceType) === spec.instanceType,
   );
   const ids = new Set(alike.flatMap((machine) => cluster.nodesOf(machine).map(({ id }) => id)));
   const [first, ...others] = machines.filter(({ nodeId }) => ids.has(nodeId)).map(({ resources }) => resources);
   if (first === undefined) return types.get(spec.instanceType);
-  return others.reduce((least, one) => (one.memoryMiB < least.memoryMiB ? one : least), first);
+  return others.reduce((least, candidate) => (candidate.memoryMiB < least.memoryMiB ? candidate : least), first);
 }
 
-function times({ cpus, memoryMiB }: PackingResources, count: number): PackingResources {
+function multiplyResources({ cpus, memoryMiB }: PackingResources, count: number): PackingResources {
   return { cpus: cpus * count, memoryMiB: memoryMiB * count };
 }

@@ -39,21 +39,28 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
   const before = cluster.lastLoads ?? NOTHING;
   draft.noteLoads(before);
   const fresh = elastic.filter(({ group }) => cluster.records.sizes?.has(group.name) !== true);
-  for (const one of fresh) {
-    recordSize(cluster, draft, one, one.size, one.size === one.range.min ? 'no task needs more' : 'as many as it had');
+  for (const elasticGroup of fresh) {
+    recordSize(
+      cluster,
+      draft,
+      elasticGroup,
+      elasticGroup.size,
+      elasticGroup.size === elasticGroup.range.min ? 'no task needs more' : 'as many as it had',
+    );
   }
   const { loads } = cluster.observation;
   if (loads === undefined) draft.askAboutLoads([...new Set(elastic.map(({ group }) => group.spec.instanceType))]);
   if (fresh.length > 0 || loads?.seen !== true) return;
-  const scene = { elastic, loads: loads.value, places: listPackingMachines(cluster, loads.value) };
-  const unplaced = grow(cluster, draft, scene);
+  const capacity = { elastic, loads: loads.value, places: listPackingMachines(cluster, loads.value) };
+  const unplaced = grow(cluster, draft, capacity);
   const isNeeded = unplaced.some(({ isHopeless }) => !isHopeless);
-  // No group shrinks during the outage of a zone, whose machines may seem to have room (Safety 7). Nor does one shrink
-  // with an incomplete list, which may lack the tasks of a machine that seems to be empty.
+  // No group shrinks while tasks wait for room. Nor does one shrink during the outage of a zone, whose machines may
+  // wrongly seem to have room (Safety 7), or while the list of services is truncated, because a machine with unlisted
+  // tasks would seem empty.
   const mayShrink = !isNeeded && !loads.value.isCut && (cluster.observation.outages ?? []).length === 0;
-  const spare = mayShrink ? findSpareMachines(cluster, before, scene, (id) => hasLocalData(cluster, id)) : [];
+  const spare = mayShrink ? findSpareMachines(cluster, before, capacity, (id) => hasLocalData(cluster, id)) : [];
   const mayKeep = mayShrink && mayHaveLocalData(cluster);
-  const spareWithoutData = mayKeep ? findSpareMachines(cluster, before, scene, () => false) : [];
+  const spareWithoutData = mayKeep ? findSpareMachines(cluster, before, capacity, () => false) : [];
   const kept = keptGroups(cluster, spare, spareWithoutData);
   draft.noteLoads({
     unplaced,
@@ -67,18 +74,18 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
   shrink(cluster, draft, elastic, spare);
 }
 
-interface Scene {
+interface CapacitySnapshot {
   readonly elastic: readonly ElasticGroup[];
   readonly loads: LoadsSeen;
   readonly places: readonly OwnPlace[];
 }
 
 /** Grows the groups for tasks that Swarm can't place. @returns those tasks, with the reason why they wait */
-function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly UnplacedTasks[] {
-  const { elastic, loads } = scene;
-  // If the list of services is incomplete, full machines seem to have room. So ignore all machines: Swarm found no
-  // room.
-  const places = loads.isCut ? [] : scene.places;
+function grow(cluster: ClusterWithQuorum, draft: Draft, capacity: CapacitySnapshot): readonly UnplacedTasks[] {
+  const { elastic, loads } = capacity;
+  // If the list of services is truncated, full machines would seem to have room. So count no existing machine as a
+  // place for the waiting tasks, which is right because Swarm has found no room on them either.
+  const places = loads.isCut ? [] : capacity.places;
   const byName = loads.services.toSorted((a, b) => compareText(a.name, b.name));
   const waiting = byName.flatMap((service) => {
     const refused = service.tasks.filter(({ nodeId, refusal }) => nodeId === undefined && refusal !== undefined);
@@ -89,7 +96,11 @@ function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly 
   if (waiting.length === 0) return [];
   const launchable = listLaunchableMachines(cluster, loads, elastic);
   const tasks = waiting.map(({ load }) => load);
-  const { launches, homeless } = packTasks(tasks, [...places, ...listStartingMachines(scene, launchable)], launchable);
+  const { launches, homeless } = packTasks(
+    tasks,
+    [...places, ...listStartingMachines(capacity, launchable)],
+    launchable,
+  );
   for (const one of elastic) {
     const more = launches.get(one.group.name) ?? 0;
     if (more === 0) continue;
@@ -115,7 +126,7 @@ const WHY_UNPLACED: Readonly<Record<HomelessTasks['why'], string>> = {
 
 /** The machines that are still starting, and will have room too. Machines lost in the outage of a zone don't count. */
 function listStartingMachines(
-  { elastic, places }: Scene,
+  { elastic, places }: CapacitySnapshot,
   launchable: readonly LaunchableMachine[],
 ): readonly PackingMachine[] {
   return elastic.flatMap(({ group, size, staying }) => {
@@ -142,27 +153,30 @@ interface Spare {
 function findSpareMachines(
   cluster: ClusterWithQuorum,
   before: LoadsNoted,
-  { elastic, loads, places }: Scene,
+  { elastic, loads, places }: CapacitySnapshot,
   mustStay: (instanceId: string | undefined) => boolean,
 ): readonly Spare[] {
   return elastic.flatMap(({ group: { name }, size, range }): readonly Spare[] => {
-    const own = places.filter(({ group }) => group === name);
-    const missing = Math.max(0, size - own.length);
+    const groupPlaces = places.filter(({ group }) => group === name);
+    const missing = Math.max(0, size - groupPlaces.length);
     const others = places.filter(({ group }) => group !== name);
-    const fixed = new Set(own.filter(({ instanceId }) => mustStay(instanceId)).map(({ id }) => id));
-    const machines = addRunningTasks(cluster, loads, own).map((one) =>
-      fixed.has(one.id) ? { ...one, isFixed: true } : one,
+    const fixed = new Set(groupPlaces.filter(({ instanceId }) => mustStay(instanceId)).map(({ id }) => id));
+    const machines = addRunningTasks(cluster, loads, groupPlaces).map((machine) =>
+      fixed.has(machine.id) ? { ...machine, isFixed: true } : machine,
     );
     const ids = spareMachines(machines, others, size - range.min - missing);
     const count = Math.min(size - range.min, missing + ids.length);
-    const known = before.spare.find(({ group }) => group === name)?.since.slice(0, count) ?? [];
-    const since = [...known, ...Array.from({ length: count - known.length }, () => cluster.now)];
-    const instanceIds = ids.flatMap((id) => own.find((place) => place.id === id)?.instanceId ?? []);
+    const earlierTimes = before.spare.find(({ group }) => group === name)?.since.slice(0, count) ?? [];
+    const since = [...earlierTimes, ...Array.from({ length: count - earlierTimes.length }, () => cluster.now)];
+    const instanceIds = ids.flatMap((id) => groupPlaces.find((place) => place.id === id)?.instanceId ?? []);
     return count === 0 ? [] : [{ group: name, instanceIds, since }];
   });
 }
 
-/** Removes machines that no task has needed for a while. Groups take turns, because each counts on the others' room. */
+/**
+ * Lowers the size of an autoscaling group whose machines no task has needed for a while. Only one group shrinks in a
+ * plan, because each group counts on the free room of the others.
+ */
 function shrink(
   cluster: ClusterWithQuorum,
   draft: Draft,
@@ -170,25 +184,27 @@ function shrink(
   spare: readonly Spare[],
 ): void {
   for (const { group, instanceIds, since } of spare) {
-    const own = elastic.find((one) => one.group.name === group);
+    const elasticGroup = elastic.find((one) => one.group.name === group);
     const shrinkDelay = cluster.records.sizes?.get(group)?.patience ?? LIMITS.spare;
     const due = since.filter((spareSince) => cluster.now - spareSince >= shrinkDelay).length;
-    if (own === undefined || due === 0) continue;
-    const { size, staying } = own;
+    if (elasticGroup === undefined || due === 0) continue;
+    const { size, staying } = elasticGroup;
     const missing = size - staying.length;
-    // The group first gives up machines that have not launched, because no task needs them now.
+    // If the group has fewer machines than its recorded size, lower the size by those missing machines first, because
+    // no task needs them now and nothing has to be drained.
     if (missing > 0) {
-      recordSize(cluster, draft, own, size - Math.min(due, missing), 'its tasks no longer need more machines');
+      recordSize(cluster, draft, elasticGroup, size - Math.min(due, missing), 'its tasks no longer need more machines');
       return;
     }
     const leaving = instanceIds.slice(0, due);
-    const isCalm = draft.isIdle && !draft.isHeld('rollout') && own.group.pause === undefined && allVotersWork(cluster);
+    const isCalm =
+      draft.isIdle && !draft.isHeld('rollout') && elasticGroup.group.pause === undefined && allVotersWork(cluster);
     if (leaving.length === 0 || !isCalm || !surveyLocalData(cluster).isComplete) continue;
     // A machine stays while a job runs on it, because the run can't move to another machine.
     const busy = nodesWithRuns(cluster);
     if (leaving.some((id) => cluster.nodesOn(id).some((node) => busy.has(node.id)))) continue;
     const what = `the tasks of ${counted(leaving.length, 'machine')} fit on the others`;
-    recordSize(cluster, draft, own, size - leaving.length, what, leaving);
+    recordSize(cluster, draft, elasticGroup, size - leaving.length, what, leaving);
     return;
   }
 }

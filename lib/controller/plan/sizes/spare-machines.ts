@@ -3,7 +3,10 @@ import { type PackingMachine, packTasksBadly, type TaskLoad } from './packing.ts
 /** A machine that may leave, with the tasks that it runs. */
 export interface OccupiedMachine extends PackingMachine {
   readonly loads: readonly TaskLoad[];
-  /** True if one of its tasks must not be moved, or if its needs are unknown. */
+  /**
+   * True if the machine must stay, because one of its tasks must not be moved, or reserves no resources, so that it is
+   * unknown where the task would fit.
+   */
   readonly isFixed: boolean;
 }
 

@@ -16,8 +16,8 @@ export function planInitialisation(cluster: Cluster, draft: Draft): boolean {
   if (!hasSwarm(cluster.committed.spec)) return true;
   if (swarm.kind === 'notAsked') return false;
   if (swarm.kind === 'split') {
-    const found = `machines of this cluster are in different Swarms: ${swarm.clusterIds.join(', ')}`;
-    draft.hold('split', cluster.name, `${found}; decide which is right and have the others leave theirs`);
+    const problem = `machines of this cluster are in different Swarms: ${swarm.clusterIds.join(', ')}`;
+    draft.hold('split', cluster.name, `${problem}; decide which is right and have the others leave theirs`);
     return false;
   }
   if (swarm.kind === 'quorum' || swarm.kind === 'noQuorum') return recogniseSwarm(cluster, draft, swarm.clusterId);
@@ -34,15 +34,16 @@ export function planInitialisation(cluster: Cluster, draft: Draft): boolean {
 function recogniseSwarm(cluster: Cluster, draft: Draft, clusterId: string): boolean {
   const { genesis } = cluster.records;
   if (genesis?.clusterId !== undefined && genesis.clusterId !== clusterId) {
-    const found = `the managers are in Swarm ${clusterId}, but this cluster's Swarm is ${genesis.clusterId}`;
-    draft.hold('foreign-swarm', cluster.name, `${found}; undo the change that moved them`);
+    const problem = `the managers are in Swarm ${clusterId}, but this cluster's Swarm is ${genesis.clusterId}`;
+    draft.hold('foreign-swarm', cluster.name, `${problem}; undo the change that moved them`);
     return false;
   }
   if (cluster.swarm.kind !== 'quorum') return false;
   if (genesis?.clusterId !== undefined) return true;
   const seed = genesis?.seed ?? cluster.managers[0]?.logicalId ?? '';
   draft.act({ kind: 'recordGenesis', seed, clusterId, reason: `Swarm ${clusterId} exists` });
-  // Change no membership yet: until the Swarm's id is recorded, a silent member looks like a machine that never joined.
+  // Allow no joins or removals of nodes in this plan. Until the Swarm's id is recorded in DynamoDB, a member that
+  // doesn't answer looks like a machine that has never joined.
   return false;
 }
 
@@ -60,7 +61,7 @@ function planFirstSwarm(cluster: Cluster, draft: Draft): void {
     for (const manager of unproven) draft.wait(until('stateVolumeProvedBlank'), manager.logicalId);
     return;
   }
-  const undeclared = findUnprovenStrangers(cluster);
+  const undeclared = findUndeclaredManagersWithUnknownState(cluster);
   if (undeclared.length > 0) {
     for (const { id, state } of undeclared) {
       if (state === 'running' && cluster.answerOf(id) === undefined) draft.ask(id);
@@ -96,7 +97,7 @@ function planFirstSwarm(cluster: Cluster, draft: Draft): void {
 }
 
 /** Live machines of manager groups that belong to no declared manager and have not reported a blank volume. */
-function findUnprovenStrangers(cluster: Cluster): readonly InstanceSeen[] {
+function findUndeclaredManagersWithUnknownState(cluster: Cluster): readonly InstanceSeen[] {
   const accounted = new Set(cluster.managers.map(({ machine }) => machine?.instance.id));
   return cluster.instances.filter((instance) => {
     const group = ownEntry(cluster.committed.spec.groups, instance.group ?? '');

@@ -112,16 +112,16 @@ export function planWorkerJoins(
   // The managers share the work, because the agent of each runs only a few commands at once.
   const managers = view.agreeingManagers.map(({ instanceId }) => instanceId);
   for (let start = 0; start < instanceIds.length; start += LIMITS.command) {
-    const some = instanceIds.slice(start, start + LIMITS.command);
+    const batch = instanceIds.slice(start, start + LIMITS.command);
     const via = managers[(start / LIMITS.command) % managers.length] ?? view.via;
     draft.act({
       kind: 'join',
       role: 'worker',
-      instanceIds: some,
+      instanceIds: batch,
       managers: view.joinAddresses,
       via,
       clusterId: view.clusterId,
-      reason: `${some.length === 1 ? `${some[0]} has` : `${some.length} workers have`} booted outside the Swarm`,
+      reason: `${batch.length === 1 ? `${batch[0]} has` : `${batch.length} workers have`} booted outside the Swarm`,
     });
   }
 }
@@ -172,8 +172,9 @@ function mayReturn(cluster: ClusterWithQuorum, node: SwarmNode): boolean {
   const since = next?.launchedAt ?? instancesById.get(swarm.machines.get(node.id) ?? '')?.endedAt;
   if (since === undefined || now - since >= LIMITS.boot) return false;
   if (next !== undefined && cluster.nodesOn(next.id).length > 0) return false;
-  // A drained node was replaced on purpose, or would come back without tasks. So it stays only if the next machine is
-  // online already, because the removal could then hit the node just after its return.
+  // Keep the node only if it is active. A drained node belongs to a machine that was replaced on purpose, or would come
+  // back without taking tasks. It stays only if the new machine is online already, because a removal could then hit the
+  // node just after it has returned.
   const { agentsOnline } = observation;
   const isNextOnline = next !== undefined && agentsOnline.seen && agentsOnline.value.has(next.id);
   return node.availability === 'active' || isNextOnline;
@@ -202,9 +203,10 @@ export function whyNamelessDead(cluster: ClusterWithQuorum, node: SwarmNode): st
   if (node.state !== 'down' || !isMarkedAsOurs(node)) return undefined;
   const successor = cluster.swarm.nodes.find((other) => other.state === 'ready' && other.address === node.address);
   if (successor !== undefined) return `it is down, and node ${successor.id} now has its address`;
-  // During the outage of a zone, the address of a machine there may be unknown.
+  // True if a live machine has the node's IP address, or may have it. During the outage of a zone, EC2 may not report
+  // the IP addresses of the machines there.
   const mayBeThere = cluster.instances.some(
-    (one) => isLive(one) && (one.privateIp === undefined || one.privateIp === node.address),
+    (instance) => isLive(instance) && (instance.privateIp === undefined || instance.privateIp === node.address),
   );
   return mayBeThere ? undefined : 'it is down, and no machine of the cluster has its address';
 }

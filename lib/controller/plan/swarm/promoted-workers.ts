@@ -30,9 +30,10 @@ export function removeDeadVote(cluster: ClusterWithQuorum, draft: Draft): boolea
 }
 
 /**
- * True if the node claims a fixed IP address (logical ID) that no group declares. `planDeadNodes` reports such a
- * manager, and `removeFormerManagers` removes former managers. A worker can claim its own IP address that way, so nodes
- * with our node labels don't count: only managers can set those, and they label only our machines.
+ * True if the node claims a fixed IP address (logical ID) that no group declares. Such a manager isn't treated as a
+ * promoted worker: `planDeadNodes` reports it, or `removeFormerManagers` removes it.
+ * A node with the controller's node labels never counts, because a worker could make that claim about its own IP
+ * address. Only managers can set node labels, and they label only the cluster's machines.
  */
 function isAtUnknownLogicalId({ groups }: ClusterWithQuorum, node: SwarmNode): boolean {
   if (ownLogicalId(node) === undefined || node.labelled) return false;
@@ -67,19 +68,20 @@ export function demotePromotedWorkers(cluster: ClusterWithQuorum, draft: Draft):
   const isReplacing = managers.some(({ machine }) => machine !== undefined && isBeingReplaced(cluster, machine));
   const isBusy = isReplacing || draft.dueActions.some((action) => isDrastic(action) || needsLeader(action));
   for (const [index, { instance, node }] of promoted.entries()) {
-    const found = `a person promoted ${instance.id} to manager, but it is declared as a worker`;
+    const problem = `a person promoted ${instance.id} to manager, but it is declared as a worker`;
     if (index === 0 && unhealthy.length === 0 && failed.size === 0 && !isBusy) {
-      draft.act({ kind: 'demoteNode', nodeId: node.id, via: swarm.via, reason: found });
+      draft.act({ kind: 'demoteNode', nodeId: node.id, via: swarm.via, reason: problem });
     } else {
-      const reason = `${found}; it keeps its vote until every other manager is healthy and none is being changed`;
+      const reason = `${problem}; it keeps its vote until every other manager is healthy and none is being changed`;
       draft.hold('promoted-worker', instance.id, reason);
     }
   }
 }
 
 /**
- * Delays the removal of a promoted worker until `demotePromotedWorkers` has taken its vote. While it leads the
- * Swarm, no manager that the controller trusts counts the tasks that are left after its drain.
+ * True if the machine is a worker that a person has promoted to manager. Its removal then waits until
+ * `demotePromotedWorkers` has demoted it. Otherwise it could be the Swarm's leader, and no manager that the controller
+ * trusts would count the tasks that are left after its drain.
  */
 export function awaitsDemotion(cluster: ClusterWithQuorum, draft: Draft, { id }: InstanceSeen): boolean {
   if (!cluster.nodesOn(id).some(isManagerNode)) return false;

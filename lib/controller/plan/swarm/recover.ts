@@ -53,9 +53,12 @@ export function planRecovery(cluster: Cluster, draft: Draft, recovery: Recovery)
 
 /** A request to rebuild the Swarm from one surviving manager, once that manager has a machine. */
 interface Survival extends Recovery {
-  /** The machine of the surviving manager from which the Swarm is rebuilt. */
+  /** The EC2 instance of the surviving manager, from whose Raft state the Swarm is rebuilt. */
   readonly own: InstanceSeen;
-  /** The machines of the other managers that EC2 has not terminated yet. */
+  /**
+   * The other instances at the managers' IP addresses that aren't terminated yet. They must be gone before the new
+   * Swarm starts.
+   */
   readonly others: readonly InstanceSeen[];
 }
 
@@ -74,7 +77,8 @@ function holdForZoneOutage(cluster: Cluster, draft: Draft, { snapshots }: Recove
 }
 
 /**
- * Launches the survivor again if its machine has failed since the request, because its volume still holds the state.
+ * Makes sure that the manager from which the Swarm is rebuilt (the survivor) has a machine. If its machine has failed
+ * since the request, a new one is launched, because its EBS volume still holds the Raft state.
  * @returns `undefined` while the survivor has no machine that the recovery can use
  */
 function launchSurvivor(cluster: Cluster, draft: Draft, recovery: Recovery): Survival | undefined {
@@ -92,41 +96,58 @@ function launchSurvivor(cluster: Cluster, draft: Draft, recovery: Recovery): Sur
   for (const logicalId of [survivor, ...(needsRestoredPeers ? listRestoredPeers(recovery) : [])]) {
     fillLogicalId(cluster, draft, { group, logicalId });
   }
-  // Wait if `fillLogicalId` has just planned to terminate a machine that awaited an EBS volume from before the
-  // recovery.
+  // Don't go on if `fillLogicalId` has just planned to terminate a manager's machine. It does so if the machine waits
+  // for an EBS volume from before the recovery, so that machine is of no use.
   if (draft.actions.some(({ kind }) => kind === 'terminate')) return undefined;
 
   const machines = cluster.instances.filter(
     ({ state, logicalId = '' }) => state !== 'terminated' && cluster.managerIds.all.has(logicalId),
   );
-  const own = machines.find((machine) => machine.logicalId === survivor && isLive(machine));
-  if (own === undefined) {
+  const survivorInstance = machines.find((machine) => machine.logicalId === survivor && isLive(machine));
+  if (survivorInstance === undefined) {
     draft.hold('recovery', survivor, `${survivor} has no running machine; wait until it has${alternative}`);
     return undefined;
   }
-  return { ...recovery, own, others: machines.filter(({ id }) => id !== own.id) };
+  return { ...recovery, own: survivorInstance, others: machines.filter(({ id }) => id !== survivorInstance.id) };
 }
 
-/** The advice to choose another survivor. That is possible only until the recovery gives up the other managers. */
+/**
+ * Returns the end of a message, which tells people that they can rebuild the Swarm from another manager. It is empty
+ * once the recovery has begun, because the other managers are then given up.
+ */
 function describeAlternative({ begunAt }: Recovery): string {
   return begunAt === undefined ? ', or run "everswarm rescue recover" again to choose another manager' : '';
 }
 
-/** The managers that were restored together with the survivor. They form a majority, so they need no new Swarm. */
+/**
+ * Lists the IP addresses of the other managers that are restored from snapshots together with the surviving manager.
+ * Together they form a majority, so they can elect a leader without a new Swarm being forced.
+ */
 function listRestoredPeers({ snapshots = {}, survivor }: Recovery): readonly string[] {
   return Object.keys(snapshots).filter((logicalId) => logicalId !== survivor);
 }
 
-/** Until this time, the managers get the chance to elect a leader by themselves. */
+/**
+ * Returns the time until which the controller waits for the managers to elect a leader by themselves, before it forces
+ * a new Swarm.
+ */
 function findLeaderDeadline({ now }: Cluster, recovery: Recovery): Timestamp {
   const hasRestoredPeers = listRestoredPeers(recovery).length > 0;
   return hasRestoredPeers ? (recovery.begunAt ?? now) + LIMITS.restore : recovery.requestedAt + LIMITS.recovery;
 }
 
-/** Asks all managers. @returns true if their answers name no other Swarm than the one that the operator confirmed */
-function confirmSwarmOfManagers(cluster: Cluster, draft: Draft, { own, others, clusterId, by }: Survival): boolean {
+/**
+ * Asks all managers which Swarm they are in, and reports a problem if that isn't the Swarm whose recovery the operator
+ * has confirmed.
+ * @returns true if they have been asked, and none names another Swarm
+ */
+function confirmSwarmOfManagers(
+  cluster: Cluster,
+  draft: Draft,
+  { own: survivorInstance, others, clusterId, by }: Survival,
+): boolean {
   const { swarm } = cluster;
-  for (const { id, state } of [own, ...others]) {
+  for (const { id, state } of [survivorInstance, ...others]) {
     if (state === 'running' && cluster.answerOf(id) === undefined) draft.ask(id);
   }
   if (swarm.kind === 'notAsked') return false;
@@ -135,36 +156,43 @@ function confirmSwarmOfManagers(cluster: Cluster, draft: Draft, { own, others, c
   }
   const isOtherSwarm = swarm.kind === 'noQuorum' && swarm.clusterId !== clusterId && clusterId !== ANY_SWARM;
   if (swarm.kind !== 'split' && !isOtherSwarm) return true;
-  const found = swarm.kind === 'split' ? swarm.clusterIds.join(', ') : swarm.clusterId;
-  const reason = `${by} confirmed Swarm ${clusterId}, but the managers are in ${found}`;
+  const reportedSwarms = swarm.kind === 'split' ? swarm.clusterIds.join(', ') : swarm.clusterId;
+  const reason = `${by} confirmed Swarm ${clusterId}, but the managers are in ${reportedSwarms}`;
   draft.hold('recovery', cluster.name, `${reason}; the recovery can't start`);
   return false;
 }
 
 /**
- * @returns true if the surviving manager reports Raft state. Otherwise the plan now repairs it, or reports the problem
+ * Checks that the manager from which the Swarm will be rebuilt has Raft state. If it reports none, this plans the
+ * manager's repair, or reports the problem.
+ * @returns true if the manager reports Raft state
  */
 function confirmStateOfSurvivor(cluster: Cluster, draft: Draft, survival: Survival): boolean {
-  const { own, survivor } = survival;
-  const answer = cluster.answerOf(own.id);
+  const { own: survivorInstance, survivor } = survival;
+  const answer = cluster.answerOf(survivorInstance.id);
   const hasAnswered = answer?.kind === 'answered';
   if (hasAnswered && answer.probe.raftState === 'present') return true;
 
   const manager = cluster.allManagers.find(({ logicalId }) => logicalId === survivor);
   const health = manager?.health.kind;
-  // The state may only be out of sight, because the survivor's boot has failed or its volume is not mounted.
+  // A repair may bring the surviving manager's Raft state back, because the state may only be out of sight: its boot
+  // may be unfinished or have failed, or its EBS volume may not be mounted.
   const mayRepairHelp = health === 'starting' || (health === 'broken' && hasAnswered);
   if (manager !== undefined && mayRepairHelp) {
     planManagerRepair(cluster, draft, manager);
     return false;
   }
-  const found = hasAnswered ? 'holds no Raft state' : 'does not answer';
-  const reason = `${own.id} ${found}, so the recovery can't start; if it hangs, terminate it`;
+  const problem = hasAnswered ? 'holds no Raft state' : 'does not answer';
+  const reason = `${survivorInstance.id} ${problem}, so the recovery can't start; if it hangs, terminate it`;
   draft.hold('recovery', survivor, `${reason}${describeAlternative(survival)}`);
   return false;
 }
 
-/** @returns true while the managers may still elect a leader, which would make the recovery needless */
+/**
+ * Delays the recovery while the managers may still elect a leader by themselves, which would make a new Swarm
+ * unnecessary.
+ * @returns true while the recovery must wait
+ */
 function waitForLeader(cluster: Cluster, draft: Draft, recovery: Recovery): boolean {
   const { survivor } = recovery;
   const deadline = findLeaderDeadline(cluster, recovery);
@@ -174,7 +202,10 @@ function waitForLeader(cluster: Cluster, draft: Draft, recovery: Recovery): bool
   return true;
 }
 
-/** True if the manager has lost its state, for example by a demotion. Then only another restored manager can lead. */
+/**
+ * True if the manager at this IP address reports that it has no Raft state, for example after a demotion. If that is
+ * the surviving manager, only one of the other restored managers can become the leader.
+ */
 function isBlank(cluster: Cluster, logicalId: string): boolean {
   const machine = machineAt(cluster, logicalId);
   const answer = machine && cluster.answerOf(machine.id);
@@ -198,8 +229,15 @@ function planClosure(cluster: Cluster, draft: Draft, { survivor, snapshots }: Re
   draft.act({ kind: 'closeRecovery', reason });
 }
 
-/** Terminates the other managers, gives up their volumes, and then starts the new Swarm on the survivor. */
-function planNewSwarm(cluster: Cluster, draft: Draft, { survivor, clusterId, by, own, others }: Survival): void {
+/**
+ * Plans the last steps of a recovery, one for each plan: terminate the other managers' machines, tag their EBS volumes
+ * as stale, and force a new Swarm from the surviving manager's Raft state.
+ */
+function planNewSwarm(
+  cluster: Cluster,
+  draft: Draft,
+  { survivor, clusterId, by, own: survivorInstance, others }: Survival,
+): void {
   const what = clusterId === ANY_SWARM ? 'the Swarm' : `Swarm ${clusterId}`;
   const reason = `${by} ordered the recovery of ${what} from ${survivor}`;
   const notEnding = others.filter(({ state }) => state !== 'shutting-down').map(({ id }) => id);
@@ -226,9 +264,9 @@ function planNewSwarm(cluster: Cluster, draft: Draft, { survivor, clusterId, by,
     draft.act({ kind: 'recordMissingVolume', missing, reason });
   }
   if (untagged.length + lost.length > 0) return;
-  draft.act({ kind: 'forceNewCluster', instanceId: own.id, logicalId: survivor, clusterId, reason });
+  draft.act({ kind: 'forceNewCluster', instanceId: survivorInstance.id, logicalId: survivor, clusterId, reason });
 }
 
 function hasVolume({ volumes }: Cluster, logicalId: string): boolean {
-  return volumes.some((one) => one.logicalId === logicalId && isVolumePresent(one));
+  return volumes.some((volume) => volume.logicalId === logicalId && isVolumePresent(volume));
 }

@@ -23,16 +23,20 @@ import { holdUnbuildable } from '../rollout/outcome.ts';
 export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recovery: Recovery): boolean {
   const { snapshots = {}, by, begunAt } = recovery;
   const wanted = Object.entries(snapshots);
-  const restored = wanted.flatMap(([logicalId, snapshotId]) => restoredVolume(cluster, logicalId, snapshotId) ?? []);
+  const restored = wanted.flatMap(
+    ([logicalId, snapshotId]) => findRestoredVolume(cluster, logicalId, snapshotId) ?? [],
+  );
   const restoredIds = new Set(restored.map(({ id }) => id));
   if (discardUnusedStateVolumes(cluster, draft, restoredIds)) return false;
   if (begunAt === undefined) {
     prepareRestore(cluster, draft, recovery, restored);
     return false;
   }
-  // If somebody has deleted a volume made from the backup, it is created again while the Swarm has no leader, because
-  // the backup is then still the newest state.
-  const lost = wanted.filter(([logicalId, snapshotId]) => volumesFrom(cluster, logicalId, snapshotId).length === 0);
+  // Find the EBS volumes that were created from the snapshots, but that somebody has deleted since. They are created
+  // again as long as the Swarm has no leader, because the snapshots are then still its newest state.
+  const lost = wanted.filter(
+    ([logicalId, snapshotId]) => listVolumesFromSnapshot(cluster, logicalId, snapshotId).length === 0,
+  );
   if (lost.length > 0 && isWithoutLeader(cluster)) {
     for (const [logicalId, snapshotId] of lost) planNewVolume(cluster, draft, { logicalId, snapshotId, recovery });
     return false;
@@ -48,7 +52,10 @@ export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recover
   return false;
 }
 
-/** Creates the new volumes, and begins the restore once all of them are available. Nothing is given up before that. */
+/**
+ * Creates the managers' new EBS volumes from the snapshots. Only once all of them are available does it record that the
+ * restore begins, so that no existing machine or volume is given up before then.
+ */
 function prepareRestore(cluster: Cluster, draft: Draft, recovery: Recovery, restored: readonly EbsVolumeSeen[]): void {
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   if (group !== undefined && !hasSuccessor(cluster, group)) {
@@ -64,19 +71,32 @@ function prepareRestore(cluster: Cluster, draft: Draft, recovery: Recovery, rest
 }
 
 function isWithoutLeader({ swarm, instances, managerIds }: Cluster): boolean {
-  return swarm.kind === 'noQuorum' || !instances.some((one) => isLive(one) && managerIds.all.has(one.logicalId ?? ''));
+  return (
+    swarm.kind === 'noQuorum' ||
+    !instances.some((candidate) => isLive(candidate) && managerIds.all.has(candidate.logicalId ?? ''))
+  );
 }
 
 /** The volumes that were made from the snapshot for this manager. */
-function volumesFrom({ volumes }: Cluster, logicalId: string, snapshotId: string): readonly EbsVolumeSeen[] {
-  return volumes.filter((one) => isVolumePresent(one) && one.logicalId === logicalId && one.snapshotId === snapshotId);
+function listVolumesFromSnapshot(
+  { volumes }: Cluster,
+  logicalId: string,
+  snapshotId: string,
+): readonly EbsVolumeSeen[] {
+  return volumes.filter(
+    (candidate) =>
+      isVolumePresent(candidate) && candidate.logicalId === logicalId && candidate.snapshotId === snapshotId,
+  );
 }
 
-function restoredVolume(cluster: Cluster, logicalId: string, snapshotId: string): EbsVolumeSeen | undefined {
-  return volumesFrom(cluster, logicalId, snapshotId).find(({ mark }) => mark === 'restoring');
+function findRestoredVolume(cluster: Cluster, logicalId: string, snapshotId: string): EbsVolumeSeen | undefined {
+  return listVolumesFromSnapshot(cluster, logicalId, snapshotId).find(({ mark }) => mark === 'restoring');
 }
 
-/** @returns true if no machine of a manager exists, and all former volumes are tagged */
+/**
+ * Terminates the machines of all managers for a restore, and then tags their previous EBS volumes as stale.
+ * @returns true once no manager has a machine, and all previous volumes are tagged
+ */
 function planEndOfManagers(
   cluster: Cluster,
   draft: Draft,
@@ -113,14 +133,14 @@ interface WantedVolume {
 
 function planNewVolume(cluster: Cluster, draft: Draft, { logicalId, snapshotId, recovery }: WantedVolume): void {
   const { by, requestedAt } = recovery;
-  const volume = restoredVolume(cluster, logicalId, snapshotId);
+  const volume = findRestoredVolume(cluster, logicalId, snapshotId);
   if (volume?.state === 'available') return;
   if (volume?.state === 'creating') {
     draft.wait(until('stateVolumeRestored', volume.id, snapshotId), logicalId);
     draft.hurry();
     return;
   }
-  const place = cluster.observation.interfaces.find((one) => one.logicalId === logicalId);
+  const place = cluster.observation.interfaces.find((candidate) => candidate.logicalId === logicalId);
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   if (place === undefined || group === undefined || !cluster.managerIds.declared.has(logicalId)) {
     const remedy = 'declare it, or run "everswarm rescue restore --undo"';
@@ -148,7 +168,9 @@ export function discardUnusedStateVolumes(
   draft: Draft,
   used: ReadonlySet<string> = new Set(),
 ): boolean {
-  const unused = volumes.filter((one) => one.mark === 'restoring' && isVolumePresent(one) && !used.has(one.id));
+  const unused = volumes.filter(
+    (candidate) => candidate.mark === 'restoring' && isVolumePresent(candidate) && !used.has(candidate.id),
+  );
   const tagged = unused.flatMap(({ id, logicalId }) => (logicalId === undefined ? [] : [{ id, logicalId }]));
   for (const { id, logicalId } of tagged) {
     draft.act({ kind: 'markVolume', volumeId: id, logicalId, mark: 'stale', reason: `no restore needs ${id}` });

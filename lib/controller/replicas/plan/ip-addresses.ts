@@ -11,7 +11,9 @@ export class IpAddresses {
    */
   take(networks: readonly NetworkUse[], wanted: number): { readonly tasks: number; readonly full: string | undefined } {
     const added = (id: string): number => this.#added.get(id) ?? 0;
-    const fitting = networks.map((one) => countFittingTasks({ ...one, tasks: one.tasks + added(one.id) }, wanted));
+    const fitting = networks.map((network) =>
+      countFittingTasks({ ...network, tasks: network.tasks + added(network.id) }, wanted),
+    );
     const tasks = Math.min(wanted, ...fitting);
     for (const { id } of networks) this.#added.set(id, added(id) + tasks);
     return { tasks, full: tasks < wanted ? networks[fitting.indexOf(tasks)]?.name : undefined };

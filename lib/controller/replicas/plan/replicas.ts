@@ -23,7 +23,10 @@ interface ReplicaPlan {
 
 /** No scaling this soon after an update, as `everswarm deploy` still checks it and the figures mix two versions. */
 const SETTLING_TIME = MINUTE;
-/** A new CPU figure alone is stored only if it differs by this many points, and the stored figure is this old. */
+/**
+ * If only a service's CPU use has changed, its entry in DynamoDB is written again only if the use differs by this many
+ * percentage points, and the entry is at least this old.
+ */
 const SIGNIFICANT_CHANGE = { points: 5, after: 15 * MINUTE };
 
 /**
@@ -31,23 +34,23 @@ const SIGNIFICANT_CHANGE = { points: 5, after: 15 * MINUTE };
  * Safety 27: the number stays in the service's range, and never changes during an update.
  */
 export function planReplicas(before: ScalingRecord | undefined, readings: ReplicaReadings): ReplicaPlan {
-  const known = new Map(before?.services.map((one) => [one.id, one]));
+  const previousById = new Map(before?.services.map((previous) => [previous.id, previous]));
   const { list, now } = readings;
   const addresses = new IpAddresses();
   const planned = list.services.flatMap((service) => {
-    const old = known.get(service.id);
+    const old = previousById.get(service.id);
     const { id, name, replicas, version } = service;
     const settled = old?.asked?.to === replicas ? afterScaling(old) : old;
     // If somebody else has changed the number of replicas, forget the history, so that it isn't lowered for five
     // minutes.
-    const decision = decide(service, settled?.replicas === replicas ? settled : undefined, readings);
+    const decision = decideReplicas(service, settled?.replicas === replicas ? settled : undefined, readings);
     if (decision === undefined) return [];
-    const { to, ...verdict } = withAddresses(decision, service, addresses);
-    const { used, wish } = verdict;
-    const asked = to === undefined ? undefined : wish && { at: now, from: replicas, to, used, target: wish.target };
+    const { to, ...verdict } = limitToFreeAddresses(decision, service, addresses);
+    const { used, wish: policy } = verdict;
+    const asked = to === undefined ? undefined : policy && { at: now, from: replicas, to, used, target: policy.target };
     const entry: ScaledService = { id, name, at: now, replicas, ...verdict, asked, last: settled?.last };
     const orders = to === undefined ? [] : [{ id, version, replicas: to }];
-    return [{ entry: old === undefined || isNews(old, entry) ? entry : old, orders }];
+    return [{ entry: old === undefined || isWorthStoring(old, entry) ? entry : old, orders }];
   });
   return {
     services: planned.map(({ entry }) => entry).sort((a, b) => compareText(a.name, b.name)),
@@ -63,7 +66,7 @@ export function afterScaling({ asked, ...entry }: ScaledService): ScaledService 
 /** The instance ids of the machines whose tasks' CPU use is needed to decide about scaling. */
 export function machinesToAsk(list: ReplicaList, machines: ReplicaReadings['machines']): readonly string[] {
   const tasks = list.services.flatMap((service) => {
-    const isScaled = readReplicaLabels(service)?.wish !== undefined && findHold(service) === undefined;
+    const isScaled = readReplicaLabels(service)?.wish !== undefined && findReasonNotToScale(service) === undefined;
     return isScaled ? service.tasks.filter(isWarm) : [];
   });
   return [...new Set(tasks.flatMap(({ nodeId = '' }) => machines.get(nodeId) ?? []))].sort(compareText);
@@ -76,38 +79,43 @@ interface Decision extends Pick<ScaledService, 'wish' | 'used' | 'why' | 'quiet'
 
 const SCALING: ReplicaReason = { kind: 'scaling' };
 
-function decide(
+function decideReplicas(
   service: FollowingService,
   old: ScaledService | undefined,
   readings: ReplicaReadings,
 ): Decision | undefined {
   const labels = readReplicaLabels(service);
   if (labels === undefined) return undefined;
-  const { wish, problems } = labels;
-  if (wish === undefined) return { why: { kind: 'refused', problem: describeReplicaProblem(problems[0]) } };
-  const hold = findHold(service);
-  if (hold !== undefined) return { wish, why: hold };
+  const { wish: policy, problems } = labels;
+  if (policy === undefined) return { why: { kind: 'refused', problem: describeReplicaProblem(problems[0]) } };
+  const hold = findReasonNotToScale(service);
+  if (hold !== undefined) return { wish: policy, why: hold };
   const { replicas } = service;
-  if (clampToRange(wish, replicas) !== replicas) return { wish, why: SCALING, to: clampToRange(wish, replicas) };
+  if (clampToRange(policy, replicas) !== replicas)
+    return { wish: policy, why: SCALING, to: clampToRange(policy, replicas) };
 
   const figures = collectTaskFigures(service, readings);
-  const seen = { wish, used: usedPercent(wish, figures) };
-  const needed = wantedReplicas(replicas, wish, figures);
-  const wanted = clampToRange(wish, Math.min(needed, largestStep(replicas)));
+  const seen = { wish: policy, used: usedPercent(policy, figures) };
+  const needed = wantedReplicas(replicas, policy, figures);
+  const wanted = clampToRange(policy, Math.min(needed, largestStep(replicas)));
   if (wanted > replicas && figures.unplaced === 0) return { ...seen, why: SCALING, to: wanted };
   if (wanted >= replicas) return { ...seen, why: explainNoChange(needed - replicas, figures) };
 
   const { now } = readings;
-  const earlier = isSame(old?.wish, wish) ? old?.quiet : undefined;
-  const quiet = quietAfter(earlier, { at: now, wanted, covered: figures.covered }, replicas);
-  const to = highestOf(quiet);
+  const earlier = isSame(old?.wish, policy) ? old?.quiet : undefined;
+  const quiet = extendQuietPeriod(earlier, { at: now, wanted, covered: figures.covered }, replicas);
+  const to = findHighestNeed(quiet);
   const shrinksAt = quiet.since + QUIET_FOR;
   if (now >= shrinksAt) return { ...seen, quiet, why: SCALING, to };
   return { ...seen, quiet, why: { kind: 'quiet', to, shrinksAt } };
 }
 
 /** Limits a service's growth, so that its networks keep their reserve of free IP addresses. */
-function withAddresses(decision: Decision, { replicas, networks }: FollowingService, addresses: IpAddresses): Decision {
+function limitToFreeAddresses(
+  decision: Decision,
+  { replicas, networks }: FollowingService,
+  addresses: IpAddresses,
+): Decision {
   const { to = replicas, ...verdict } = decision;
   if (to <= replicas) return decision;
   const { tasks, full } = addresses.take(networks, to - replicas);
@@ -120,7 +128,11 @@ function withAddresses(decision: Decision, { replicas, networks }: FollowingServ
  * Finds a reason not to scale a service now. Updates are such a reason, because any write to a service ends its update
  * or resumes a paused one, and overwrites the service's definition that Swarm would roll back to.
  */
-function findHold({ replicas, update, deployedFor = Infinity }: FollowingService): ReplicaReason | undefined {
+function findReasonNotToScale({
+  replicas,
+  update,
+  deployedFor = Infinity,
+}: FollowingService): ReplicaReason | undefined {
   if (replicas === 0) return { kind: 'off' };
   if (update === 'updating' || update === 'rollback_started') return { kind: 'updating' };
   if (update === 'paused' || update === 'rollback_paused') return { kind: 'paused' };
@@ -143,7 +155,7 @@ function explainNoChange(
   return { kind: lacking < 0 ? 'least' : 'steady' };
 }
 
-function isNews(old: ScaledService, entry: ScaledService): boolean {
+function isWorthStoring(old: ScaledService, entry: ScaledService): boolean {
   const facts = ({ at, used, ...others }: ScaledService) => others;
   if (!isSame(facts(old), facts(entry))) return true;
   return (
@@ -153,8 +165,8 @@ function isNews(old: ScaledService, entry: ScaledService): boolean {
 }
 
 /** Compares two objects regardless of the order of their fields, because DynamoDB returns fields in any order. */
-function isSame(one: object | undefined, other: object): boolean {
-  return canonicalJson(one) === canonicalJson(other);
+function isSame(first: object | undefined, other: object): boolean {
+  return canonicalJson(first) === canonicalJson(other);
 }
 
 /** A service shrinks only after it has needed fewer replicas for this long, and to the highest need of that period. */
@@ -164,7 +176,7 @@ const MAX_TIME_BETWEEN_READINGS = 150 * SECOND;
 /** An SSM command takes up to this long to reach a machine. */
 const MAX_DELIVERY_TIME = 20 * SECOND;
 
-interface Reading {
+interface CpuMeasurement {
   readonly at: Timestamp;
   readonly wanted: number;
   /** The length of the period before `at` over which the CPU use was measured. */
@@ -175,17 +187,21 @@ interface Reading {
  * Adds a CPU measurement that needs fewer than `replicas` to the period of low load, after which a service shrinks.
  * After a gap between measurements the period begins again, because the load may have been high in the gap.
  */
-function quietAfter(before: QuietPeriod | undefined, { at, wanted, covered }: Reading, replicas: number): QuietPeriod {
+function extendQuietPeriod(
+  before: QuietPeriod | undefined,
+  { at, wanted, covered }: CpuMeasurement,
+  replicas: number,
+): QuietPeriod {
   const between = at - (before?.results.at(-1)?.at ?? -Infinity);
   const hasGap = between < 0 || between > Math.min(MAX_TIME_BETWEEN_READINGS, covered + MAX_DELIVERY_TIME);
   if (before === undefined || hasGap) return { since: at, results: [{ at, wanted }] };
   // After the service has shrunk, earlier measurements that needed the new number of replicas no longer count as low
   // load.
-  const lastHigh = before.results.findLastIndex((one) => one.wanted >= replicas);
-  const recent = before.results.slice(lastHigh + 1).filter((one) => at - one.at < QUIET_FOR);
+  const lastHigh = before.results.findLastIndex((result) => result.wanted >= replicas);
+  const recent = before.results.slice(lastHigh + 1).filter((result) => at - result.at < QUIET_FOR);
   return { since: before.results[lastHigh]?.at ?? before.since, results: [...recent, { at, wanted }] };
 }
 
-function highestOf({ results }: QuietPeriod): number {
+function findHighestNeed({ results }: QuietPeriod): number {
   return Math.max(...results.map(({ wanted }) => wanted));
 }

@@ -6,26 +6,29 @@ import type { TaskFigures } from './readings.ts';
  * Source: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details
  * Why it differs: docs/decisions/0026-replicas-follow-cpu-by-kubernetes-rule.md
  */
-export function wantedReplicas(replicas: number, wish: ReplicaWish, figures: TaskFigures): number {
+export function wantedReplicas(replicas: number, policy: ReplicaWish, figures: TaskFigures): number {
   const { measured, silent, unplaced } = figures;
   if (measured.length === 0) return replicas;
   // Divide only once, at the end, so that a use exactly at the target is never rounded up.
-  const tasksFor = (cpus: number, among = 1) => (100 * cpus) / (among * wish.reserved * wish.target);
+  const tasksFor = (cpus: number, among = 1) => (100 * cpus) / (among * policy.reserved * policy.target);
 
   // For the decision to grow, tasks without a measurement count as idle.
   const proven = tasksFor(figures.load);
   if (100 * proven > replicas * (100 + TOLERANCE_PERCENT)) return Math.ceil(proven);
   if (silent > 0) return replicas;
 
-  // Before shrinking, no single machine's CPU figures are trusted: the need is also computed with its tasks, like
-  // starting tasks, counted as busy as the other tasks.
+  // The number of tasks that have a machine. Before the service shrinks, no single machine's CPU figures are trusted:
+  // the need is computed again without each machine in turn, assuming that its tasks, and tasks that are still
+  // starting, are as busy as the others. The highest need counts.
   const placed = Math.max(measured.length, replicas - unplaced);
-  const witnesses = [...new Set(measured.map(({ machine }) => machine))]
+  const tasksWithoutEachMachine = [...new Set(measured.map(({ machine }) => machine))]
     .map((doubted) => measured.filter(({ machine }) => machine !== doubted))
     .filter((others) => others.length > 0);
   // Don't shrink on one machine's figures while other tasks are unmeasured, because those may be on busier machines.
-  if (witnesses.length === 0 && placed > measured.length) return replicas;
-  const likely = Math.max(...[measured, ...witnesses].map((tasks) => tasksFor(sumOf(tasks) * placed, tasks.length)));
+  if (tasksWithoutEachMachine.length === 0 && placed > measured.length) return replicas;
+  const likely = Math.max(
+    ...[measured, ...tasksWithoutEachMachine].map((tasks) => tasksFor(sumCpus(tasks) * placed, tasks.length)),
+  );
   return 100 * likely < replicas * (100 - TOLERANCE_PERCENT) ? Math.ceil(likely) : replicas;
 }
 
@@ -36,9 +39,9 @@ export function largestStep(replicas: number): number {
 
 /** The tasks' mean CPU use in percent of their reservation, or `undefined` if no task was measured. */
 export function usedPercent({ reserved }: ReplicaWish, { measured }: TaskFigures): number | undefined {
-  return measured.length === 0 ? undefined : Math.round((100 * sumOf(measured)) / (measured.length * reserved));
+  return measured.length === 0 ? undefined : Math.round((100 * sumCpus(measured)) / (measured.length * reserved));
 }
 
-function sumOf(tasks: TaskFigures['measured']): number {
+function sumCpus(tasks: TaskFigures['measured']): number {
   return tasks.reduce((sum, { cpus }) => sum + cpus, 0);
 }
