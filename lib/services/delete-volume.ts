@@ -25,7 +25,10 @@ export interface VolumeDeleteOptions {
 }
 
 export type VolumeDeleteOutcome =
-  /** `needless`: nothing was left to delete. */
+  /**
+   * The command has deleted nothing because nothing was left to delete (`needless`), or it has stopped waiting for the
+   * controller or for a snapshot before the deletion was complete.
+   */
   | { readonly end: 'needless' | Exclude<OrdersEnd, 'done'> }
   | { readonly end: 'done'; readonly deletion: VolumeDeletion; readonly lastSnapshots: readonly string[] };
 
@@ -48,20 +51,20 @@ export async function deleteVolume(
   if (pause !== undefined && (deletion.needsRelease || deletion.isLost)) tell(`note: ${pauseWarning(pause)}`);
   await checkDeletionRights(operator, deletion);
   await confirmPlan(tools.person, deletion);
-  // The user may have taken long to confirm, so plan the deletion again, and refuse it if the volume has changed
-  // meanwhile.
-  if (!isAgreed) refuseChanged(deletion, (await plan()).deletion);
-  return carryOut(tools, operator, { deletion, timeout });
+  // The user may have taken a long time to answer the question. So the deletion is planned a second time, and refused
+  // if the volume's disks or state differ from the plan that the user has seen.
+  if (!isAgreed) refuseChangedVolume(deletion, (await plan()).deletion);
+  return carryOutDeletion(tools, operator, { deletion, timeout });
 }
 
-function refuseChanged(shown: VolumeDeletion, now: VolumeDeletion | undefined): void {
-  const essentialsOf = ({ needsRelease, isLost, isAwaited, disks }: VolumeDeletion) => [
+function refuseChangedVolume(shown: VolumeDeletion, current: VolumeDeletion | undefined): void {
+  const pickEssentials = ({ needsRelease, isLost, isAwaited, disks }: VolumeDeletion) => [
     needsRelease,
     isLost,
     isAwaited,
     disks.map(({ id }) => id),
   ];
-  if (now !== undefined && isDeepStrictEqual(essentialsOf(shown), essentialsOf(now))) return;
+  if (current !== undefined && isDeepStrictEqual(pickEssentials(shown), pickEssentials(current))) return;
   throw new OperateError(
     'UnfitDisk',
     `${shown.volume} has changed meanwhile. Nothing was deleted`,
@@ -69,7 +72,7 @@ function refuseChanged(shown: VolumeDeletion, now: VolumeDeletion | undefined): 
   );
 }
 
-async function carryOut(
+async function carryOutDeletion(
   tools: CommandTools,
   operator: Operator,
   { deletion, timeout }: { readonly deletion: VolumeDeletion; readonly timeout: Milliseconds },
@@ -83,8 +86,9 @@ async function carryOut(
     return { end };
   };
   const release = async () => {
-    const open = openOrder((await loadSpecAndRecords(operator)).records, volume);
-    const orders = open?.what === 'release' ? [open] : await giveDiskOrders(operator, [{ what: 'release', volume }]);
+    const pendingOrder = openOrder((await loadSpecAndRecords(operator)).records, volume);
+    const orders =
+      pendingOrder?.what === 'release' ? [pendingOrder] : await giveDiskOrders(operator, [{ what: 'release', volume }]);
     return followOrders(tools, operator, { orders, timeout: deadline - clock.monotonic() });
   };
   if (deletion.needsRelease) {
@@ -93,8 +97,8 @@ async function carryOut(
   }
   const lastSnapshots = await deleteDisks(operator, deletion, watcher);
   if (lastSnapshots === undefined) return endUnfinished(watcher.signal.aborted ? 'interrupted' : 'timeout');
-  // If the volume's disk is lost, the controller is told to give up (release) the volume only at the end, because it
-  // refuses that as long as a disk or a backup has the volume's name.
+  // If the volume's disk is lost, the request that makes the controller forget the volume (`release`) comes last. The
+  // controller refuses that request as long as a disk or a backup still has the volume's name.
   if (deletion.isLost) {
     const { end } = await release();
     if (end !== 'done') return { end };

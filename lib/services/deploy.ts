@@ -29,10 +29,11 @@ import { judgeRelease } from './verdict/judge-stack.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 
 /**
- * Deploys Compose files as a stack. No service changes before `carryOut`.
+ * The command `everswarm deploy`: builds and plans the Compose files, asks the person, and deploys them as a stack.
+ * Only the last step, `carryOut`, changes any service.
  * @returns the outcome, even if the stack doesn't run afterwards
- * @throws SpecError with all mistakes of the files; OperateError if the command stops before there is a stack to judge;
- * SessionError, AWS's errors
+ * @throws SpecError with all mistakes of the files; OperateError if the command stops before it can check whether the
+ * stack runs; SessionError, AWS's errors
  */
 export async function deploy(tools: DeployTools, options: DeployOptions): Promise<DeployOutcome> {
   const writes = new WriteLog();

@@ -37,7 +37,10 @@ export interface KeepOptions extends Omit<KeepRequest, 'volume'>, OrderWaiting {
 }
 
 export interface KeepOutcome {
-  /** `needless`: nothing was left to do. `ordered`: the command has not waited for the controller. */
+  /**
+   * How the command has ended. `needless`: nothing was left to do. `ordered`: it has stored its requests for the
+   * controller, but has not waited for them. The other values say how that wait has ended.
+   */
   readonly end: 'needless' | 'ordered' | OrdersEnd;
   /** The fixed IP address (logical ID) of the machine that the disks are attached to. */
   readonly home: string;
@@ -47,7 +50,7 @@ export interface KeepOutcome {
   readonly milliseconds: Milliseconds;
 }
 
-interface Keeper extends CommandTools {
+interface KeepTools extends CommandTools {
   readonly operator: Operator;
 }
 
@@ -66,14 +69,14 @@ export async function keepVolume(tools: CommandTools, options: KeepOptions): Pro
   const { operator } = await tools.connect();
   const keeper = { ...tools, operator };
   const { plan, orders, began } = await withSession(operator, (session) => askAndBegin(keeper, session, options));
-  const kept = { home: plan.home.logicalId, services: plan.users.map(({ name }) => name), orders };
-  if (began === undefined) return { ...kept, end: 'needless', milliseconds: 0 };
+  const outcome = { home: plan.home.logicalId, services: plan.users.map(({ name }) => name), orders };
+  if (began === undefined) return { ...outcome, end: 'needless', milliseconds: 0 };
   const end = await awaitDisks(keeper, orders, options);
-  if (end === 'done' && options.waits) await awaitServices(keeper, kept.services, began + options.timeout);
-  return { ...kept, end, milliseconds: tools.clock.monotonic() - began };
+  if (end === 'done' && options.waits) await awaitServices(keeper, outcome.services, began + options.timeout);
+  return { ...outcome, end, milliseconds: tools.clock.monotonic() - began };
 }
 
-async function askAndBegin(keeper: Keeper, session: ManagerSession, options: KeepOptions): Promise<BegunKeep> {
+async function askAndBegin(keeper: KeepTools, session: ManagerSession, options: KeepOptions): Promise<BegunKeep> {
   const { person, clock, operator } = keeper;
   const { plan, facts, copy } = await readPlan(keeper, session, options);
   const drafts = [...plan.fresh, ...plan.aside.map((wish) => ({ ...wish, from: undefined }))].map(
@@ -94,7 +97,7 @@ async function askAndBegin(keeper: Keeper, session: ManagerSession, options: Kee
   person.tell({ kind: 'warnings', warnings: await warnOfCutMigrations(session, stacks, stoppedServices) });
   await confirmPlan(person, keepPlanInWords(plan, facts));
   const began = clock.monotonic();
-  if (copy !== undefined) await copyFirst(keeper, copy);
+  if (copy !== undefined) await copyFoldersOut(keeper, copy);
   // The requests (orders) that the controller copy the data to disks are stored before the services change. Otherwise a
   // changed service could get an empty disk.
   const orders = [...plan.open, ...(drafts.length === 0 ? [] : await giveDiskOrders(operator, drafts))];
@@ -109,7 +112,11 @@ async function askAndBegin(keeper: Keeper, session: ManagerSession, options: Kee
   return { plan, orders, began };
 }
 
-async function readPlan({ operator, prices }: Keeper, session: ManagerSession, { operands, ...chosen }: KeepOptions) {
+async function readPlan(
+  { operator, prices }: KeepTools,
+  session: ManagerSession,
+  { operands, ...chosen }: KeepOptions,
+) {
   const [users, facts] = await Promise.all([readVolumeUsers(session), readVolumeFacts(operator, prices())]);
   const folders = parseFolderOperands(operands, users);
   const copy =
@@ -136,7 +143,7 @@ async function readPlan({ operator, prices }: Keeper, session: ManagerSession, {
  * Copies the folders out of the running container before its service changes. Safety 31: no container ends before its
  * copy is verified.
  */
-async function copyFirst({ person, operator }: Keeper, copy: CopyOut): Promise<void> {
+async function copyFoldersOut({ person, operator }: KeepTools, copy: CopyOut): Promise<void> {
   const paths = Object.values(copy.folders).join(' and ');
   person.tell(paragraph(`Copying ${paths} out of the container, which is frozen meanwhile.`));
   const why = await awaitCopy(operator, copy, 'copied');
@@ -146,7 +153,7 @@ async function copyFirst({ person, operator }: Keeper, copy: CopyOut): Promise<v
 }
 
 async function awaitDisks(
-  keeper: Keeper,
+  keeper: KeepTools,
   orders: readonly DiskOrder[],
   { waits, timeout }: OrderWaiting,
 ): Promise<KeepOutcome['end']> {
@@ -161,12 +168,13 @@ async function awaitDisks(
 const ERROR_CODES = { failed: 'StackFailed', unfinished: 'StackUnfinished', interrupted: 'Interrupted' } as const;
 
 /** Waits until the services run again. The deadline is a time of `clock.monotonic()`. */
-async function awaitServices(keeper: Keeper, services: readonly string[], deadline: number): Promise<void> {
+async function awaitServices(keeper: KeepTools, services: readonly string[], deadline: number): Promise<void> {
   if (services.length === 0) return;
   const { clock, operator } = keeper;
   const only = new Set(services);
   const now = clock.monotonic();
-  // The services can belong to several stacks, and the empty name stands for all stacks.
+  // The options for waiting until the services run. The stack's name is empty, which stands for all stacks, because the
+  // services of a volume can belong to several.
   const options = {
     stack: '',
     only,
@@ -180,6 +188,6 @@ async function awaitServices(keeper: Keeper, services: readonly string[], deadli
   const state = 'The disk has the data, and Swarm starts the services by itself. See `everswarm services`.';
   const { kind, problems } = await orUnfinished(following, state);
   if (kind === 'running') return;
-  const found = `the disk has the data, but not all services run: ${problems.join('; ')}`;
-  throw new OperateError(ERROR_CODES[kind], found, 'See `everswarm services` and `everswarm logs <service>`.');
+  const problem = `the disk has the data, but not all services run: ${problems.join('; ')}`;
+  throw new OperateError(ERROR_CODES[kind], problem, 'See `everswarm services` and `everswarm logs <service>`.');
 }

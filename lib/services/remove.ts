@@ -105,16 +105,16 @@ async function askAboutData(
   { person, operator, stack, deleteDisposable }: Removal,
   users: readonly VolumeUser[],
 ): Promise<readonly string[]> {
-  const own = users.filter((user) => isOfStack(user, stack));
-  const ending = await findDataLostAtRemoval(operator, own);
-  person.tell({ kind: 'warnings', warnings: ending.map(({ warning }) => warning) });
+  const stackServices = users.filter((user) => isOfStack(user, stack));
+  const dataLosses = await findDataLostAtRemoval(operator, stackServices);
+  person.tell({ kind: 'warnings', warnings: dataLosses.map(({ warning }) => warning) });
   const volumesToDelete: string[] = [];
   for (const { volume, obstacle } of listDisposableVolumes(stack, users)) {
     const why = obstacle === undefined ? 'unless you add --delete-disposable' : `because ${obstacle}`;
     if (deleteDisposable && obstacle === undefined) volumesToDelete.push(volume);
     else person.tell(`The disposable volume ${volume} stays on its machines, ${why}.`);
   }
-  const lost = [...ending.flatMap(({ places }) => places), ...volumesToDelete];
+  const lost = [...dataLosses.flatMap(({ places }) => places), ...volumesToDelete];
   const loss = lost.length === 0 ? '' : `, and lose the data in ${lost.join(', ')}`;
   await person.confirm(`Remove ${stack} from ${operator.cluster}${loss}?`);
   return volumesToDelete;
@@ -128,7 +128,8 @@ async function removeAll(
   const { exitCode, stderr, runs } = await removeWithRuns(session, read, stack);
   await removeLocalNetworks(operator, stack, left?.managers ?? []);
   if (exitCode === 0) return runs;
-  // `docker stack rm` of newer engines fails if it finds nothing, which happens if the stack had only jobs.
+  // A stack that had only scheduled jobs may be gone although `docker stack rm` has failed, because on newer engines
+  // that command fails if it finds nothing to remove.
   const hadOnlyJobs = left === undefined && services.every(({ jobLabels }) => jobLabels);
   if (hadOnlyJobs && (await findDeployLeftovers(operator, session, stack)).kinds.length === 0) return runs;
   throw new OperateError(
@@ -139,8 +140,8 @@ async function removeAll(
 }
 
 async function deleteVolumes(tools: CommandTools, operator: Operator, volumes: readonly string[]): Promise<void> {
-  const left = await deleteLocalVolumes(operator, volumes, await readVolumeFacts(operator, tools.prices()));
-  if (left.length === 0) return;
-  const found = `the stack is removed, but ${left.join(', ')} may still have ${volumes.join(', ')}`;
-  throw new OperateError('EngineRefused', found, `Run \`docker volume rm ${volumes.join(' ')}\` there.`);
+  const failedMachines = await deleteLocalVolumes(operator, volumes, await readVolumeFacts(operator, tools.prices()));
+  if (failedMachines.length === 0) return;
+  const problem = `the stack is removed, but ${failedMachines.join(', ')} may still have ${volumes.join(', ')}`;
+  throw new OperateError('EngineRefused', problem, `Run \`docker volume rm ${volumes.join(' ')}\` there.`);
 }

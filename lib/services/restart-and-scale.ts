@@ -52,8 +52,8 @@ export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip'> 
   /** What the person wants for each service, by the service's full name. */
   readonly wishes: ReadonlyMap<string, RestartOrReplicas>;
   /**
-   * The person has named the whole stack, so the command skips a service that it can't change, such as a job. Otherwise
-   * such a service is an error.
+   * True if the person has named the whole stack instead of single services. The command then skips a service that it
+   * can't change, such as a job, instead of failing.
    */
   readonly isWholeStack: boolean;
 }
@@ -63,7 +63,7 @@ export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip'> 
  * @throws the errors of `deploy`
  */
 export async function restartOrScale(connected: DeployContext, change: RunningChange): Promise<DeployOutcome> {
-  const verb = commandOf(change) === 'restart' ? 'Restart' : 'Scale';
+  const verb = chooseCommand(change) === 'restart' ? 'Restart' : 'Scale';
   const question = `${verb} this on ${connected.operator.cluster}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
@@ -73,7 +73,7 @@ export async function restartOrScale(connected: DeployContext, change: RunningCh
   });
 }
 
-function commandOf({ wishes }: RunningChange): 'restart' | 'scale' {
+function chooseCommand({ wishes }: RunningChange): 'restart' | 'scale' {
   return [...wishes.values()].includes('restart') ? 'restart' : 'scale';
 }
 
@@ -81,12 +81,20 @@ async function carryOut(
   deployment: DeployContext,
   { plan: approved, input, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
 ): Promise<DeployOutcome> {
-  const planRest = () => planWishes(deployment.session, { ...change, specs }, withIntent(input, { approved }));
+  const planRest = () =>
+    planRestartsAndScalings(deployment.session, { ...change, specs }, withIntent(input, { approved }));
   const reason = release?.about.changes.join('; ') ?? '';
-  const steps = { command: commandOf(change), plan: approved, planRest, order, ingress: input.cluster.ingress, reason };
+  const steps = {
+    command: chooseCommand(change),
+    plan: approved,
+    planRest,
+    order,
+    ingress: input.cluster.ingress,
+    reason,
+  };
   const released = await releaseFormer(deployment, steps, change);
-  const own = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
-  const except = [...approved.before.conditions.keys()].filter((name) => !own.has(name));
+  const affected = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
+  const except = [...approved.before.conditions.keys()].filter((name) => !affected.has(name));
   return await judgeRelease(deployment, { ...released, except });
 }
 
@@ -97,8 +105,8 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
   // noticed, and makes this plan invalid.
   const { kept } = await readStoredReleases(session, stack);
   const running = await readSpecs(session, stack);
-  // Safety 35: while a rollback that restores data is unfinished, the services in the Swarm still have the newer code,
-  // which must not start on the older data.
+  // Refuses to restart or scale anything while a `rollback --restore` is unfinished. The services in the Swarm then
+  // still have the newer code, which must not start on the older data (Safety 35).
   const stopped = findUnfinishedRestore({ stack, services: running, kept });
   if (stopped !== undefined)
     throw new OperateError('OrderOpen', stopped.found, `Nothing has changed. ${stopped.remedy}.`);
@@ -113,9 +121,9 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
   };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
   const addresses = specs.some(hasAddress);
-  const intent = createPlanIntent(commandOf(asked), { prune: false, skip: change.skip });
+  const intent = createPlanIntent(chooseCommand(asked), { prune: false, skip: change.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
-  const plan = await planWishes(session, { ...change, specs }, input);
+  const plan = await planRestartsAndScalings(session, { ...change, specs }, input);
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
   // A restart or a scaling doesn't change the stack's code, so it is recorded with the Git commit of the previous
   // release.
@@ -143,7 +151,7 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
  */
 function addDependents({ stack, wishes }: RunningChange, specs: readonly ServiceSpec[], order: KeptOrder | undefined) {
   const needs = new Map(
-    [...serviceNeedsOf(order)].map(([name, own]) => [name, own.filter(({ restarts }) => restarts)]),
+    [...serviceNeedsOf(order)].map(([name, serviceNeeds]) => [name, serviceNeeds.filter(({ restarts }) => restarts)]),
   );
   const dependents = specs
     .filter((spec) => staysUp(spec) && replicasOf(spec) !== 0)
@@ -155,16 +163,17 @@ function addDependents({ stack, wishes }: RunningChange, specs: readonly Service
 }
 
 /**
- * Plans the restarts and scalings. As for a rollback, Docker first plans a Compose file that has only the images. Then
- * the services in that plan are replaced with the running ones, changed as the user asked.
+ * Plans the restarts and the new numbers of replicas. A manager can only plan a Compose file, so it first gets a file
+ * with nothing but the services' images, as for a rollback. Each service in that plan is then replaced with the running
+ * one, changed as the user asked.
  */
-async function planWishes(
+async function planRestartsAndScalings(
   session: ManagerSession,
   { stack, wishes, isWholeStack, specs }: RunningChange & { readonly specs: readonly ServiceSpec[] },
   input: StackPlanInput,
 ): Promise<StackPlan> {
-  const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
-  const services = Object.fromEntries(specs.map((spec) => [short(spec), { image: imageOf(spec) }]));
+  const nameInStack = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
+  const services = Object.fromEntries(specs.map((spec) => [nameInStack(spec), { image: imageOf(spec) }]));
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
   const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: false });
   if (answer.exitCode !== 0) throw createRefusal(`the Swarm refused: ${readDockerFailure(answer)}`, '');
@@ -178,14 +187,16 @@ async function planWishes(
     );
     if (write?.current === undefined) throw createRefusal(`another person has removed ${name} meanwhile`, '');
     const spec = withNamedNetworks(write.current.Spec, networks);
-    // A task that exited because its machine shut down looks finished. Its service counts as stopped instead, because
-    // its work is not done.
-    const condition = interrupted.has(name) ? 'stopped' : conditions.get(short(spec));
+    // A service whose task exited because its machine shut down looks finished, but its work is not done. So it counts
+    // as stopped, which lets the command start it.
+    const condition = interrupted.has(name) ? 'stopped' : conditions.get(nameInStack(spec));
     const obstacle = findObstacle(spec, wish, condition);
     if (obstacle !== undefined && !isWholeStack) throw createRefusal(`${name} ${obstacle.found}`, obstacle.remedy);
     if (obstacle !== undefined)
-      notes.push(remark('serviceLeftAlone', `${short(spec)} ${obstacle.found}, so it stays as it is`));
-    return obstacle === undefined ? [{ ...write, refusal: undefined, body: withWish(spec, wish, input.intent) }] : [];
+      notes.push(remark('serviceLeftAlone', `${nameInStack(spec)} ${obstacle.found}, so it stays as it is`));
+    return obstacle === undefined
+      ? [{ ...write, refusal: undefined, body: applyRestartOrReplicas(spec, wish, input.intent) }]
+      : [];
   });
   const { plan, problems } = await planFromWrites(
     { stack, tree: undefined, ...splitNotes(notes) },
@@ -197,19 +208,19 @@ async function planWishes(
     throw createRefusal(found.join('; '), [...new Set(problems.map(({ remedy }) => `Use ${remedy}.`))].join(' '));
   }
   const scaled = plan.changes.filter(({ name }) => wishes.get(`${stack}_${name}`) !== 'restart');
-  const later = scaled.filter(({ spec }) => scalingOf(spec) === undefined || replicasOf(spec ?? {}) === 0);
-  const reset = later.map(
+  const resetByDeploy = scaled.filter(({ spec }) => scalingOf(spec) === undefined || replicasOf(spec ?? {}) === 0);
+  const resetNotes = resetByDeploy.map(
     ({ name }) =>
       `the next deploy returns ${name} to the number in the Compose file; to keep this one, set deploy.replicas`,
   );
-  return { ...plan, orphans: [], notes: [...plan.notes, ...reset], isReturn: true };
+  return { ...plan, orphans: [], notes: [...plan.notes, ...resetNotes], isReturn: true };
 }
 
 /**
  * Applies a restart or a new number of replicas to a service's Docker spec. When the rest of a confirmed plan is
  * planned again, no restart is forced here, because `tryAgain` knows which services still need one.
  */
-function withWish(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanIntent): ServiceSpec {
+function applyRestartOrReplicas(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanIntent): ServiceSpec {
   if (wish !== 'restart') return withValue(spec, REPLICAS, wish);
   return approved === undefined ? withValue(spec, FORCE_UPDATE, (spec.TaskTemplate?.ForceUpdate ?? 0) + 1) : spec;
 }

@@ -41,13 +41,13 @@ export async function restoreVolume(tools: CommandTools, options: VolumeRestoreO
   if (from !== undefined) await refuseOlderController(operator);
   const household = await readConnectedVolumes(operator, situation.cluster, volume);
   if (from !== undefined) {
-    const { source, order, ...words } = proposeCopy(situation, { volume, household, backup, from, to, own });
+    const { source, order, ...copyPlan } = proposeCopy(situation, { volume, household, backup, from, to, own });
     const prepare = async () => {
       if ('snapshotId' in source) return [{ ...order, ...source }];
       const watcher = createSnapshotWatcher(tools, options.timeout);
       return [{ ...order, snapshotId: await takeBackup({ operator, person: tools.person }, source, watcher) }];
     };
-    return carryOutOrders(tools, await withMigrationWarnings(operator, household, { ...words, prepare }), options);
+    return carryOutOrders(tools, await withMigrationWarnings(operator, household, { ...copyPlan, prepare }), options);
   }
   const plan = proposeVolumeRestore(situation, { volume, household, backup, disk, to, own });
   return carryOutOrders(tools, await withMigrationWarnings(operator, household, plan), options);

@@ -65,7 +65,7 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
   await using connected = await openDeployment(tools, writes);
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
-  const planned = await planAskAndLock(connected, () => planByEvidence(connected, options), { ...options, question });
+  const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), { ...options, question });
   const advise = (failure: CommandFailure) => stepsAfterRollback(failure, planned.commands);
   return await returnAndUnlock(connected, planned, { ...options, advise });
 }
@@ -102,16 +102,19 @@ async function undo(
     hasWritten ? `Rolling ${stack} back.` : `No service needs a rollback. Checking that ${stack} still works.`,
   );
   connected.operator.timeouts?.restart();
-  // Plans under the failed deployment's lock and without a confirmation. If another deployment has begun meanwhile,
-  // this session refuses to plan.
-  const own = {
+  // The context for planning the automatic rollback: it confirms without asking, and works under the failed
+  // deployment's lock. So planning fails if another deployment has begun meanwhile.
+  const undoContext = {
     ...connected,
     session: underLock(session, failed.release),
     person: { ...person, confirm: async () => {} },
   };
   let nextStepFacts: Pick<UndoResult, 'offers' | 'hasBetterTarget'> = { offers: [], hasBetterTarget: false };
   try {
-    const planned = await planAskAndLock(own, () => plan(own, options, failed), { question: '', timeout });
+    const planned = await planAskAndLock(undoContext, () => plan(undoContext, options, failed), {
+      question: '',
+      timeout,
+    });
     nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };
     const advise = (failure: CommandFailure) => stepsAfterUndo({ ...failure, ...nextStepFacts }, stack, false);
     const outcome = await returnAndUnlock(connected, planned, { ...options, advise });
@@ -126,7 +129,7 @@ async function undo(
  * Plans a rollback. Planning may reveal whether a version whose result was never recorded works or fails. That can
  * change which release to return to, and then a second plan is made.
  */
-async function planByEvidence(deployment: DeployContext, options: RollbackOptions) {
+async function planWithVerdicts(deployment: DeployContext, options: RollbackOptions) {
   const first = await plan(deployment, options);
   const { history, holder, now } = first.target;
   const informed = { ...options, found: first.found };
@@ -142,12 +145,13 @@ async function planByEvidence(deployment: DeployContext, options: RollbackOption
 async function plan(deployment: DeployContext, options: RollbackOptions, failed?: FailedWrites) {
   const { session, operator, newId } = deployment;
   const isUndo = failed !== undefined;
-  const good = await readRollbackTarget(session, options);
-  const { stack, history, now } = good;
-  const [newest = good.holder] = history;
+  const lastGood = await readRollbackTarget(session, options);
+  const { stack, history, now } = lastGood;
+  const [newest = lastGood.holder] = history;
   const firstRun = history.find(({ number }) => number === newest.about?.continues) ?? newest;
   const scope = failed && findUndoScope(failed, firstRun, firstRun !== newest);
-  const target = scope === undefined ? good : { ...good, ...targetBefore(firstRun, good), services: scope.services };
+  const target =
+    scope === undefined ? lastGood : { ...lastGood, ...chooseUndoTarget(firstRun, lastGood), services: scope.services };
   const { holder } = target;
   const restored = [...new Set(options.restore)];
   const volumes = await planRestore(deployment, target, { ...options, volumes: restored });
@@ -155,25 +159,28 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const intent = { ...createPlanIntent('rollback', { ...options, prune: true }), isUnasked: isUndo };
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const given = { input, restored, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
-  const found = await planSparing(deployment, target, given);
+  const found = await planAroundMigrations(deployment, target, given);
   refuseDuringRestore(found.before, input.cluster.volumes, restored);
   // The plan records the list of releases from which the rollback's target was chosen, so that any newer release makes
   // the plan invalid.
-  const own = { ...found, before: { ...found.before, kept: history } };
-  const past = await readPast(deployment, own, { ...input, probe: probeVersion });
+  const planWithHistory = { ...found, before: { ...found.before, kept: history } };
+  const past = await readPast(deployment, planWithHistory, { ...input, probe: probeVersion });
   const late = { ...options.found, ...past.forRelease };
   const unknownVersionWarnings = isUndo
     ? []
     : warnOfUnknownVersions({ ...target, history: numberReleases(history, late) }, options);
-  const olderData = olderDataWarnings(own.before, target, restored);
-  const plan = { ...own, warnings: [...unknownVersionWarnings, ...olderData, ...own.warnings, ...past.warnings] };
-  // Finds the order in which the services start. Releases of earlier versions of Everswarm recorded none, and the order
-  // of a later release is better than none.
-  const order = [good.release, ...history].find((one) => one?.about?.order)?.about?.order;
+  const olderData = olderDataWarnings(planWithHistory.before, target, restored);
+  const plan = {
+    ...planWithHistory,
+    warnings: [...unknownVersionWarnings, ...olderData, ...planWithHistory.warnings, ...past.warnings],
+  };
+  // Finds the `depends_on` order in which the services start. If the target release is from an earlier version of
+  // Everswarm, which recorded no order, that of the newest release with an order is better than none.
+  const order = [lastGood.release, ...history].find((one) => one?.about?.order)?.about?.order;
   const release = createNextRelease(plan.before, {
     ...late,
     id: newId(),
-    command: isUndo ? 'undo' : commandOf(options),
+    command: isUndo ? 'undo' : chooseCommand(options),
     to: options.to,
     by: operator.by,
     commit: target.release?.about?.commit,
@@ -182,14 +189,18 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     migrations: [],
     replacedDisks: replacedDisks(volumes),
     order: order ?? { needs: {}, unchecked: [] },
-    asked: good.services.map(({ spec }) => spec),
+    asked: lastGood.services.map(({ spec }) => spec),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
   });
   // Suggested commands name the target release by number, because after this rollback, `--earlier` would lead to an
   // even older release.
-  const sameTarget = { stack, to: options.earlier ? good.release?.number : options.to };
-  const offers = volumes.length === 0 ? await readRestoreOffers(deployment, good, sameTarget) : [];
-  const commands = { command: formatRollbackCommand(options, restored), further: suggestFurtherRollback(good), offers };
+  const sameTarget = { stack, to: options.earlier ? lastGood.release?.number : options.to };
+  const offers = volumes.length === 0 ? await readRestoreOffers(deployment, lastGood, sameTarget) : [];
+  const commands = {
+    command: formatRollbackCommand(options, restored),
+    further: suggestFurtherRollback(lastGood),
+    offers,
+  };
   const takesOver = now.isBusy || isUndo;
   const changesNothing = plan.changes.length + volumes.length === 0 && !takesOver;
   const stopsOtherRelease = now.isBusy && newest.isOpen && !isUndo;
@@ -212,7 +223,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     release,
     shown,
     commands,
-    hasBetterTarget: good.holder !== holder,
+    hasBetterTarget: lastGood.holder !== holder,
     takesOver,
     sparesMigrations: true,
     order,
@@ -225,14 +236,14 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
  * An automatic rollback (undo) returns to what ran just before the failed release, even if that is not the last version
  * that worked.
  */
-function targetBefore(failedRelease: RollbackTarget['holder'], good: RollbackTarget) {
-  return { holder: failedRelease, release: failedRelease === good.holder ? good.release : undefined };
+function chooseUndoTarget(failedRelease: RollbackTarget['holder'], lastGood: RollbackTarget) {
+  return { holder: failedRelease, release: failedRelease === lastGood.holder ? lastGood.release : undefined };
 }
 
-const commandOf = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
+const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
 
 /** Plans the rollback, but leaves running migrations and the services that they need as they are. */
-async function planSparing(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
+async function planAroundMigrations(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
   const { spared, running, warnings } = await readSparedServices(deployment, target, given);
   const plan = await planReturn(deployment.session, target, { ...given, spared });
   return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
@@ -257,17 +268,17 @@ async function returnAndUnlock(
 async function carryOut(deployment: DeployContext, planned: Planned, times: WaitOptions): Promise<DeployOutcome> {
   const { target, given, shown, order } = planned;
   const { session, person, operator, region } = deployment;
-  // Checks whether the confirmed plan is still valid. A deployment that this rollback has stopped may have changed more
-  // services since the plan was made.
+  // Whether the confirmed plan can still be used. It is made again if the session has changed to another manager, or if
+  // this rollback has stopped a deployment, which may have changed more services since.
   const isCurrent = shown.stops === undefined && !session.hasLostPlan?.();
-  const whole = isCurrent
+  const currentPlan = isCurrent
     ? planned.plan
-    : await withAnyManager(deployment, () => planSparing(deployment, target, given));
-  const { stack, spared, running, held, changes, warnings } = whole;
+    : await withAnyManager(deployment, () => planAroundMigrations(deployment, target, given));
+  const { stack, spared, running, held, changes, warnings } = currentPlan;
   if (changes.length !== planned.plan.changes.length || warnings.some((one) => !planned.plan.warnings.includes(one))) {
-    person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: whole, stops: undefined });
+    person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: currentPlan, stops: undefined });
   }
-  let plan: ReturnPlan = whole;
+  let plan: ReturnPlan = currentPlan;
   const planRest = () =>
     planReturn(session, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   const data = shown.data && { ...shown.data, ...listServicesToStop(plan, target, running) };
@@ -283,8 +294,8 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
   if (outcome.kind === 'stopped' || held.length === 0) return outcome;
-  // The rollback has left some services unchanged (`held`) because they are still working. It is incomplete only if
-  // such a service is part of the release to return to.
+  // The rollback has left some services unchanged (`held`), such as a running migration and the services that it needs.
+  // That is an error only if one of them is part of the release to return to.
   const isTargetIncomplete = target.services.some(({ spec }) => held.some((name) => spec.Name === `${stack}_${name}`));
   if (!isTargetIncomplete) return { ...outcome, held };
   const remedy = 'The warning above says why. Wait until that work has ended.';

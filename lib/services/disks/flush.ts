@@ -13,9 +13,9 @@ import { onMachine } from '../swarm/session.ts';
  */
 export async function flushDisks(operator: Operator, volumes: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const warnings = new Map<string, string>();
-  const warn = (some: readonly string[], why: string): void => {
-    const warning = `${some.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
-    for (const volume of some) warnings.set(volume, warning);
+  const warn = (unflushed: readonly string[], why: string): void => {
+    const warning = `${unflushed.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
+    for (const volume of unflushed) warnings.set(volume, warning);
   };
   const cluster = await resultOrError(operator.clock, () => readMachines(operator));
   if (cluster instanceof Error) {
@@ -23,17 +23,18 @@ export async function flushDisks(operator: Operator, volumes: readonly string[])
     return warnings;
   }
 
-  const flushAt = async (home: string, own: readonly string[]): Promise<void> => {
-    const machine = liveMachineAt(cluster, home);
-    if (machine === undefined) return warn(own, `${home} has no running machine`);
-    const flush = () => onMachine(operator, machine.id, (session) => flushVolumes(session, own));
+  const flushAt = async (logicalId: string, volumesThere: readonly string[]): Promise<void> => {
+    const machine = liveMachineAt(cluster, logicalId);
+    if (machine === undefined) return warn(volumesThere, `${logicalId} has no running machine`);
+    const flush = () => onMachine(operator, machine.id, (session) => flushVolumes(session, volumesThere));
     const failed = await resultOrError(operator.clock, flush);
-    if (failed instanceof Error) return warn(own, errorMessage(failed));
-    if (failed === undefined) return warn(own, `${home} did not answer, or the cluster needs \`npx cdk deploy\``);
-    const broken = own.filter((volume) => failed.includes(volume));
-    warn(broken, `${home} reports an error. See \`everswarm status\``);
+    if (failed instanceof Error) return warn(volumesThere, errorMessage(failed));
+    if (failed === undefined)
+      return warn(volumesThere, `${logicalId} did not answer, or the cluster needs \`npx cdk deploy\``);
+    const broken = volumesThere.filter((volume) => failed.includes(volume));
+    warn(broken, `${logicalId} reports an error. See \`everswarm status\``);
   };
-  const homes = Map.groupBy(volumes, (volume) => cluster.records.disks?.get(volume)?.home ?? 'its home');
-  await Promise.all([...homes].map(([home, own]) => flushAt(home, own)));
+  const volumesByMachine = Map.groupBy(volumes, (volume) => cluster.records.disks?.get(volume)?.home ?? 'its home');
+  await Promise.all([...volumesByMachine].map(([home, volumesThere]) => flushAt(home, volumesThere)));
   return warnings;
 }

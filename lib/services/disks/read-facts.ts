@@ -27,10 +27,10 @@ export async function readStayingDisks(
   { stack, prices }: { readonly stack: string; readonly prices: OwnPrices },
 ): Promise<readonly StayingDisk[]> {
   const all = (await readSpecs(session)).map(({ Spec }) => outlineOf(Spec));
-  const own = all.filter((service) => isOfStack(service, stack));
-  if (volumesOf(own).length === 0) return [];
-  const others = all.filter((service) => !own.includes(service));
-  return findStayingDisks(own, others, await readVolumeFacts(operator, prices));
+  const stackServices = all.filter((service) => isOfStack(service, stack));
+  if (volumesOf(stackServices).length === 0) return [];
+  const others = all.filter((service) => !stackServices.includes(service));
+  return findStayingDisks(stackServices, others, await readVolumeFacts(operator, prices));
 }
 
 /**

@@ -33,7 +33,7 @@ export function diagnoseTask(evidence: TaskEvidence): TaskDiagnosis {
     explainOtherProcessor(evidence),
     isPullLimit(evidence.task.error ?? '') ? `Its machine lacks the image: ${PULL_LIMIT}.` : undefined,
     whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
-    evidence.task.state === 'complete' ? whyEnded(check !== undefined) : undefined,
+    evidence.task.state === 'complete' ? explainCleanExit(check !== undefined) : undefined,
     check && explainFailedCheck(evidence, check.output),
   ];
   return {
@@ -47,7 +47,7 @@ export function diagnoseTask(evidence: TaskEvidence): TaskDiagnosis {
  * Explains a task that ended with exit code 0. Compose leaves such a container alone, unless its `restart` is `always`
  * or `unless-stopped`, but Swarm restarts it.
  */
-function whyEnded(wasUnhealthy: boolean): string {
+function explainCleanExit(wasUnhealthy: boolean): string {
   if (wasUnhealthy) return 'It was not healthy when it ended.';
   const remedy = 'If it is meant to end, add to deploy: restart_policy: { condition: on-failure }';
   return `It ended without an error, and Swarm starts it again. ${remedy}.`;
@@ -77,8 +77,8 @@ export function explainLackOfMemory({ facts }: Pick<TaskEvidence, 'facts'>): str
   const [kills] = facts?.memoryKills ?? [];
   const advice = kills && (kills.isAtOwnLimit ? adviseOnOwnLimit(kills) : adviseOnFullMachine([kills], 'the machine'));
   if (advice !== undefined) return printableLine(`It lacked memory: ${advice.why}. ${advice.remedy}`);
-  // If the machine's monitor has not recorded the kill, only Docker's out-of-memory flag is left, and it doesn't say
-  // who used the memory.
+  // The memory monitor on the machine has not recorded the kill. That leaves only Docker's out-of-memory flag, which
+  // doesn't say what used the memory, so the advice below is more general.
   if (facts?.isOutOfMemory !== true) return undefined;
   const killed = 'The kernel killed it for lack of memory';
   if (facts.memoryLimit === null) {
@@ -114,9 +114,9 @@ function explainFailedCheck(
 ): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
   const hosts = hostsIn(facts?.healthCommand.join(' ') ?? '');
-  const own = names.find((one) => hosts.includes(one));
-  if (own !== undefined)
-    return `The health check asks ${own}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
+  const ownName = names.find((one) => hosts.includes(one));
+  if (ownName !== undefined)
+    return `The health check asks ${ownName}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
   if ([output, ...lines].some((text) => UNKNOWN_NAME.test(text))) {
     return (
       "It can't find a name. Swarm gives a service's name only to a healthy task, so services whose health checks " +
@@ -147,15 +147,16 @@ export function explainRefusedConnection(
   port: number,
 ): RefusedConnectionCause | undefined {
   if (listens === null) return undefined;
-  const own = listens.filter(({ address }) => address !== NAME_SERVER);
-  const there = own.filter((socket) => socket.port === port).map(({ address }) => address);
-  if (there.includes('0.0.0.0') || there.includes('::')) return undefined;
-  if (there.length > 0) {
-    const found = `the server listens on port ${port} only at ${there.join(' and ')}, where no request arrives`;
-    return { reason: printableLine(`${found}. Let it listen on 0.0.0.0`), isMistake: true };
+  const sockets = listens.filter(({ address }) => address !== NAME_SERVER);
+  const addressesAtPort = sockets.filter((socket) => socket.port === port).map(({ address }) => address);
+  if (addressesAtPort.includes('0.0.0.0') || addressesAtPort.includes('::')) return undefined;
+  if (addressesAtPort.length > 0) {
+    const problem = `the server listens on port ${port} only at ${addressesAtPort.join(' and ')}, where no request arrives`;
+    return { reason: printableLine(`${problem}. Let it listen on 0.0.0.0`), isMistake: true };
   }
-  const others = [...new Set(own.map((socket) => socket.port))].slice(0, 5);
-  const hint = others.length === 0 ? ' yet' : `, but on ${others.join(' and ')}. If that stays, correct \`ports\``;
+  const otherPorts = [...new Set(sockets.map((socket) => socket.port))].slice(0, 5);
+  const hint =
+    otherPorts.length === 0 ? ' yet' : `, but on ${otherPorts.join(' and ')}. If that stays, correct \`ports\``;
   return { reason: `the task doesn't listen on port ${port}${hint}`, isMistake: false };
 }
 

@@ -11,7 +11,7 @@ import { loadSpecAndRecords } from '../../operate/situation.ts';
 /** Why a task is still waiting for the controller to provide its disks. */
 export interface DiskWait {
   readonly why: string;
-  /** True if only a person can end the wait. */
+  /** True if the controller can't provide the disk until a person steps in, so that waiting longer doesn't help. */
   readonly isFinal: boolean;
   /** True if the volume has no disk yet, so that no task can run on it. */
   readonly lacksDisk: boolean;
@@ -21,10 +21,10 @@ export interface DiskWait {
 export type DiskWaitOf = (volumes: readonly string[]) => DiskWait | undefined;
 
 /**
- * If the controller had postponed (held) a disk's action before the deployment, that counts only after this time,
- * because the controller's next run may end the hold.
+ * For how long a deployment ignores that the controller had already postponed an action on a disk before the deployment
+ * began. The controller's next run may resume that action.
  */
-const PASS_MS = 20 * SECOND;
+const NEXT_RUN_MS = 20 * SECOND;
 /** How long Swarm may need to place a task after its disk is ready. */
 const PLACING_MS = 2 * MINUTE;
 
@@ -37,10 +37,10 @@ export function createDiskWaitFinder(operator: Operator): () => Promise<DiskWait
   let first: { readonly at: number; readonly held: ClusterStatus['held'] } | undefined;
   const lastWaits = new Map<string, { readonly wait: DiskWait; readonly at: number }>();
   /**
-   * Falls back to the last reason why the volume's disk was not ready, because Swarm places a task only some time after
-   * the disk is ready.
+   * Returns why a volume's disk is not ready, or else the reason that it had a short while ago. Swarm places a task
+   * only some time after its disk is ready, and until then the task must not count as stuck.
    */
-  const orRecent = (volume: string, wait: DiskWait | undefined): DiskWait | undefined => {
+  const keepRecentWait = (volume: string, wait: DiskWait | undefined): DiskWait | undefined => {
     if (wait?.isFinal === false) lastWaits.set(volume, { wait, at: clock.monotonic() });
     const last = lastWaits.get(volume);
     return wait ?? (last && clock.monotonic() - last.at < PLACING_MS ? last.wait : undefined);
@@ -51,13 +51,13 @@ export function createDiskWaitFinder(operator: Operator): () => Promise<DiskWait
       first = { at: clock.monotonic(), held: status?.held.filter(({ rule }) => rule === 'disk') ?? [] };
       await startPass(operator);
     }
-    const earlierHolds = clock.monotonic() - first.at < PASS_MS ? first.held : [];
+    const earlierHolds = clock.monotonic() - first.at < NEXT_RUN_MS ? first.held : [];
     const held = (status?.held ?? []).filter(
       ({ subject, reason }) => !earlierHolds.some((one) => one.subject === subject && one.reason === reason),
     );
     const reported = { held, waiting: status?.waiting ?? [] };
     return (volumes) => {
-      const waits = volumes.flatMap((volume) => orRecent(volume, findDiskWait(volume, reported, records)) ?? []);
+      const waits = volumes.flatMap((volume) => keepRecentWait(volume, findDiskWait(volume, reported, records)) ?? []);
       return waits.find(({ isFinal }) => isFinal) ?? waits[0];
     };
   };
@@ -76,15 +76,16 @@ export function findDiskWait(
   }
   const hold = held.find((one) => one.rule === 'disk' && one.subject === subject);
   if (hold !== undefined) {
-    // The controller retries a failed action on a disk, and most failures are transient. But a local volume of the same
-    // name that blocks the disk doesn't go away by itself.
+    // Whether the controller has postponed its work on the disk only because an action failed. It retries the action,
+    // which mostly helps, but not if a local volume of the same name blocks the disk.
     const isTransient = record?.obstacle?.reason === hold.reason && (record.obstacle.localOn ?? []).length === 0;
     return { why: `${subject}: ${hold.reason}`, isFinal: !isTransient && !isOnlySlow(hold, waiting), lacksDisk };
   }
   const wait = waiting.find((one) => one.subject === subject);
   if (wait !== undefined) return { why: `${volume} waits for ${wait.what}`, isFinal: false, lacksDisk };
-  // The disk may wait for a machine that doesn't answer the controller. If the volume has no record yet, any such
-  // machine counts, because the controller may not even know that a service wants the disk.
+  // Finds a machine that doesn't answer the controller, and for which the disk may be waiting. If the controller has no
+  // record of the volume yet, any silent machine counts, because the controller may not even know that a service wants
+  // the disk.
   const silent = held.find((one) => one.rule === 'silent' && (record === undefined || one.subject === record.home));
   return silent && { why: `${volume} waits for ${silent.subject} to answer the controller`, isFinal: false, lacksDisk };
 }

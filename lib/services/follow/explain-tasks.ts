@@ -33,23 +33,23 @@ export async function explainFailedServices(
   deployment: DeployContext,
   troubled: readonly TroubledService[],
 ): Promise<readonly ServiceExplanation[]> {
-  const all = await Promise.all(
+  const explanations = await Promise.all(
     troubled.map((trouble, index) =>
-      explain(deployment, index < MAX_EXAMINED ? trouble : { ...trouble, task: undefined }),
+      explainService(deployment, index < MAX_EXAMINED ? trouble : { ...trouble, task: undefined }),
     ),
   );
-  deployment.person.tell({ kind: 'failures', failures: all });
-  return all;
+  deployment.person.tell({ kind: 'failures', failures: explanations });
+  return explanations;
 }
 
-async function explain(
+async function explainService(
   { session, containers }: DeployContext,
   { service, reason, task }: TroubledService,
 ): Promise<ServiceExplanation> {
   if (task === undefined) return { service: service.name, reason };
-  const reading = task.container === undefined ? undefined : readLastLines(session, task.id, MAX_QUOTED_LINES);
+  const lastLines = task.container === undefined ? undefined : readLastLines(session, task.id, MAX_QUOTED_LINES);
   const [lines, { facts, unexamined }] = await Promise.all([
-    reading?.catch((error: unknown) => {
+    lastLines?.catch((error: unknown) => {
       if (!isTransientSessionError(error)) throw error;
       return undefined;
     }),

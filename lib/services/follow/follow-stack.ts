@@ -30,7 +30,7 @@ export interface StackOutcome {
   /** `unfinished`: the timeout has passed. `interrupted`: somebody pressed Ctrl-C. */
   readonly kind: 'running' | 'failed' | 'unfinished' | 'interrupted';
   readonly services: readonly ServiceState[];
-  /** The services that want a URL. */
+  /** The services whose labels give them a host name, at which they should answer. */
   readonly addressed: readonly AddressedService[];
   /** One line for each service that does not run. */
   readonly problems: readonly string[];
@@ -71,7 +71,8 @@ export interface FollowOptions extends WaitLimit {
   /** Ends the waiting. @default Ctrl-C */
   readonly signal?: AbortSignal;
   /**
-   * Lets the caller decide when the waiting ends, instead of the states of the services. It may add services to `only`.
+   * Is called after each poll of the stack, and decides when the waiting ends. Without it, the waiting ends when all
+   * services run or one has failed. It may add services to `only`.
    * @returns true to end the waiting
    */
   steer?(reading: StackReading): Promise<boolean>;
@@ -79,11 +80,20 @@ export interface FollowOptions extends WaitLimit {
 
 /** What `deploy` checks while services start. The other commands have no Compose files, and so lack these facts. */
 export interface StartChecks {
-  /** The services that count as running only when Swarm no longer monitors their update. */
+  /**
+   * The services for which `deploy` waits as long as Swarm monitors their new tasks, because their Compose file sets
+   * that time.
+   */
   readonly monitored: ReadonlySet<string>;
-  /** The services that count as running only when they have ended with exit code 0, such as migrations. */
+  /**
+   * The services that are meant to end, such as migrations. They count as successful only when they have ended with
+   * exit code 0.
+   */
   readonly ending: ReadonlySet<string>;
-  /** What to look for while each service starts, by the service's name. */
+  /**
+   * What `deploy` needs to judge each service's start, by the service's name: which of its disks are new, and how long
+   * its own health check allows for the start.
+   */
   readonly watches: ReadonlyMap<string, StartWatch>;
   /** Asks a task's machine for the results of the task's health checks. */
   readonly examine: ExamineTask;
@@ -103,7 +113,7 @@ export interface StackReading {
 export const STACK_POLL_MS = SECOND;
 
 /** The options of one call of `followStack`, and what that call remembers between its polls of the stack. */
-interface Following extends FollowOptions, Pick<DeployTools, 'clock' | 'person'> {
+interface FollowState extends FollowOptions, Pick<DeployTools, 'clock' | 'person'> {
   readonly signal: AbortSignal;
   readonly uptimes: Uptimes;
   /**
@@ -119,7 +129,7 @@ export async function followStack(
   session: ManagerSession,
   options: FollowOptions,
 ): Promise<StackOutcome> {
-  const following: Following = {
+  const following: FollowState = {
     ...options,
     clock,
     person,
@@ -146,7 +156,7 @@ export async function followStack(
       return createOutcome('running', reading, read);
     }
 
-    const givenUp = whyGiveUp(following);
+    const givenUp = findReasonToGiveUp(following);
     if (givenUp !== undefined) return createOutcome(givenUp, reading, read);
     await sleepUntilAborted(clock, choosePause(state, missingUptime), following.signal);
   }
@@ -162,32 +172,32 @@ function choosePause(state: 'running' | 'waiting', missingUptime: Milliseconds):
 
 type GivenUp = 'interrupted' | 'unfinished';
 
-function whyGiveUp({ clock, signal, ...time }: Following): GivenUp | undefined {
+function findReasonToGiveUp({ clock, signal, ...time }: FollowState): GivenUp | undefined {
   if (signal.aborted) return 'interrupted';
   return isOverdue(time, clock.monotonic()) ? 'unfinished' : undefined;
 }
 
 /** Reads the stack's services, and retries until a manager answers, the timeout passes or the user presses Ctrl-C. */
-async function readFromAnyManager(session: ManagerSession, following: Following): Promise<ServicesRead | GivenUp> {
+async function readFromAnyManager(session: ManagerSession, following: FollowState): Promise<ServicesRead | GivenUp> {
   for (;;) {
     const read = await readStack(session, following.stack);
     if (read !== undefined) return read;
     await sleepUntilAborted(following.clock, STACK_POLL_MS, following.signal);
     if (!following.signal.aborted) await session.reconnect();
-    const givenUp = whyGiveUp(following);
+    const givenUp = findReasonToGiveUp(following);
     if (givenUp !== undefined) return givenUp;
   }
 }
 
 /** Finds out the progress of each service that the command waits for. */
-async function judgeServices(read: ServicesRead, following: Following): Promise<StackReading> {
+async function judgeServices(read: ServicesRead, following: FollowState): Promise<StackReading> {
   const { clock, stack, began, only, except, startChecks, earlierRollbacks, uptimes } = following;
-  const counts = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
-  const services = read.services.filter(({ name }) => counts(shortName(name, stack)));
+  const isAwaited = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
+  const services = read.services.filter(({ name }) => isAwaited(shortName(name, stack)));
   const now = read.at;
   const since = now - (clock.monotonic() - began);
   const lacksRoom = services.some((service) => lacksMachineOrDisk(service, since));
-  const roomOf = lacksRoom ? await following.findRoom(services) : undefined;
+  const lookUpRoom = lacksRoom ? await following.findRoom(services) : undefined;
   const moment = { stack: read.services, since, now };
   const all: FollowedService[] = [];
   for (const service of services) {
@@ -198,7 +208,7 @@ async function judgeServices(read: ServicesRead, following: Following): Promise<
     const progress = judgeServiceProgress(service, {
       since,
       now,
-      room: roomOf?.(service.name),
+      room: lookUpRoom?.(service.name),
       isMonitored: startChecks?.monitored.has(name) === true,
       mustEnd: startChecks?.ending.has(name) === true,
       wantsRollback: earlierRollbacks?.has(service.id),
@@ -211,11 +221,11 @@ async function judgeServices(read: ServicesRead, following: Following): Promise<
   return { all, ...moment };
 }
 
-async function tellProgress({ all, now }: StackReading, following: Following): Promise<void> {
+async function tellProgress({ all, now }: StackReading, following: FollowState): Promise<void> {
   const { person, stack, progressLines, startChecks, watchOutage } = following;
   for (const followed of all) {
     const { service, progress } = followed;
-    // The caller reports a failure, with its causes.
+    // A failed service gets no progress line, because the caller of `followStack` reports the failure with its causes.
     if (progress.kind === 'failed') continue;
     const name = shortName(service.name, stack);
     tellLineIfNew(followed, following);
@@ -228,21 +238,24 @@ async function tellProgress({ all, now }: StackReading, following: Following): P
   }
 }
 
-function tellLineIfNew({ service, progress }: FollowedService, { person, stack, progressLines }: Following): void {
+function tellLineIfNew({ service, progress }: FollowedService, { person, stack, progressLines }: FollowState): void {
   const text = describeServiceProgress(service, progress, stack);
   if (progressLines.get(service.id) === text) return;
   progressLines.set(service.id, text);
   const state = progress.kind === 'running' ? 'over' : undefined;
-  // A terminal overwrites progress lines, so this line is printed for good: the user must still see that replicas have
-  // no room.
+  // If some replicas have no room on the machines, the service's last line is printed as ordinary text. A terminal
+  // would overwrite a progress line, and the user must still see this one.
   if (state === 'over' && service.surplus) person.tell(text);
   else person.tell({ kind: 'progress', text, subject: shortName(service.name, stack), state });
 }
 
-/** Decides whether the waiting continues. If the caller has passed `steer`, that function decides alone. */
+/**
+ * Decides whether the stack runs, has failed, or needs more time. If the caller has passed the callback `steer`, that
+ * callback alone decides when the waiting ends.
+ */
 async function decideState(
   reading: StackReading,
-  { steer, signal }: Following,
+  { steer, signal }: FollowState,
 ): Promise<ServiceProgress['kind'] | 'interrupted'> {
   if (steer !== undefined) {
     const ends = await steer(reading);
@@ -254,7 +267,7 @@ async function decideState(
   return kinds.every((kind) => kind === 'running') ? 'running' : 'waiting';
 }
 
-function tellRunning(runningSince: number, { person, stack, began, changed, only }: Following): void {
+function tellRunning(runningSince: number, { person, stack, began, changed, only }: FollowState): void {
   if (!changed || only !== undefined) return;
   const seconds = Math.round((runningSince - began) / SECOND);
   person.tell({ kind: 'progress', text: `${stack} runs after ${seconds} s.`, state: 'over' });
@@ -266,8 +279,8 @@ function createOutcome(
   { addressed }: ServicesRead,
 ): StackOutcome {
   const services = all.map(({ service }) => service);
-  const suspects = kind === 'failed' ? all.filter(({ progress }) => progress.kind === 'failed') : all;
-  const troubled = suspects.flatMap((one) => findServiceTrouble(one, since) ?? []);
+  const candidates = kind === 'failed' ? all.filter(({ progress }) => progress.kind === 'failed') : all;
+  const troubled = candidates.flatMap((one) => findServiceTrouble(one, since) ?? []);
   const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
   const lacking = all.filter(
     ({ service, progress }) =>
@@ -308,7 +321,8 @@ export function findServiceTrouble(
   return {
     service,
     reason: reason ?? (service.runsOnce ? 'it has not ended yet' : `${running} of ${desired} tasks run`),
-    // An earlier failure doesn't explain a service that its restart policy leaves stopped.
+    // A service that its restart policy leaves stopped gets no task to examine, because an earlier failed task doesn't
+    // explain why it is down.
     task: service.stopped === undefined ? task : undefined,
   };
 }

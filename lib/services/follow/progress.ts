@@ -12,7 +12,7 @@ export type ServiceProgress =
   | { readonly kind: 'running' }
   /** Swarm still starts or replaces tasks. `isStopping`: a new task waits for an old one. */
   | { readonly kind: 'waiting'; readonly reason: string | undefined; readonly isStopping?: true }
-  /** Waiting longer would not help. */
+  /** The service doesn't get to run the deployed version, and waiting longer would not help. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** A deployment has failed once this many tasks of a service have failed. Swarm starts the next task after 5 s. */
@@ -25,10 +25,10 @@ const UNPLACED_MS = MINUTE;
  */
 const DISK_MS = 5 * MINUTE;
 /**
- * Swarm monitors a new task for longer than this only if the file sets a long `delay`. Waiting that long would outlast
- * the command.
+ * For how long a command waits after a new task has started, if Swarm could still roll its service back. Swarm monitors
+ * a task for longer only if the Compose file sets a long `delay`, which could outlast the command.
  */
-const WATCHED_MS = 30 * SECOND;
+const ROLLBACK_WINDOW_MS = 30 * SECOND;
 
 /**
  * How long `deploy` waits for the end of a service that runs once, if no other service needs it. Such a service may
@@ -59,8 +59,8 @@ export interface ProgressContext {
   /** Whether to wait as long as Swarm watches the new tasks (`update_config.monitor`). @default false */
   readonly isMonitored?: boolean;
   /**
-   * Swarm began to roll the service back before this deployment, and the deployment wants the version that the rollback
-   * leads to.
+   * True if a rollback of the service by Swarm is no failure, because it began before this deployment, and leads to the
+   * very version that this deployment asks for.
    * @default true if the service last changed before the deployment
    */
   readonly wantsRollback?: boolean | undefined;
@@ -83,50 +83,53 @@ const DOUBTS: Readonly<Record<ReadinessDoubt, string>> = {
 };
 
 /** Decides from a service's present state whether it runs, is still starting, or has failed. */
-export function judgeServiceProgress(service: ServiceState, when: ProgressContext): ServiceProgress {
+export function judgeServiceProgress(service: ServiceState, context: ProgressContext): ServiceProgress {
   const { runsOnce, mode, desired } = service;
-  // A migration that Swarm has rolled back is judged like a server, because a finished task of its previous version
-  // would otherwise count as success.
-  if (mode === 'job' || !(runsOnce || when.mustEnd) || isTakenBack(service, when)) return serverProgress(service, when);
-  const slots = [
+  // Jobs and long-running services are judged by their number of tasks. So is a migration that Swarm has rolled back,
+  // because below, a finished task of its previous version would count as success.
+  if (mode === 'job' || !(runsOnce || context.mustEnd) || isTakenBack(service, context))
+    return judgeByTaskCount(service, context);
+  const tasksByReplica = [
     ...Map.groupBy(
       service.tasks.filter(({ isOutdated }) => !isOutdated),
       ({ slot }) => slot,
     ).values(),
   ];
-  const open = slots.filter((tasks) => !tasks.some(({ state }) => state === 'complete'));
-  const isPlaced = slots.length >= (mode === 'global' ? 1 : desired);
-  if (isPlaced && open.length === 0) return { kind: 'running' };
-  const [last] = open.find((tasks) => !tasks.some(({ wanted }) => wanted)) ?? [];
+  const unfinishedReplicas = tasksByReplica.filter((tasks) => !tasks.some(({ state }) => state === 'complete'));
+  const isPlaced = tasksByReplica.length >= (mode === 'global' ? 1 : desired);
+  if (isPlaced && unfinishedReplicas.length === 0) return { kind: 'running' };
+  const [last] = unfinishedReplicas.find((tasks) => !tasks.some(({ wanted }) => wanted)) ?? [];
   if (runsOnce && last !== undefined) {
     const reason = ENDED_BADLY.has(last.state)
       ? describeTaskEnd(last)
       : 'its machine was drained or lost before the task finished';
     return { kind: 'failed', reason };
   }
-  const isLong = ({ state, changedAt }: TaskState) => state === 'running' && when.now - changedAt > UNAWAITED_MS;
-  if (!when.mustEnd && isPlaced && open.every((tasks) => tasks.some(isLong))) return { kind: 'running' };
-  // A service that runs once may fail as often as its restart policy allows, and Swarm's update takes each end of a
-  // task for a failure. So the ended tasks and the update are left out.
+  const isLong = ({ state, changedAt }: TaskState) => state === 'running' && context.now - changedAt > UNAWAITED_MS;
+  if (!context.mustEnd && isPlaced && unfinishedReplicas.every((tasks) => tasks.some(isLong)))
+    return { kind: 'running' };
+  // For a service that runs once, the failed tasks and the state of the update are ignored. Such a service may fail as
+  // often as its restart policy allows, and Swarm's update takes each end of a task for a failure.
   const tasks = service.tasks.filter(({ wanted, state }) => state === 'running' || (wanted && !ENDED_BADLY.has(state)));
-  const progress = serverProgress(runsOnce ? { ...service, tasks, running: 0, update: undefined } : service, when);
+  const progress = judgeByTaskCount(runsOnce ? { ...service, tasks, running: 0, update: undefined } : service, context);
   return progress.kind === 'running' ? { kind: 'waiting', reason: undefined } : progress;
 }
 
-function serverProgress(service: ServiceState, when: ProgressContext): ServiceProgress {
+function judgeByTaskCount(service: ServiceState, context: ProgressContext): ServiceProgress {
   const { running, desired, tasks } = service;
-  const stopped = whyIncomplete(service, when) ?? whyStopped(service, when) ?? whyAbandoned(service);
+  const stopped =
+    explainKilledFirstTask(service, context) ?? explainFailedUpdate(service, context) ?? explainStoppedService(service);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
-  const stopping = stoppingProgress(service, when);
+  const stopping = judgeStoppingTasks(service, context);
   if (stopping !== undefined) return stopping;
-  const isWhole = running >= desired && !tasks.some(isLeftOver);
-  const verdict = isWhole
-    ? (placementFailure(service, when) ?? wholeProgress(service, when))
-    : (failingProgress(service, when) ?? diskProgress(service, when) ?? placementFailure(service, when));
-  return verdict ?? { kind: 'waiting', reason: whyWaiting(service, when) };
+  const hasAllTasks = running >= desired && !tasks.some(isLeftOver);
+  const verdict = hasAllTasks
+    ? (judgeUnplacedTasks(service, context) ?? judgeFullService(service, context))
+    : (judgeFailedTasks(service, context) ?? judgeDiskWait(service, context) ?? judgeUnplacedTasks(service, context));
+  return verdict ?? { kind: 'waiting', reason: explainWaiting(service, context) };
 }
 
-function failuresOfPresentSpec(service: ServiceState, { since }: ProgressContext): readonly TaskState[] {
+function listFailuresOfCurrentSpec(service: ServiceState, { since }: ProgressContext): readonly TaskState[] {
   return listFailedTasks(service, since).filter(({ isOutdated }) => !isOutdated);
 }
 
@@ -134,21 +137,23 @@ function failuresOfPresentSpec(service: ServiceState, { since }: ProgressContext
  * The progress of a service whose new task waits for an old task to stop. Once a new task has started or failed, this
  * returns `undefined`, so that further waiting counts towards the timeout.
  */
-function stoppingProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
-  const left = stopTimeLeft(service, when.now);
-  const isHeld = service.tasks.some(({ wanted, state }) => wanted && UNSTARTED.has(state));
-  if (left === undefined || !isHeld || failuresOfPresentSpec(service, when).length > 0) return undefined;
+function judgeStoppingTasks(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
+  const left = stopTimeLeft(service, context.now);
+  const hasUnstartedTask = service.tasks.some(({ wanted, state }) => wanted && UNSTARTED.has(state));
+  if (left === undefined || !hasUnstartedTask || listFailuresOfCurrentSpec(service, context).length > 0)
+    return undefined;
   return { kind: 'waiting', reason: describeStoppingTask(left), isStopping: true };
 }
 
 /** What the failed tasks say about a service that lacks tasks; `undefined` if they are too few to tell. */
-function failingProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
-  const { excuse } = when;
-  const failures = failuresOfPresentSpec(service, when);
+function judgeFailedTasks(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
+  const { excuse } = context;
+  const failures = listFailuresOfCurrentSpec(service, context);
   const [newest] = failures;
   if (newest === undefined) return undefined;
   const reason = describeTaskEnd(newest);
-  // If Swarm wants none of the tasks to run, the restart policy has made it give up.
+  // True if no task has the desired state `running`, which means that the restart policy lets Swarm start no
+  // further task.
   const isGivenUp = !service.tasks.some(({ wanted }) => wanted);
   if (excuse !== undefined && !isGivenUp && newest.createdAt < excuse.until) {
     return { kind: 'waiting', reason: `it restarts, and may need ${excuse.suppliers.join(' and ')}: ${reason}` };
@@ -159,7 +164,7 @@ function failingProgress(service: ServiceState, when: ProgressContext): ServiceP
 }
 
 /** Fails a service if one of its tasks has waited too long for a machine, and the controller won't add a machine. */
-function placementFailure(service: ServiceState, { now, room }: ProgressContext): ServiceProgress | undefined {
+function judgeUnplacedTasks(service: ServiceState, { now, room }: ProgressContext): ServiceProgress | undefined {
   const unplaced = service.tasks.find(isUnplaced);
   if (unplaced === undefined || room?.isHopeless === false) return undefined;
   const isOverdue = now - Math.max(unplaced.createdAt, findLastStopTime(service)) > UNPLACED_MS;
@@ -167,21 +172,23 @@ function placementFailure(service: ServiceState, { now, room }: ProgressContext)
   return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
 }
 
-/** The progress of a service that has all its tasks; `undefined` while Swarm still replaces some. */
-function wholeProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
-  if (when.doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[when.doubt] };
-  if (!isUpdating(service, when)) return { kind: 'running' };
+/**
+ * Judges a service that has as many running tasks as it should. Returns `undefined` while Swarm still replaces some.
+ */
+function judgeFullService(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
+  if (context.doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[context.doubt] };
+  if (!isUpdating(service, context)) return { kind: 'running' };
   const isWatched = service.update?.state === 'updating' && hasOnlyNewTasks(service);
   return isWatched ? { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' } : undefined;
 }
 
-function whyWaiting(service: ServiceState, when: ProgressContext): string | undefined {
+function explainWaiting(service: ServiceState, context: ProgressContext): string | undefined {
   const { tasks } = service;
   const unplaced = tasks.find(isUnplaced);
-  if (unplaced !== undefined && when.room?.why !== undefined) return when.room.why;
+  if (unplaced !== undefined && context.room?.why !== undefined) return context.room.why;
   const stuck = unplaced ?? tasks.find(({ wanted, state, error }) => wanted && state === 'new' && error !== undefined);
   if (stuck?.error !== undefined) return stuck.error;
-  const [failure] = failuresOfPresentSpec(service, when);
+  const [failure] = listFailuresOfCurrentSpec(service, context);
   if (failure !== undefined) return describeTaskEnd(failure);
   return tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
 }
@@ -190,28 +197,30 @@ function whyWaiting(service: ServiceState, when: ProgressContext): string | unde
  * Explains that a service's first task on a new disk was killed. A database imports only into an empty folder, so its
  * next task would be healthy with half of the data.
  */
-function whyIncomplete(service: ServiceState, { since, newDisks = [] }: ProgressContext): string | undefined {
+function explainKilledFirstTask(service: ServiceState, { since, newDisks = [] }: ProgressContext): string | undefined {
   const first = service.tasks.findLast(
     ({ container, createdAt, error }) => container !== undefined && createdAt >= since && !lacksDisk({ error }),
   );
-  // The first task was stopped from outside: a person has replaced it with `docker`, or its machine is lost.
+  // True if the service's first task didn't end by itself: a person has replaced it with `docker`, or its machine is
+  // lost.
   const wasStopped = first?.wanted === false && !['failed', 'rejected', 'complete'].includes(first.state);
-  // Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
+  // Whether the first task was ended before it was ready. The state `complete` can mean that too, because Swarm reports
+  // it for an unhealthy task that exits with 0 when it is stopped.
   const wasKilled =
     wasStopped || (first?.state === 'complete' && !service.endsByItself)
       ? service.hasCheck
       : first?.error?.includes('unhealthy') === true || readExitCode(first?.error) === 137;
   if (first === undefined || !wasKilled || newDisks.length === 0) return undefined;
-  const again = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
+  const deleteCommands = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
   return (
     `its first task was ended with: ${describeTaskEnd(first)}. ` +
     `The data in ${newDisks.join(' and ')} may be incomplete. ` +
-    `To begin again, remove the service, and run ${again}`
+    `To begin again, remove the service, and run ${deleteCommands}`
   );
 }
 
-/** Waiting doesn't help a service for which Swarm starts no further task. */
-function whyAbandoned({ name, stopped }: ServiceState): string | undefined {
+/** Explains why a service stays down if its restart policy lets Swarm start no further task. */
+function explainStoppedService({ name, stopped }: ServiceState): string | undefined {
   return stopped && describeStop(name, stopped);
 }
 
@@ -221,26 +230,31 @@ function isTakenBack(service: ServiceState, { since, wantsRollback }: ProgressCo
 }
 
 /** Explains why Swarm won't bring the service to the deployed version. Returns `undefined` if Swarm still may. */
-function whyStopped(service: ServiceState, when: ProgressContext): string | undefined {
-  const { since } = when;
+function explainFailedUpdate(service: ServiceState, context: ProgressContext): string | undefined {
+  const { since } = context;
   const { update, changedAt, tasks } = service;
   if (update === undefined) return undefined;
   const last = listFailedTasks(service, since).find(({ error }) => !error?.startsWith(NETWORK_NOT_ATTACHED));
   const shown = last ?? listFailedTasks(service, update.startedAt ?? since)[0];
   const reason = shown === undefined ? update.message : describeTaskEnd(shown);
-  if (isTakenBack(service, when)) return `Swarm rolled it back: ${reason}`;
+  if (isTakenBack(service, context)) return `Swarm rolled it back: ${reason}`;
   if (!update.state.endsWith('paused')) return undefined;
-  // A paused update does no harm once all tasks are new. Swarm may pause merely because a task reached its node before
-  // the node had joined the task's network.
+  // A paused update is a failure only if a task of this deployment has failed, or if old tasks are left. Swarm may
+  // pause merely because a task reached its node before the node had joined the task's network.
   const hasFailed = changedAt >= since && last !== undefined;
   return hasFailed || tasks.some(isLeftOver) ? `Swarm paused its update: ${reason}` : undefined;
 }
 
-/** After the last new task has started, Swarm watches for a while before it calls the update complete. */
+/**
+ * Whether the command must keep waiting for Swarm's update of a service. Swarm still reports `updating` for a while
+ * after the last new task has started, and the command doesn't always wait for that time.
+ */
 function isUpdating(service: ServiceState, { isMonitored = false, now }: ProgressContext): boolean {
   const { update, tasks } = service;
-  // If Swarm rolled back after the command had exited with 0, the old version would run while CI is green.
-  const mayRollBack = update?.rollsBack && tasks.some((task) => task.wanted && now - task.changedAt < WATCHED_MS);
+  // True if Swarm could still roll the service back. The command then waits, because after a rollback that follows its
+  // exit code 0, the old version would run while CI is green.
+  const mayRollBack =
+    update?.rollsBack && tasks.some((task) => task.wanted && now - task.changedAt < ROLLBACK_WINDOW_MS);
   return update?.state === 'updating' && (isMonitored || mayRollBack === true || !hasOnlyNewTasks(service));
 }
 
@@ -253,15 +267,15 @@ function hasOnlyNewTasks({ update, tasks }: ServiceState): boolean {
   return tasks.some(isNew) && tasks.every((task) => !task.wanted || isNew(task));
 }
 
-function diskProgress(service: ServiceState, { since, now, room }: ProgressContext): ServiceProgress | undefined {
+function judgeDiskWait(service: ServiceState, { since, now, room }: ProgressContext): ServiceProgress | undefined {
   if (service.disks === undefined) return undefined;
-  if (awaitsFormer(service)) return { kind: 'waiting', reason: 'waiting for its former task to end' };
+  if (waitsForOldTask(service)) return { kind: 'waiting', reason: 'waiting for its former task to end' };
   if (!lacksMachineOrDisk(service, since)) return undefined;
   if (room?.isFinal) return { kind: 'failed', reason: room.why };
   if (room?.isHopeless === false) return { kind: 'waiting', reason: room.why };
   const what = `the disk of ${service.disks.join(' and ')}`;
-  // The wait for the disk also counts from the service's last change, because a service can be updated long after the
-  // deployment began.
+  // The task may wait `DISK_MS` for its disk. That time counts from the latest of the deployment's start, the service's
+  // last change and its old task's end, because a service can be updated long after the deployment began.
   if (now - Math.max(since, service.changedAt, findLastStopTime(service)) <= DISK_MS)
     return { kind: 'waiting', reason: `waiting for ${what}` };
   return { kind: 'failed', reason: `no machine has both room for the task and ${what}. See \`everswarm volumes\`` };
@@ -270,7 +284,7 @@ function diskProgress(service: ServiceState, { since, now, room }: ProgressConte
 /** True if a task has no machine, or the last one ended because its machine has not mounted its disk yet. */
 export function lacksMachineOrDisk(service: ServiceState, since: Timestamp): boolean {
   const { tasks } = service;
-  if (awaitsFormer(service)) return false;
+  if (waitsForOldTask(service)) return false;
   const lastEnded = tasks.find(({ wanted, createdAt }) => !wanted && createdAt >= since);
   return tasks.some(isUnplaced) || (lastEnded !== undefined && lacksDisk(lastEnded));
 }
@@ -279,7 +293,7 @@ export function lacksMachineOrDisk(service: ServiceState, since: Timestamp): boo
  * True if the next task of a service with a disk waits for the old task to free the host port that serves as the disk's
  * lock (`swarm/specs/lock-port.ts`).
  */
-function awaitsFormer({ disks, tasks }: ServiceState): boolean {
+function waitsForOldTask({ disks, tasks }: ServiceState): boolean {
   const isLockedOut = tasks.some((task) => isUnplaced(task) && task.error?.includes(PORT_IN_USE));
   return disks !== undefined && isLockedOut && tasks.some(({ wanted, state }) => !wanted && state === 'running');
 }

@@ -20,8 +20,8 @@ interface Moment {
 /** A server may open a port this long before it serves requests, as RabbitMQ does. */
 const WARMING_MS = 30 * SECOND;
 /**
- * A supplier is a service that another service needs. A supplier without an open port after this time may be a worker
- * that never opens one.
+ * For how long a service without an open port counts as still starting, so that the services that need it may fail.
+ * After this time, it may be a worker that never opens a port.
  */
 const STARTING_MS = 3 * MINUTE;
 /**
@@ -30,7 +30,7 @@ const STARTING_MS = 3 * MINUTE;
  */
 const MIN_PAUSE_MS = 2 * SECOND;
 
-interface Sighting {
+interface TrackedTask {
   /** When the task's container started, or a little later. */
   readonly startedAt: Timestamp;
   askedAt?: Timestamp;
@@ -49,13 +49,13 @@ function mayBeImporting(
 /** Finds out whether the services of one deployment are ready for each other, by the ports that they have opened. */
 export class StackReadiness {
   /** What is known about each task, by the task's id. */
-  readonly #sightings = new Map<string, Sighting>();
+  readonly #trackedTasks = new Map<string, TrackedTask>();
   /** When each service that another service needs was last seen starting, by its name. */
   readonly #lastUnready = new Map<string, number>();
   readonly #written: ReadonlyMap<string, StackChange>;
   readonly #stack: string;
   readonly #needs: ServiceNeeds;
-  /** The entries of `#needs`, grouped by the service that is needed. */
+  /** The `depends_on` entries of all services, by the name of the service that they wait for. */
   readonly #dependents: ServiceNeeds;
   readonly #examine: ExamineTask;
 
@@ -70,10 +70,10 @@ export class StackReadiness {
   /** Finds out why a service may not be ready although Swarm calls it healthy. */
   async doubtOf(service: ServiceState, { now }: Moment): Promise<ReadinessDoubt | undefined> {
     const { check } = service;
-    const task = this.#runningTask(service);
+    const task = this.#findRunningTask(service);
     if (check === undefined || task === undefined) return undefined;
     const name = shortName(service.name, this.#stack);
-    const isEarly = check.isEarly && now - this.#sightingOf(task).startedAt < check.interval;
+    const isEarly = check.isEarly && now - this.#trackTask(task).startedAt < check.interval;
     const isFirst = this.#mayBeFirstStart(service, now);
     const dependents = this.#dependents.get(name) ?? [];
     const isAwaited = dependents.some(({ until }) => until === 'healthy');
@@ -88,8 +88,8 @@ export class StackReadiness {
 
   /** Whether a service may be starting on an empty disk. */
   #mayBeFirstStart({ name, disks, update, changedAt }: ServiceState, now: Timestamp): boolean {
-    // A recently created service with a disk counts as a first start too, because after Ctrl-C the next command doesn't
-    // know that the disk is new.
+    // True if the service has a disk, and was created recently and never updated. That counts as a first start too,
+    // because after Ctrl-C the next command doesn't know that the disk is new.
     const isYoung = disks !== undefined && update === undefined && now - changedAt < LONG_START_PERIOD / 1e6;
     return isYoung || this.#hasNewDisk(shortName(name, this.#stack));
   }
@@ -102,22 +102,22 @@ export class StackReadiness {
   async excuseOf(service: ServiceState, moment: Moment): Promise<FailureExcuse | undefined> {
     const { stack, since, now } = moment;
     if (listFailedTasks(service, since)[0]?.container === undefined) return undefined;
-    const names = this.#suppliersOf(shortName(service.name, this.#stack), stack);
+    const names = this.#listNeededServices(shortName(service.name, this.#stack), stack);
     const times: number[] = [];
-    for (const supplier of stack.filter(({ name }) => names.includes(shortName(name, this.#stack)))) {
-      if (!this.#lastUnready.has(supplier.name) || (await this.#isStarting(supplier, moment))) {
-        this.#lastUnready.set(supplier.name, now);
+    for (const neededService of stack.filter(({ name }) => names.includes(shortName(name, this.#stack)))) {
+      if (!this.#lastUnready.has(neededService.name) || (await this.#isStarting(neededService, moment))) {
+        this.#lastUnready.set(neededService.name, now);
       }
-      times.push(this.#lastUnready.get(supplier.name) ?? now);
+      times.push(this.#lastUnready.get(neededService.name) ?? now);
     }
     return times.length === 0 ? undefined : { suppliers: names, until: Math.max(...times) + WARMING_MS };
   }
 
-  async #isStarting(supplier: ServiceState, moment: Moment): Promise<boolean> {
+  async #isStarting(neededService: ServiceState, moment: Moment): Promise<boolean> {
     const { since, now } = moment;
-    if (listFailedTasks(supplier, since).length > 0) return false;
-    if (now - supplier.changedAt > STARTING_MS) return (await this.doubtOf(supplier, moment)) === 'imports';
-    const task = this.#runningTask(supplier);
+    if (listFailedTasks(neededService, since).length > 0) return false;
+    if (now - neededService.changedAt > STARTING_MS) return (await this.doubtOf(neededService, moment)) === 'imports';
+    const task = this.#findRunningTask(neededService);
     return task === undefined || !(await this.#listens(task, now));
   }
 
@@ -125,7 +125,7 @@ export class StackReadiness {
    * Lists the long-running services of this deployment that a service may need, except those whose health it has waited
    * for with `depends_on`.
    */
-  #suppliersOf(name: string, stack: readonly ServiceState[]): readonly string[] {
+  #listNeededServices(name: string, stack: readonly ServiceState[]): readonly string[] {
     const servers = stack.filter(({ endsByItself, desired }) => !endsByItself && desired > 0);
     const others = [...this.#written.keys()].filter((other) =>
       servers.some((one) => one.name === `${this.#stack}_${other}` && other !== name),
@@ -137,8 +137,8 @@ export class StackReadiness {
     return others.filter((other) => {
       if (needs.some(({ service, until }) => service === other && until === 'healthy')) return false;
       if (reached.has(other) || named.includes(other)) return true;
-      // A service with a new disk may be this app's database even if no setting names it, because the app's code can
-      // name it.
+      // Any other service with a new disk counts as needed, unless it depends on this service itself. It may be the
+      // app's database even if no setting names it, because the app's code can name it.
       return this.#hasNewDisk(other) && !reachedFrom(this.#needs, [other]).has(name);
     });
   }
@@ -151,25 +151,25 @@ export class StackReadiness {
    * Finds a running task of the service. It also notes when tasks start, because a healthy task no longer shows that
    * time.
    */
-  #runningTask({ tasks }: ServiceState): TaskState | undefined {
-    const own = tasks.filter(({ wanted, isOutdated }) => wanted && !isOutdated);
-    for (const task of own) if (task.state === 'starting') this.#sightingOf(task);
-    return own.find(({ state }) => state === 'running');
+  #findRunningTask({ tasks }: ServiceState): TaskState | undefined {
+    const currentTasks = tasks.filter(({ wanted, isOutdated }) => wanted && !isOutdated);
+    for (const task of currentTasks) if (task.state === 'starting') this.#trackTask(task);
+    return currentTasks.find(({ state }) => state === 'running');
   }
 
-  #sightingOf({ id, changedAt }: TaskState): Sighting {
-    const sighting = this.#sightings.get(id) ?? { startedAt: changedAt };
-    this.#sightings.set(id, sighting);
-    return sighting;
+  #trackTask({ id, changedAt }: TaskState): TrackedTask {
+    const tracked = this.#trackedTasks.get(id) ?? { startedAt: changedAt };
+    this.#trackedTasks.set(id, tracked);
+    return tracked;
   }
 
   /** Whether another container can connect to the task. */
   async #listens(task: TaskState, now: Timestamp): Promise<boolean | undefined> {
-    const sighting = this.#sightingOf(task);
-    const { listens, askedAt = -Infinity, startedAt } = sighting;
+    const tracked = this.#trackTask(task);
+    const { listens, askedAt = -Infinity, startedAt } = tracked;
     if (listens || now - askedAt < Math.max(MIN_PAUSE_MS, (now - startedAt) / 20)) return listens;
-    sighting.askedAt = now;
-    sighting.listens = hasOpenPort((await this.#examine(task)).facts) ?? listens;
-    return sighting.listens;
+    tracked.askedAt = now;
+    tracked.listens = hasOpenPort((await this.#examine(task)).facts) ?? listens;
+    return tracked.listens;
   }
 }

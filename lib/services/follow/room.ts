@@ -8,9 +8,9 @@ import { createDiskWaitFinder } from './disk-waits.ts';
 /** What the controller does for tasks that no machine has room for. */
 export interface RoomOutlook {
   readonly why: string;
-  /** True if no new machine can help. */
+  /** True if the controller can't make room for the tasks, not even by launching a machine. */
   readonly isHopeless: boolean;
-  /** True if the controller waits for a person. */
+  /** True if the controller can't provide the task's disk until a person steps in. */
   readonly isFinal?: boolean;
   /** True if a volume of the task has no disk yet. */
   readonly lacksDisk?: boolean;
@@ -45,19 +45,19 @@ export function createRoomFinder(operator: Operator): FindRoom {
   const findMachines = createMachineFinder(operator);
   const findDisks = createDiskWaitFinder(operator);
   const find: FindRoom = async (services) => {
-    const machineFor = services.every(({ disks }) => disks !== undefined) ? undefined : await findMachines();
-    const waitOf = services.some(({ disks }) => disks !== undefined) ? await findDisks() : undefined;
+    const lookUpMachine = services.every(({ disks }) => disks !== undefined) ? undefined : await findMachines();
+    const lookUpDiskWait = services.some(({ disks }) => disks !== undefined) ? await findDisks() : undefined;
     return (service) => {
       const { disks } = services.find(({ name }) => name === service) ?? {};
-      if (disks === undefined) return machineFor?.(service);
-      // No new machine helps a task that must stay with its disk.
-      const wait = waitOf?.(disks);
+      if (disks === undefined) return lookUpMachine?.(service);
+      // For a service with a disk, only the state of its disks matters, because its task can't move to a new machine.
+      const wait = lookUpDiskWait?.(disks);
       return wait && { ...wait, isHopeless: wait.isFinal };
     };
   };
   return async (services) => {
-    const found = await resultOrError(operator.clock, () => find(services), SIDE_WORK_MS);
-    return found instanceof Error ? () => UNKNOWN : found;
+    const lookup = await resultOrError(operator.clock, () => find(services), SIDE_WORK_MS);
+    return lookup instanceof Error ? () => UNKNOWN : lookup;
   };
 }
 

@@ -5,14 +5,17 @@ import type { ServiceState } from '../swarm/stack-state.ts';
 import { lastPrintableLines } from './diagnosis.ts';
 import type { ExamineTask } from './readiness.ts';
 
-interface Start {
+interface SlowStartOptions {
   /** The service's name without the stack's. */
   readonly name: string;
   /** How long the service's own health check allows for a start. */
   readonly limit: Milliseconds;
   /** The present time, by the clock of the managers. */
   readonly now: Timestamp;
-  /** The command's lines of progress. The id of a slow task is added, so that each task is reported only once. */
+  /**
+   * What the command has printed about each service so far. The ID of a slow task is added as a key, so that each task
+   * is reported only once.
+   */
   readonly progressLines: Map<string, string>;
   readonly examine: ExamineTask;
 }
@@ -23,12 +26,13 @@ const MAX_CHECK_LINES = 5;
 export async function tellSlowStart(
   person: Dialogue,
   { tasks }: ServiceState,
-  { name, limit, now, progressLines, examine }: Start,
+  { name, limit, now, progressLines, examine }: SlowStartOptions,
 ): Promise<void> {
   const task = tasks.find(({ wanted, state, changedAt }) => wanted && state === 'starting' && now - changedAt > limit);
   if (task === undefined || progressLines.has(task.id)) return;
   const checks = (await examine(task)).facts?.healthChecks;
-  // Swarm calls a task `starting` before its container starts, so on a busy machine the first check is still to come.
+  // A task without any health check result is not reported yet. Swarm calls a task `starting` before its container
+  // starts, so on a busy machine the first check may still be to come.
   if (checks?.length === 0) return;
   progressLines.set(task.id, 'slow');
   const check = checks?.at(-1);

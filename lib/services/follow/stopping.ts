@@ -1,4 +1,7 @@
-/** Stopping isn't failing: an old task may use its whole `stop_grace_period`, e.g. to finish a job. */
+/**
+ * Measures how long a command waits for old tasks to stop, so that this time doesn't count against the command's
+ * timeout. An old task may use its whole `stop_grace_period`, for example to finish a job, and that is no failure.
+ */
 
 import { formatAge } from '../../base/text/words.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
@@ -9,26 +12,32 @@ const KILL_MS = 15 * SECOND;
 
 /** How much longer old tasks may take to stop; `undefined` if no task is stopping. */
 export function stopTimeLeft({ tasks }: ServiceState, now: Timestamp): Milliseconds | undefined {
-  const left = Math.max(...tasks.flatMap(({ stopsBy }) => stopsBy ?? [])) - now;
-  return left > -KILL_MS ? Math.max(0, left) : undefined;
+  const timeLeft = Math.max(...tasks.flatMap(({ stopsBy }) => stopsBy ?? [])) - now;
+  return timeLeft > -KILL_MS ? Math.max(0, timeLeft) : undefined;
 }
 
 /**
  * Describes the wait for an old task. The time is rounded up, because each new text adds a line to the log of a CI job.
  */
-export function describeStoppingTask(left: Milliseconds): string {
-  const step = left > MINUTE ? MINUTE : 10 * SECOND;
-  const rounded = Math.max(1, Math.ceil(left / step)) * step;
+export function describeStoppingTask(timeLeft: Milliseconds): string {
+  const step = timeLeft > MINUTE ? MINUTE : 10 * SECOND;
+  const rounded = Math.max(1, Math.ceil(timeLeft / step)) * step;
   return `an old task is stopping, and has up to ${formatAge(rounded)} left (stop_grace_period)`;
 }
 
-/** When the last old task has ended, and so has freed its disk, its ports and its room. 0 if there was none. */
+/**
+ * Returns the time at which a service's last old task ended, or 0 if it has no such task. Only since then have its
+ * disk, its ports and its reserved resources been free for a new task.
+ */
 export function findLastStopTime({ tasks }: ServiceState): Timestamp {
-  const old = tasks.filter(({ wanted, state, isOutdated }) => !wanted && (isOutdated || state === 'shutdown'));
-  return Math.max(0, ...old.map(({ changedAt }) => changedAt));
+  const oldTasks = tasks.filter(({ wanted, state, isOutdated }) => !wanted && (isOutdated || state === 'shutdown'));
+  return Math.max(0, ...oldTasks.map(({ changedAt }) => changedAt));
 }
 
-/** Adds up the time in which a change has waited for old tasks. */
+/**
+ * A stopwatch for the time that a command spends waiting for old tasks to stop. That time doesn't count against the
+ * command's timeout.
+ */
 export class StopTime {
   #total = 0;
   #seenAt: number | undefined;

@@ -7,9 +7,15 @@ import { readExitCode } from '../swarm/task-exit.ts';
  * `docker service update` waits just as long.
  */
 const STABLE_MS = 5 * SECOND;
-/** Swarm needs a moment after a write until it shows an update or new tasks. */
+/**
+ * The least time that a command waits after it has changed a service, because Swarm needs a moment until it shows the
+ * update or the new tasks.
+ */
 const REACTION_MS = SECOND;
-/** If a task crashed within this time after its start, the next task must outlive it to count as stable. */
+/**
+ * The longest life of a crashed task that still makes a command wait longer. If a task crashed within this time after
+ * its start, the next task must outlive it to count as stable.
+ */
 const SHORT_LIFE_MS = 40 * SECOND;
 /** A crash that is older than this says little about the present tasks. */
 export const RECENT_CRASH_MS = 5 * MINUTE;
@@ -28,16 +34,17 @@ export class Uptimes {
   /** How much longer the tasks of a service must run; 0 if they have stayed up long enough. */
   missing(service: ServiceState, now: Timestamp): Milliseconds {
     const { tasks, mode, update, changedAt } = service;
-    // A global service without tasks gets more time to show them, because only its tasks show how many it needs.
+    // How long Swarm gets to create the service's tasks. A global service without tasks gets longer, because only its
+    // tasks show how many it should have.
     const reaction = mode === 'global' && tasks.length === 0 ? STABLE_MS : REACTION_MS;
-    const needed = STABLE_MS + longestShortLife(tasks, now);
+    const neededUptime = STABLE_MS + findLongestTimeToCrash(tasks, now);
     const ends = tasks
       .filter(({ wanted, state }) => wanted && state === 'running')
-      .map((task) => this.#startOf(task, now) + needed);
+      .map((task) => this.#estimateStart(task, now) + neededUptime);
     return Math.max(now, ...ends, update === undefined ? changedAt + reaction : now) - now;
   }
 
-  #startOf({ id, createdAt, changedAt }: TaskState, now: Timestamp): Timestamp {
+  #estimateStart({ id, createdAt, changedAt }: TaskState, now: Timestamp): Timestamp {
     const seen = this.#seenRunning.get(id) ?? now;
     this.#seenRunning.set(id, seen);
     return Math.min(seen, Math.max(createdAt, changedAt));
@@ -45,10 +52,10 @@ export class Uptimes {
 }
 
 /**
- * The longest life of a task that has recently crashed. Without this extra time, a service that crashes every 12
- * seconds would pass most deployments.
+ * Returns the longest time that a recently crashed task had run before its crash. New tasks must run that much longer
+ * to count as stable. Otherwise a service that crashes every 12 seconds would pass most deployments.
  */
-function longestShortLife(tasks: readonly TaskState[], now: Timestamp): Milliseconds {
+function findLongestTimeToCrash(tasks: readonly TaskState[], now: Timestamp): Milliseconds {
   const lives = tasks
     .filter(({ state, error }) => state === 'failed' && readExitCode(error) !== undefined)
     .filter(({ changedAt }) => now - changedAt < RECENT_CRASH_MS)

@@ -26,7 +26,7 @@ const POLL_MS = 2 * SECOND;
 /** How long a release waits for the rules of the load balancer. The controller usually needs only seconds. */
 const TIMEOUT_MS = 5 * MINUTE;
 
-interface Closing {
+interface AddressCloserOptions {
   readonly plan: StackPlan;
   readonly ingress: IngressDeployment;
   readonly signal: AbortSignal;
@@ -37,7 +37,10 @@ interface Closing {
   readonly waits: boolean;
 }
 
-/** The spec of a change, without the IP ranges that only a successful release adds. */
+/**
+ * Returns the spec that a service gets during a release. If the release allows new IP ranges at the service's private
+ * host, the spec lacks them, because they are added only after the release has succeeded.
+ */
 export function specUntilSuccess({ spec = {}, rangesUntilSuccess: ranges }: StackChange): ServiceSpec {
   return ranges === undefined ? spec : withAdmitted(spec, { key: admittedTo(spec).key, ranges });
 }
@@ -49,15 +52,16 @@ export function specUntilSuccess({ spec = {}, rangesUntilSuccess: ranges }: Stac
 export async function writeAccess(
   session: ManagerSession,
   stack: string,
-  wanted: ServiceSpec,
+  desiredSpec: ServiceSpec,
 ): Promise<string | undefined> {
   const { services } = await readState(session, stack);
-  const service = services.find(({ Spec }) => Spec.Name === wanted.Name);
+  const service = services.find(({ Spec }) => Spec.Name === desiredSpec.Name);
   try {
-    if (service !== undefined) await writeService(session, service, withAccessOf(service.Spec, wanted));
+    if (service !== undefined) await writeService(session, service, withAccessOf(service.Spec, desiredSpec));
     return undefined;
   } catch (error) {
-    // Swarm itself writes to a service after each change, so a refusal is often transient.
+    // If the engine refuses the update, the reason is returned, so that the caller can retry. Swarm itself updates a
+    // service after each change, which makes another update at that moment fail.
     if (error instanceof OperateError && error.code === 'EngineRefused') return error.message;
     throw error;
   }
@@ -69,11 +73,11 @@ export async function writeAccess(
  */
 export class AddressCloser {
   readonly #deployment: DeployContext;
-  readonly #closing: Closing;
+  readonly #options: AddressCloserOptions;
 
-  constructor(deployment: DeployContext, closing: Closing) {
+  constructor(deployment: DeployContext, options: AddressCloserOptions) {
     this.#deployment = deployment;
-    this.#closing = closing;
+    this.#options = options;
   }
 
   /**
@@ -82,7 +86,7 @@ export class AddressCloser {
    * @returns whether a service was written, which makes the plan stale
    */
   async closeRunning(): Promise<boolean> {
-    const { plan } = this.#closing;
+    const { plan } = this.#options;
     const running = writtenServices(plan).flatMap((change) => {
       const spec = specUntilSuccess(change);
       const current = plan.before.services.find(({ Spec }) => Spec.Name === spec.Name);
@@ -93,21 +97,26 @@ export class AddressCloser {
     if (running.length === 0) return false;
     const changed = running.filter(({ isNew }) => isNew);
     for (const { spec } of changed)
-      await this.#waitUntilClear(() => withAnyManager(this.#deployment, () => this.#relabel(spec)));
+      await this.#waitUntilClear(() => withAnyManager(this.#deployment, () => this.#writeAccessTwice(spec)));
     await this.#waitUntilClear(async () => {
-      const balancer = await this.#observe([]);
+      const balancer = await this.#observeBalancer([]);
       // If the load balancer's rules can't be read, a release waits for them only if it changes who may access a
       // private host.
       if (!balancer.seen) return changed.length === 0 ? undefined : balancer.reason;
-      const open = running.find(({ id, spec }) => findLeakingRules(balancer.value, id, accessIn(spec)).length > 0);
-      return open && `the load balancer still lets requests without a key or an allowed IP address reach ${open.name}`;
+      const leaking = running.find(({ id, spec }) => findLeakingRules(balancer.value, id, accessIn(spec)).length > 0);
+      return (
+        leaking && `the load balancer still lets requests without a key or an allowed IP address reach ${leaking.name}`
+      );
     });
     return changed.length > 0;
   }
 
-  /** Removes from a plan the IP ranges that the approved plan adds only after a success. */
+  /**
+   * Returns a plan whose private services don't allow their new IP ranges yet. Those ranges are added only after the
+   * release has succeeded.
+   */
   withoutNewRanges(rest: StackPlan): StackPlan {
-    const { plan, waits } = this.#closing;
+    const { plan, waits } = this.#options;
     const waiting = writtenServices(plan).filter(({ rangesUntilSuccess }) => waits && rangesUntilSuccess !== undefined);
     const changes = rest.changes.map((change) => {
       const approved = waiting.find(({ kind, name }) => kind === change.kind && name === change.name);
@@ -116,7 +125,10 @@ export class AddressCloser {
     return waiting.length === 0 ? rest : { ...rest, changes };
   }
 
-  /** Whether a change may give a private service the former port of another one. */
+  /**
+   * Whether a change may give a private service a new published port. That port may have belonged to another service,
+   * whose requests the load balancer could still send there.
+   */
   takesPort({ verb, spec, differences }: StackChange): boolean {
     return hasPrivateHost(spec) && (verb === 'add' || differences.some(({ kind }) => kind === 'ports'));
   }
@@ -129,7 +141,7 @@ export class AddressCloser {
     const ranges = changes.flatMap(({ spec }) => portsOf(spec)).map(({ PublishedPort }) => portRangeOf(PublishedPort));
     const mayGet = (port: number) => ranges.some(([lowest, highest]) => lowest <= port && port <= highest);
     await this.#waitUntilClear(async () => {
-      const balancer = await this.#observe();
+      const balancer = await this.#observeBalancer();
       if (!balancer.seen) return balancer.reason;
       const { ports } = await withAnyManager(this.#deployment, () => readSwarmInventory(this.#deployment.session));
       const routes = balancer.value.routes.filter((route) => lastRuleOf(route) !== undefined || route.isSpare);
@@ -143,14 +155,17 @@ export class AddressCloser {
     });
   }
 
-  /** Writes the access settings twice, because Swarm's own rollback returns to the spec before the last write. */
-  async #relabel(wanted: ServiceSpec): Promise<string | undefined> {
-    const write = () => writeAccess(this.#deployment.session, this.#closing.plan.stack, wanted);
+  /**
+   * Gives a running service its new host, access key and IP ranges. The service is updated twice, so that its previous
+   * spec, to which Swarm's own rollback returns, has these settings too.
+   */
+  async #writeAccessTwice(desiredSpec: ServiceSpec): Promise<string | undefined> {
+    const write = () => writeAccess(this.#deployment.session, this.#options.plan.stack, desiredSpec);
     return (await write()) ?? (await write());
   }
 
-  async #observe(services?: readonly string[]) {
-    const balancer = await this.#deployment.operator.observeBalancer(this.#closing.ingress, services);
+  async #observeBalancer(services?: readonly string[]) {
+    const balancer = await this.#deployment.operator.observeBalancer(this.#options.ingress, services);
     const denial = balancer.seen ? undefined : denialIn(balancer.reason);
     if (denial !== undefined) throw denial;
     return balancer;
@@ -164,7 +179,7 @@ export class AddressCloser {
    */
   async #waitUntilClear(whyNot: () => Promise<string | undefined>): Promise<void> {
     const { clock, person, operator } = this.#deployment;
-    const { plan, signal } = this.#closing;
+    const { plan, signal } = this.#options;
     const deadline = clock.monotonic() + TIMEOUT_MS;
     let lastReason: string | undefined;
     for (let why = await whyNot(); why !== undefined; why = await whyNot()) {

@@ -28,26 +28,31 @@ export async function admitRangesOnSuccess(
   { plan, limit }: Pick<ReleasedChange, 'plan' | 'limit'>,
   judge: () => Promise<DeployOutcome>,
 ): Promise<DeployOutcome> {
-  const waiting = writtenServices(plan).filter(({ rangesUntilSuccess }) => rangesUntilSuccess !== undefined);
+  const withNewRanges = writtenServices(plan).filter(({ rangesUntilSuccess }) => rangesUntilSuccess !== undefined);
   let outcome = await judge();
-  // With `--no-wait` (a limit of 0), the services already got all their IP ranges with their update.
-  if (waiting.length === 0 || limit === 0) return outcome;
+  // Nothing is left to add if no service gets new IP ranges, or with `--no-wait` (a time limit of 0). In that case, the
+  // services got all their ranges with their update.
+  if (withNewRanges.length === 0 || limit === 0) return outcome;
 
   if (outcome.kind === 'running') {
-    await relabel(
+    await writeAccessLabels(
       deployment,
       plan.stack,
-      waiting.map(({ spec = {} }) => spec),
+      withNewRanges.map(({ spec = {} }) => spec),
     );
     outcome = await judge();
     if (outcome.kind === 'running') return outcome;
-    await relabel(deployment, plan.stack, waiting.map(specUntilSuccess));
+    await writeAccessLabels(deployment, plan.stack, withNewRanges.map(specUntilSuccess));
   }
-  deployment.person.tell({ kind: 'notes', notes: waiting.map(describeMissingRanges) });
+  deployment.person.tell({ kind: 'notes', notes: withNewRanges.map(describeMissingRanges) });
   return outcome;
 }
 
-async function relabel(deployment: DeployContext, stack: string, specs: readonly ServiceSpec[]): Promise<void> {
+async function writeAccessLabels(
+  deployment: DeployContext,
+  stack: string,
+  specs: readonly ServiceSpec[],
+): Promise<void> {
   for (const spec of specs) {
     let refusal: string | undefined;
     const tryToWrite = async () => {
@@ -57,8 +62,8 @@ async function relabel(deployment: DeployContext, stack: string, specs: readonly
     const pacing = { clock: deployment.clock, interval: RETRY_MS, maxAttempts: MAX_ATTEMPTS };
     const isWritten = await pollUntil(tryToWrite, pacing);
     if (!isWritten) {
-      const found = `the Swarm refused to change the ranges of ${spec.Name}: ${refusal}`;
-      throw new OperateError('EngineRefused', found, 'Run the command again.');
+      const problem = `the Swarm refused to change the ranges of ${spec.Name}: ${refusal}`;
+      throw new OperateError('EngineRefused', problem, 'Run the command again.');
     }
   }
   await startPass(deployment.operator);

@@ -23,8 +23,8 @@ export async function watchFirstDisks(
   let lastReason: string | undefined;
   const findFinalReason = async (): Promise<string | undefined> => {
     const room = (await findRoom([task]))(task.name);
-    // Only a missing disk is a reason to give up. Once the disk exists, the task may be running, and an action that the
-    // controller postpones on that disk must not end a migration.
+    // Keeps watching unless a volume of the task has no disk at all. Once the disk exists, the task may be running, and
+    // a migration must not be ended merely because the controller postpones some other action on that disk.
     if (room?.lacksDisk !== true || signal.aborted) return undefined;
     if (room.isFinal) return room.why;
     if (room.why !== lastReason) tell(room.why);

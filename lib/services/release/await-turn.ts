@@ -1,6 +1,6 @@
 /**
- * Before a command takes the lock, it waits for other releases, and for migrations that it could interrupt or run
- * twice.
+ * Before a command takes a stack's lock, it waits for other releases of the stack, and for migrations that it could
+ * interrupt or run twice.
  */
 
 import { formatAge } from '../../base/text/words.ts';
@@ -57,19 +57,20 @@ export async function awaitTurn(
     const readsTasks = mayMeetMigration(request) || waited >= timeout;
     const obstacle = await withAnyManager(deployment, () => readObstacle(deployment, request, readsTasks));
     if (obstacle === undefined) {
-      // The plan is stale if a migration that was running at the time of the plan has ended since.
+      // Whether the command must plan again: either it has waited for something, or a migration that was running when
+      // the plan was made has ended since.
       const wasInTheWay =
         lastAwaited !== undefined || findBlockingMigration(request, findRunningMigrations(request.plan.before));
       if (!wasInTheWay) return undefined;
       person.tell(`${request.plan.stack} is no longer blocked. Planning again.`);
       return waited;
     }
-    const { who, detail, remedy } = obstacle;
+    const { who: blocker, detail, remedy } = obstacle;
     if (waited >= timeout) {
-      throw new OperateError('StackUnfinished', `${who} is still under way`, `Nothing has changed. ${remedy}`);
+      throw new OperateError('StackUnfinished', `${blocker} is still under way`, `Nothing has changed. ${remedy}`);
     }
-    if (who !== lastAwaited) person.tell(`Waiting until ${who} has ended.${detail}`);
-    lastAwaited = who;
+    if (blocker !== lastAwaited) person.tell(`Waiting until ${blocker} has ended.${detail}`);
+    lastAwaited = blocker;
     await clock.sleep(POLL_MS);
   }
 }
@@ -78,19 +79,19 @@ async function readObstacle({ session, clock }: DeployContext, request: TurnRequ
   const { stack } = request.plan;
   const { kept, isBusy } = await readStoredReleases(session, stack);
   const [newest] = kept;
-  const holder = isBusy && newest?.isOpen ? newest : undefined;
+  const lockHolder = isBusy && newest?.isOpen ? newest : undefined;
   const running = readsTasks ? await readRunningMigrations(session, stack, kept) : [];
   const migration = isBusy ? running[0] : findBlockingMigration(request, running);
   if (migration !== undefined) {
     const { what, howToEnd } = migration;
-    const who = holder === undefined ? what : `${what} (${describeLockHolder(stack, holder)})`;
+    const who = lockHolder === undefined ? what : `${what} (${describeLockHolder(stack, lockHolder)})`;
     const detail = ` Half a migration can harm the data. ${howToEnd}.`;
     return { who, detail, remedy: `Wait, and run the command again. ${howToEnd}.` };
   }
   if (!isBusy) return undefined;
   return {
-    who: describeLockHolder(stack, holder),
-    detail: holder === undefined ? '' : ` It began ${formatAge(clock.now() - holder.beganAt)} ago.`,
+    who: describeLockHolder(stack, lockHolder),
+    detail: lockHolder === undefined ? '' : ` It began ${formatAge(clock.now() - lockHolder.beganAt)} ago.`,
     remedy: `Run the command again, or stop that release with \`everswarm rollback ${stack}\`.`,
   };
 }

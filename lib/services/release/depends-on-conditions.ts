@@ -41,11 +41,12 @@ export function judgeDependsOnCondition(
   if (doubt === 'imports' || (doubt === 'early' && until === 'healthy')) return 'open';
   if (until === 'completed') return progress.kind === 'running' ? 'met' : 'open';
   if (until === 'healthy') return isUp(service, missing) && !(moment.isUnchecked && missing > 0) ? 'met' : 'open';
-  return isUp(service, missing) || hasBegun(service, moment) ? 'met' : 'open';
+  return isUp(service, missing) || hasStartedContainer(service, moment) ? 'met' : 'open';
 }
 
 function isUp({ tasks, running, desired, mode, endsByItself }: ServiceState, missing: Milliseconds): boolean {
-  // A global service without tasks counts as up only after a while, because only its tasks show how many it needs.
+  // A global service without tasks counts as up only once Swarm has had time to create some, because only its tasks
+  // show how many it should have.
   if (mode === 'global' && tasks.length === 0) return missing === 0;
   if (endsByItself === undefined) return running >= desired && !tasks.some(isLeftOver);
   const begun = tasks.filter(({ isOutdated, state }) => !isOutdated && (state === 'running' || state === 'complete'));
@@ -56,14 +57,14 @@ function isUp({ tasks, running, desired, mode, endsByItself }: ServiceState, mis
  * Whether a container has started, which is all that Compose's `service_started` asks for. The container may keep
  * crashing until the service that waits for it is there.
  */
-function hasBegun(service: ServiceState, { since, now }: GateContext): boolean {
+function hasStartedContainer(service: ServiceState, { since, now }: GateContext): boolean {
   const { check } = service;
   const limit = Math.max(UNHEALTHY_MS, check === undefined || check.isEarly ? 0 : check.interval + CHECK_MS);
   const isSlow = service.tasks.some(
     ({ isOutdated, state, changedAt }) => !isOutdated && state === 'starting' && now - changedAt > limit,
   );
   const hasCrashed = listFailedTasks(service, since).some(({ isOutdated, container }) => !isOutdated && container);
-  // A crashed task doesn't count as started during an update, because Swarm is then about to pause the update or to
-  // roll it back.
+  // A container has started if it has been waiting long for its health check, or has crashed. During an update, a crash
+  // doesn't count, because Swarm is then about to pause the update or to roll it back.
   return isSlow || (hasCrashed && service.update?.state !== 'updating');
 }

@@ -15,14 +15,14 @@ export async function noteDiskOwners({ operator, person }: DeployContext, planne
   if (disks.length === 0) return;
   const { cluster, lookups } = planned.input;
   const facts = cluster.volumes ?? (await lookups.readVolumes());
-  for (const [home, own] of Map.groupBy(disks, (disk) => disk.home)) {
-    const owners = Object.fromEntries(own.map(({ volume, owner }) => [volume, owner]));
+  for (const [home, disksThere] of Map.groupBy(disks, (disk) => disk.home)) {
+    const owners = Object.fromEntries(disksThere.map(({ volume, owner }) => [volume, owner]));
     const machine = facts.homes.find(({ logicalId }) => logicalId === home)?.instanceId;
     const noting = machine && onMachine(operator, machine, (session) => noteOwners(session, owners).then(() => true));
     if (noting && (await noting.catch(unlessRefused))) continue;
-    const found =
+    const problem =
       `${home} did not answer, ` +
       `so the new disk of ${Object.keys(owners).join(' and ')} may belong to root instead of the service's user`;
-    person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs mounts\``] });
+    person.tell({ kind: 'warnings', warnings: [`${problem}. See \`everswarm docs mounts\``] });
   }
 }

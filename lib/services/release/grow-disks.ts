@@ -23,10 +23,16 @@ import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import { diskWishOf, outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
 
 const POLL_MS = 2 * SECOND;
-/** A service whose task has failed within this time may suffer from its full disk. */
+/**
+ * A service counts as failing if one of its tasks has failed within this time. Its full disk may be the cause, so the
+ * deployment then keeps waiting for that disk to grow.
+ */
 const RECENT_MS = 2 * MINUTE;
 
-/** Finds the existing disks that are smaller than a plan wants them, and returns the wanted sizes. */
+/**
+ * Finds the existing disks that are smaller than the labels of the planned services ask for, and returns the largest
+ * requested size for each.
+ */
 export function findDisksToGrow({ changes }: Pick<StackPlan, 'changes'>, facts: VolumeFacts | undefined): DiskWish[] {
   const services = changes.flatMap(({ kind, spec }) => (kind === 'service' && spec ? [outlineOf(spec)] : []));
   return volumesOf(services).flatMap((volume) => {
@@ -39,7 +45,7 @@ export function findDisksToGrow({ changes }: Pick<StackPlan, 'changes'>, facts: 
   });
 }
 
-type Tools = Pick<DeployContext, 'session' | 'operator' | 'clock' | 'newId'> & {
+type GrowthTools = Pick<DeployContext, 'session' | 'operator' | 'clock' | 'newId'> & {
   readonly person: Pick<Dialogue, 'tell'>;
 };
 
@@ -53,11 +59,16 @@ export interface PlannedGrowth {
  * causes a warning, because the services ask for the new size again.
  * @throws OperateError, AWS's errors
  */
-export async function growDisks(deployment: Tools, growth: PlannedGrowth, watcher: SnapshotWatcher): Promise<void> {
+export async function growDisks(
+  deployment: GrowthTools,
+  growth: PlannedGrowth,
+  watcher: SnapshotWatcher,
+): Promise<void> {
   const { session, person } = deployment;
   const docker = (...words: string[]) => withAnyManager(deployment, () => runDocker(session, words, { seconds: 20 }));
-  // The controller reads wanted sizes only from services, so this creates a temporary service without a task. If that
-  // service is left behind, its first label lets `once.py` remove it.
+  // The name of a temporary service without tasks, whose labels ask for the new sizes, because the controller reads the
+  // sizes of disks only from services. If this command leaves the service behind, its first label lets `once.py` remove
+  // it.
   const name = `everswarm-grow-${deployment.newId().slice(0, 8)}`;
   const labels = [
     `${ONE_COMMAND_LABEL}=`,
@@ -79,7 +90,7 @@ export async function growDisks(deployment: Tools, growth: PlannedGrowth, watche
 
 /** Waits for the disks to grow. @returns why each remaining disk has not grown, by volume */
 async function awaitGrowth(
-  { operator, session }: Tools,
+  { operator, session }: GrowthTools,
   { stack, wishes }: PlannedGrowth,
   watcher: SnapshotWatcher,
 ): Promise<ReadonlyMap<string, string>> {
@@ -88,11 +99,11 @@ async function awaitGrowth(
   for (const { volume, sizeGiB } of wishes) watcher.tell(`${volume}: growing its disk to ${sizeGiB} GiB`);
   await startPass(operator);
   while (await watcher.pause(POLL_MS)) {
-    const stuck = await checkGrowth(operator, { wishes, left, earlierPass }, watcher);
-    if (stuck.length < left.size) continue;
+    const postponed = await checkGrowth(operator, { wishes, left, earlierPass }, watcher);
+    if (postponed.length < left.size) continue;
     // The controller retries if it had to postpone growing a disk. Waiting for that is only worthwhile if the disk's
     // services are failing.
-    if (left.size === 0 || !(await haveFailingUsers(session, stack, stuck))) break;
+    if (left.size === 0 || !(await haveFailingServices(session, stack, postponed))) break;
     for (const [volume, why] of left) watcher.tell(`${volume}: ${why}`);
   }
   return left;
@@ -109,7 +120,8 @@ interface GrowthProgress extends Pick<PlannedGrowth, 'wishes'> {
 }
 
 /**
- * Checks which disks have grown, and updates `left` and `earlierPass`.
+ * Checks once which disks and file systems have grown. It removes their volumes from `left`, and records there why the
+ * others have not grown yet. It also updates `earlierPass`.
  * @returns the volumes whose growth the controller has postponed
  */
 async function checkGrowth(
@@ -120,13 +132,13 @@ async function checkGrowth(
   const { cluster } = await readSituation(operator, { ask: false });
   const status = await operator.store.status();
   const at = status?.at;
-  const stuck: string[] = [];
+  const postponed: string[] = [];
   for (const { volume, sizeGiB } of wishes.filter((wish) => left.has(wish.volume))) {
     const { why, isHeld } = findObstacle(status, volume);
     if (why !== undefined) left.set(volume, why);
-    if (isHeld) stuck.push(volume);
-    const present = cluster.disks.find((one) => one.volume === volume)?.seen?.disk?.sizeGiB ?? 0;
-    if (present < sizeGiB) continue;
+    if (isHeld) postponed.push(volume);
+    const currentGiB = cluster.disks.find((one) => one.volume === volume)?.seen?.disk?.sizeGiB ?? 0;
+    if (currentGiB < sizeGiB) continue;
     if (!earlierPass.has(volume)) {
       earlierPass.set(volume, at);
       await startPass(operator);
@@ -135,7 +147,7 @@ async function checkGrowth(
       watcher.tell(`${volume}: its disk has ${sizeGiB} GiB`);
     }
   }
-  return stuck;
+  return postponed;
 }
 
 /**
@@ -148,7 +160,11 @@ function findObstacle(status: Pick<ClusterStatus, 'held' | 'waiting'> | undefine
   return { why: hold ?? (wait && `waiting for ${wait.what}`), isHeld: hold !== undefined };
 }
 
-async function haveFailingUsers(session: ManagerSession, stack: string, volumes: readonly string[]): Promise<boolean> {
+async function haveFailingServices(
+  session: ManagerSession,
+  stack: string,
+  volumes: readonly string[],
+): Promise<boolean> {
   const { services = [], at = 0 } = (await readStack(session, stack)) ?? {};
   return services
     .filter(({ disks }) => disks?.some((volume) => volumes.includes(volume)))

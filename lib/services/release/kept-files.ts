@@ -23,21 +23,21 @@ export async function warnOfKeptFiles(session: ManagerSession, { stack, changes 
   for (const { name, spec } of changes.filter(isCopyStep)) {
     const step = `${stack}_${name}`;
     const folder = copiedBy(spec);
-    const lines = await readStepOutput(session, stack, step);
-    const kept = (lines ?? []).flatMap((line) =>
+    const lines = await readCopyLog(session, stack, step);
+    const skippedFiles = (lines ?? []).flatMap((line) =>
       line.startsWith(KEPT_PREFIX) ? [printableLine(line.slice(KEPT_PREFIX.length))] : [],
     );
     if (lines === undefined)
       warnings.push(`\`everswarm logs ${step}\` says whether all files of ${folder} have arrived`);
-    if (kept.length === 0) continue;
+    if (skippedFiles.length === 0) continue;
     const { project, volume } = STEP_FOLDERS;
-    const [first = ''] = kept;
-    const file = kept.length === 1 && /^[\w./-]+$/.test(first) ? first : 'FILE';
+    const [first = ''] = skippedFiles;
+    const file = skippedFiles.length === 1 && /^[\w./-]+$/.test(first) ? first : 'FILE';
     const projectFiles = listConfigAndSecretPaths(spec).flatMap((path) => pathBelow(project, path) ?? []);
-    const isRemoved = !projectFiles.some((path) => kept.includes(path));
+    const isRemoved = !projectFiles.some((path) => skippedFiles.includes(path));
     const command = isRemoved ? `rm ${volume}/${file}` : `cp -p ${project}/${file} ${volume}/${file}`;
     warnings.push(
-      `a service has changed ${shortList(kept)} in ${folder}, so your version was not copied there. ` +
+      `a service has changed ${shortList(skippedFiles)} in ${folder}, so your version was not copied there. ` +
         `To overwrite the service's version, run \`everswarm run ${step} ${command}\`, and restart the service`,
     );
   }
@@ -48,7 +48,7 @@ export async function warnOfKeptFiles(session: ManagerSession, { stack, changes 
  * Reads the log of the one-off service that has copied project files into a volume.
  * @returns `undefined` if the Swarm doesn't answer
  */
-async function readStepOutput(
+async function readCopyLog(
   session: ManagerSession,
   stack: string,
   step: string,

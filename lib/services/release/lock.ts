@@ -19,9 +19,9 @@ export interface Lockable extends TurnRequest {
   /** The release to record; `undefined` if the plan needs none. */
   readonly release: NextRelease | undefined;
   /**
-   * The markers (Docker configs) to create or remove before the release begins, such as "this disk may be incomplete".
-   * They come first, because the new release no longer records that a service was interrupted while setting up its
-   * disk.
+   * The Docker configs that serve as markers, such as "this disk may be incomplete", by name: true creates a marker,
+   * and false removes it. They are written before the release begins, because the new release's record no longer says
+   * that a service was interrupted while it set up its disk.
    */
   readonly marks?: ReadonlyMap<string, boolean>;
   /**
@@ -42,10 +42,10 @@ export async function planAskAndLock<Planned extends Lockable>(
   makePlan: () => Promise<Planned>,
   { question, timeout }: { readonly question: string; readonly timeout: Milliseconds },
 ): Promise<Planned> {
-  let left = timeout;
+  let timeLeft = timeout;
   const wait = async (planned: Planned): Promise<boolean> => {
-    const waited = await awaitTurn(deployment, planned, left);
-    left -= waited ?? 0;
+    const waited = await awaitTurn(deployment, planned, timeLeft);
+    timeLeft -= waited ?? 0;
     return waited !== undefined;
   };
   for (;;) {

@@ -19,8 +19,8 @@ export interface ReleaseWave {
 
 export interface WaveJudge {
   /**
-   * Says whether one `depends_on` condition is met. Returns `undefined` if it is enough that the other service is
-   * created or updated, even in the same batch.
+   * Says whether one `depends_on` condition is met. Returns `undefined` if nothing has to be awaited, because it is
+   * enough that the other service is created or updated earlier or at the same time.
    */
   need(need: ServiceNeed): GateVerdict | undefined;
   /**
@@ -30,12 +30,12 @@ export interface WaveJudge {
 }
 
 /**
- * Decides which services can be written next. A service that doesn't change passes its own dependencies on to the
- * services that need it.
+ * Decides from `depends_on` which of the pending services can be created or updated next. Dependencies count through
+ * services that don't change: if A needs an unchanged B, and B needs C, then A waits for C.
  * @param needs the dependencies, which must have no cycle
  */
 export function chooseNextWave(needs: ServiceNeeds, pending: ReadonlySet<string>, judge: WaveJudge): ReleaseWave {
-  const known = new Map<string, GateVerdict>();
+  const verdictsByService = new Map<string, GateVerdict>();
   const awaited = new Set<string>();
   const judgeNeed = (need: ServiceNeed): GateVerdict => {
     const before = judgeService(need.service);
@@ -55,8 +55,8 @@ export function chooseNextWave(needs: ServiceNeeds, pending: ReadonlySet<string>
     return verdicts.includes('open') || (pending.has(name) && judge.isBusy(name)) ? 'open' : 'met';
   };
   const judgeService = (name: string): GateVerdict => {
-    const verdict = known.get(name) ?? decide(name);
-    known.set(name, verdict);
+    const verdict = verdictsByService.get(name) ?? decide(name);
+    verdictsByService.set(name, verdict);
     return verdict;
   };
   const having = (verdict: GateVerdict) => [...pending].filter((name) => judgeService(name) === verdict);
@@ -65,7 +65,7 @@ export function chooseNextWave(needs: ServiceNeeds, pending: ReadonlySet<string>
 
 type Plan = Pick<StackPlan, 'stack' | 'changes' | 'before'>;
 
-function specNow({ stack, before }: Plan, name: string): ServiceSpec {
+function findCurrentSpec({ stack, before }: Plan, name: string): ServiceSpec {
   return before.services.find((service) => shortName(nameOf(service), stack) === name)?.Spec ?? {};
 }
 
@@ -73,15 +73,17 @@ function specNow({ stack, before }: Plan, name: string): ServiceSpec {
  * Makes a service that takes over a port wait for the service that gives the port up. The giving service then can't
  * wait for the taking service in turn.
  */
-export function withPortHandovers(given: ServiceNeeds, plan: Plan): ServiceNeeds {
-  const needs = new Map(given);
+export function withPortHandovers(declaredNeeds: ServiceNeeds, plan: Plan): ServiceNeeds {
+  const needs = new Map(declaredNeeds);
   const written = writtenServices(plan);
   for (const giver of written) {
     const kept = publishedPorts(giver.spec ?? {});
-    const freed = [...publishedPorts(specNow(plan, giver.name))].filter((port) => !kept.has(port));
+    const freed = [...publishedPorts(findCurrentSpec(plan, giver.name))].filter((port) => !kept.has(port));
     for (const { name } of written.filter(({ spec }) => freed.some((port) => publishedPorts(spec ?? {}).has(port)))) {
-      const own = (needs.get(giver.name) ?? []).filter(({ service }) => !reachedFrom(needs, [service]).has(name));
-      needs.set(giver.name, own);
+      const remainingNeeds = (needs.get(giver.name) ?? []).filter(
+        ({ service }) => !reachedFrom(needs, [service]).has(name),
+      );
+      needs.set(giver.name, remainingNeeds);
       needs.set(name, [...(needs.get(name) ?? []), { service: giver.name, ...HANDOVER }]);
     }
   }
@@ -95,13 +97,15 @@ const HANDOVER = { until: 'written', isRequired: true, restarts: false } as cons
  * data or its room. Otherwise the service keeps running until the end of the release.
  */
 export function isInTheWay(plan: Plan, removed: string, written: readonly StackChange[]): boolean {
-  const spec = specNow(plan, removed);
+  const spec = findCurrentSpec(plan, removed);
   const reserves = Object.values(spec.TaskTemplate?.Resources?.Reservations ?? {}).some(Boolean);
-  const held = new Set(claimsOf(spec));
-  return written.some((change) => reserves || claimsOf(change.spec ?? {}).some((claim) => held.has(claim)));
+  const occupied = new Set(listPortsAndMounts(spec));
+  return written.some(
+    (change) => reserves || listPortsAndMounts(change.spec ?? {}).some((claim) => occupied.has(claim)),
+  );
 }
 
 /** The published ports and the mount sources of a service, which another service may be unable to share. */
-function claimsOf(spec: ServiceSpec): readonly string[] {
+function listPortsAndMounts(spec: ServiceSpec): readonly string[] {
   return [...publishedPorts(spec), ...mountsOf(spec).flatMap((mount) => mount.Source || [])];
 }

@@ -53,13 +53,16 @@ export async function releaseFiles(
   const { person, session } = deployment;
   const { plan } = planned;
   await noteDiskOwners(deployment, planned);
-  if (waits) await growFirst(deployment, planned, timeout);
+  if (waits) await growDisksBeforeRelease(deployment, planned, timeout);
   const about = planned.release?.about;
   const snapshotIds =
     about &&
     plan.snapshots &&
     (await takeSnapshots(deployment, plan.snapshots, { stack: plan.stack, id: about.id, number: about.number }));
-  const begun = { ...begin(deployment, planned, waitOptions), startChecks: createStartChecks(deployment, planned) };
+  const begun = {
+    ...beginChange(deployment, planned, waitOptions),
+    startChecks: createStartChecks(deployment, planned),
+  };
   const written = begun.changed ? await writeInOrder(deployment, planned, { ...begun, timeout, isStrict }) : undefined;
   person.tell({ kind: 'warnings', warnings: await warnOfKeptFiles(session, plan) });
   return { ...begun, ...written, snapshotIds };
@@ -68,7 +71,7 @@ export async function releaseFiles(
 function createStartChecks({ containers }: DeployContext, { plan, bundle }: PlannedDeployment): StartChecks {
   const examine = (task: TaskState) => examineTask(containers, task);
   return {
-    monitored: monitoredServices(bundle.tree),
+    monitored: listMonitoredServices(bundle.tree),
     ending: endingServices(bundle.results.order),
     watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
     examine,
@@ -76,7 +79,11 @@ function createStartChecks({ containers }: DeployContext, { plan, bundle }: Plan
   };
 }
 
-async function growFirst(deployment: DeployContext, { plan, input }: PlannedDeployment, timeout: Milliseconds) {
+async function growDisksBeforeRelease(
+  deployment: DeployContext,
+  { plan, input }: PlannedDeployment,
+  timeout: Milliseconds,
+) {
   const { volumes, isPaused } = input.cluster;
   const { stack } = plan;
   const wishes = findDisksToGrow(plan, volumes);
@@ -92,50 +99,54 @@ async function growFirst(deployment: DeployContext, { plan, input }: PlannedDepl
   );
 }
 
-/** An approved plan that comes from the specs in the Swarm, and not from Compose files. */
-type Former = FormerRollback | FormerRestartOrScale;
+/**
+ * An approved plan of `rollback`, `restart` or `scale`. These commands take the services' specs from the Swarm, and not
+ * from Compose files.
+ */
+type PlanWithoutFiles = ApprovedRollback | ApprovedRestartOrScale;
 
-interface FormerPlan extends ApprovedPlan, Pick<PlannedDeployment, 'ingress'> {
+interface BasePlanWithoutFiles extends ApprovedPlan, Pick<PlannedDeployment, 'ingress'> {
   readonly order: KeptOrder | undefined;
 }
 
-interface FormerRollback extends FormerPlan {
+interface ApprovedRollback extends BasePlanWithoutFiles {
   readonly command: 'rollback';
   /** The services that a rollback starts before all others, because their disks have just been restored. */
   readonly first: ReadonlySet<string>;
 }
 
-interface FormerRestartOrScale extends FormerPlan {
+interface ApprovedRestartOrScale extends BasePlanWithoutFiles {
   readonly command: 'restart' | 'scale';
-  /** What the command changes, for the event log. */
+  /** The text for the event log that says which services the command restarts or scales. */
   readonly reason: string;
 }
 
 /** Carries out an approved rollback, restart or scaling, in the order of `depends_on`. No release step runs. */
 export async function releaseFormer(
   deployment: DeployContext,
-  approved: Former,
+  approved: PlanWithoutFiles,
   waitOptions: WaitOptions,
 ): Promise<ReleasedChange> {
   const { waits, timeout } = waitOptions;
   const { person, session, operator } = deployment;
   const { plan } = approved;
-  const begun = begin(deployment, approved, waitOptions);
+  const begun = beginChange(deployment, approved, waitOptions);
   if (!begun.changed) return begun;
-  const apply = createWriterOptions(deployment, approved, waits);
-  const writer = new StackWriter(session, approved, apply);
+  const writerOptions = createWriterOptions(deployment, approved, waits);
+  const writer = new StackWriter(session, approved, writerOptions);
   await writer.closeAddresses();
   const options = {
     ...begun,
     limit: timeout,
-    signal: apply.signal,
+    signal: writerOptions.signal,
     waitsForStart: waits,
     order: adaptOrder(approved),
-    onWritten: (changes: readonly StackChange[]) => wakeFor(operator, { changes }, undefined),
+    onWritten: (changes: readonly StackChange[]) => wakeControllerIfNeeded(operator, { changes }, undefined),
   };
   let outcome: StackOutcome | undefined;
   await awaitWrites(deployment, options, async () => {
-    // The previous version's files must be back on their volumes before the services start.
+    // First runs the services that copy project files into volumes, because the previous version's files must be back
+    // before the other services start.
     const steps = new Set(plan.changes.filter(isCopyStep).map(({ name }) => name));
     if (steps.size > 0) {
       await writer.write(isCopyStep);
@@ -143,17 +154,18 @@ export async function releaseFormer(
       if (copied.kind !== 'running') outcome = copied;
       person.tell({ kind: 'warnings', warnings: await warnOfKeptFiles(session, plan) });
     }
-    const isFree = (name: string) => (options.order.needs.get(name) ?? []).every(({ service }) => steps.has(service));
-    const first = new Set(approved.command === 'rollback' ? [...approved.first].filter(isFree) : []);
+    const needsOnlyCopySteps = (name: string) =>
+      (options.order.needs.get(name) ?? []).every(({ service }) => steps.has(service));
+    const first = new Set(approved.command === 'rollback' ? [...approved.first].filter(needsOnlyCopySteps) : []);
     if (outcome === undefined && first.size > 0) {
       // The removals of services are made together with the first services to start, because a removal can free a port
       // that those need.
       await writer.write(({ name, verb }) => first.has(name) || verb === 'remove');
-      // The services with restored disks start first, but may need the other services. So their failure doesn't keep
-      // the others from starting.
+      // Gives the services with restored disks time to start before the others. The result is ignored, because they may
+      // fail only for lack of those other services.
       await followStack(deployment, session, { ...options, only: first, limit: HEAD_START_MS });
     }
-    if (!apply.signal.aborted) outcome ??= await startInOrder(deployment, writer, options);
+    if (!writerOptions.signal.aborted) outcome ??= await startInOrder(deployment, writer, options);
   });
   const reason =
     approved.command === 'rollback'
@@ -168,21 +180,24 @@ export async function releaseFormer(
  * Adapts the recorded start order: a service waits only for the services that this command starts. In a rollback, a
  * service that fails keeps no other service from being rolled back.
  */
-function adaptOrder({ plan, order, command }: Former) {
+function adaptOrder({ plan, order, command }: PlanWithoutFiles) {
   const started = writtenServices(plan).map(({ name }) => name);
   const adapt = (need: ServiceNeed): ServiceNeed => ({
     ...need,
     until: started.includes(need.service) && need.until !== 'completed' ? need.until : 'written',
     isRequired: need.isRequired && command !== 'rollback',
   });
-  const needs = new Map([...serviceNeedsOf(order)].map(([name, own]) => [name, own.map(adapt)]));
+  const needs = new Map([...serviceNeedsOf(order)].map(([name, serviceNeeds]) => [name, serviceNeeds.map(adapt)]));
   return { needs, unchecked: new Set(order?.unchecked) };
 }
 
 type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
 
-/** Starts the clock of a change, and creates the state that all waits of the command share. */
-function begin(deployment: DeployContext, { plan, ingress }: Planned, { waits, timeout, isStrict }: WaitOptions) {
+/**
+ * Notes the time at which a command begins to change a stack, from which its timeout counts. It also creates the state
+ * that all waits of the command share, such as the progress lines printed so far.
+ */
+function beginChange(deployment: DeployContext, { plan, ingress }: Planned, { waits, timeout, isStrict }: WaitOptions) {
   const { clock, operator } = deployment;
   const outages = new Set<string>();
   const watchOutage = createOutageWatcher(deployment, plan, outages);
@@ -199,25 +214,25 @@ function begin(deployment: DeployContext, { plan, ingress }: Planned, { waits, t
 async function writeInOrder(
   deployment: DeployContext,
   planned: PlannedDeployment,
-  { timeout, ...begun }: ReleasedChange & ReturnType<typeof begin> & Pick<WaitOptions, 'timeout' | 'isStrict'>,
+  { timeout, ...begun }: ReleasedChange & ReturnType<typeof beginChange> & Pick<WaitOptions, 'timeout' | 'isStrict'>,
 ): Promise<Pick<ReleasedChange, 'stopped' | 'rolledBack'>> {
   const { operator, session } = deployment;
   const { stack, changes, managers } = planned.plan;
-  const apply = createWriterOptions(deployment, planned, begun.limit > 0);
+  const writerOptions = createWriterOptions(deployment, planned, begun.limit > 0);
   // The manager that creates the stack's networks removes its own leftover local networks, so this is needed only if
   // there are further managers.
   if (managers.length > 1 && changes.some(({ kind }) => kind === 'network')) {
     await removeLocalNetworks(operator, stack, managers);
   }
-  const writer = new StackWriter(session, planned, apply);
+  const writer = new StackWriter(session, planned, writerOptions);
   await writer.closeAddresses();
   const options = {
     ...begun,
     limit: timeout,
-    signal: apply.signal,
+    signal: writerOptions.signal,
     waitsForStart: begun.limit > 0,
     order: planned.bundle.results.order ?? NO_ORDER,
-    onWritten: (written: readonly StackChange[]) => wakeFor(operator, { changes: written }, undefined),
+    onWritten: (written: readonly StackChange[]) => wakeControllerIfNeeded(operator, { changes: written }, undefined),
   };
   await runReleaseSteps(deployment, writer, options);
   let outcome: StackOutcome | undefined;
@@ -230,7 +245,7 @@ async function writeInOrder(
 }
 
 /** The services for which a Compose file says how long Swarm watches an update. */
-function monitoredServices(tree: Tree): ReadonlySet<string> {
+function listMonitoredServices(tree: Tree): ReadonlySet<string> {
   const services = [...fieldsOf(fieldAt(tree, 'services'))];
   return new Set(services.flatMap(([name, one]) => (fieldAt(one, 'deploy', 'update_config', 'monitor') ? [name] : [])));
 }
@@ -265,39 +280,42 @@ async function logRelease(
   { plan, ingress }: Planned,
   reason: string,
 ): Promise<void> {
-  const releaseFiles = about && {
+  const releaseFields = about && {
     correlationId: about.id,
     release: releaseEventFields(about),
     mounts: mountsAfter(plan),
   };
-  await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...releaseFiles });
-  await wakeFor(operator, plan, ingress);
+  await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...releaseFields });
+  await wakeControllerIfNeeded(operator, plan, ingress);
 }
 
 /**
  * Wakes the controller if a plan may need it to change the load balancer's rules, attach disks or schedule jobs, so
  * that it does so while the containers start.
  */
-async function wakeFor(
+async function wakeControllerIfNeeded(
   operator: Operator,
   { changes }: Pick<StackPlan, 'changes'>,
   ingress: PlannedIngress | undefined,
 ): Promise<void> {
   const labels = changes.flatMap(({ spec }) => Object.keys(spec?.Labels ?? {}));
-  const isWanted = (label: string): boolean => label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
-  // The controller is not woken for routine changes, because its checks on the machines would take CPU time from the
-  // new tasks.
+  const needsController = (label: string): boolean =>
+    label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
+  // Whether the load balancer's rules may have to change. A routine change, such as a new image, doesn't wake the
+  // controller, because its checks on the machines would take CPU time from the new tasks.
   const mayMoveAddress = ingress !== undefined && !changes.every(isRoutineChange);
-  if (mayMoveAddress || labels.some(isWanted)) await startPass(operator);
+  if (mayMoveAddress || labels.some(needsController)) await startPass(operator);
 }
 
-/** A change that has been written to the Swarm, with all that `judge` needs to wait for its result. */
+/**
+ * A change of a stack that has been sent to the Swarm, with all that `judgeRelease` needs to wait until the stack runs.
+ */
 export interface ReleasedChange
   extends Omit<FollowOptions, 'only' | 'signal' | 'steer'>,
     Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'> {
   readonly rolledBack: ReadonlySet<string>;
   readonly watchOutage: WatchOutage;
-  /** The services that the change has taken down. */
+  /** The full names of the services that were running before the release, and have now been down for a long time. */
   readonly outages: ReadonlySet<string>;
   /**
    * Why the command stopped before it had written all services, and the names of the unwritten services.

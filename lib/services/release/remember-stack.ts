@@ -29,9 +29,10 @@ const describeLoss = (stack: string): string =>
  * interruption loses that record.
  */
 export async function rememberPlan(recorder: Recorder, { stack, inventory, nextRecord }: StackPlan): Promise<void> {
-  // If the stored record couldn't be read, it is not overwritten, because it may know more than this plan does.
+  // If the stack's record in DynamoDB couldn't be read, it is not overwritten, because it may know more about the disks
+  // than this plan does.
   if (nextRecord === undefined || inventory === undefined || inventory.recordError !== undefined) return;
-  if (isInTable(inventory) && isSame(nextRecord, inventory.record)) return;
+  if (isInTable(inventory) && isSameRecord(nextRecord, inventory.record)) return;
   await runSideWork(recorder, describeLoss(stack), () => recorder.operator.store.putInventory(stack, nextRecord));
 }
 
@@ -42,11 +43,11 @@ export async function rememberPlan(recorder: Recorder, { stack, inventory, nextR
 export async function rememberServices(recorder: Recorder, stack: string, services: readonly VolumeUser[]) {
   if (services.length === 0) return;
   const { operator } = recorder;
-  const wanted = services.flatMap(({ name, tasks, service }) => {
+  const inspections = services.flatMap(({ name, tasks, service }) => {
     const disks = dataMountsOf(service.Spec).map(({ target }) => target);
     return disks.length === 0 ? [] : [[shortName(name, stack), { tasks, disks }] as const];
   });
-  const tasks = await inspectTasks(createEngineAsker(operator), new Map(wanted));
+  const tasks = await inspectTasks(createEngineAsker(operator), new Map(inspections));
   const running = { stack, specs: services.map(({ service }) => service.Spec), tasks };
   await runSideWork(recorder, describeLoss(stack), async () => {
     const record = recordAtRemoval(running, await operator.store.inventory(stack));
@@ -61,8 +62,8 @@ export async function rememberServices(recorder: Recorder, stack: string, servic
  */
 export async function tagDisksOfPlan(recorder: Recorder, { plan, input }: PlannedStack): Promise<void> {
   const { stack, inventory, nextRecord } = plan;
-  // A stack without disks is skipped, because its plan has not read the disks from EC2, and tagging would cost that
-  // request.
+  // Collects the stack's old and new specs to see whether it has any disk. A stack without disks is skipped, because
+  // tagging would cost a request to EC2 that its plan has not needed.
   const specs = [
     ...plan.before.services.map(({ Spec }) => Spec),
     ...writtenServices(plan).map(({ spec = {} }) => spec),
@@ -88,6 +89,6 @@ async function tagDisks({ operator }: Recorder, stack: string, record: Inventory
   }
 }
 
-function isSame(next: InventoryRecord, stored: InventoryRecord | undefined): boolean {
+function isSameRecord(next: InventoryRecord, stored: InventoryRecord | undefined): boolean {
   return stored !== undefined && isDeepStrictEqual(storable(next), storable(stored));
 }

@@ -7,16 +7,17 @@ import type { ManagerSession } from '../swarm/session.ts';
 import { readVolumeUsers } from '../swarm/volume-users.ts';
 
 /**
- * Scales a service down to one replica when its volume loses the label `shared` (Safety 22). No lock keeps the replicas
- * from using the disk together, and Swarm waits only for the replica that it replaces, so the other replicas must go
- * first. The manager then refuses the next update until they have ended (`busy_disks`).
+ * Scales a service down to one replica before an update that takes the label `shared` off its volume (Safety 22).
+ * Otherwise the other replicas would still use the disk beside the new task, because they hold no lock, and Swarm waits
+ * only for the replica that it replaces. The manager then refuses the update until they have ended (`busy_disks`).
  * @throws SessionError, OperateError
  */
 export async function removeSurplusReplicas(session: ManagerSession, { changes, before }: StackPlan): Promise<void> {
   const hasSurplus = ({ Spec }: Service): boolean =>
     (replicasOf(Spec) ?? 0) > 1 && changes.some(({ spec }) => spec?.Name === Spec.Name && endsSharing(Spec, spec));
   if (!before.services.some(hasSurplus)) return;
-  // A write needs the service's version number, which the plan lacks, so the services are read again.
+  // The services are read again, because Docker updates a service only with its current version number, which the plan
+  // lacks.
   for (const { service } of await readVolumeUsers(session)) {
     if (hasSurplus(service)) await writeService(session, service, withValue(service.Spec, REPLICAS, 1));
   }

@@ -18,8 +18,8 @@ import type { StackWriter } from './stack-writer.ts';
 import { type OrderOptions, startInOrder } from './start-in-order.ts';
 
 /**
- * Starts the services that the release steps need, and then runs the steps. If a step fails or is interrupted, no
- * service that was serving has changed.
+ * Runs the release steps, which are the commands that services run before their update, such as migrations. First it
+ * starts the services that the steps need. If a step fails or is interrupted, no service that was serving has changed.
  * @throws OperateError, AWS's errors
  */
 export async function runReleaseSteps(
@@ -38,16 +38,17 @@ export async function runReleaseSteps(
   }
   if (outcome !== undefined && outcome.kind !== 'running') {
     await explainFailedServices(deployment, outcome.troubled);
-    const found = `no release step ran, because a service that it needs does not run: ${outcome.problems.join('; ')}`;
+    const problem = `no release step ran, because a service that it needs does not run: ${outcome.problems.join('; ')}`;
     throw new OperateError(
       outcome.kind === 'failed' ? 'StackFailed' : 'StackUnfinished',
-      found,
+      problem,
       `See \`everswarm services ${options.stack}\`.`,
     );
   }
   const rest = await withAnyManager(deployment, () => writer.planAgain());
   for (const [index, step] of releaseSteps(rest).entries()) {
-    // A release step doesn't check the lock, and a rollback may have taken the lock during the previous step.
+    // Between two release steps, a request to a manager checks that this release still has the stack's lock. A rollback
+    // may have taken it during the previous step, and running a step doesn't check that.
     if (index > 0) await withAnyManager(deployment, () => readStoredReleases(session, options.stack));
     await runStep(deployment, { ...step, ...stepPassage(step, approved.plan) }, options);
   }
@@ -56,7 +57,7 @@ export async function runReleaseSteps(
 /** A release step that runs for longer than this gets a hint, because most steps have ended by then. */
 const HINT_MS = MINUTE;
 
-function longStepHint(way: string | undefined, isStrict: boolean): string {
+function formatSlowStepHint(way: string | undefined, isStrict: boolean): string {
   const cause = 'An entrypoint that ignores its arguments starts a server instead, so end its script with `exec "$@"`.';
   const end = isStrict ? 'Ctrl-C or --timeout ends it.' : 'Without --timeout, only Ctrl-C ends it.';
   const howItRuns = way === undefined ? '' : `, and runs ${way}`;
@@ -84,7 +85,8 @@ async function runStep(
   // Reports why the release step's task is waiting. Its disks are watched only from here on, because only a task that
   // exists makes the controller create them.
   const onWait = (reason: string): void => {
-    // The time until the hint about a slow release step doesn't count while the step has no machine.
+    // Restarts the timer for the hint that the step is slow. The timer doesn't run while Swarm finds no machine for the
+    // step's task.
     waitedAt = reason.includes('no suitable node') ? Infinity : clock.monotonic();
     if (disks.length === 0 || !reason.includes('no suitable node')) tellWait(reason);
     else if (watching === undefined) {
@@ -105,7 +107,7 @@ async function runStep(
   const hintIfSlow = async (): Promise<void> => {
     const left = () => waitedAt + HINT_MS - clock.monotonic();
     while (left() > 0 && !ended.signal.aborted) await sleepUntilAborted(clock, Math.min(left(), HINT_MS), ended.signal);
-    if (!ended.signal.aborted) tell(longStepHint(way, isStrict));
+    if (!ended.signal.aborted) tell(formatSlowStepHint(way, isStrict));
   };
   void hintIfSlow();
   let hasTimedOut = false;
@@ -119,8 +121,8 @@ async function runStep(
   let exitCode: number;
   try {
     using streams = createNotedStreams(deployment, AbortSignal.any([signal, ended.signal]));
-    const own = entrypoint === undefined ? spec : withValue(spec, [...CONTAINER, 'Command'], entrypoint);
-    const planned = { spec: own, stack, command: args, env: [], user: '', directory: '' };
+    const stepSpec = entrypoint === undefined ? spec : withValue(spec, [...CONTAINER, 'Command'], entrypoint);
+    const planned = { spec: stepSpec, stack, command: args, env: [], user: '', directory: '' };
     const entry = writes.begin({ kind: 'step', name: `${stack}_${service}` });
     exitCode = await sendLogged([entry], () => containers.runOnce(planned, streams, onWait)).catch((error: unknown) => {
       if (!(error instanceof OperateError)) throw error;
@@ -135,9 +137,9 @@ async function runStep(
   } finally {
     ended.abort();
   }
-  const held = await watching;
-  if (held !== undefined)
-    throw new OperateError('StackFailed', `${service}: can't run ${line}: ${held}`, 'See `everswarm volumes`.');
+  const diskProblem = await watching;
+  if (diskProblem !== undefined)
+    throw new OperateError('StackFailed', `${service}: can't run ${line}: ${diskProblem}`, 'See `everswarm volumes`.');
   signal.removeEventListener('abort', tellEnding);
   if (signal.aborted) throw new OperateError('Interrupted', `you interrupted ${line} of ${service}`, '');
   if (hasTimedOut)

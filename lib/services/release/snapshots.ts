@@ -22,27 +22,29 @@ export async function takeSnapshots(
 ): Promise<ReadonlyMap<string, string>> {
   const { aws, cluster } = operator;
   const unflushed = await flushDisks(operator, volumes);
-  // A restore may have given a volume another disk since the plan.
-  const memory = loadSpecAndRecords(operator);
+  // Reads the volumes' current disks from DynamoDB, because a restore may have given a volume another disk since the
+  // plan was made.
+  const stored = loadSpecAndRecords(operator);
   const taken = new Map<string, string>();
   const refused = new Map<string, string>();
   const take = async (volume: string): Promise<void> => {
     try {
-      const id = findUsedDiskId((await memory).records.disks, volume);
-      const made = id && (await takeDiskSnapshot(aws.ec2, { cluster, volume, id }, { kind: 'release', ...release }));
-      if (made) taken.set(volume, made);
+      const id = findUsedDiskId((await stored).records.disks, volume);
+      const snapshotId =
+        id && (await takeDiskSnapshot(aws.ec2, { cluster, volume, id }, { kind: 'release', ...release }));
+      if (snapshotId) taken.set(volume, snapshotId);
       else refused.set(volume, 'it has no disk now');
     } catch (error) {
       if (!isAwsError(error)) throw error;
-      refused.set(volume, whyRefused(error, { cluster, region }));
+      refused.set(volume, explainRefusal(error, { cluster, region }));
     }
   };
   await Promise.all(volumes.map(take));
   for (const volume of volumes.filter((one) => taken.has(one)))
     person.tell({ kind: 'progress', text: `${volume}: took the snapshot ${taken.get(volume)}` });
   for (const volume of required.filter((one) => refused.has(one))) {
-    const found = `${volume} needs a snapshot before files are deleted from it: ${refused.get(volume)}`;
-    throw new OperateError('StackRefused', found, '');
+    const problem = `${volume} needs a snapshot before files are deleted from it: ${refused.get(volume)}`;
+    throw new OperateError('StackRefused', problem, '');
   }
   const warnings = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
     why === undefined ? [] : `the deployment continues without a snapshot of ${some.join(', ')}: ${why}`,
@@ -52,7 +54,7 @@ export async function takeSnapshots(
   return taken;
 }
 
-function whyRefused(error: Error, place: PolicyPlace): string {
+function explainRefusal(error: Error, place: PolicyPlace): string {
   if (isSnapshotTooSoon(error))
     return `EC2 allows a disk one snapshot in 15 s, and five unfinished ones (${error.name})`;
   if (!isUnauthorized(error)) return `${errorMessage(error)} (${error.name})`;

@@ -12,7 +12,10 @@ export interface WriterOptions extends ApplyOptions {
   readonly closer?: AddressCloser | undefined;
 }
 
-/** Carries out an approved plan in parts. */
+/**
+ * Sends the changes of an approved plan to the Swarm in several batches, and remembers which changes are made. That
+ * lets a release wait for some services before it changes others.
+ */
 export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedStack> {
   readonly session: ManagerSession;
   readonly approved: Source;
@@ -49,12 +52,16 @@ export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedSta
     if (await this.#options.closer?.closeRunning()) await this.planAgain();
   }
 
-  /** Makes the chosen ones of the remaining changes. @throws the errors of `applyPlan` */
+  /**
+   * Makes those of the plan's remaining changes for which `chosen` returns true.
+   * @throws the errors of `applyPlan`
+   */
   async write(chosen: (change: StackChange) => boolean): Promise<void> {
     const { closer } = this.#options;
     const late = this.left.filter((change) => chosen(change) && closer?.takesPort(change));
     if (closer !== undefined && late.length > 0) {
-      // Changes that give a private service a port are made last, because the other changes may free that port.
+      // Changes that give a private service a published port are made last, once the load balancer no longer sends
+      // other requests to that port. The other changes come first, because they may free it.
       const isEarly = (change: StackChange) => chosen(change) && !closer.takesPort(change);
       if (this.left.some(isEarly)) await this.#apply(isEarly);
       await closer.awaitPorts(late);

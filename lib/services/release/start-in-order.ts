@@ -34,7 +34,7 @@ export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
   readonly waitsForStart: boolean;
   /** The services to write. If this set is given, no service is removed. @default all services */
   readonly part?: ReadonlySet<string>;
-  /** Is called after a wave of changes that other services must wait for. */
+  /** Is called after each batch of services has been created or updated, except after the last batch. */
   onWritten(changes: readonly StackChange[]): Promise<void>;
 }
 
@@ -72,9 +72,12 @@ function mayRunSoon({ state, error }: TaskState): boolean {
 
 /** The state of one `startInOrder`: which services are written, which have failed, and which conditions are met. */
 class OrderedStart {
-  /** The services that are not written yet. */
+  /** The names of the services that still have to be created or updated. */
   readonly pending: Set<string>;
-  /** The services that are written already, or that other services wait for. */
+  /**
+   * The names of the services whose progress is polled: those that are created or updated already, and those that other
+   * services wait for.
+   */
   readonly watched = new Set<string>();
   /** The services that have failed, by name. A failure counts even if the service recovers later. */
   readonly failures = new Map<string, TroubledService>();
@@ -98,15 +101,22 @@ class OrderedStart {
     this.#options = options;
   }
 
-  /** Writes the services that are ready. @returns true if waiting longer would not help */
+  /**
+   * Creates or updates the services whose `depends_on` conditions are met now.
+   * @returns true if there is nothing more to wait for: all services are written, the remaining ones need a failed
+   * service, or the user has pressed Ctrl-C
+   */
   async advance(reading: StackReading | undefined): Promise<boolean> {
-    const seen = new Map(reading?.all.map((one) => [shortName(one.service.name, this.#options.stack), one]));
-    for (const [name, one] of seen) {
-      const trouble = reading && one.progress.kind === 'failed' ? findServiceTrouble(one, reading.since) : undefined;
+    const followedByName = new Map(
+      reading?.all.map((followed) => [shortName(followed.service.name, this.#options.stack), followed]),
+    );
+    for (const [name, followed] of followedByName) {
+      const trouble =
+        reading && followed.progress.kind === 'failed' ? findServiceTrouble(followed, reading.since) : undefined;
       if (trouble !== undefined && !this.failures.has(name)) this.failures.set(name, trouble);
     }
     const wave = chooseNextWave(this.#order.needs, this.pending, {
-      need: (need) => this.#judge(need, seen.get(need.service), reading),
+      need: (need) => this.#judgeNeed(need, followedByName.get(need.service), reading),
       isBusy: (name) => this.#mayStillRun(name, reading),
     });
     for (const name of wave.awaited) this.watched.add(name);
@@ -115,7 +125,7 @@ class OrderedStart {
     return this.#options.signal.aborted || this.pending.size === wave.blocked.length;
   }
 
-  #judge(
+  #judgeNeed(
     need: ServiceNeed,
     followed: FollowedService | undefined,
     reading: StackReading | undefined,
@@ -138,8 +148,9 @@ class OrderedStart {
   }
 
   /**
-   * Whether the previous run of a service that runs once may still be working. Swarm gives up the task of a silent
-   * machine, and would start the next run beside it.
+   * Whether the previous task of a service that runs once, such as a migration, may still be working. The service's
+   * update must then wait, because Swarm gives up the task of a machine that doesn't answer, and would start the next
+   * task beside it.
    */
   #mayStillRun(name: string, reading: StackReading | undefined): boolean {
     const { plan } = this.#writer.approved;
@@ -148,7 +159,8 @@ class OrderedStart {
     if (!runsOnce(spec) || condition === undefined || condition === 'finished') return false;
     if (reading === undefined) return true;
     const { tasks = [] } = reading.stack.find((service) => shortName(service.name, plan.stack) === name) ?? {};
-    // A migration that had no machine at the time of the plan may have begun since.
+    // True for a migration that was not running when the plan was made. Its task may have had no machine then, and may
+    // have begun since, so the update must wait for that task too.
     const isSpared = this.#options.startChecks?.ending.has(name) === true && !hasServed(plan.before, spec.Name ?? '');
     const isRunning = tasks.some((task) =>
       task.wanted ? isSpared && mayRunSoon(task) : RUNNING_STATES.has(task.state),
@@ -180,10 +192,11 @@ class OrderedStart {
   /** Tells the person what each service waits for directly, and not through other services. */
   #tellWaiting({ awaited, blocked }: ReleaseWave): void {
     for (const name of this.pending) {
-      const open = (this.#order.needs.get(name) ?? []).filter(
+      const unmetNeeds = (this.#order.needs.get(name) ?? []).filter(
         (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),
       );
-      if (open.length > 0 && !blocked.includes(name)) this.#tell(name, `waiting until ${needsInWords(open)}`);
+      if (unmetNeeds.length > 0 && !blocked.includes(name))
+        this.#tell(name, `waiting until ${needsInWords(unmetNeeds)}`);
     }
   }
 

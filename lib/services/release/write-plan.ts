@@ -14,20 +14,31 @@ import { type LoggedWrite, sendLogged } from '../swarm/write-log.ts';
 import { keepApprovedChanges } from './approved-changes.ts';
 import { removeSurplusReplicas } from './remove-surplus.ts';
 
-/** An approved plan of any command, with or without Compose files. */
+/**
+ * A plan that the person has approved, with a way to plan the same change again. Commands with and without Compose
+ * files both provide it.
+ */
 export interface ApprovedPlan extends Pick<PlannedStack, 'plan'> {
-  /** Plans the same change again, with the session's present manager. */
+  /**
+   * Plans the same change again from the stack's current state, on the manager to which the session is connected now.
+   */
   planRest(): Promise<StackPlan>;
 }
 
 export interface ApplyOptions {
   readonly clock: Clock;
-  /** Ends the writing after the manager's next answer. */
+  /**
+   * Stops the changes of the stack, as after Ctrl-C. A request that is under way is still awaited, so that it is known
+   * what has changed.
+   */
   readonly signal: AbortSignal;
   waiting(reason: string): void;
   /** Which changes to make. @default all */
   readonly only?: (change: StackChange) => boolean;
-  /** The names of the changes that earlier calls have made of the same plan. @default none */
+  /**
+   * The names of the plan's changes that earlier calls of `applyPlan` have already made.
+   * @default none
+   */
   readonly earlier?: readonly string[];
 }
 
@@ -62,14 +73,14 @@ export async function applyPlan(
   const acceptRetry = createRetryPolicy(planned.plan, options);
   for (;;) {
     const chosen = plan.changes.filter((change) => only(change) && !renamed.includes(change));
-    const first = findRenamedServices(plan, chosen).filter(
+    const removalsFirst = findRenamedServices(plan, chosen).filter(
       (one) => !renamed.includes(one) && !earlier.includes(changeLabelOf(one)),
     );
-    const changes = [...new Set([...first, ...chosen])];
-    const result = await carryOut(session, { ...plan, changes: first.length > 0 ? first : changes });
+    const changes = [...new Set([...removalsFirst, ...chosen])];
+    const result = await sendChanges(session, { ...plan, changes: removalsFirst.length > 0 ? removalsFirst : changes });
     made.push(...result.made.map(changeLabelOf));
-    renamed.push(...first.filter((change) => result.made.includes(change)));
-    if (result.reason === undefined && first.length > 0) continue;
+    renamed.push(...removalsFirst.filter((change) => result.made.includes(change)));
+    if (result.reason === undefined && removalsFirst.length > 0) continue;
     if (result.reason === undefined || signal.aborted) return made;
     acceptRetry({ ...result, reason: result.reason });
     await clock.sleep(RETRY_MS);
@@ -87,8 +98,8 @@ function createRetryPolicy(approved: StackPlan, { clock, waiting }: ApplyOptions
   let deadline: number | undefined;
   let previous: WriteResult | undefined;
   return (failure: WriteResult & { readonly reason: string }): void => {
-    // Waiting for a lost manager takes time too. So the timeout counts from the first failure, and again after each
-    // success.
+    // The timeout for retries starts at the first failure, and again after each attempt that made a change or got no
+    // answer in time. Otherwise waiting for a lost manager would use it up.
     if (deadline === undefined || failure.made.length > 0 || failure.isLate) {
       deadline = clock.monotonic() + chooseTimeout(failure, approved);
     }
@@ -102,8 +113,8 @@ function createRetryPolicy(approved: StackPlan, { clock, waiting }: ApplyOptions
 }
 
 /**
- * Marks the requests whose answers were lost as done if a new plan no longer has their changes, because they must have
- * taken effect.
+ * Updates the command's log of changes after a manager's answer was lost. If a new plan no longer contains a change,
+ * that change must have taken effect, so it is marked as done.
  */
 function confirmLostWrites(unconfirmed: WriteResult['unconfirmed'], { changes }: StackPlan): void {
   for (const [change, entry] of unconfirmed) {
@@ -112,9 +123,9 @@ function confirmLostWrites(unconfirmed: WriteResult['unconfirmed'], { changes }:
 }
 
 /**
- * Finds the removals of the services whose disks the written services take over, as in a rename (Safety 22). These
- * removals need a request of their own. The manager then refuses the next request until their tasks have ended
- * (`busy_disks`).
+ * Finds the planned removals of services whose disks a new or updated service takes over, as after a rename (Safety
+ * 22). Those services are removed first, in a request of their own. The manager then refuses the next request until
+ * their tasks have ended (`busy_disks`).
  */
 function findRenamedServices(
   { stack, changes, before }: StackPlan,
@@ -151,13 +162,20 @@ interface WriteResult {
    * command's log of changes.
    */
   readonly unconfirmed: readonly (readonly [StackChange, LoggedWrite])[];
-  /** Why the next change was not made; `undefined` if all changes were made. */
+  /** Why the manager stopped before it had made all changes; `undefined` if it has made them all. */
   readonly reason: string | undefined;
-  /** The HTTP status with which the engine refused that change. */
+  /** The HTTP status with which the Docker Engine refused the first change that failed. */
   readonly status?: number;
-  /** No answer came in time. The session decides how long it waits for an answer. */
+  /**
+   * True if the manager's answer didn't come in time. That doesn't use up the time for retries, because the session has
+   * its own limit for late answers.
+   */
   readonly isLate?: boolean;
-  /** An old task is still stopping on a disk that a written service needs (`busy_disks`). @default false */
+  /**
+   * True if the manager refused the changes because an old task is still stopping on a disk that one of the services
+   * needs (`busy_disks`).
+   * @default false
+   */
   readonly isDiskBusy?: boolean;
 }
 
@@ -180,7 +198,7 @@ function isFinal({ status = 0, reason }: WriteResult, former: WriteResult | unde
   return INVALID.has(status) || (status >= 400 && status < 500 && reason === former?.reason);
 }
 
-async function carryOut(session: ManagerSession, plan: StackPlan): Promise<WriteResult> {
+async function sendChanges(session: ManagerSession, plan: StackPlan): Promise<WriteResult> {
   const { changes } = plan;
   const services = changes.filter(({ kind, verb }) => kind === 'service' && verb !== 'remove');
   const specs = Object.fromEntries(services.map(({ id, spec }) => [id, spec]));
@@ -192,7 +210,7 @@ async function carryOut(session: ManagerSession, plan: StackPlan): Promise<Write
     entries = logServiceWrites(session, plan);
     const request = { ids: changes.map(({ id }) => id), specs, bounds };
     const answer = await sendLogged([...entries.values()], () => applyWrites(session, request));
-    for (const [{ id }, entry] of entries) entry.state = stateAfter(answer, id);
+    for (const [{ id }, entry] of entries) entry.state = decideWriteState(answer, id);
     const made = changes.filter(({ id }) => answer.done.includes(id));
     return { made, unconfirmed: listUnconfirmed(), ...describeFailure(answer) };
   } catch (error) {
@@ -203,8 +221,9 @@ async function carryOut(session: ManagerSession, plan: StackPlan): Promise<Write
 }
 
 /**
- * Logs each change of a service with the spec that it replaces. The plan's copy of that spec is right, because the
- * engine refuses an update if the service has changed since the plan.
+ * Adds each planned change of a service to the command's log of changes, with the spec that it replaces. The plan's
+ * copy of that spec is still right, because the engine refuses an update if the service has changed since the plan was
+ * made.
  */
 function logServiceWrites({ writes }: ManagerSession, { stack, changes, before }: StackPlan) {
   const entries = new Map<StackChange, LoggedWrite>();
@@ -225,10 +244,11 @@ type ApplyAnswer = Awaited<ReturnType<typeof applyWrites>>;
  */
 const wasWrittenMeanwhile = (message: string): boolean => message.includes('update out of sequence');
 
-function stateAfter({ done, failed }: ApplyAnswer, id: string): LoggedWrite['state'] {
+function decideWriteState({ done, failed }: ApplyAnswer, id: string): LoggedWrite['state'] {
   if (done.includes(id)) return 'done';
   if (failed?.id !== id) return 'refused';
-  // A leader that loses its quorum reports an error of the server, although the next leader may commit the write.
+  // Whether the change has certainly not been made. Most statuses from 500 up leave that open: a leader that loses its
+  // quorum reports such an error, although the next leader may still commit the change.
   const isRefused = failed.status < 500 || INVALID.has(failed.status) || wasWrittenMeanwhile(failed.message);
   return isRefused ? 'refused' : 'unconfirmed';
 }

@@ -1,6 +1,7 @@
 /**
- * The metadata of a release, stored as a label of the release's Docker config. Earlier versions of Everswarm neither
- * write nor read the optional fields. `NEED` is one entry of a service's `depends_on`.
+ * The schema of a release's metadata, which is stored as a label of the release's Docker config. Earlier versions of
+ * Everswarm neither write nor read the optional fields. The first schema, `NEED`, is one entry of a service's
+ * `depends_on`.
  */
 import * as z from 'zod';
 import type { ServiceNeeds } from '../compose/order/needs.ts';
@@ -25,8 +26,8 @@ const FIRST_START = z.object({
   service: z.string(),
   volumes: z.array(z.string()),
   /**
-   * True if no other service or release step can have used the new disks. If the service is then gone, its first start
-   * was interrupted.
+   * True if only this service can have used its new disks, and no other service or migration. If the service no longer
+   * exists, its first start then counts as interrupted.
    */
   isAlone: z.boolean(),
   /** When the release that started the service began. @default the start of the release that stores this entry */
@@ -47,16 +48,19 @@ const RUN = z.object({
   /** The ID of the release that started the run. */
   release: z.string().optional(),
   /**
-   * The `ForceUpdate` counter that the release gives the migration's service, which shows whether the run was started.
-   * The field is set only until the run has succeeded.
+   * The value of `ForceUpdate` that the release gives the migration's service. A later command compares it with the
+   * service's value to see whether the run was started. The field is set only until the run has succeeded.
    */
   awaits: z.number().optional(),
   /**
-   * The migration or release step began after this time, or at an unknown time if this is 0.
+   * The earliest time at which this run can have begun, or 0 if that is unknown.
    * @default the start of this release
    */
   after: z.number().optional(),
-  /** The migration or release step had succeeded by this time. @default the start of this release */
+  /**
+   * The latest time by which this run had succeeded.
+   * @default the start of this release
+   */
   before: z.number().optional(),
 });
 export type StepRun = z.output<typeof RUN>;
@@ -87,11 +91,20 @@ export const RELEASE_METADATA = z.object({
    * services.
    */
   replaces: z.number().optional(),
-  /** The number of an earlier release whose result was open, and that this release's command has found to work. */
+  /**
+   * The number of an earlier release that ended without knowing whether its version works. The command of this release
+   * has found that it works.
+   */
   settles: z.number().optional(),
-  /** The number of an earlier release whose result was open, and that this release's command has found to fail. */
+  /**
+   * The number of an earlier release that ended without knowing whether its version works. The command of this release
+   * has found that it fails.
+   */
   blames: z.number().optional(),
-  /** For a repeated `deploy --rollback`: the number of the command's first release. */
+  /**
+   * If the user has repeated an interrupted `deploy --rollback`: the number of the release that its first run made.
+   * After a failure, the command returns to what ran before that release.
+   */
   continues: z.number().optional(),
   /** For a deployment or a rollback: the order in which its services start. */
   order: ORDER.optional(),
@@ -109,7 +122,10 @@ export const RELEASE_METADATA = z.object({
   firstStarts: z.array(FIRST_START).optional(),
   /** The runs of migrations and release steps that this release starts, and those of the versions before it. */
   runs: z.array(RUN).optional(),
-  /** True if the release changes the spec of no service, or is a `restart` or a `scale`. */
+  /**
+   * True if the release deploys no new version of the app: it changes no service's spec, or is a `restart` or a
+   * `scale`.
+   */
   isSame: z.boolean(),
   /** True for a `restart` or a `scale`. No rollback returns to it, and it says nothing about the last deployment. */
   isByHand: z.boolean().optional(),
@@ -126,7 +142,10 @@ export const RELEASE_METADATA = z.object({
   backups: z.record(z.string(), z.string()).optional(),
   /** The full names of the services that this release starts, and whose completion other services wait for. */
   migrations: z.array(z.string()),
-  /** For a deployment: marks of the leaked secrets that each service was sent. Earlier versions wrote none. */
+  /**
+   * For a deployment: the possible secrets, such as files from outside the project, that were uploaded for each
+   * service, as hashes of their names. Earlier versions of Everswarm recorded none.
+   */
   sent: z.record(z.string(), z.array(z.string())).optional(),
 });
 export type ReleaseMetadata = z.output<typeof RELEASE_METADATA>;

@@ -28,8 +28,8 @@ export function toAddressedService(service: Service): AddressedService | undefin
 export function addressLabels(read: (name: string) => string | undefined): AddressedService['labels'] {
   const { host, path, port, health, protocol } = ADDRESS_LABELS;
   const text = (name: string): string => read(name) ?? '';
-  const given = Object.entries(PRIVATE_LABELS).filter(([, name]) => read(name) !== undefined);
-  const access = Object.fromEntries(given.map(([field, name]) => [field, text(name)]));
+  const privateLabels = Object.entries(PRIVATE_LABELS).filter(([, name]) => read(name) !== undefined);
+  const access = Object.fromEntries(privateLabels.map(([field, name]) => [field, text(name)]));
   return {
     host: text(host),
     path: text(path),

@@ -21,12 +21,18 @@ const LISTED = z.object({
   networks: z.array(z.object({ id: z.string(), name: z.string(), settings: NETWORK_SETTINGS.optional() })),
   /** How many IP addresses each network uses. A cluster of an earlier version doesn't report that. */
   use: z.array(NETWORK_USE).optional(),
-  /** The prefix length of a new network without a subnet of its own. It is reported only together with `use`. */
+  /**
+   * The prefix length, such as 24, of the subnet that Swarm gives a new network which names none. It is reported only
+   * together with `use`.
+   */
   subnetMask: z.number().optional(),
   ports: z.array(z.object({ service: z.string(), published: z.number(), protocol: z.string(), mode: z.string() })),
   /** Services with a public or a private host, without their `TaskTemplate`. */
   addressed: z.array(SERVICE),
-  /** All services of the Swarm, with their full names. `mounts` has the form of the engine's spec. */
+  /**
+   * All services of the Swarm, each with its full name, labels and placement constraints, and with its mounts as the
+   * Docker API has them.
+   */
   services: z
     .array(
       z.object({
@@ -188,7 +194,10 @@ export type PlanAnswer = z.output<typeof PLAN>;
 const WRITTEN = z.array(
   z.object({
     file: SEEN_PATH,
-    /** The folder whose name shows that the file is data, or that holds the file's database. */
+    /**
+     * The folder that shows that the written file is data, either by its name or because it holds the database to which
+     * the file belongs.
+     */
     folder: SEEN_PATH.nullable(),
     isDatabase: z.boolean(),
   }),
@@ -226,17 +235,24 @@ const CONTAINER_SEEN = z.object({
   /** Samples of the files that the container has written outside its volumes. */
   own: WRITTEN,
   /**
-   * All files that the container has written below each of `GuardedPaths.roots`, and in its anonymous volumes. A
-   * cluster of an earlier version reports only the files below the roots, or nothing.
+   * All files that the container has written in its anonymous volumes, and below each path that the Compose file mounts
+   * without a named volume (`GuardedPaths.roots`), by path. A cluster of an earlier version reports only the files
+   * below those paths, or nothing.
    */
   mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
-  /** The name of Docker's storage driver, if that driver keeps the machine from listing the written files. */
+  /**
+   * The name of Docker's storage driver. It is set only if the machine can't list the files that the container has
+   * written, because it can't read that driver's layers.
+   */
   opaqueDriver: SEEN_PATH.optional(),
-  /** The versions in files such as `PG_VERSION`, by their paths in `ContainerQuestion.disks`, the uppermost first. */
+  /**
+   * The versions that databases have noted in files such as `PG_VERSION` on the requested volumes
+   * (`ContainerQuestion.disks`), by the file's path in the container. The uppermost file comes first.
+   */
   dataVersions: z.record(SEEN_PATH, z.string()).optional(),
   /** The paths of the volumes that contain a folder named after the container's host name. */
   byHostName: z.array(SEEN_PATH),
-  /** Those of the paths in the request (`ContainerQuestion.paths`) at which a volume of the container has files. */
+  /** The requested paths (`ContainerQuestion.paths`) at which the container has a volume that is not empty. */
   filled: z.array(SEEN_PATH),
   image: IMAGE_SEEN,
 });

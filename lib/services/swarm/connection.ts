@@ -28,8 +28,8 @@ export interface SessionConnection {
 }
 
 /**
- * Creates the error with which a command gives up on the managers. A command that has begun a change replaces the
- * remedy by a description of what is in force.
+ * Creates the error with which a command gives up because no manager answers. If the command has begun to change a
+ * stack, `orUnfinished` replaces the error's advice with a description of what still runs.
  */
 export function noManager(reason: string): OperateError {
   const remedy = 'Only this command has stopped: running services and the controller continue. See `everswarm status`.';
@@ -91,22 +91,22 @@ export async function openFirstSession(
 ): Promise<SessionConnection | { readonly reasons: readonly string[] }> {
   const session = randomBytes(16).toString('hex');
   const send = async (id: string, step: StepParameters, seconds: number, signal?: AbortSignal) => {
-    const least = timeouts?.secondsFor(id) ?? 0;
+    const minimumSeconds = timeouts?.secondsFor(id) ?? 0;
     const outcomes = await run({
       document: 'session',
       instanceIds: [id],
       parameters: { session, ...step },
-      deliverySeconds: Math.max(least, SESSION_FACTS.deliverySeconds),
-      waitSeconds: Math.max(least, seconds),
+      deliverySeconds: Math.max(minimumSeconds, SESSION_FACTS.deliverySeconds),
+      waitSeconds: Math.max(minimumSeconds, seconds),
       isUrgent: step['step'] === 'run' || step['step'] === 'open',
       signal,
     });
     return readStepOutput(id, outcomes.get(id));
   };
-  const slow = new AbortController();
+  const slowerManagers = new AbortController();
   const withKeys: string[] = [];
   const opening = managers.map(async (id) => {
-    const output = await send(id, { step: first }, STEP_SECONDS, signal ?? slow.signal);
+    const output = await send(id, { step: first }, STEP_SECONDS, signal ?? slowerManagers.signal);
     const agreement = agreeOnSecret(output.trim());
     withKeys.push(id);
     if (agreement === undefined) throw new SessionError(id, 'its answer is not a public key');
@@ -118,9 +118,10 @@ export async function openFirstSession(
     return {
       ask: createSessionAsker(runStep, { ...agreement, instanceId: id, maxPages: first === 'open' ? Infinity : 1 }),
       async close() {
-        slow.abort();
+        slowerManagers.abort();
         await Promise.allSettled(opening);
-        // If closing fails, the machines delete the session's keys later by themselves.
+        // Tells the machines to delete the session's keys, without waiting for an answer. If that fails, they delete
+        // the keys later by themselves.
         await run({
           document: 'session',
           instanceIds: withKeys,

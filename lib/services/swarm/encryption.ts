@@ -23,7 +23,7 @@ const SALT_BYTES = 8;
 
 export function encrypt(plain: Uint8Array, secret: string): Buffer {
   const salt = randomBytes(SALT_BYTES);
-  const { key, iv } = derive(secret, salt);
+  const { key, iv } = deriveKeyAndIv(secret, salt);
   const cipher = createCipheriv('aes-256-cbc', key, iv);
   return Buffer.concat([MAGIC, salt, cipher.update(plain), cipher.final()]);
 }
@@ -33,7 +33,7 @@ export function encrypt(plain: Uint8Array, secret: string): Buffer {
  */
 export function decrypt(sealed: Buffer, secret: string): Buffer {
   const start = MAGIC.length + SALT_BYTES;
-  const { key, iv } = derive(secret, sealed.subarray(MAGIC.length, start));
+  const { key, iv } = deriveKeyAndIv(secret, sealed.subarray(MAGIC.length, start));
   const decipher = createDecipheriv('aes-256-cbc', key, iv);
   return Buffer.concat([decipher.update(sealed.subarray(start)), decipher.final()]);
 }
@@ -60,26 +60,27 @@ export function agreeOnSecret(machineKey: string): KeyAgreement | undefined {
   if (!IS_KEY.test(machineKey)) return undefined;
   try {
     const publicKey = createPublicKey({ key: Buffer.from(machineKey, 'base64'), ...SPKI });
-    if (publicKey.asymmetricKeyType === 'rsa') return sealedFor(publicKey);
-    const own = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+    if (publicKey.asymmetricKeyType === 'rsa') return encryptSecretWithRsa(publicKey);
+    const keyPair = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     return {
-      secret: diffieHellman({ privateKey: own.privateKey, publicKey }).toString('base64'),
-      offer: `${machineKey}:${own.publicKey.export(SPKI).toString('base64')}`,
+      secret: diffieHellman({ privateKey: keyPair.privateKey, publicKey }).toString('base64'),
+      offer: `${machineKey}:${keyPair.publicKey.export(SPKI).toString('base64')}`,
     };
   } catch {
-    // The key can be invalid, such as a point that is not on the curve, because an untrusted worker chooses it.
+    // Any error means that the machine's key is invalid, such as a point that is not on the curve. That must not crash
+    // the command, because an untrusted worker chooses its own key.
     return undefined;
   }
 }
 
 /** Encrypts a new secret with an RSA key, which the machines of an older cluster send instead of a curve's key. */
-function sealedFor(key: KeyObject): KeyAgreement {
+function encryptSecretWithRsa(key: KeyObject): KeyAgreement {
   const secret = randomBytes(32).toString('hex');
   const options = { key, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
   return { secret, offer: publicEncrypt(options, Buffer.from(secret)).toString('base64') };
 }
 
-function derive(secret: string, salt: Uint8Array): { readonly key: Buffer; readonly iv: Buffer } {
+function deriveKeyAndIv(secret: string, salt: Uint8Array): { readonly key: Buffer; readonly iv: Buffer } {
   const bytes = pbkdf2Sync(secret, salt, 1, 48, 'sha256');
   return { key: bytes.subarray(0, 32), iv: bytes.subarray(32) };
 }

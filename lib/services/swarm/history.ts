@@ -1,8 +1,10 @@
 /**
- * Interprets a stack's releases. A release is a command that has begun to change a stack. Before its first write, its
- * config records what it asks for and what ran before (`plan/record`). Its command or a later one gives the verdict on
- * its version. The release that replaces a version is that version's "holder", because it stores the specs to which a
- * rollback can return, also for earlier versions of Everswarm.
+ * Answers questions about the history of a stack's releases, such as to which version a rollback returns.
+ * A release is one command that has begun to change a stack. Before its first change, it stores in a Docker config the
+ * service specs that it deploys, and those that ran before (`plan/record`). That command or a later one records whether
+ * the deployed version works (the verdict).
+ * The release that replaces a version is called that version's "holder", because it stores the specs to which a
+ * rollback can return, also in earlier versions of Everswarm.
  */
 import type { ReleaseMetadata } from './about.ts';
 import type { ReleaseRecord } from './answers.ts';
@@ -34,32 +36,38 @@ export function numberReleases(kept: readonly ReleaseRecord[], found: LateVerdic
   const history = oldestFirst
     .map((one): NumberedRelease => {
       number = one.about?.number ?? number + 1;
-      const own = { ...one, number, isCutShort: !hasResult(one) };
-      if (late.some(({ settles }) => settles === number)) return { ...own, verdict: 'served' };
-      if (late.some(({ blames }) => blames === number)) return { ...own, verdict: 'failed' };
-      return { ...own, verdict: one.verdict ?? verdictImpliedBy(one.end) };
+      const numbered = { ...one, number, isCutShort: !hasResult(one) };
+      if (late.some(({ settles }) => settles === number)) return { ...numbered, verdict: 'served' };
+      if (late.some(({ blames }) => blames === number)) return { ...numbered, verdict: 'failed' };
+      return { ...numbered, verdict: one.verdict ?? verdictImpliedBy(one.end) };
     })
     .toReversed();
-  const proven = history.map((one) => provenBy(history, one));
+  const proven = history.map((one) => findReleaseProvenBy(history, one));
   return history.map((one) => (proven.includes(one.number) ? { ...one, verdict: 'served' } : one));
 }
 
 /** Returns the release that a successful rollback returned to, whose version is then known to work. */
-function provenBy(history: readonly NumberedRelease[], { about, verdict }: NumberedRelease): number | undefined {
+function findReleaseProvenBy(
+  history: readonly NumberedRelease[],
+  { about, verdict }: NumberedRelease,
+): number | undefined {
   if (verdict !== 'served' || !about?.command?.startsWith('rollback')) return undefined;
   return history.find(({ number }) => number === about.from)?.about?.replaces;
 }
 
 /**
- * Whether a release is the automatic rollback of `deploy --rollback` to a version that was not known to work. What runs
- * then differs from what the release's record asks for.
+ * Whether a release is an automatic rollback of `deploy --rollback` that has returned to a version which was not known
+ * to work. The services that run after it differ from the specs that its record lists as deployed.
  */
 export function isBlindReturn(history: readonly NumberedRelease[], { about }: NumberedRelease): boolean {
   if (about?.command?.startsWith('rollback')) return false;
   return history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false;
 }
 
-/** Finds the release that has last decided what runs. A release that changed nothing and failed doesn't count. */
+/**
+ * Finds the newest release that has deployed a version of the app, or has seen the running version work. A `restart`, a
+ * `scale`, and a release that changed nothing and didn't succeed are skipped.
+ */
 export function findStandingRelease(history: readonly NumberedRelease[]): NumberedRelease | undefined {
   return history.find(({ about, verdict }) => !about?.isByHand && (verdict === 'served' || !about?.isSame));
 }
@@ -90,7 +98,10 @@ export function verdictOnReplacedVersion(
   return history.find(({ number }) => number === about.replaces)?.verdict;
 }
 
-/** Whether a person's rollback has ended without a result. The undo of `deploy --rollback` is no such rollback. */
+/**
+ * Whether a release is an `everswarm rollback` that ended without a result, as after Ctrl-C. The automatic rollback of
+ * `deploy --rollback` doesn't count.
+ */
 export function isUnfinishedRollback({ about, isCutShort }: NumberedRelease): boolean {
   return isCutShort && about?.command?.startsWith('rollback') === true;
 }
@@ -101,10 +112,11 @@ export function deploymentsAfter(history: readonly NumberedRelease[], { number }
 }
 
 /**
- * Decides how a release counts in the search for the version that a rollback returns to: it stores a version
- * (`holder`), it has returned to an older version (`return`), or it is `ignored`.
- * An unfinished rollback passes its target on to no other command, so it is ignored until the next deployment. After
- * that, it stores the version that it interrupted, unless its own target has worked.
+ * Decides how a release counts in the search for the version to which a rollback returns.
+ * - `holder`: it stores the specs of the version that it has replaced.
+ * - `return`: it is a rollback, so the search continues at its target.
+ * - `ignored`: it is an unfinished rollback, whose target no other command takes over. After the next deployment, it
+ * counts as the holder of the version that it interrupted, unless its own target has worked.
  */
 function classifyRelease(
   history: readonly NumberedRelease[],
@@ -117,21 +129,21 @@ function classifyRelease(
 }
 
 /**
- * Lists the releases that store the service specs for `rollback`, then for `rollback --earlier`, and so on. After a
- * rollback, a second rollback has the same target and goes no further. A version that no command has seen work or fail
- * counts only if no older version has worked.
+ * Lists the releases that store the versions to which a person can roll back: first the one for `rollback`, then the
+ * one for `rollback --earlier`, and so on. After a rollback, a second rollback has the same target and goes no further.
+ * A version that no command has seen work or fail counts only if no older version has worked.
  */
 export function listRollbackHolders(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
-  const ways: NumberedRelease[] = [];
+  const holders: NumberedRelease[] = [];
   let target = Number.POSITIVE_INFINITY;
   for (const release of history) {
     if (release.number > target) continue;
     const role = release.number === target ? 'holder' : classifyRelease(history, release);
     if (role === 'return') target = release.about?.from ?? target;
-    if (role === 'holder') ways.push(release);
+    if (role === 'holder') holders.push(release);
   }
-  const oldestServed = ways.findLastIndex((one) => verdictOnReplacedVersion(history, one) === 'served');
-  return ways.filter(
+  const oldestServed = holders.findLastIndex((one) => verdictOnReplacedVersion(history, one) === 'served');
+  return holders.filter(
     (one, index) => verdictOnReplacedVersion(history, one) === (index > oldestServed ? 'unknown' : 'served'),
   );
 }
@@ -148,7 +160,8 @@ export function findSuccessorRelease(history: readonly NumberedRelease[], number
 export function findHolderRelease(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
   const { end, verdict = 'served' } = history.find((one) => one.number === number) ?? {};
   const successor = findSuccessorRelease(history, number);
-  // If the next release is missing from the history, nothing proves that later stored specs belong to this release.
+  // Whether the history still has the very next release. Without it, nothing proves that the specs which a later
+  // release stores are those of the numbered release.
   const isKnown = history.some((one) => one.number === number + 1);
   if (!isKnown || successor === undefined || verdict === 'failed') return undefined;
   if (successor.about?.replaces === number) return successor;
@@ -165,14 +178,21 @@ export function listExpiredReleases(history: readonly NumberedRelease[]): readon
   const rollback = history.find(
     (one) => one.about?.from === needed[0]?.number && classifyRelease(history, one) === 'return',
   );
-  // The newest deployment stays, because its end says whether the running version is worth returning to.
+  // The newest release that is no `restart` or `scale` stays in the history, because its result says whether the
+  // running version is worth returning to.
   const deployed = history.find(({ about }) => !about?.isByHand);
-  const asking = [findStandingRelease(history), ...needed.map((holder) => findReplacedRelease(history, holder))];
-  // A release stays in the history if it records that a version which a rollback may need has worked.
+  const describingReleases = [
+    findStandingRelease(history),
+    ...needed.map((holder) => findReplacedRelease(history, holder)),
+  ];
+  // The releases that have recorded afterwards that the target of a rollback has worked. They stay in the history,
+  // because that version would otherwise no longer count as working.
   const witnesses = needed
     .filter(({ about }) => about?.hasSpecs === false)
-    .map(({ about }) => history.find((one) => [one.about?.settles, provenBy(history, one)].includes(about?.replaces)));
-  const staying = [...needed, ...asking, ...witnesses, rollback, deployed];
+    .map(({ about }) =>
+      history.find((one) => [one.about?.settles, findReleaseProvenBy(history, one)].includes(about?.replaces)),
+    );
+  const staying = [...needed, ...describingReleases, ...witnesses, rollback, deployed];
   return history.slice(MAX_RELEASES - 1).filter((one) => !staying.includes(one));
 }
 

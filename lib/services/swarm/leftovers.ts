@@ -8,14 +8,18 @@ import { type ManagerSession, onMachine } from './session.ts';
 export const INSTANCE_ID = /^i-[0-9a-f]{8,17}$/;
 const TIMEOUT_SECONDS = 15;
 
-async function list(session: ManagerSession, stack: string, ...words: readonly string[]): Promise<readonly string[]> {
+async function listObjectIds(
+  session: ManagerSession,
+  stack: string,
+  ...words: readonly string[]
+): Promise<readonly string[]> {
   const filter = ['--filter', `label=${STACK_LABEL}=${stack}`];
   const { stdout } = await runDocker(session, [...words, '--quiet', ...filter], { seconds: TIMEOUT_SECONDS });
   return stdout.split('\n').filter((id) => /^[0-9a-z]+$/.test(id));
 }
 
-const localNetworks = (session: ManagerSession, stack: string) =>
-  list(session, stack, 'network', 'ls', '--filter', 'scope=local');
+const listLocalNetworks = (session: ManagerSession, stack: string) =>
+  listObjectIds(session, stack, 'network', 'ls', '--filter', 'scope=local');
 
 /** The networks, secrets and configs that a partly made deployment has left behind. */
 export interface DeployLeftovers {
@@ -32,11 +36,11 @@ export async function findDeployLeftovers(
   stack: string,
 ): Promise<DeployLeftovers> {
   const all = runningManagers((await readSituation(operator, { ask: false })).cluster);
-  const local = await Promise.all(all.map((id) => onMachine(operator, id, (one) => localNetworks(one, stack))));
+  const local = await Promise.all(all.map((id) => onMachine(operator, id, (one) => listLocalNetworks(one, stack))));
   const managers = all.filter((_, index) => (local[index] ?? []).length > 0);
   const kinds = new Set(managers.length > 0 ? ['network'] : []);
   for (const kind of ['network', 'secret', 'config']) {
-    if ((await list(session, stack, kind, 'ls')).length > 0) kinds.add(kind);
+    if ((await listObjectIds(session, stack, kind, 'ls')).length > 0) kinds.add(kind);
   }
   return { kinds: [...kinds], managers };
 }
@@ -51,7 +55,7 @@ export async function removeLocalNetworks(
   managers: readonly string[],
 ): Promise<void> {
   const remove = async (session: ManagerSession): Promise<void> => {
-    const ids = await localNetworks(session, stack);
+    const ids = await listLocalNetworks(session, stack);
     if (ids.length > 0) await runDocker(session, ['network', 'rm', ...ids], { seconds: TIMEOUT_SECONDS });
   };
   await Promise.all(managers.filter((id) => INSTANCE_ID.test(id)).map((id) => onMachine(operator, id, remove)));

@@ -52,10 +52,13 @@ function createAsker(on: MachineSessions['on']): AskEngines {
   return async (all) => {
     const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
     const failedPulls: FailedPull[] = [];
-    const ask = (machine: string, own: readonly EngineQuestion[]) =>
+    const ask = (machine: string, machineQuestions: readonly EngineQuestion[]) =>
       on(machine, async (session) => {
-        // Duplicates are dropped, because services with the same image ask the machine for the same inspection.
-        const distinct = [...new Map(own.map((question) => [JSON.stringify(question), question])).values()];
+        // Each image or container is inspected only once on a machine, although several services with the same image
+        // ask for it.
+        const distinct = [
+          ...new Map(machineQuestions.map((question) => [JSON.stringify(question), question])).values(),
+        ];
         for (const some of splitIntoBatches(distinct, QUESTIONS_AT_ONCE)) {
           const request = {
             images: some.flatMap((one) => ('image' in one ? one.image : [])),
@@ -90,11 +93,14 @@ function copyAsked<T>(answers: Readonly<Record<string, T>>, asked: readonly stri
   }
 }
 
-/** How long an answer that was requested in advance stays valid. The time is short, because a task keeps writing. */
+/**
+ * For how long the result of an inspection that was started in advance may be used. The time is short, because a task
+ * keeps writing files.
+ */
 const FRESH_MS = 5 * SECOND;
 /**
- * Up to this number of machines, all are connected in advance. A machine that then gets no question costs two needless
- * commands, and in a larger Swarm most machines would get none.
+ * In a Swarm of up to this many machines, a deployment opens a session to every machine in advance. An unused session
+ * costs two SSM commands, and in a larger Swarm most sessions would stay unused.
  */
 const SMALL_SWARM = 5;
 
@@ -106,7 +112,7 @@ export class EngineInspector {
   readonly #clock: Clock;
   readonly #sessions: MachineSessions;
   readonly #ask: AskEngines;
-  /** The answers that were requested in advance, by the JSON of their question. */
+  /** The inspections that were started in advance, with the time of their start, by the JSON of the request. */
   readonly #ahead = new Map<string, { readonly at: number; readonly looked: Promise<EngineAnswers> }>();
 
   constructor(operator: Operator) {
@@ -121,32 +127,36 @@ export class EngineInspector {
     for (const id of known.slice(0, MACHINES_AT_ONCE)) this.#sessions.open(id);
   }
 
-  /** Connects to all machines of a small Swarm, before a plan tells which of them have the tasks. */
+  /**
+   * Opens sessions to all machines of a small Swarm in advance, before it is known which of them run the stack's tasks.
+   * In a larger Swarm, it does nothing.
+   */
   expectAny(machines: readonly string[] = []): void {
     if (machines.length <= SMALL_SWARM) this.expect(machines);
   }
 
   /**
-   * Starts inspections of images and containers in advance. Only the next call of `look` that asks for the same
-   * inspection uses the early result.
+   * Starts inspections of images and containers in advance, so that their results are ready when the plan needs them.
+   * Each result is used only once, by the next call of `look` that asks for the same inspection.
    */
   readonly ahead = (questions: readonly EngineQuestion[]): void => {
-    const open = questions.filter((question) => this.#freshAnswer(question) === undefined);
+    const open = questions.filter((question) => this.#findFreshAnswer(question) === undefined);
     const asked = { at: this.#clock.monotonic(), looked: this.#ask(open) };
-    // An early inspection's error is ignored here. It is reported to the call of `look` that uses the result.
+    // Keeps a failure of the inspection from counting as an unhandled rejection. The call of `look` that uses the
+    // result gets the error.
     asked.looked.catch(() => undefined);
     for (const question of open) this.#ahead.set(JSON.stringify(question), asked);
   };
 
   readonly look: AskEngines = async (questions) => {
-    const early = questions.map((question) => this.#freshAnswer(question));
+    const early = questions.map((question) => this.#findFreshAnswer(question));
     for (const question of questions) this.#ahead.delete(JSON.stringify(question));
     const rest = this.#ask(questions.filter((_, at) => early[at] === undefined));
     const [, ...answers] = await Promise.all([rest, ...early.map((looked) => looked ?? rest)]);
     const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
     for (const [at, question] of questions.entries()) {
-      if ('image' in question) copy(question.image.name, answers[at]?.images, images);
-      else copy(question.container.id, answers[at]?.containers, containers);
+      if ('image' in question) copyEntry(question.image.name, answers[at]?.images, images);
+      else copyEntry(question.container.id, answers[at]?.containers, containers);
     }
     return { images, containers, failedPulls: [...new Set(answers)].flatMap(({ failedPulls = [] }) => failedPulls) };
   };
@@ -155,13 +165,13 @@ export class EngineInspector {
     return this.#sessions.close();
   }
 
-  #freshAnswer(question: EngineQuestion): Promise<EngineAnswers> | undefined {
+  #findFreshAnswer(question: EngineQuestion): Promise<EngineAnswers> | undefined {
     const asked = this.#ahead.get(JSON.stringify(question));
     return asked !== undefined && this.#clock.monotonic() - asked.at < FRESH_MS ? asked.looked : undefined;
   }
 }
 
-function copy<T>(key: string, from: ReadonlyMap<string, T> | undefined, to: Map<string, T>): void {
+function copyEntry<T>(key: string, from: ReadonlyMap<string, T> | undefined, to: Map<string, T>): void {
   const value = from?.get(key);
   if (value !== undefined) to.set(key, value);
 }
@@ -191,7 +201,10 @@ export interface EngineEvidence {
   readonly images: ReadonlyMap<string, InspectedImage>;
   /** The tasks that each service has now. */
   readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
-  /** The machines that have no disk space for a new image. @default none */
+  /**
+   * The new images that a machine could not pull for lack of disk space.
+   * @default none
+   */
   readonly failedPulls?: readonly FailedPull[];
   /**
    * For each service that copies project files into a volume, the files that it may delete there, because they have
@@ -228,28 +241,30 @@ interface TaskInspection {
 /** The tasks to inspect, grouped by a key of the caller's choice, such as the service's name. */
 export type WantedTasks = ReadonlyMap<string, TaskInspection>;
 
-export function taskQuestions(wanted: WantedTasks): readonly EngineQuestion[] {
-  return [...wanted.values()].flatMap(({ tasks, paths: given = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
-    const paths = [...given, ...volumes.map(({ volume }) => volume)];
-    return listRunningContainers(tasks).map(({ machine, id }) => ({
-      machine,
-      container: { id, paths, disks, ...guarded },
-    }));
-  });
+export function taskQuestions(inspections: WantedTasks): readonly EngineQuestion[] {
+  return [...inspections.values()].flatMap(
+    ({ tasks, paths: askedPaths = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
+      const paths = [...askedPaths, ...volumes.map(({ volume }) => volume)];
+      return listRunningContainers(tasks).map(({ machine, id }) => ({
+        machine,
+        container: { id, paths, disks, ...guarded },
+      }));
+    },
+  );
 }
 
 /** Inspects the containers of services. Files that are evidently no data are left out (`no-data.ts`). */
 export async function inspectTasks(
   look: AskEngines,
-  wanted: WantedTasks,
+  inspections: WantedTasks,
 ): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
-  const { containers } = await look(taskQuestions(wanted));
+  const { containers } = await look(taskQuestions(inspections));
   const all = await Promise.all(
-    [...wanted].map(async ([key, one]) => {
+    [...inspections].map(async ([key, one]) => {
       const places = listRunningContainers(one.tasks);
       const seen = places.map(({ id }) => containers.get(id));
       const open = await withoutTracked(withoutRemade(seen), one.digestInProject);
-      return { key, ...one, places, open, former: open.some(mayBeRemade) ? formerQuestions(one) : [] };
+      return { key, ...one, places, open, former: open.some(mayBeRemade) ? listEndedTaskQuestions(one) : [] };
     }),
   );
   const questions = all.flatMap(({ former }) => former);
@@ -258,7 +273,7 @@ export async function inspectTasks(
     all.map(({ key, places, open, former, volumes = [], guarded: { roots } = UNGUARDED }) => {
       const others = former.map(({ container }) => ended?.containers.get(container.id));
       const left = withoutRemade(open, others);
-      return [key, places.map(({ machine }, at) => ({ ...taskSeen(machine, left[at], volumes), roots }))];
+      return [key, places.map(({ machine }, at) => ({ ...parseTaskReport(machine, left[at], volumes), roots }))];
     }),
   );
 }
@@ -266,7 +281,7 @@ export async function inspectTasks(
 /** The number of ended tasks to inspect. Swarm keeps the containers of the last four ended tasks of each replica. */
 const FORMER_TASKS = 4;
 
-function formerQuestions({ tasks, guarded = UNGUARDED }: TaskInspection) {
+function listEndedTaskQuestions({ tasks, guarded = UNGUARDED }: TaskInspection) {
   return tasks
     .filter(({ state }) => state === 'shutdown' || state === 'complete' || state === 'failed')
     .flatMap(({ machine, container: id }) =>
@@ -276,23 +291,24 @@ function formerQuestions({ tasks, guarded = UNGUARDED }: TaskInspection) {
 }
 
 /**
- * Separates the files of named volumes from those of anonymous volumes. A machine reports both in the same way if the
- * question names a volume among its paths.
+ * Turns a machine's report about a container into a `TaskSeen`, and separates the files of named volumes from those of
+ * anonymous volumes. The machine reports both in the same way if the request names a volume among its paths.
  */
-function taskSeen(machine: string, seen: ContainerSeen | undefined, volumes: readonly VolumeMount[]): TaskSeen {
+function parseTaskReport(machine: string, seen: ContainerSeen | undefined, volumes: readonly VolumeMount[]): TaskSeen {
   if (seen === undefined || volumes.length === 0) return { machine, container: seen };
   const named = new Map(volumes.map(({ target, volume }) => [normalizeMountPath(target), volume]));
   const deepestFirst = Object.keys(seen.unnamed).toSorted((a, b) => b.length - a.length);
-  const volumeOf = (file: string) => {
+  const findVolume = (file: string) => {
     const mountPath = deepestFirst.find((path) => pathBelow(path, file) !== undefined);
     return mountPath === undefined ? undefined : named.get(mountPath);
   };
   const written = Object.values(seen.unnamed).flatMap((all) => all.flatMap((one) => (one.isDatabase ? one.file : [])));
-  // A file that is older than the container is reported among the image's files.
+  // The database files in a volume that are older than the container. The machine reports such files among those of the
+  // image.
   const older = seen.image.files.filter((file) => evidentData(file) === 'database');
   const unnamed = Object.fromEntries(Object.entries(seen.unnamed).filter(([path]) => !named.has(path)));
-  const image = { ...seen.image, files: seen.image.files.filter((file) => volumeOf(file) === undefined) };
-  const filesIn = (volume: string) => [...written, ...older].filter((file) => volumeOf(file) === volume);
+  const image = { ...seen.image, files: seen.image.files.filter((file) => findVolume(file) === undefined) };
+  const filesIn = (volume: string) => [...written, ...older].filter((file) => findVolume(file) === volume);
   const databases = new Map(volumes.map(({ volume }) => [volume, filesIn(volume)]));
   return { machine, container: { ...seen, unnamed, image }, databases };
 }

@@ -9,12 +9,12 @@ type Use<T> = (session: ManagerSession) => Promise<T>;
  */
 export class MachineSessions {
   readonly #operator: Operator;
-  readonly #kept = new Map<string, SessionConnection>();
+  readonly #connections = new Map<string, SessionConnection>();
   /**
    * The last request to each machine, by instance ID. The next request waits for it, because a session answers one
    * request at a time.
    */
-  readonly #last = new Map<string, Promise<unknown>>();
+  readonly #lastRequests = new Map<string, Promise<unknown>>();
   readonly #closed = new AbortController();
 
   constructor(operator: Operator) {
@@ -26,15 +26,15 @@ export class MachineSessions {
    * role doesn't allow the question.
    */
   on<T>(instanceId: string, use: Use<T>): Promise<T | undefined> {
-    const asked = Promise.allSettled([this.#last.get(instanceId)]).then(() => this.#ask(instanceId, use));
-    this.#last.set(instanceId, asked);
+    const asked = Promise.allSettled([this.#lastRequests.get(instanceId)]).then(() => this.#ask(instanceId, use));
+    this.#lastRequests.set(instanceId, asked);
     return asked;
   }
 
-  /** Connects to a machine in advance, so that the first question is answered sooner. */
+  /** Opens a session to a machine in advance, so that the first request to it is answered sooner. */
   open(instanceId: string): void {
-    if (this.#last.has(instanceId)) return;
-    // An error is ignored here, because the first real question will meet it again.
+    if (this.#lastRequests.has(instanceId)) return;
+    // An error while connecting is ignored here, because the first real request connects again and reports it.
     this.on(instanceId, async () => undefined).catch(() => undefined);
   }
 
@@ -43,17 +43,17 @@ export class MachineSessions {
    */
   async close(): Promise<void> {
     this.#closed.abort();
-    await Promise.allSettled(this.#last.values());
-    await Promise.all([...this.#kept.values()].map((one) => one.close()));
+    await Promise.allSettled(this.#lastRequests.values());
+    await Promise.all([...this.#connections.values()].map((one) => one.close()));
   }
 
   async #ask<T>(instanceId: string, use: Use<T>): Promise<T | undefined> {
     const { signal } = this.#closed;
     if (signal.aborted) return undefined;
-    const kept = this.#kept.get(instanceId);
-    const connection = kept ?? (await connectToMachine(this.#operator, instanceId, signal).catch(unlessRefused));
+    const reused = this.#connections.get(instanceId);
+    const connection = reused ?? (await connectToMachine(this.#operator, instanceId, signal).catch(unlessRefused));
     if (connection === undefined) return undefined;
-    this.#kept.set(instanceId, connection);
+    this.#connections.set(instanceId, connection);
     try {
       return await use({
         ask: connection.ask,
@@ -62,11 +62,11 @@ export class MachineSessions {
     } catch {
       // Any error counts as a lost session: an untrusted worker chooses its key and its answer, so it can cause any
       // error of decryption and parsing.
-      this.#kept.delete(instanceId);
+      this.#connections.delete(instanceId);
       await connection.close();
       // A reused session may have ended, after an hour or with a reboot. So the request is retried with a new session
       // before the machine counts as not answering.
-      return kept === undefined ? undefined : await this.#ask(instanceId, use);
+      return reused === undefined ? undefined : await this.#ask(instanceId, use);
     }
   }
 }

@@ -126,8 +126,9 @@ export async function endRelease(
 const OVERTAKEN = z.object({ overtaken: z.array(KEPT) });
 
 /**
- * Wraps a session so that its requests count only while this release is the newest of its stack. Each request renews
- * the lock. Once another release has taken over, requests throw OperateError `StackChanged`.
+ * Wraps a session so that the manager carries out its requests only while the given release is the newest of its stack.
+ * Each request also renews that release's lock on the stack. Once another release has taken over, requests throw
+ * OperateError `StackChanged`.
  */
 export function underLock(
   session: ManagerSession,
@@ -142,8 +143,8 @@ export function underLock(
       if (overtaken === undefined) return answer.parse(value);
       const about = overtaken[0]?.about;
       const who = about === undefined ? 'another person' : `release ${about.number}, by ${about.by},`;
-      const found = overtaken.length === 0 ? `another person has removed ${stack}` : `${who} has taken ${stack} over`;
-      throw new OperateError('StackChanged', found, `This command has stopped. See \`everswarm releases ${stack}\`.`);
+      const problem = overtaken.length === 0 ? `another person has removed ${stack}` : `${who} has taken ${stack} over`;
+      throw new OperateError('StackChanged', problem, `This command has stopped. See \`everswarm releases ${stack}\`.`);
     },
   };
 }
@@ -227,7 +228,8 @@ export async function runDocker(
   words: readonly string[],
   options: { readonly input?: Uint8Array; readonly seconds?: number; readonly waitSeconds?: number } = {},
 ): Promise<DockerOutcome> {
-  // The delivery of the command and of its answer takes time, too.
+  // By default, the answer is awaited a quarter longer than Docker may run, because Systems Manager needs time to
+  // deliver the command and its answer.
   const { input = new Uint8Array(), seconds = MAX_DOCKER_SECONDS, waitSeconds = seconds * 1.25 } = options;
   const request = { action: 'docker' as const, words, input: Buffer.from(input).toString('base64'), seconds };
   const { exitCode, ...output } = await session.ask(request, DOCKER, waitSeconds);

@@ -1,19 +1,20 @@
 /**
- * Filters out the files that a task has written, but that are evidently no data: Git tracks them, or other tasks write
- * the same files. The task's own machine can't know that.
+ * Takes a machine's list of the files that a task has written, and leaves out those that are evidently not worth
+ * keeping: Git tracks the same file, or other tasks write it too. The machine can't do that, because it knows neither
+ * the project nor the other tasks.
  */
 
 import type { ContainerSeen, MountedFile } from './answers.ts';
 
-type Seen = ContainerSeen | undefined;
+type ContainerReport = ContainerSeen | undefined;
 
-const filesOf = (seen: Seen): readonly MountedFile[] => Object.values(seen?.mounted ?? {}).flat();
+const filesOf = (seen: ContainerReport): readonly MountedFile[] => Object.values(seen?.mounted ?? {}).flat();
 const isFromStart = ({ isEarly, digest }: MountedFile): boolean => isEarly && digest !== null;
-const keyOf = ({ file, digest }: MountedFile): string => JSON.stringify([file, digest]);
+const identifyFile = ({ file, digest }: MountedFile): string => JSON.stringify([file, digest]);
 
-function without(seen: Seen, isExcused: (one: MountedFile) => boolean): Seen {
+function withoutFiles(seen: ContainerReport, isDispensable: (one: MountedFile) => boolean): ContainerReport {
   if (seen?.mounted === undefined) return seen;
-  const left = Object.entries(seen.mounted).map(([root, all]) => [root, all.filter((one) => !isExcused(one))]);
+  const left = Object.entries(seen.mounted).map(([root, all]) => [root, all.filter((one) => !isDispensable(one))]);
   return { ...seen, mounted: Object.fromEntries(left) };
 }
 
@@ -21,7 +22,7 @@ function without(seen: Seen, isExcused: (one: MountedFile) => boolean): Seen {
  * Whether a container has files that it wrote at its start. Such files are no data if another task has written the same
  * files.
  */
-export function mayBeRemade(seen: Seen): boolean {
+export function mayBeRemade(seen: ContainerReport): boolean {
   return filesOf(seen).some(isFromStart);
 }
 
@@ -29,21 +30,29 @@ export function mayBeRemade(seen: Seen): boolean {
  * Leaves out the files that another task has also written at its start, with the same bytes. A generated key stays,
  * because it has other bytes each time.
  */
-export function withoutRemade(tasks: readonly Seen[], former: readonly Seen[] = []): readonly Seen[] {
-  // A file below two mounted paths is listed twice.
-  const keys = [...tasks, ...former].flatMap((seen) => [...new Set(filesOf(seen).filter(isFromStart).map(keyOf))]);
+export function withoutRemade(
+  tasks: readonly ContainerReport[],
+  former: readonly ContainerReport[] = [],
+): readonly ContainerReport[] {
+  // Lists the path and hash of each file that a task wrote at its start, once per task. The machine reports a file
+  // twice if it lies below two mounted paths, which must not look like two tasks.
+  const keys = [...tasks, ...former].flatMap((seen) => [
+    ...new Set(filesOf(seen).filter(isFromStart).map(identifyFile)),
+  ]);
   const writers = Map.groupBy(keys, (key) => key);
-  return tasks.map((seen) => without(seen, (one) => one.isEarly && (writers.get(keyOf(one))?.length ?? 0) > 1));
+  return tasks.map((seen) =>
+    withoutFiles(seen, (one) => one.isEarly && (writers.get(identifyFile(one))?.length ?? 0) > 1),
+  );
 }
 
 /** Leaves out the files that Git tracks with the same bytes. */
 export async function withoutTracked(
-  tasks: readonly Seen[],
+  tasks: readonly ContainerReport[],
   digestAt?: (path: string) => Promise<string | undefined>,
-): Promise<readonly Seen[]> {
+): Promise<readonly ContainerReport[]> {
   const tracked = new Map<string, string | undefined>();
   for (const { file, digest } of tasks.flatMap(filesOf)) {
     if (digest !== null && !tracked.has(file)) tracked.set(file, await digestAt?.(file));
   }
-  return tasks.map((seen) => without(seen, ({ file, digest }) => digest === tracked.get(file)));
+  return tasks.map((seen) => withoutFiles(seen, ({ file, digest }) => digest === tracked.get(file)));
 }

@@ -1,4 +1,7 @@
-/** The two facts about a release: how its command has ended, and what is known of its version (decision 41). */
+/**
+ * What is recorded at the end of a release: how its command has ended, and whether the deployed version of the app
+ * works. These are two separate facts (decision 41).
+ */
 import * as z from 'zod';
 
 /**

@@ -20,7 +20,7 @@ export function renewLock(
   const { clock } = operator;
   const ended = new AbortController();
   const { signal } = ended;
-  const isDue = async (): Promise<boolean> => {
+  const awaitNextRenewal = async (): Promise<boolean> => {
     await sleepUntilAborted(clock, RENEW_MS, signal);
     while (!signal.aborted && (session.idleFor?.() ?? RENEW_MS) < RENEW_MS) {
       await sleepUntilAborted(clock, CHECK_MS, signal);
@@ -28,13 +28,14 @@ export function renewLock(
     return !signal.aborted;
   };
   const renewAtOneManager = async (): Promise<void> => {
-    await using own = await openSession(operator);
-    do await readStoredReleases(underLock(own, release), release.stack);
-    while (await isDue());
+    await using renewalSession = await openSession(operator);
+    do await readStoredReleases(underLock(renewalSession, release), release.stack);
+    while (await awaitNextRenewal());
   };
   const renew = async (): Promise<void> => {
-    while (await isDue()) {
-      // Other errors are ignored, because the command's own next request reports what is wrong.
+    while (await awaitNextRenewal()) {
+      // The renewals stop once another release has taken the stack over. Any other error is ignored, because the
+      // command's own next request reports what is wrong.
       await renewAtOneManager().catch((error: unknown) => {
         if (error instanceof OperateError && error.code === 'StackChanged') ended.abort();
       });

@@ -54,7 +54,10 @@ interface FieldsByAction {
 export type SessionRequest = {
   [Action in keyof FieldsByAction]: FieldsByAction[Action] & {
     readonly action: Action;
-    /** The request counts only while this release has the stack's lock. */
+    /**
+     * The release for which the request is sent. The manager carries the request out only while that release has the
+     * stack's lock.
+     */
     readonly turn?: ReleaseName;
   };
 }[keyof FieldsByAction];
@@ -75,8 +78,8 @@ export interface ReplicaBounds {
   readonly min: number;
   readonly max: number;
   /**
-   * True if the running service is scaled down before its update, so that Swarm's own rollback also has room for a new
-   * task.
+   * True if the manager first scales the running service down to these bounds, and updates it only then. That way
+   * Swarm's own rollback also has room for a new task on the full machines.
    */
   readonly shrinksFirst?: boolean;
 }
@@ -99,7 +102,10 @@ export interface ImageQuestion {
   readonly name: string;
   /** The folders of the image whose files the machine lists. */
   readonly paths: readonly string[];
-  /** The `VOLUME` paths whose files need not be listed, because the service mounts a named volume there. */
+  /**
+   * The paths at which the service mounts a named volume. If the image declares a `VOLUME` there, the machine need not
+   * list its files.
+   */
   readonly mounted: readonly string[];
   /** Whether the machine pulls the image if it lacks it. */
   readonly pull: boolean;

@@ -41,36 +41,36 @@ export async function readDockerServiceLogs(
   { from, tail, seconds }: { readonly from?: string | undefined; readonly tail?: number; readonly seconds?: number },
 ): Promise<LogsRead> {
   const since = from === undefined ? [] : ['--since', from];
-  const most = tail === undefined ? [] : ['--tail', `${tail}`];
+  const tailOption = tail === undefined ? [] : ['--tail', `${tail}`];
   // For a service with `tty: true`, Docker only prints raw lines, so the tasks are named afterwards.
   const form = service.hasTerminal ? ['--raw', '--details'] : ['--no-trunc'];
-  const words = ['service', 'logs', '--timestamps', ...form, ...since, ...most, service.name];
+  const words = ['service', 'logs', '--timestamps', ...form, ...since, ...tailOption, service.name];
   const ended = await runDocker(session, words, { ...(seconds !== undefined && { seconds }) });
   const { exitCode, stdout, stderr } = ended;
   const printed = `${stdout}\n${stderr}`.split('\n');
-  const lines = service.hasTerminal ? await rawLines(session, service, printed) : printed.flatMap(namedLine);
+  const lines = service.hasTerminal ? await parseRawLines(session, service, printed) : printed.flatMap(parseNamedLine);
   const problem = exitCode === 0 ? undefined : stderr.trim().split('\n').at(-1) || 'the command took too long';
   return { lines: sortLogLines(lines), problem, isCut: exitCode === undefined, isTooLong: lacksBeginning(ended) };
 }
 
-function namedLine(line: string): readonly LogLine[] {
+function parseNamedLine(line: string): readonly LogLine[] {
   const [, at, task, id, machine, text = ''] = LINE.exec(line) ?? [];
   if (at === undefined || task === undefined) return [];
   return [{ at, task: `${task}@${machine}`, stream: `${task}.${id}/${machine}`, text }];
 }
 
 /** Adds the tasks' names to raw log lines. The tasks are read after the lines, so that each line's task is known. */
-async function rawLines(
+async function parseRawLines(
   session: ManagerSession,
   { name, stack }: Pick<ServiceState, 'name' | 'stack'>,
   printed: readonly string[],
 ): Promise<readonly LogLine[]> {
-  const found = printed.map((line) => RAW_LINE.exec(line)).filter((match) => match !== null);
-  if (found.length === 0) return [];
+  const matches = printed.map((line) => RAW_LINE.exec(line)).filter((match) => match !== null);
+  if (matches.length === 0) return [];
   const { services, runs } = await readServices(session, stack);
   const service = [...services, ...runs].find((one) => one.name === name);
   const tasks = new Map(service?.tasks.map((task) => [task.id, task]));
-  return found.map(([, at = '', id = '', text = '']) => {
+  return matches.map(([, at = '', id = '', text = '']) => {
     const { slot = '?', instanceId: machine = '?' } = tasks.get(id) ?? {};
     const task = `${name}.${slot === machine ? 0 : slot}`;
     return { at, task: `${task}@${machine}`, stream: `${task}.${id}/${machine}`, text };
@@ -81,12 +81,12 @@ async function rawLines(
 export async function readLastLines(
   session: ManagerSession,
   taskId: string,
-  most: number,
+  maxLines: number,
 ): Promise<readonly string[] | undefined> {
-  const words = ['service', 'logs', '--timestamps', '--raw', '--details', '--tail', `${most}`, taskId];
+  const words = ['service', 'logs', '--timestamps', '--raw', '--details', '--tail', `${maxLines}`, taskId];
   const { exitCode, stdout, stderr } = await runDocker(session, words, TASK_TIMES);
-  const found = `${stdout}\n${stderr}`.split('\n').map((line) => RAW_LINE.exec(line));
-  const lines = found.filter((match) => match !== null).sort(([, a = ''], [, b = '']) => compareText(a, b));
+  const matches = `${stdout}\n${stderr}`.split('\n').map((line) => RAW_LINE.exec(line));
+  const lines = matches.filter((match) => match !== null).sort(([, a = ''], [, b = '']) => compareText(a, b));
   return exitCode !== 0 && lines.length === 0 ? undefined : lines.map(([, , , text = '']) => text);
 }
 

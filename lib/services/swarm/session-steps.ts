@@ -24,7 +24,10 @@ export class LateAnswerError extends SessionError {}
  * once.
  */
 const AT_ONCE = 3;
-/** How `templates/everswarm/session/main.py` reports that Docker timed out, also in released documents. */
+/**
+ * The start of the message with which a manager reports that its Docker Engine timed out
+ * (`templates/everswarm/session/main.py`). The SSM documents of released versions send the same text.
+ */
 const SILENT_ENGINE = 'the engine does not answer';
 const REFUSED = z.object({ refused: z.string() });
 
@@ -36,7 +39,10 @@ export type RunStep = (step: StepParameters, waitSeconds?: number) => Promise<st
 /** The parameters of one SSM command (step) of a session with a machine. `templates/README.md` lists them. */
 export type StepParameters = Readonly<Record<string, string>>;
 
-/** Returns `ManagerSession.ask`, which carries a request and its answer in as many steps as they need. */
+/**
+ * Creates the function `ask` of a session, which encrypts a request, sends it to a machine and returns the answer. A
+ * long request or answer is split over several SSM commands.
+ */
 export function createSessionAsker(
   run: RunStep,
   machine: KeyAgreement & { readonly instanceId: string; readonly maxPages: number },
@@ -47,8 +53,8 @@ export function createSessionAsker(
     const parts = splitRequest(text);
     const last = parts.pop() ?? '';
     for (let at = 0; at < parts.length; at += AT_ONCE) {
-      const some = parts.slice(at, at + AT_ONCE);
-      await Promise.all(some.map((data, index) => run({ step: 'send', number, part: `${at + index + 1}`, data })));
+      const batch = parts.slice(at, at + AT_ONCE);
+      await Promise.all(batch.map((data, index) => run({ step: 'send', number, part: `${at + index + 1}`, data })));
     }
     // Our half of the key agreement goes only with the session's first request, because the manager then keeps the
     // shared secret.

@@ -1,3 +1,8 @@
+/**
+ * How a command talks to the Docker Engine of a Swarm manager, or of any other machine: an encrypted session through
+ * AWS Systems Manager. This file opens such sessions, retries requests, and changes to another manager if one is lost.
+ * `manager.ts` has the requests that can be sent.
+ */
 import type * as z from 'zod';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import { ManagerTimeouts } from '../../operate/manager-timeouts.ts';
@@ -68,8 +73,8 @@ export async function withAnyManager<T>(
     try {
       return await request();
     } catch (error) {
-      // A late answer doesn't count against this deadline, because the session itself decides how long it waits for
-      // late answers.
+      // Whether the time for retries is used up. An answer that merely timed out is always retried, because the session
+      // has its own limit for such answers.
       const isOver = !(error instanceof LateAnswerError) && clock.monotonic() > (deadline ?? Infinity);
       if (!isTransientSessionError(error) || isOver) throw error;
     }
@@ -99,14 +104,14 @@ export async function withSession<T>(operator: Operator, use: (session: ManagerS
  * manager answers. If no manager answers, `connected` and each request fail as `withSession` does.
  */
 export async function openSession(
-  given: Operator,
+  commandOperator: Operator,
 ): Promise<ManagerSession & AsyncDisposable & { readonly connected: Promise<unknown> }> {
-  const { clock, timeouts = new ManagerTimeouts(clock) } = given;
-  const operator = { ...given, timeouts };
+  const { clock, timeouts = new ManagerTimeouts(clock) } = commandOperator;
+  const operator = { ...commandOperator, timeouts };
   const cluster = await readMachines(operator);
   refuseWithoutSwarm(cluster);
   const connected = connectToManager(operator, cluster);
-  // Until a request awaits it, an error must not count as unhandled.
+  // Keeps a failure to connect from counting as an unhandled rejection before the first request awaits the connection.
   void Promise.allSettled([connected]);
   /**
    * The current connection. If this promise rejects, the command has given up, and all further requests fail at once.
@@ -115,38 +120,39 @@ export async function openSession(
   let plannedOn: Promise<SessionConnection> | undefined;
   let askedAt = clock.monotonic();
   /**
-   * The kinds of request (actions) that have been late once since the command's timeout passed. If such a request is
-   * late again, the command gives up.
+   * The actions, such as `plan`, whose request has timed out once since the command's own timeout passed. If a request
+   * with such an action times out again, the command gives up.
    */
   const overdue = new Set<string>();
 
   async function replaceConnection(next: () => Promise<SessionConnection>): Promise<void> {
-    const former = connection;
-    const replaced = former.then((one) => one.close()).then(next);
-    // After an error of AWS, the next request finds the closed session, and can connect again.
-    connection = replaced.catch((error: unknown) => (isNoManager(error) ? Promise.reject(error) : former));
+    const oldConnection = connection;
+    const replaced = oldConnection.then((one) => one.close()).then(next);
+    // If no manager answers, all later requests fail with that error. After any other error, such as one of AWS, the
+    // closed connection stays in place, so that the next request fails on it and can connect again.
+    connection = replaced.catch((error: unknown) => (isNoManager(error) ? Promise.reject(error) : oldConnection));
     await Promise.all([replaced, connection]);
   }
   const reconnect = (since?: number) =>
     replaceConnection(async () => connectToManager(operator, await readMachines(operator), since));
 
   const askOnce: ManagerSession['ask'] = async (request, schema, waitSeconds) => {
-    const used = connection;
-    if (request.action === 'plan') plannedOn = used;
+    const usedConnection = connection;
+    if (request.action === 'plan') plannedOn = usedConnection;
     askedAt = clock.monotonic();
     try {
-      const answer = await (await used).ask(request, schema, waitSeconds);
+      const answer = await (await usedConnection).ask(request, schema, waitSeconds);
       overdue.delete(request.action);
       return answer;
     } catch (error) {
-      if (error instanceof LateAnswerError && used === connection) await noteLate(request.action, error);
+      if (error instanceof LateAnswerError && usedConnection === connection) await noteLate(request.action, error);
       throw error;
     }
   };
 
   const ask: ManagerSession['ask'] = async (request, schema, waitSeconds) => {
     for (let attempt = 0; ; attempt++) {
-      const used = connection;
+      const usedConnection = connection;
       const began = clock.monotonic();
       try {
         return await askOnce(request, schema, waitSeconds);
@@ -155,8 +161,8 @@ export async function openSession(
         timeouts.tell(error.message);
       }
       if (attempt > 0) await clock.sleep(MANAGER_RETRY_MS);
-      // Another request may have connected again already.
-      if (used === connection) await reconnect(began);
+      // Connects again, unless a concurrent request has already replaced the connection.
+      if (usedConnection === connection) await reconnect(began);
     }
   };
 

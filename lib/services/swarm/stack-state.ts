@@ -70,7 +70,10 @@ export interface ServiceState {
   readonly runsOnce?: true;
   /** Set if the service's containers have a terminal (`tty: true`). */
   readonly hasTerminal?: true;
-  /** Set only if the service has a disk and a health check. `services -o json` shows this name. */
+  /**
+   * Set only if the service has both a disk and a health check. The field must keep its name, because `everswarm
+   * services -o json` shows it.
+   */
   readonly hasCheck?: true;
   readonly check?: CheckState;
   /** The files and folders of the project that the service mounts. */
@@ -134,10 +137,10 @@ export interface ServicesRead {
 export async function readServices(session: ManagerSession, stack?: string): Promise<ServicesRead> {
   const { clock, services, tasks } = await readState(session, stack);
   const read = services.map((service) => {
-    const own = tasks.filter((task) => task.service === service.ID);
-    return serviceState(
+    const serviceTasks = tasks.filter((task) => task.service === service.ID);
+    return toServiceState(
       service,
-      own.map((task) => withMissingIpError(task, clock)),
+      serviceTasks.map((task) => withMissingIpError(task, clock)),
     );
   });
   const addressed = services.flatMap((service) => toAddressedService(service) ?? []);
@@ -158,10 +161,10 @@ export async function readSpecs(session: ManagerSession, stack?: string): Promis
   return services.filter(({ Spec }) => !isRun(Spec));
 }
 
-function serviceState(service: StoredService, given: readonly Task[]): ServiceState {
+function toServiceState(service: StoredService, serviceTasks: readonly Task[]): ServiceState {
   const { ID, Spec, Endpoint, UpdatedAt } = service;
-  const tasks = given
-    .map((task) => ({ ...taskState(task), ...estimateStop(task, service, given) }))
+  const tasks = serviceTasks
+    .map((task) => ({ ...toTaskState(task), ...estimateStop(task, service, serviceTasks) }))
     .sort((a, b) => b.createdAt - a.createdAt);
   const job = isJob(Spec);
   const serviceMode = replicasOf(Spec) === undefined ? 'global' : 'replicated';
@@ -181,9 +184,9 @@ function serviceState(service: StoredService, given: readonly Task[]): ServiceSt
     ports: ports.map(({ PublishedPort, TargetPort, Protocol = 'tcp' }) =>
       PublishedPort === undefined ? `${TargetPort}/${Protocol}` : `${PublishedPort}→${TargetPort}/${Protocol}`,
     ),
-    update: updateOf(service),
+    update: toUpdateState(service),
     changedAt: Date.parse(UpdatedAt),
-    ...scalingState(Spec),
+    ...describeScaling(Spec),
     tasks,
     ...((job || !isRestarted(Spec)) && { endsByItself: true }),
     ...(runsOnce(Spec) && { runsOnce: true }),
@@ -206,17 +209,17 @@ function estimateStop(task: Task, service: StoredService, all: readonly Task[]):
   const isStopping = (desired === 'shutdown' || desired === 'remove') && (state === 'running' || state === 'starting');
   if (!isStopping || isLost) return {};
   const { Spec, PreviousSpec, UpdatedAt } = service;
-  const own = taskState(task);
+  const stoppingTask = toTaskState(task);
   const [next] = all
-    .map(taskState)
-    .filter(({ slot, createdAt }) => slot === own.slot && createdAt > own.createdAt)
+    .map(toTaskState)
+    .filter(({ slot, createdAt }) => slot === stoppingTask.slot && createdAt > stoppingTask.createdAt)
     .sort((a, b) => a.createdAt - b.createdAt);
   const since = Spec.UpdateConfig?.Order === 'start-first' ? next?.changedAt : next?.createdAt;
   const spec = isOutdated ? (PreviousSpec ?? Spec) : Spec;
   return { stopsBy: (since ?? Date.parse(UpdatedAt)) + gracePeriodOf(spec) };
 }
 
-function scalingState(spec: ServiceSpec): Pick<ServiceState, 'scaling' | 'scalingProblem'> {
+function describeScaling(spec: ServiceSpec): Pick<ServiceState, 'scaling' | 'scalingProblem'> {
   const { wish, problems } = parseScalingLabels(spec) ?? {};
   if (problems !== undefined) return { scalingProblem: describeReplicaProblem(problems[0]) };
   return wish === undefined ? {} : { scaling: { min: wish.min, max: wish.max, target: wish.target } };
@@ -224,15 +227,15 @@ function scalingState(spec: ServiceSpec): Pick<ServiceState, 'scaling' | 'scalin
 
 /** Sums up the progress of a service that runs once. */
 export function describeRunProgress({ tasks, desired }: ServiceState): 'starting' | 'running' | 'done' | 'failed' {
-  const own = tasks.filter(({ isOutdated }) => !isOutdated).toReversed();
-  const newest = [...new Map(own.map((task) => [task.slot, task])).values()];
-  const open = newest.filter(({ state }) => state !== 'complete');
-  if (open.length === 0) return newest.length >= desired ? 'done' : 'starting';
-  if (open.some(({ wanted }) => !wanted)) return 'failed';
-  return open.some(({ state }) => state === 'running') ? 'running' : 'starting';
+  const currentTasks = tasks.filter(({ isOutdated }) => !isOutdated).toReversed();
+  const newest = [...new Map(currentTasks.map((task) => [task.slot, task])).values()];
+  const unfinished = newest.filter(({ state }) => state !== 'complete');
+  if (unfinished.length === 0) return newest.length >= desired ? 'done' : 'starting';
+  if (unfinished.some(({ wanted }) => !wanted)) return 'failed';
+  return unfinished.some(({ state }) => state === 'running') ? 'running' : 'starting';
 }
 
-function updateOf({ UpdateStatus, Spec }: Service): UpdateState | undefined {
+function toUpdateState({ UpdateStatus, Spec }: Service): UpdateState | undefined {
   if (UpdateStatus?.State === undefined) return undefined;
   const { State, Message, StartedAt } = UpdateStatus;
   return {
@@ -260,21 +263,25 @@ function countTasks(
   const finished = newestOfSlots.filter(isFinished).length;
 
   if (isJob(spec)) {
-    // When a job runs again, Swarm keeps the tasks of its former run for a while.
+    // For a job, only the completed tasks of its current run count. When a job runs again, Swarm keeps the tasks of its
+    // previous run for a while.
     const running = wanted.filter(({ state }) => state === 'complete').length + finished;
     return { desired: spec.Mode?.ReplicatedJob?.TotalCompletions ?? 1, running };
   }
 
   const stopCauses = newestOfSlots.flatMap((task) => stopCause(task) ?? []);
-  // A global service should have its present tasks, plus those that have exited. Tasks that a drain has ended don't
-  // count, because a global service leaves a drained machine.
+  // A global service has no number of replicas, so it should have its current tasks, plus those that have exited. Tasks
+  // that a drain has ended don't count, because a global service leaves a drained machine.
   const desired = replicasOf(spec) ?? wanted.length + stopCauses.filter((cause) => cause !== 'attemptsUsed').length;
   const running = wanted.filter(({ state }) => state === 'running').length + finished;
   const [stopped] = wanted.length + finished < desired ? stopCauses : [];
   return { desired, running, ...(stopped && { stopped }) };
 }
 
-/** A task that stays `new` for this long has found no IP address, because Swarm assigns free ones at once. */
+/**
+ * After this time, a task that is still in the state `new` is reported as lacking an IP address, because Swarm assigns
+ * a free address at once.
+ */
 const ALLOCATED_MS = 15 * SECOND;
 
 function withMissingIpError(task: Task, now: number): Task {
@@ -282,7 +289,7 @@ function withMissingIpError(task: Task, now: number): Task {
   return stays && !task.error ? { ...task, error: NO_IP_ADDRESS } : task;
 }
 
-function taskState(task: Task): TaskState {
+function toTaskState(task: Task): TaskState {
   const { id, slot, machine, address, image, state, desired, createdAt, changedAt, error, exitCode } = task;
   const isInSlot = slot !== null && slot !== undefined && slot !== 0;
   return {
@@ -309,7 +316,8 @@ function describeTaskError({ error, exitCode }: Pick<Task, 'error' | 'exitCode'>
 
 export function unknownStack(stack: string, services: readonly ServiceState[]): OperateError {
   const stacks = [...new Set(services.flatMap((service) => service.stack ?? []))];
-  const meant = suggest(stack, stacks);
-  const remedy = meant === undefined ? `The stacks are: ${stacks.join(', ') || 'none'}.` : `Did you mean ${meant}?`;
+  const suggestion = suggest(stack, stacks);
+  const remedy =
+    suggestion === undefined ? `The stacks are: ${stacks.join(', ') || 'none'}.` : `Did you mean ${suggestion}?`;
   return new OperateError('UnknownStack', `there is no stack "${stack}"`, remedy);
 }

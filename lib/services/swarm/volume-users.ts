@@ -42,11 +42,18 @@ export async function readVolumeUsers(session: ManagerSession): Promise<readonly
       const idleMs = state === 'running' ? undefined : clock - Date.parse(changedAt ?? createdAt);
       return [{ instanceId: machine, idleMs }];
     });
-    const own = tasks
+    const serviceTasks = tasks
       .filter((task) => task.service === service.ID)
       .sort((a, b) => compareText(b.createdAt, a.createdAt));
     return [
-      { ...outline, service, tasks: own, guarded: guardedIn(service.Spec), lockPort: lockPortFor(outline.name), ran },
+      {
+        ...outline,
+        service,
+        tasks: serviceTasks,
+        guarded: guardedIn(service.Spec),
+        lockPort: lockPortFor(outline.name),
+        ran,
+      },
     ];
   });
 }

@@ -16,7 +16,10 @@ export interface ServiceWrite {
   readonly written: ServiceSpec | undefined;
 }
 
-/** `step` starts the release step of the named service, and `restore` orders older data for the named volume. */
+/**
+ * One thing that a command has changed. Besides a change of a service, that can be running the named service's release
+ * step, such as a migration (`step`), or asking the controller to restore the named volume (`restore`).
+ */
 export type CommandWrite = ServiceWrite | { readonly kind: 'step' | 'restore'; readonly name: string };
 
 /** A write is `unconfirmed` until its answer arrives. If the answer is lost, the write may still have happened. */
@@ -27,7 +30,9 @@ export interface LoggedWrite<Write extends CommandWrite = CommandWrite> {
 
 /** All writes to one service, taken together. */
 export interface ServiceChange extends ServiceWrite {
-  /** False if no write to the service has got an answer. */
+  /**
+   * False if no request to change the service has got an answer, so that it is unknown whether the service has changed.
+   */
   readonly isConfirmed: boolean;
 }
 
@@ -67,8 +72,8 @@ export async function sendLogged<T>(entries: readonly LoggedWrite[], send: () =>
 export function listServiceChanges(entries: readonly LoggedWrite[]): readonly ServiceChange[] {
   const writes = entries.filter((entry): entry is LoggedWrite<ServiceWrite> => entry.write.kind === 'service');
   return [...Map.groupBy(writes, ({ write }) => write.name)].map(([name, all]) => {
-    // A request to change a service is only repeated if it has not taken effect, so a confirmed attempt makes the
-    // unconfirmed attempts void.
+    // If any request to change the service is confirmed, the unconfirmed requests are ignored. A request is only
+    // repeated if it has not taken effect.
     const done = all.filter(({ state }) => state === 'done');
     const valid = done.length > 0 ? done : all;
     const [replaced, written] = [valid[0]?.write.replaced, valid.at(-1)?.write.written];

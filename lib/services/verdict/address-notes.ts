@@ -10,10 +10,10 @@ export function addressNotes(
   ingress: IngressDeployment | undefined,
 ): readonly string[] {
   const unreached = addresses.filter((one) => !one.isChecked && !isShutOut(one));
-  return [...notChecked(unreached, ingress), ...addresses.flatMap(rangeNotes)];
+  return [...describeUncheckedUrls(unreached, ingress), ...addresses.flatMap(describeIpRangeChecks)];
 }
 
-function rangeNotes(address: FollowedAddress): readonly string[] {
+function describeIpRangeChecks(address: FollowedAddress): readonly string[] {
   const { service, withoutKey } = address;
   if (isShutOut(address))
     return [`${service} refuses this computer's IP address. The load balancer's own health checks pass`];
@@ -23,7 +23,10 @@ function rangeNotes(address: FollowedAddress): readonly string[] {
   ];
 }
 
-function notChecked(addresses: readonly FollowedAddress[], ingress: IngressDeployment | undefined): readonly string[] {
+function describeUncheckedUrls(
+  addresses: readonly FollowedAddress[],
+  ingress: IngressDeployment | undefined,
+): readonly string[] {
   if (ingress === undefined)
     return addresses.map(
       ({ service, urls, reason }) => `could not check ${urls.join(', ') || `the URL of ${service}`}: ${reason}`,

@@ -46,7 +46,8 @@ export async function readWayBack(
   { error }: CommandFailure,
 ): Promise<WayBack> {
   let canRollBack = release?.about.hasSpecs === true;
-  // After Ctrl-C or a lost connection, the command must end without further requests.
+  // Only after a failure or a timeout of the stack is a manager asked for the rollback's target. After Ctrl-C or a lost
+  // connection, the command must end without further requests.
   const isJudged = error instanceof OperateError && ['StackFailed', 'StackUnfinished'].includes(error.code);
   if (!isJudged) return { canRollBack, offers: [] };
   try {

@@ -24,10 +24,16 @@ export function firstPageOf(address: Pick<ServiceAddress, 'hosts' | 'path'>, ing
  * The pages that a release requests: the health path at each host. If the load balancer would send that path to another
  * service, the service's own path is used instead.
  */
-function healthPages({ hosts, path, healthPath }: ServiceAddress, ingress: IngressDeployment): readonly ServicePage[] {
+function listHealthPages(
+  { hosts, path, healthPath }: ServiceAddress,
+  ingress: IngressDeployment,
+): readonly ServicePage[] {
   const isOwn = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
-  const each = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
-  return each.map((one) => ({ ...firstPageOf({ hosts: one, path }, ingress), ...(isOwn && { path: healthPath }) }));
+  const hostLists = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
+  return hostLists.map((one) => ({
+    ...firstPageOf({ hosts: one, path }, ingress),
+    ...(isOwn && { path: healthPath }),
+  }));
 }
 
 /** Leaves out the hosts that the load balancer redirects, because no request for them reaches the service. */
@@ -41,16 +47,16 @@ function withoutRedirected(address: ServiceAddress, { redirects = [] }: IngressD
  * DNS records yet.
  */
 export async function requestServiceUrl(
-  world: { readonly requestPage: RequestPage },
+  tools: { readonly requestPage: RequestPage },
   { address, seen }: { readonly address: ServiceAddress; readonly seen: AddressOverview },
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
   if (seen.state === 'opening') return { ...seen, answers: false, isChecked: false };
   const served = withoutRedirected(address, ingress);
   const { access } = served;
-  if (access === undefined) return await askService(world, { served, seen }, ingress);
+  if (access === undefined) return await askService(tools, { served, seen }, ingress);
 
-  const withoutKey = await askWithoutKey(world, healthPages(served, ingress));
+  const withoutKey = await askWithoutKey(tools, listHealthPages(served, ingress));
   const tried = { ...seen, ...(withoutKey && { withoutKey }) };
   if (isLeaking(tried)) {
     const reason = 'the load balancer still admits a request without the key';
@@ -61,10 +67,11 @@ export async function requestServiceUrl(
     return { ...tried, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
   }
   const credentials = access.key === undefined ? {} : { cookie: cookieOf(access.key) };
-  const requestPage: RequestPage = (page) => world.requestPage({ ...page, ...credentials });
+  const requestPage: RequestPage = (page) => tools.requestPage({ ...page, ...credentials });
   const asked = await askService({ requestPage }, { served, seen: tried }, ingress);
-  // A request without the access key was admitted. That counts as success only once the load balancer's rules are in
-  // place (`open`), because only they show whether an IP range admitted this computer, or a leak.
+  // Unless the host has refused the request without the access key, the URL counts as working only once the load
+  // balancer's rules are in place (`open`). Only those rules show whether an allowed IP range has let this computer in,
+  // or a leak.
   return withoutKey === 'refused' || seen.state === 'open' ? asked : { ...asked, answers: false };
 }
 
@@ -82,10 +89,10 @@ export function isShutOut({ admits = [], withoutKey }: TriedAddress): boolean {
 
 /** Requests a private host's pages without the key. @returns `undefined` if this computer can't reach the balancer */
 async function askWithoutKey(
-  world: { readonly requestPage: RequestPage },
+  tools: { readonly requestPage: RequestPage },
   pages: readonly ServicePage[],
 ): Promise<FollowedAddress['withoutKey']> {
-  const all = await Promise.all(pages.map((page) => world.requestPage(page)));
+  const all = await Promise.all(pages.map((page) => tools.requestPage(page)));
   const answers = all.filter((answer) => answer !== undefined && 'status' in answer);
   if (answers.some(({ status, server = '' }) => status !== NO_SERVICE.status || !BALANCER.test(server)))
     return 'admitted';
@@ -93,18 +100,18 @@ async function askWithoutKey(
 }
 
 async function askService(
-  world: { readonly requestPage: RequestPage },
+  tools: { readonly requestPage: RequestPage },
   { served, seen }: { readonly served: ServiceAddress; readonly seen: AddressOverview },
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
-  const pages = healthPages(served, ingress);
-  const all = await Promise.all(pages.map(async (page) => judgeAnswer(seen, page, await world.requestPage(page))));
-  const doubt = all.find(({ answers }) => !answers) ?? all.find(({ isChecked }) => !isChecked);
-  if (doubt !== undefined) return doubt;
+  const pages = listHealthPages(served, ingress);
+  const all = await Promise.all(pages.map(async (page) => judgeAnswer(seen, page, await tools.requestPage(page))));
+  const firstProblem = all.find(({ answers }) => !answers) ?? all.find(({ isChecked }) => !isChecked);
+  if (firstProblem !== undefined) return firstProblem;
   // Servers that redirect to HTTPS often exempt their health path, so the start page is requested as well, to detect a
   // redirect loop.
   const first = firstPageOf(served, ingress);
-  const answer = first.isSecure && first.path !== pages[0]?.path ? await world.requestPage(first) : undefined;
+  const answer = first.isSecure && first.path !== pages[0]?.path ? await tools.requestPage(first) : undefined;
   return answer !== undefined && 'isLoop' in answer ? judgeAnswer(seen, first, answer) : { ...seen, ...GOOD };
 }
 
@@ -128,16 +135,16 @@ function judgeAnswer(
   if (answer === undefined) return { ...seen, answers: isHealthy, isChecked: false };
   const failed = { ...seen, answers: false, isChecked: true };
   const request = `GET ${page.path} for ${page.host}`;
-  // Until the load balancer's health check finds a machine healthy, the reason that AWS gives explains more than the
-  // HTTP response does.
+  // Whether the HTTP response is worth showing as the reason for a failure. Until the load balancer's health check
+  // finds a machine healthy, the reason that AWS gives explains more.
   const isReady = isHealthy || seen.state === 'unknown';
   const because = (reason: string) => (isReady ? { ...failed, reason } : failed);
   if ('refused' in answer) return isReady ? { ...failed, reason: answer.refused, isStuck: true } : failed;
   const { status, server = '', isLoop } = answer;
   if (status === undefined) return because(`the service doesn't answer ${request} in time`);
   if (BALANCER.test(server)) {
-    const own = because(`the load balancer answers itself, with status ${status}`);
-    return NO_CONTACT.has(status) ? { ...own, isDeaf: true } : own;
+    const balancerAnswer = because(`the load balancer answers itself, with status ${status}`);
+    return NO_CONTACT.has(status) ? { ...balancerAnswer, isDeaf: true } : balancerAnswer;
   }
   if (status >= 500) return { ...failed, reason: `it answers ${request} with status ${status}`, errorStatus: status };
   if (!isReady) return failed;

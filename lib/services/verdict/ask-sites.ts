@@ -19,8 +19,8 @@ const TIMEOUTS = { firstCertificate: 20 * SECOND, proxy: 20 * SECOND, manager: 2
 interface SiteReading {
   readonly address: FollowedAddress;
   /**
-   * How long to keep waiting for a result about the URL. Absent if the manager's request has got a response, good or
-   * bad.
+   * How long the release keeps trying to check the URL before it continues without a result. Absent if the URL has
+   * responded to the manager's request, whether with success or with an error.
    */
   readonly timeout?: Milliseconds;
 }
@@ -34,21 +34,22 @@ export function createSiteChecker(operator: Operator, services: readonly Address
   const { clock } = operator;
   const began = clock.monotonic();
   const failures = new Set<string>();
-  let known: Cluster | undefined;
+  let knownCluster: Cluster | undefined;
   const judge = (id: string, { address, timeout }: SiteReading): FollowedAddress => {
-    // A check without a result must not turn an earlier failure of the URL into a success.
+    // If the URL has failed before, and this check has no result, the timeout below doesn't apply. Otherwise the
+    // release could succeed merely because the failure can no longer be seen.
     if (address.state === 'unknown' && failures.has(id)) return address;
     if (address.isChecked && !address.answers) failures.add(id);
     else failures.delete(id);
     return clock.monotonic() - began >= (timeout ?? Infinity) ? { ...address, isExcused: true } : address;
   };
   return async (): Promise<ReadonlyMap<string, FollowedAddress>> => {
-    const cluster = known ?? (await readMachines(operator));
+    const cluster = knownCluster ?? (await readMachines(operator));
     if (sitePortsOf(cluster.committed.spec).length === 0) return new Map();
     const list = await listWithSites(operator, cluster);
-    // After a failed request, the cluster's machines are read again next time, because the manager may have been
-    // replaced.
-    known = list.seen ? cluster : undefined;
+    // Remembers the cluster's machines for the next check, unless the request to the manager has failed, because that
+    // manager may have been replaced.
+    knownCluster = list.seen ? cluster : undefined;
     return new Map(services.map((one) => [one.id, judge(one.id, readSite(one, list, { cluster, since }))]));
   };
 }
@@ -68,14 +69,14 @@ function readSite(
   if (visits === undefined) return { address: { ...unknown, reason: CLUSTER_TOO_OLD }, timeout: 0 };
   const seen = siteOverview(name, visits);
   if (seen.state === 'open')
-    return { address: { ...seen, isChecked: true, ...verdictOn(visits.find(hasVisitFailed)) } };
+    return { address: { ...seen, isChecked: true, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
   if (seen.state === 'unknown') return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy };
   const target = cluster.committed.deployment.publicAddresses?.join(' or ') ?? 'its machine';
   const reason = `${seen.reason}. The proxy can get one once DNS leads to ${target}`;
   return { address: { ...seen, ...UNCHECKED, reason }, timeout: createdAt >= since ? TIMEOUTS.firstCertificate : 0 };
 }
 
-function verdictOn(
+function judgeFailedVisit(
   failed: SiteVisit | undefined,
 ): Pick<FollowedAddress, 'answers' | 'errorStatus' | 'isStuck' | 'isDown'> {
   if (failed === undefined) return { answers: true };

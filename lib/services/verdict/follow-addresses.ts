@@ -54,7 +54,7 @@ interface AddressOptions extends WaitLimit, Pick<FollowOptions, 'stack' | 'chang
   readonly upFor?: Milliseconds;
   /** Checks the URLs in a cluster without a load balancer, and returns the results by the id of the service. */
   askSites?(): Promise<ReadonlyMap<string, FollowedAddress>>;
-  /** Receives the result of each check of a URL. */
+  /** Is called with the result for each URL after each check, as long as the command keeps waiting. */
   onLook?(address: FollowedAddress): Promise<void>;
   /** Asks whether the tasks still run. @default they do */
   runsStill?(): Promise<boolean>;
@@ -71,10 +71,10 @@ const VISIT_MS = 2 * SECOND;
  */
 const CALLS_PER_POLL = 4;
 /**
- * The AWS calls that each check of the load balancer makes, in addition to one call per service: it lists the target
- * groups, and the rules of up to two listeners.
+ * How many AWS calls each check of the load balancer makes besides one call per service. They list the target groups,
+ * and the rules of up to two listeners.
  */
-const LISTS = 3;
+const LIST_CALLS = 3;
 /**
  * How long a URL may show a problem that waiting doesn't normally solve. A changed rule or certificate of a load
  * balancer can need some seconds to take effect.
@@ -93,68 +93,74 @@ const BROKEN_AT_FIRST_MS = 5 * MINUTE;
 const NOT_YET: ReadonlySet<number> = new Set([502, 503, 504]);
 /** The time between two checks of whether the tasks still run, while the command waits for the URLs. */
 const TASKS_MS = 5 * SECOND;
-/** How long the load balancer needs to notice that new tasks fail, which takes two of its health checks. */
+/**
+ * How long a release waits before it trusts the load balancer's health checks for a private URL that this computer
+ * can't open. The load balancer needs two checks to notice that new tasks fail.
+ */
 const NOTICE_MS = 15 * SECOND;
 
 /** Waits until these services answer at their URLs, and tells the person what it still waits for. */
 export async function followAddresses(
-  world: AddressTools,
+  tools: AddressTools,
   operator: Pick<Operator, 'observeBalancer' | 'aws' | 'reconcileFunction'>,
   options: AddressOptions,
 ): Promise<AddressOutcome> {
   const { services, ingress } = options;
-  const { clock, person } = world;
+  const { clock, person } = tools;
   const signal = person.interruption();
   const interrupted = once(signal, 'abort').then(() => undefined);
-  const pause = ingress === undefined ? VISIT_MS : POLL_MS * Math.ceil((LISTS + services.length) / CALLS_PER_POLL);
-  const look = createAddressChecker(world, operator, options);
-  const lookUnlessInterrupted = () => (signal.aborted ? undefined : Promise.race([look(), interrupted]));
-  const decide = createDecider(world, options);
+  const pause = ingress === undefined ? VISIT_MS : POLL_MS * Math.ceil((LIST_CALLS + services.length) / CALLS_PER_POLL);
+  const checkAddresses = createAddressChecker(tools, operator, options);
+  const checkUnlessInterrupted = () => (signal.aborted ? undefined : Promise.race([checkAddresses(), interrupted]));
+  const decide = createDecider(tools, options);
   const lastReasons = new Map<string, string>();
   let last: readonly FollowedAddress[] | undefined;
   const interruptedOutcome = (): AddressOutcome => ({ kind: 'interrupted', addresses: last ?? [] });
   const checkOutcome = async (): Promise<AddressOutcome | undefined> => {
-    const looks = await lookUnlessInterrupted();
-    if (looks === undefined) return interruptedOutcome();
-    const addresses = looks.map(({ address }) => address);
+    const checks = await checkUnlessInterrupted();
+    if (checks === undefined) return interruptedOutcome();
+    const addresses = checks.map(({ address }) => address);
     // Wakes the controller once if a URL is not set up yet, because the controller's last run may have missed a service
     // that was just being created.
     if (ingress && last === undefined && addresses.some(({ state }) => state === 'opening')) await startPass(operator);
     last = addresses;
-    tellNewReasons(world, addresses, lastReasons);
-    const kind = await decide(looks);
+    tellNewReasons(tools, addresses, lastReasons);
+    const kind = await decide(checks);
     return kind === undefined ? undefined : { kind, addresses };
   };
   return (await pollUntil(checkOutcome, { clock, interval: pause, signal })) ?? interruptedOutcome();
 }
 
 /** Creates a function that decides after each check how the waiting ends. It returns `undefined` to keep waiting. */
-function createDecider(world: AddressTools, options: AddressOptions) {
-  const { clock } = world;
+function createDecider(tools: AddressTools, options: AddressOptions) {
+  const { clock } = tools;
   const { began, changed } = options;
-  // The times below count from the beginning of the change. `hopedAt` is the last time at which a URL had a problem
-  // that waiting could solve.
-  let hopedAt = clock.monotonic() - began;
-  const noticedAt = changed ? hopedAt + NOTICE_MS : 0;
-  const tasksRun = createTaskChecker(options, hopedAt);
-  return async (looks: readonly AddressLook[]): Promise<AddressOutcome['kind'] | undefined> => {
-    const addresses = looks.map(({ address }) => address);
+  // The last time at which a URL had a problem that waiting could solve. Like the other times in this function, it
+  // counts from when the command began to change the stack.
+  let lastHopefulAt = clock.monotonic() - began;
+  const noticedAt = changed ? lastHopefulAt + NOTICE_MS : 0;
+  const tasksRun = createTaskChecker(options, lastHopefulAt);
+  return async (checks: readonly AddressCheck[]): Promise<AddressOutcome['kind'] | undefined> => {
+    const addresses = checks.map(({ address }) => address);
     const elapsed = clock.monotonic() - began;
     if (!(await tasksRun(elapsed))) return 'disturbed';
     const awaited = addresses.filter((one) => !isAddressSettled(one) || (isShutOut(one) && elapsed < noticedAt));
     if (awaited.length === 0) {
-      tellAnswering(world, addresses, { ...options, elapsed });
+      tellAnswering(tools, addresses, { ...options, elapsed });
       return 'answering';
     }
-    if (looks.some(({ isBroken }) => isBroken)) return 'failed';
+    if (checks.some(({ isBroken }) => isBroken)) return 'failed';
     for (const address of addresses) await options.onLook?.(address);
-    if (awaited.some(({ isStuck }) => !isStuck)) hopedAt = elapsed;
-    if (elapsed - hopedAt >= STUCK_MS) return 'stuck';
+    if (awaited.some(({ isStuck }) => !isStuck)) lastHopefulAt = elapsed;
+    if (elapsed - lastHopefulAt >= STUCK_MS) return 'stuck';
     return isOverdue(options, clock.monotonic()) ? 'unfinished' : undefined;
   };
 }
 
-/** Whether a release can stop waiting for a URL: the URL answers, or it could not be checked in time (`isExcused`). */
+/**
+ * Whether a release can stop waiting for a URL: either the URL answers, or it could not be checked in time, and the
+ * release continues without a result (`isExcused`).
+ */
 export function isAddressSettled({ answers, isExcused }: FollowedAddress): boolean {
   return answers || isExcused === true;
 }
@@ -196,7 +202,7 @@ function createTaskChecker({ runsStill = async () => true }: AddressOptions, sta
   };
 }
 
-interface AddressLook {
+interface AddressCheck {
   readonly address: FollowedAddress;
   /** True if the URL has been failing for too long for a service that is merely starting. */
   readonly isBroken: boolean;
@@ -206,7 +212,7 @@ interface AddressLook {
 type AddressKey = Pick<ServiceAddress, 'service' | 'serviceId'> & { readonly port?: number };
 
 /** What earlier checks of a URL have found. The times are those of `clock.monotonic()`. */
-interface History {
+interface CheckHistory {
   last?: FollowedAddress;
   deafness?: { readonly at: number; readonly found: RefusedConnectionCause | undefined } | undefined;
   brokenSince?: number | undefined;
@@ -215,10 +221,10 @@ interface History {
 
 /** Creates a function that checks all URLs once, and remembers the results for its next call. */
 function createAddressChecker(
-  world: AddressTools,
+  tools: AddressTools,
   operator: Pick<Operator, 'observeBalancer'>,
   options: AddressOptions,
-): () => Promise<readonly AddressLook[]> {
+): () => Promise<readonly AddressCheck[]> {
   const {
     ingress,
     services,
@@ -229,10 +235,10 @@ function createAddressChecker(
     startTimeoutOf,
     askSites,
   } = options;
-  const { clock } = world;
+  const { clock } = tools;
   const ids = services.map(({ id }) => id);
-  const histories = new Map<string, History>();
-  const explainRefusal = async ({ service, serviceId, port }: AddressKey, history: History) => {
+  const histories = new Map<string, CheckHistory>();
+  const explainRefusal = async ({ service, serviceId, port }: AddressKey, history: CheckHistory) => {
     if (history.deafness !== undefined && clock.monotonic() - history.deafness.at < BROKEN_MS) return history.deafness;
     const target = services
       .find(({ id }) => id === serviceId)
@@ -240,29 +246,31 @@ function createAddressChecker(
     const found = target === undefined ? undefined : await whyDeaf?.(service, target);
     return { at: clock.monotonic(), found };
   };
-  const errorTimeoutOf = ({ serviceId }: AddressKey, { targets }: FollowedAddress): number => {
+  const chooseErrorTimeout = ({ serviceId }: AddressKey, { targets }: FollowedAddress): number => {
     const isNew = services.some(({ id, createdAt }) => id === serviceId && createdAt >= since);
     if (isNew && targets?.healthy === 0) return BROKEN_AT_FIRST_MS;
     return hasSeveralServices ? BROKEN_BESIDE_OTHERS_MS - upFor : BROKEN_MS;
   };
-  const judge = async (address: AddressKey, asked: FollowedAddress, isUnhealthy: boolean): Promise<AddressLook> => {
+  const judge = async (address: AddressKey, asked: FollowedAddress, isUnhealthy: boolean): Promise<AddressCheck> => {
     const history = histories.get(address.serviceId) ?? {};
     histories.set(address.serviceId, history);
-    // If the manager that checks the URL doesn't answer, that neither confirms a failure of the URL nor ends it.
+    // Without a load balancer, a manager checks the URL. If that manager doesn't answer, the URL's earlier results stay
+    // as they are, because this check shows neither a failure nor a recovery.
     if (ingress === undefined && asked.state === 'unknown') return { address: asked, isBroken: false };
-    // One lost request must not turn an earlier HTTP error of the URL into a success that is merely "not checked".
-    const now = asked.answers && !asked.isChecked && history.last?.errorStatus !== undefined ? history.last : asked;
-    history.last = now;
-    const { answers, errorStatus, isDeaf } = now;
+    // If this computer's request was lost, and the previous one got an HTTP error, that error still counts. Otherwise
+    // one lost request would turn a failing URL into a success that is merely "not checked".
+    const current = asked.answers && !asked.isChecked && history.last?.errorStatus !== undefined ? history.last : asked;
+    history.last = current;
+    const { answers, errorStatus, isDeaf } = current;
     const isSilent = !answers && errorStatus === undefined && (isDeaf || isUnhealthy);
     history.deafness = isSilent ? await explainRefusal(address, history) : undefined;
     const { found, at = clock.monotonic() } = history.deafness ?? {};
     const timeouts = {
-      withErrors: errorTimeoutOf(address, asked),
+      withErrors: chooseErrorTimeout(address, asked),
       whileStarting: (startTimeoutOf?.(address.service) ?? Infinity) - upFor,
     };
     const isBroken = noteTrouble(history, at, timeouts);
-    return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken };
+    return { address: found === undefined ? current : { ...current, reason: found.reason }, isBroken };
   };
   if (ingress === undefined) {
     return async () => {
@@ -283,7 +291,7 @@ function createAddressChecker(
     return await Promise.all(
       addresses.map(async (address) => {
         const asked = await requestServiceUrl(
-          world,
+          tools,
           { address, seen: addressOverview(address, ingress, balancer) },
           ingress,
         );
@@ -299,7 +307,7 @@ function createAddressChecker(
  * merely starting.
  */
 function noteTrouble(
-  history: History,
+  history: CheckHistory,
   at: number,
   timeouts: { readonly withErrors: number; readonly whileStarting: number },
 ): boolean {
@@ -324,10 +332,10 @@ export function createNotAnsweringError(stack: string, { kind, addresses }: Addr
     return new OperateError('Interrupted', `you interrupted the wait. ${stack} runs, but ${what}`, remedy);
   }
   const remedy = 'See `everswarm docs an-address-does-not-answer`.';
-  const open = addresses.filter(isLeaking).flatMap(({ urls }) => urls);
-  if (open.length > 0) {
+  const leakingUrls = addresses.filter(isLeaking).flatMap(({ urls }) => urls);
+  if (leakingUrls.length > 0) {
     const advice = "Look for a rule of your own on the load balancer, before the controller's.";
-    return new OperateError('StackUnfinished', `${stack} is not private at ${open.join(', ')}`, advice);
+    return new OperateError('StackUnfinished', `${stack} is not private at ${leakingUrls.join(', ')}`, advice);
   }
   if (kind === 'failed')
     return new OperateError('StackFailed', `${stack} does not work at ${silent.join(', ')}`, remedy);

@@ -25,11 +25,15 @@ import { tellWhatRuns } from './what-runs.ts';
 export async function judgeRelease(deployment: DeployContext, released: ReleasedChange): Promise<DeployOutcome> {
   const { plan, stack, ingress, limit, stopped, snapshotIds } = released;
   if (limit === 0 && stopped === undefined) return { kind: 'written', plan, ingress, snapshotIds, services: [] };
-  const { outcome, opened }: Ended = stopped ?? (await follow(deployment, released));
+  const { outcome, opened }: WaitResult = stopped ?? (await awaitServicesAndUrls(deployment, released));
   const seen = { plan, ingress, snapshotIds, services: outcome.services, addresses: opened?.addresses };
   if (outcome.kind === 'running' && (opened === undefined || opened.kind === 'answering')) {
     const now = outcome.since + deployment.clock.monotonic() - released.began;
-    return { kind: 'running', ...seen, notes: [...lastNotes(outcome.services, stack), ...stopNotes(outcome, now)] };
+    return {
+      kind: 'running',
+      ...seen,
+      notes: [...listFinalNotes(outcome.services, stack), ...listSlowStopNotes(outcome, now)],
+    };
   }
   const failed = { kind: 'stopped', ...seen, notes: [], isStopping: false } as const;
   if (outcome.isStopping) {
@@ -55,7 +59,7 @@ export async function judgeRelease(deployment: DeployContext, released: Released
  * @param outages the services that were running before the release, and have been down for a long time
  */
 function listDownServices(
-  { outcome, opened }: Ended,
+  { outcome, opened }: WaitResult,
   services: readonly ServiceState[],
   outages: ReadonlySet<string>,
 ): readonly string[] {
@@ -69,13 +73,16 @@ function listDownServices(
   return services.filter(isDown).map(({ name }) => name);
 }
 
-interface Ended {
+interface WaitResult {
   readonly outcome: StackOutcome;
   readonly opened?: AddressOutcome;
 }
 
-/** Waits for the services, and then for their URLs. It begins again if a task ends in between. */
-async function follow(deployment: DeployContext, options: ReleasedChange): Promise<Ended> {
+/**
+ * Waits until a stack's services run, and then until their URLs answer. If a task ends while the URLs are checked, it
+ * waits for the services again.
+ */
+async function awaitServicesAndUrls(deployment: DeployContext, options: ReleasedChange): Promise<WaitResult> {
   const { operator, containers, session } = deployment;
   const { stack, ingress } = options;
   for (;;) {
@@ -94,7 +101,7 @@ async function follow(deployment: DeployContext, options: ReleasedChange): Promi
       ingress: ingress?.deployment,
       ...(ingress === undefined && {
         askSites: createSiteChecker(operator, addressed, since),
-        upFor: upFor(services, now),
+        upFor: measureNewestUptime(services, now),
       }),
       services: addressed,
       since,
@@ -112,7 +119,7 @@ async function follow(deployment: DeployContext, options: ReleasedChange): Promi
         return now === undefined || fingerprintFailures(now, since) === fingerprintFailures(services, since);
       },
       async whyDeaf(name, port) {
-        const task = runningTask(services.find((service) => service.name === name));
+        const task = findRunningTask(services.find((service) => service.name === name));
         const { facts } = task === undefined ? {} : await examineTask(containers, task);
         return facts && explainRefusedConnection(facts, port);
       },
@@ -122,10 +129,10 @@ async function follow(deployment: DeployContext, options: ReleasedChange): Promi
 }
 
 /**
- * How long the newest task has run, e.g. while Swarm monitored it. The result is capped, so that a short error can't
- * fail the release.
+ * Returns how long the newest running task has been up, for example while Swarm monitored it. That time is deducted
+ * from the time that the URLs get to start answering. It is capped, so that enough is left for a short error to pass.
  */
-function upFor(services: readonly ServiceState[], now: Timestamp): Milliseconds {
+function measureNewestUptime(services: readonly ServiceState[], now: Timestamp): Milliseconds {
   const running = services.flatMap(({ tasks }) => tasks.filter(({ wanted, state }) => wanted && state === 'running'));
   return Math.min(OUTAGE_MS / 2, ...running.map(({ changedAt }) => Math.max(0, now - changedAt)));
 }
@@ -149,25 +156,26 @@ function fingerprintFailures(services: readonly ServiceState[], since: Timestamp
   return JSON.stringify(services.map((service) => [isRolledBack(service), listFailedTasks(service, since)[0]?.id]));
 }
 
-function runningTask(service: ServiceState | undefined): TaskState | undefined {
+function findRunningTask(service: ServiceState | undefined): TaskState | undefined {
   return service?.tasks.find(({ wanted, state }) => wanted && state === 'running');
 }
 
 function listSilentServices({ services }: StackOutcome, { addresses }: AddressOutcome): readonly TroubledService[] {
   return addresses.flatMap(({ service: name, answers, isExcused, isStuck, state, reason = 'it does not answer' }) => {
     const service = services.find((one) => one.name === name);
-    // The task is not to blame for a wrong certificate or a missing rule.
-    const task = isStuck || state === 'opening' ? undefined : runningTask(service);
+    // No task is examined if the cause lies with the load balancer, such as a wrong certificate or a missing rule.
+    const task = isStuck || state === 'opening' ? undefined : findRunningTask(service);
     return answers || isExcused || service === undefined ? [] : [{ service, reason, task }];
   });
 }
 
-function lastNotes(services: readonly ServiceState[], stack: string): readonly Note[] {
-  const namesOf = (counts: (service: ServiceState) => boolean | undefined) =>
+function listFinalNotes(services: readonly ServiceState[], stack: string): readonly Note[] {
+  const listNames = (counts: (service: ServiceState) => boolean | undefined) =>
     services.filter(counts).map(({ name }) => shortName(name, stack));
-  // The deployment doesn't wait for all the time in which a crash makes Swarm roll a service back.
-  const watched = namesOf(({ update }) => update?.state === 'updating' && update.rollsBack).join(', ');
-  const unfinished = namesOf((service) => service.runsOnce && describeRunProgress(service) === 'running');
+  // The services that Swarm would still roll back if a task crashed. They get a note, because the deployment doesn't
+  // wait until Swarm has stopped monitoring them.
+  const watched = listNames(({ update }) => update?.state === 'updating' && update.rollsBack).join(', ');
+  const unfinished = listNames((service) => service.runsOnce && describeRunProgress(service) === 'running');
   const stillWatched = `Swarm watches ${watched} for some more seconds, and rolls back if a task fails`;
   return [
     ...(watched === '' ? [] : [remark('updateStillWatched', stillWatched)]),
@@ -185,7 +193,7 @@ const LONG_STOP_MS = 30 * SECOND;
  * Notes about old tasks that are slow to stop. A new task starts beside such a task, unless a disk or a port holds it
  * back.
  */
-function stopNotes({ services }: StackOutcome, now: Timestamp): readonly string[] {
+function listSlowStopNotes({ services }: StackOutcome, now: Timestamp): readonly string[] {
   return services.flatMap((service) => {
     const left = stopTimeLeft(service, now) ?? 0;
     return left > LONG_STOP_MS ? `${service.name}: ${describeStoppingTask(left)}` : [];

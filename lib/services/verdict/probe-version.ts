@@ -33,7 +33,7 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
 
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
   if (addressed.length === 0) return 'served';
-  const addresses = await resultOrError(deployment.clock, () => askOnce(deployment, addressed), timeout);
+  const addresses = await resultOrError(deployment.clock, () => checkUrlsOnce(deployment, addressed), timeout);
   if (addresses instanceof Error) return 'unknown';
   if (addresses.every((one) => isAddressSettled(one) && (one.isChecked || !hasFailed))) return 'served';
   const mayBeStarting = services.some(({ tasks }) => tasks.some(({ createdAt }) => now - createdAt < OUTAGE_MS));
@@ -53,13 +53,13 @@ function hasCrashedLately(service: ServiceState, now: Timestamp): boolean {
   );
 }
 
-async function askOnce(
+async function checkUrlsOnce(
   deployment: DeployContext,
   services: readonly AddressedService[],
 ): Promise<readonly FollowedAddress[]> {
   const { operator } = deployment;
-  // A wrong TLS certificate says nothing about whether the app's version works, so it counts as no response, and the
-  // load balancer's health checks decide.
+  // Requests a page, but treats a wrong TLS certificate as no response, so that the load balancer's health checks
+  // decide. A certificate says nothing about whether the app's version works.
   const requestPage: RequestPage = async (page) => {
     const answer = await deployment.requestPage(page);
     return answer !== undefined && 'refused' in answer ? undefined : answer;

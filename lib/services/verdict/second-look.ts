@@ -21,12 +21,13 @@ export async function checkDataAfterFirstStart(
   const { plan, bundle } = planned;
   const names = plan.changes.flatMap(({ name, watch }) => (watch?.needsSecondLook ? [name] : []));
   if (names.length === 0) return [];
-  const again = await resultOrError(clock, () => planStack(session, bundle, planned.input));
-  if (again instanceof Error) return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];
+  const secondPlan = await resultOrError(clock, () => planStack(session, bundle, planned.input));
+  if (secondPlan instanceof Error)
+    return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];
   const empty = names
     .filter((name) => !plan.evidence?.images.has(name))
-    .flatMap((name) => warnOfEmptyVolumes(name, again, planned));
-  return [...(again.risks ?? []), ...empty].filter((warning) => !plan.warnings.includes(warning));
+    .flatMap((name) => warnOfEmptyVolumes(name, secondPlan, planned));
+  return [...(secondPlan.risks ?? []), ...empty].filter((warning) => !plan.warnings.includes(warning));
 }
 
 /** Warns about the folders that an image turns out to declare as `VOLUME`, and that have no data yet. */

@@ -9,8 +9,8 @@ import type { VolumeUser } from '../../swarm/volume-users.ts';
 export interface TaskChoiceOptions {
   readonly look: AskEngines;
   /**
-   * The volumes that `--skip` names. If they include the new volumes of all folders that get a disk, the person agrees
-   * to lose what the service's other replicas have in those folders.
+   * The volume names that the person has passed with `--skip`. Only one replica's folders are copied to the new
+   * volumes. By skipping all new volumes, the person agrees to lose what the other replicas have in those folders.
    */
   readonly skip: readonly string[];
 }
@@ -34,20 +34,20 @@ export async function chooseTaskWithData(
     ({ Type, Target }) => Type === 'tmpfs' && paths.some((path) => pathBelow(Target ?? '', path) !== undefined),
   );
   if (containers.length < 2 && inMemory === undefined) return containers[0];
-  const wanted = { tasks, guarded: { ...guarded, roots: [...new Set([...guarded.roots, ...paths])] } };
-  const seen = (await inspectTasks(look, new Map([[name, wanted]]))).get(name) ?? [];
-  if (seen.some(({ container }) => container === undefined)) {
+  const inspection = { tasks, guarded: { ...guarded, roots: [...new Set([...guarded.roots, ...paths])] } };
+  const inspected = (await inspectTasks(look, new Map([[name, inspection]]))).get(name) ?? [];
+  if (inspected.some(({ container }) => container === undefined)) {
     throw new OperateError('UnfitDisk', `a machine of ${name} does not answer`, 'Run the command again.');
   }
-  const blindSpot = findStorageDriverWarning(name, seen);
-  if (blindSpot !== undefined) throw new OperateError('UnfitDisk', blindSpot.what, `${blindSpot.remedy}.`);
-  if (seen.some(({ container }) => container?.mounted === undefined)) {
-    const found = `this cluster can't keep the folder of ${inMemory ? 'a service with a `user`' : 'several replicas'} yet`;
-    throw new OperateError('NeedsDeploy', found, 'Update it with `npx cdk deploy`.');
+  const driverWarning = findStorageDriverWarning(name, inspected);
+  if (driverWarning !== undefined) throw new OperateError('UnfitDisk', driverWarning.what, `${driverWarning.remedy}.`);
+  if (inspected.some(({ container }) => container?.mounted === undefined)) {
+    const problem = `this cluster can't keep the folder of ${inMemory ? 'a service with a `user`' : 'several replicas'} yet`;
+    throw new OperateError('NeedsDeploy', problem, 'Update it with `npx cdk deploy`.');
   }
   const isSkipped = createDisposablePathTest(service.Spec);
   const withData = containers.filter((_, at) =>
-    risksOf(service.Spec, seen.slice(at, at + 1), isSkipped).some(
+    risksOf(service.Spec, inspected.slice(at, at + 1), isSkipped).some(
       ({ parts, file }) => file && [file, ...parts].some(isKept),
     ),
   );

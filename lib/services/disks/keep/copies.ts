@@ -25,18 +25,25 @@ export function findLocalCopies(
   const ran = users.filter((user) => volumeMountOf(user, volume) !== undefined).flatMap((user) => user.ran);
   const reported = facts.records.get(volume)?.obstacle?.localOn ?? [];
   return facts.machines.flatMap((machine): readonly LocalVolumeCopy[] => {
-    const idle = ran.filter(({ instanceId }) => instanceId === machine.instanceId).map(({ idleMs = -1 }) => idleMs);
-    if (idle.length === 0)
+    const idleTimes = ran
+      .filter(({ instanceId }) => instanceId === machine.instanceId)
+      .map(({ idleMs = -1 }) => idleMs);
+    if (idleTimes.length === 0)
       return reported.includes(machine.instanceId) ? [{ machine, words: machine.name, isClaimed: true }] : [];
-    const least = Math.min(...idle);
-    return [{ machine, words: `${machine.name} (${least === -1 ? 'in use' : `last used ${formatAge(least)} ago`})` }];
+    const shortestIdleMs = Math.min(...idleTimes);
+    return [
+      {
+        machine,
+        words: `${machine.name} (${shortestIdleMs === -1 ? 'in use' : `last used ${formatAge(shortestIdleMs)} ago`})`,
+      },
+    ];
   });
 }
 
 /** Finds the machine that `--from` names. @throws OperateError `UnknownMachine` */
 export function findNamedMachine(name: string, { machines }: VolumeFacts): MachineNow {
-  const found = machines.find((one) => [one.name, one.instanceId].includes(name));
-  if (found !== undefined) return found;
+  const machine = machines.find((one) => [one.name, one.instanceId].includes(name));
+  if (machine !== undefined) return machine;
   const remedy = 'Use an address or an instance id from `everswarm status --all`.';
   throw new OperateError('UnknownMachine', `--from is ${name}, which is no running machine of the Swarm`, remedy);
 }

@@ -51,8 +51,8 @@ export function parseFolderOperands(
   const stack = user?.labels[STACK_LABEL];
   if (user === undefined || stack === undefined) {
     const names = users.map(({ name }) => name);
-    const meant = names.find((name) => name.endsWith(`_${first.service}`)) ?? suggest(first.service, names);
-    const remedy = meant === undefined || user ? 'See `everswarm services`.' : `Did you mean ${meant}?`;
+    const suggestion = names.find((name) => name.endsWith(`_${first.service}`)) ?? suggest(first.service, names);
+    const remedy = suggestion === undefined || user ? 'See `everswarm services`.' : `Did you mean ${suggestion}?`;
     throw new OperateError('UnknownVolume', `no stack has a service "${printableLine(first.service)}"`, remedy);
   }
   const volumes = new Map(
@@ -61,16 +61,16 @@ export function parseFolderOperands(
   for (const [path, volume] of volumes) {
     const target = volumeMountOf(user, volume)?.target ?? path;
     if (target === path) continue;
-    const found =
+    const problem =
       `the disk of ${volume} was mounted at ${path} before, and is at ${target} now. ` +
       `A new copy would replace its data`;
     const remedy = `To save the folder, run \`everswarm exec ${user.name} tar c ${path} > saved.tar\`.`;
-    throw new OperateError('UnfitDisk', found, remedy);
+    throw new OperateError('UnfitDisk', problem, remedy);
   }
-  const taken = user.mounts.find(({ target, volume }) => (volumes.get(target) ?? volume) !== volume);
-  if (taken === undefined) return { service: user.name, volumes };
-  const found = `${user.name} has the volume ${taken.volume} at ${taken.target}`;
-  throw new OperateError('UnfitDisk', found, `Run \`everswarm volumes keep ${taken.volume}\`.`);
+  const otherMount = user.mounts.find(({ target, volume }) => (volumes.get(target) ?? volume) !== volume);
+  if (otherMount === undefined) return { service: user.name, volumes };
+  const problem = `${user.name} has the volume ${otherMount.volume} at ${otherMount.target}`;
+  throw new OperateError('UnfitDisk', problem, `Run \`everswarm volumes keep ${otherMount.volume}\`.`);
 }
 
 /** Returns a service as it would be if it had these folders as local volumes. */
@@ -78,16 +78,20 @@ export function withFolders(user: VolumeUser, folders: FoldersToKeep | undefined
   if (folders?.service !== user.name) return user;
   const isBegun = [...folders.volumes.values()].every((volume) => volumeMountOf(user, volume));
   const stack = user.labels[STACK_LABEL] ?? '';
-  const mounted = (spec: ServiceSpec): ServiceSpec => {
+  const withFolderMounts = (spec: ServiceSpec): ServiceSpec => {
     const lacking = [...folders.volumes].flatMap(([path, volume]) =>
       volumeMountOf(outlineOf(spec), volume) ? [] : [path],
     );
     const kept = withVolumes({ name: shortName(user.name, stack), spec }, lacking, { stack, tree: undefined });
-    // The service is limited to one task at a time, because only one task can use a disk.
+    // Limits the service to one task at a time, because the new volumes get disks, and only one task can use a disk.
     return stayWithDisk(kept, { home: undefined, current: spec }).spec;
   };
   const { Spec, PreviousSpec } = user.service;
-  const service = { ...user.service, Spec: mounted(Spec), PreviousSpec: PreviousSpec && mounted(PreviousSpec) };
+  const service = {
+    ...user.service,
+    Spec: withFolderMounts(Spec),
+    PreviousSpec: PreviousSpec && withFolderMounts(PreviousSpec),
+  };
   // Ended tasks are left out, because they can't have left data in the new volumes, unless an earlier run of `volumes
   // keep` has mounted those volumes already.
   return {
@@ -114,11 +118,11 @@ export async function planCopyOut(
   { facts, ...asking }: TaskChoiceOptions & { readonly facts: VolumeFacts },
 ): Promise<CopyOut | undefined> {
   const user = users.find(({ name }) => name === folders.service);
-  const left = [...folders.volumes].filter(
+  const uncopied = [...folders.volumes].filter(
     ([, volume]) => !facts.orders.has(volume) && !(user && volumeMountOf(user, volume)),
   );
-  if (left.length === 0) return undefined;
-  for (const [path, volume] of left.filter(([, one]) => recordedDisk(facts, one) !== undefined)) {
+  if (uncopied.length === 0) return undefined;
+  for (const [path, volume] of uncopied.filter(([, one]) => recordedDisk(facts, one) !== undefined)) {
     const remedy = `If you don't need its data, run \`everswarm volumes delete ${volume}\` first.`;
     throw new OperateError(
       'UnfitDisk',
@@ -126,22 +130,22 @@ export async function planCopyOut(
       remedy,
     );
   }
-  const own = user && (await chooseTaskWithData(user, new Map(left), asking));
-  if (own === undefined) {
+  const source = user && (await chooseTaskWithData(user, new Map(uncopied), asking));
+  if (source === undefined) {
     throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm services`.');
   }
   return {
-    machine: own.machine,
-    container: own.id,
-    folders: Object.fromEntries(left.map(([path, volume]) => [volume, path])),
+    machine: source.machine,
+    container: source.id,
+    folders: Object.fromEntries(uncopied.map(([path, volume]) => [volume, path])),
   };
 }
 
 const POLL_MS = 500;
 
 /**
- * Waits while the machine copies the folders (`templates/everswarm/session/copy_out.py`). The work continues even if
- * this program ends.
+ * Waits while a machine copies folders out of a container (`templates/everswarm/session/copy_out.py`). It copies them
+ * twice, and continues even if this program ends.
  * @param until `copied` begins the work, and waits for the first copy. `done` waits for the second copy, after the
  * task's end.
  * @returns why the copy has failed; `undefined` if it has succeeded

@@ -23,8 +23,8 @@ export function findOtherData(plan: KeepPlan): readonly { readonly user: VolumeU
     .filter((user) => needsDiskRewrite(user, plan))
     .flatMap((user) => {
       const kept = folders?.service === user.name ? [...folders.volumes.keys()] : [];
-      // Data counts as saved if it is in a folder that gets a disk, but not if it is in a mount inside that folder,
-      // because the folder's copy leaves out such mounts.
+      // Whether this command saves the data: it must lie in a folder that gets a disk. Data in a separate mount inside
+      // such a folder is not saved, because the copy of the folder leaves out other mounts.
       const isKept = (risk: DataRisk) =>
         kept.some((path) => pathBelow(path, risk.path) !== undefined && !pathBelow(path, risk.place));
       return risksOf(user.service.Spec, seen?.get(user.name) ?? [], createDisposablePathTest(user.service.Spec))
@@ -34,29 +34,29 @@ export function findOtherData(plan: KeepPlan): readonly { readonly user: VolumeU
 }
 
 /**
- * Refuses to stop tasks that have other data without a disk (Safety 31). `volumes keep` reads no Compose file, so every
- * folder that evidently has data counts.
- * @param skip the names that such folders would have as volumes, if the person agrees to lose them
+ * Refuses to stop a task that also has data outside the volumes and folders that get a disk, because that data would be
+ * lost (Safety 31). `volumes keep` reads no Compose file, so every folder that evidently has data counts.
+ * @param skip the folders whose data the person agrees to lose, each by the name that it would have as a volume
  * @throws OperateError `UnfitDisk`
  */
 export function refuseOtherData(plan: KeepPlan, skip: readonly string[]): void {
-  const open = findOtherData(plan).flatMap(({ user, risk }) => {
+  const unaccepted = findOtherData(plan).flatMap(({ user, risk }) => {
     const stack = user.labels[STACK_LABEL] ?? user.name;
     const volume = nameAnonymousVolume(stack, shortName(user.name, stack), risk.path);
     return skip.includes(volume) ? [] : [{ user, risk, volume }];
   });
-  const user = open[0]?.user;
+  const user = unaccepted[0]?.user;
   if (user === undefined) return;
-  const own = open.filter((one) => one.user === user);
+  const serviceRisks = unaccepted.filter((one) => one.user === user);
   const named = plan.folders?.service === user.name ? [...plan.folders.volumes.keys()] : [];
   const command = formatKeepFoldersCommand(user.service.Spec, [
     ...named.map((path) => ({ path })),
-    ...own.map(({ risk }) => risk),
+    ...serviceRisks.map(({ risk }) => risk),
   ]);
-  const flags = own.map(({ volume }) => `--skip ${volume}`).join(' ');
+  const flags = serviceRisks.map(({ volume }) => `--skip ${volume}`).join(' ');
   throw new OperateError(
     'UnfitDisk',
-    `${user.name} also has ${describeDataRisks(own.map(({ risk }) => risk))}`,
+    `${user.name} also has ${describeDataRisks(serviceRisks.map(({ risk }) => risk))}`,
     `Run ${command}, which takes its local volumes along. If that data may be lost, add \`${flags}\`.`,
   );
 }

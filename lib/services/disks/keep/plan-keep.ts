@@ -29,13 +29,13 @@ export interface KeepRequest {
 export interface NewCopy extends DiskWish {
   /** The machine whose local volume is copied; `undefined` if the disk starts empty. */
   readonly from: MachineNow | undefined;
-  /** All known local copies of the volume, including the copy on `from`. */
+  /** All machines that are known to have a local volume of this name, including the machine `from`. */
   readonly copies: readonly LocalVolumeCopy[];
 }
 
 export interface KeepPlan {
   readonly home: HomeNow;
-  /** The local volumes that get a new disk. The command must ask the controller to create each disk. */
+  /** The local volumes that have no disk yet. For each of them, the command asks the controller to create a disk. */
   readonly fresh: readonly NewCopy[];
   /**
    * The volumes that have a disk, while a machine also has a local volume of the same name. The controller is asked to
@@ -63,22 +63,22 @@ export interface KeepPlan {
  */
 export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts: VolumeFacts): KeepPlan {
   const { volume } = request;
-  refuseUnknown(request, all, facts);
-  const lasting = (user: VolumeUser) =>
+  refuseUnknownVolumeName(request, all, facts);
+  const listLastingMounts = (user: VolumeUser) =>
     user.mounts.filter((one) => one.volume === volume || (one.kind !== 'other' && !isDisposableMount(user, one)));
   const volumes = [
     ...findTiedVolumes(
       volume,
-      all.map((user) => lasting(user).map((one) => one.volume)),
+      all.map((user) => listLastingMounts(user).map((one) => one.volume)),
     ),
   ];
   const users = all.filter((user) => volumes.some((one) => volumeMountOf(user, one)));
-  for (const one of volumes) refuseUnfit(one, users);
+  for (const one of volumes) refuseVolumeUnfitForDisk(one, users);
   const open = volumes.flatMap((one) => facts.orders.get(one) ?? []);
   for (const order of open) refuseDifferentOrder(order, request, facts);
   const hasDisk = (one: string) => facts.orders.has(one) || (facts.records.get(one)?.state ?? 'wanted') !== 'wanted';
   const sources = volumes.filter((one) => !hasDisk(one)).map((one) => chooseSource(one, request, users, facts));
-  for (const one of sources) refuseRivals(one.volume, request, users);
+  for (const one of sources) refuseWritersOfTwoStacks(one.volume, request, users);
   const fixed = volumes.filter(hasDisk).flatMap((one) => recordedDisk(facts, one)?.home ?? []);
   const need = { constraints: users.flatMap((user) => user.constraints), architectures: [], disks: sources.length };
   const home = chooseHome(request, { need, fixed, volumes, near: sources[0]?.from }, facts);
@@ -94,16 +94,16 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
   return { home, fresh, aside, open, wishes, users };
 }
 
-function refuseUnknown({ volume, from }: KeepRequest, all: readonly VolumeUser[], facts: VolumeFacts): void {
+function refuseUnknownVolumeName({ volume, from }: KeepRequest, all: readonly VolumeUser[], facts: VolumeFacts): void {
   const known = volumesOf(all);
   if (known.includes(volume) || recordedDisk(facts, volume) !== undefined || from !== undefined) return;
-  const meant = known.find((one) => one.endsWith(`_${volume}`)) ?? suggest(volume, known);
+  const suggestion = known.find((one) => one.endsWith(`_${volume}`)) ?? suggest(volume, known);
   const remedy =
-    meant === undefined ? 'If a machine still has it, name that one with --from.' : `Did you mean ${meant}?`;
+    suggestion === undefined ? 'If a machine still has it, name that one with --from.' : `Did you mean ${suggestion}?`;
   throw new OperateError('UnknownVolume', `no service mounts a volume "${volume}"`, remedy);
 }
 
-function refuseUnfit(volume: string, all: readonly VolumeUser[]): void {
+function refuseVolumeUnfitForDisk(volume: string, all: readonly VolumeUser[]): void {
   const refuse = (why: string, remedy: string): never => {
     throw new OperateError('UnfitDisk', `${volume} can't have a disk: ${why}`, remedy);
   };
@@ -121,20 +121,22 @@ function refuseUnfit(volume: string, all: readonly VolumeUser[]): void {
  * Safety 29: refuses a volume that the servers of two stacks write to. On different machines they have a local volume
  * each, but they would share the one disk.
  */
-function refuseRivals(volume: string, request: KeepRequest, users: readonly VolumeUser[]): void {
-  const short = ({ name, labels }: VolumeUser): string => shortName(name, labels[STACK_LABEL] ?? '');
+function refuseWritersOfTwoStacks(volume: string, request: KeepRequest, users: readonly VolumeUser[]): void {
+  const nameInStack = ({ name, labels }: VolumeUser): string => shortName(name, labels[STACK_LABEL] ?? '');
   for (const user of users) {
     const mounts = user.mounts.flatMap((one) => (one.volume === volume ? [{ ...one, kind: 'disk' as const }] : []));
     const atSamePath = users.filter((one) => volumeMountOf(one, volume)?.target === mounts[0]?.target);
-    // For the volume that the user named, every other service that mounts it at the same path may be a second writer.
-    // For a volume that only gets a disk along with it, only services of the same short name count, because it may hold
-    // the logs of different programs.
-    const alike = atSamePath.filter((one) => volume === request.volume || short(one) === short(user));
-    const [rival] = findRivalWriters({ ...user, mounts }, alike, () => false);
+    // Finds the services that may overwrite this service's data. For the volume that the user named, that is any
+    // service that mounts it at the same path. For a volume that only gets a disk along with it, the service must also
+    // have the same name in its own stack, because such a volume may hold the logs of different programs.
+    const possibleWriters = atSamePath.filter(
+      (one) => volume === request.volume || nameInStack(one) === nameInStack(user),
+    );
+    const [rival] = findRivalWriters({ ...user, mounts }, possibleWriters, () => false);
     if (rival === undefined) continue;
     const both = `${user.name} and ${rival.other} would both write to the disk of ${volume}`;
-    const found = `${both}, and two servers destroy each other's data`;
-    throw new OperateError('UnfitDisk', found, `${describeRivalWriter(user.name, rival).remedy}.`);
+    const problem = `${both}, and two servers destroy each other's data`;
+    throw new OperateError('UnfitDisk', problem, `${describeRivalWriter(user.name, rival).remedy}.`);
   }
 }
 
@@ -183,7 +185,7 @@ function chooseSize(volume: string, request: KeepRequest, users: readonly Volume
   return Math.max(request.sizeGiB ?? 0, ...asked) || DISK_LIMITS.defaultGiB;
 }
 
-interface Placing {
+interface DiskPlacement {
   readonly need: HomeRequirements;
   readonly volumes: readonly string[];
   /** The fixed IP addresses (logical IDs) of the machines on which some of the volumes have a disk already. */
@@ -192,7 +194,7 @@ interface Placing {
   readonly near: MachineNow | undefined;
 }
 
-function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: Placing, facts: VolumeFacts): HomeNow {
+function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: DiskPlacement, facts: VolumeFacts): HomeNow {
   const [chosen, ...others] = new Set([...(request.home === undefined ? [] : [request.home]), ...fixed]);
   if (others.length > 0) {
     const found = `${volumes.join(', ')} can't be at both ${chosen} and ${others.join(' and ')}`;
@@ -212,8 +214,8 @@ function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: Placin
     const remedy = 'Delete one with `everswarm volumes delete`.';
     throw new OperateError('UnfitHome', `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy);
   }
-  // If the user chose the disk's machine with `--home`, or no new disk is needed, the services' placement constraints
-  // are ignored. The services lose those that the machine doesn't meet.
+  // The services' placement constraints don't limit the choice of the machine if the user has chosen it with `--home`,
+  // or if all volumes have their disks already. The services then lose the constraints that the machine doesn't meet.
   const isForced = request.home !== undefined || need.disks === 0;
   const asked = isForced ? { ...need, constraints: [] } : need;
   const [best, ...more] = fittingHomes(homes, asked, taken);
@@ -224,7 +226,9 @@ function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: Placin
   }
   // Among equally suitable machines for the disk, prefer the one with the data, and then one in its zone. A disk
   // reaches another zone only by a snapshot, which stops the services much longer.
-  const equal = [best, ...more].filter(({ spec }) => spec.flavor === best.spec.flavor);
-  const own = equal.find(({ instanceId }) => instanceId === near?.instanceId && near !== undefined);
-  return own ?? equal.find(({ zone }) => zone === near?.zone) ?? best;
+  const equallySuitable = [best, ...more].filter(({ spec }) => spec.flavor === best.spec.flavor);
+  const machineWithData = equallySuitable.find(
+    ({ instanceId }) => instanceId === near?.instanceId && near !== undefined,
+  );
+  return machineWithData ?? equallySuitable.find(({ zone }) => zone === near?.zone) ?? best;
 }

@@ -16,32 +16,39 @@ import { readVolumeUsers, type VolumeUser } from '../../swarm/volume-users.ts';
 import { withFolders } from './folders.ts';
 import type { KeepPlan } from './plan-keep.ts';
 
-type Target = Pick<KeepPlan, 'wishes' | 'home' | 'folders' | 'seen'>;
+type DiskAssignment = Pick<KeepPlan, 'wishes' | 'home' | 'folders' | 'seen'>;
 
 /**
  * Builds the Swarm service definition that a service has once its volumes are on disks, with notes and the placement
  * constraints that it loses.
  */
-export function buildSpecWithDisks(user: VolumeUser, { wishes, home, seen }: Target) {
-  const own = wishes
+export function buildSpecWithDisks(user: VolumeUser, { wishes, home, seen }: DiskAssignment) {
+  const serviceDisks = wishes
     .filter(({ volume }) => volumeMountOf(user, volume))
     .map((wish) => diskWishOf(user, wish.volume) ?? wish);
   const dropped = user.constraints.filter((one) => unmetConstraint([one], home) !== undefined);
   const constraints = user.constraints.filter((one) => !dropped.includes(one));
   const lockPort = mayShare(user) ? undefined : user.lockPort;
-  const { spec, notes } = withDisks(withValue(user.service.Spec, CONSTRAINTS, constraints), own, lockPort);
+  const { spec, notes } = withDisks(withValue(user.service.Spec, CONSTRAINTS, constraints), serviceDisks, lockPort);
   const tasks = seen?.get(user.name) ?? [];
   const image = imageOfTasks(tasks);
-  const used = findHostNameInUse(
+  const hostNameInUse = findHostNameInUse(
     tasks,
     user.mounts.map(({ target }) => target),
   );
-  const named = used === undefined || containerOf(spec).Hostname ? spec : withValue(spec, HOSTNAME, used.hostname);
-  return { spec: image ? withStartPeriod(named, image) : named, notes: [...notes, ...restartNotes(spec)], dropped };
+  const specWithHostName =
+    hostNameInUse === undefined || containerOf(spec).Hostname
+      ? spec
+      : withValue(spec, HOSTNAME, hostNameInUse.hostname);
+  return {
+    spec: image ? withStartPeriod(specWithHostName, image) : specWithHostName,
+    notes: [...notes, ...restartNotes(spec)],
+    dropped,
+  };
 }
 
 /** Whether a service uses a local volume, or would return to one by `docker service rollback`. */
-export function needsDiskRewrite(user: VolumeUser, { wishes }: Target): boolean {
+export function needsDiskRewrite(user: VolumeUser, { wishes }: DiskAssignment): boolean {
   const previous = outlineOf(user.service.PreviousSpec ?? {});
   return wishes.some(({ volume }) => {
     const kind = volumeMountOf(user, volume)?.kind;
@@ -61,7 +68,7 @@ const RETRY_MS = SECOND;
  * updated twice, so that the previous definition, which Swarm keeps for a rollback, has the disks too.
  * @throws OperateError `EngineRefused`
  */
-export async function rewriteServices(session: ManagerSession, target: Target, clock: Clock): Promise<void> {
+export async function rewriteServices(session: ManagerSession, target: DiskAssignment, clock: Clock): Promise<void> {
   let deadline = clock.monotonic() + TIMEOUT_MS;
   let reason: string;
   do {
@@ -87,9 +94,9 @@ function isWorthRetrying(error: unknown): error is Error {
  * Updates, once, each service whose current or previous definition still has a local volume instead of its disk.
  * @returns the number of updated services
  */
-async function writeRemaining(session: ManagerSession, target: Target): Promise<number> {
+async function writeRemaining(session: ManagerSession, target: DiskAssignment): Promise<number> {
   const users = (await readVolumeUsers(session)).map((user) => withFolders(user, target.folders));
-  const left = users.filter((user) => needsDiskRewrite(user, target));
-  for (const user of left) await writeService(session, user.service, buildSpecWithDisks(user, target).spec);
-  return left.length;
+  const remaining = users.filter((user) => needsDiskRewrite(user, target));
+  for (const user of remaining) await writeService(session, user.service, buildSpecWithDisks(user, target).spec);
+  return remaining.length;
 }

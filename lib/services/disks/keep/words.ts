@@ -69,11 +69,11 @@ function warnAboutTasks(plan: KeepPlan): readonly string[] {
   const withCode = [...(folders?.volumes.keys() ?? [])].filter((path) =>
     containers.some(({ folder, image }) => folder === path || hasCodeAt(image, path)),
   );
-  const alone =
+  const oneReplicaWarning =
     `${folders?.service} keeps one replica, and what the others write from now on is lost. For more replicas, give ` +
     `${[...(folders?.volumes.values() ?? [])].join(' and ')} the label ${SHARED_WORDS}.`;
   return [
-    ...(containers.length > 1 ? [alone] : []),
+    ...(containers.length > 1 ? [oneReplicaWarning] : []),
     ...findOtherData(plan).map(({ user, risk }) => `${user.name} also has ${describeDataRisk(risk)}.`),
     ...withCode.map(
       (path) =>

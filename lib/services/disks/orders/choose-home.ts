@@ -78,11 +78,11 @@ export function listStepsNearVolume(
 }
 
 export function findConnectedVolumes(all: ConnectedVolumes['services'], volume: string): ConnectedVolumes {
-  const volumesOf = ({ constraints }: ConnectedVolumes['services'][number]) =>
+  const listDiskVolumes = ({ constraints }: ConnectedVolumes['services'][number]) =>
     constraints.flatMap((one) => followedVolume(one) ?? []);
-  const volumes = findTiedVolumes(volume, all.map(volumesOf));
+  const volumes = findTiedVolumes(volume, all.map(listDiskVolumes));
   const services = all
-    .filter((service) => volumesOf(service).some((one) => volumes.has(one)))
+    .filter((service) => listDiskVolumes(service).some((one) => volumes.has(one)))
     .map(({ name, constraints }) => ({ name, constraints }));
   return { volumes: [...volumes], services: services.sort((a, b) => compareText(a.name, b.name)) };
 }
@@ -118,16 +118,16 @@ export function listFittingHomes(cluster: Cluster, connected: ConnectedVolumes):
     ...home,
     instanceId: liveMachineAt(cluster, home.logicalId)?.id,
   }));
-  return fittingHomes(homes, needOf(connected), listTakenHomes(cluster.records, connected.volumes));
+  return fittingHomes(homes, describeMachineNeeds(connected), listTakenHomes(cluster.records, connected.volumes));
 }
 
 /** Explains why no machine can take these volumes, as the remedy of an error. */
 export function explainNoFittingHome(homes: readonly Home[], connected: ConnectedVolumes): string {
-  const { found, remedy } = whyNoHome(homes, needOf(connected));
+  const { found, remedy } = whyNoHome(homes, describeMachineNeeds(connected));
   return `No home fits: ${found}. First ${remedy}.`;
 }
 
-function needOf({ volumes, services }: ConnectedVolumes) {
+function describeMachineNeeds({ volumes, services }: ConnectedVolumes) {
   return { constraints: services.flatMap(({ constraints }) => constraints), architectures: [], disks: volumes.length };
 }
 

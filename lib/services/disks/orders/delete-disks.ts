@@ -26,7 +26,7 @@ export async function checkDeletionRights(
   { aws: { ec2 }, cluster }: Operator,
   { volume, disks, backups }: VolumeDeletion,
 ): Promise<void> {
-  const trial = { DryRun: true } as const;
+  const dryRun = { DryRun: true } as const;
   const [backup] = backups;
   const denied = new Set<string>();
   const attempt = async (action: string, request: Promise<unknown>) => {
@@ -38,10 +38,10 @@ export async function checkDeletionRights(
     }
   };
   for (const { id } of disks) {
-    await attempt('ec2:DeleteVolume', deleteDisk(ec2, id, trial));
-    await attempt('ec2:CreateSnapshot with tags', takeDiskSnapshot(ec2, { cluster, volume, id }, LAST, trial));
+    await attempt('ec2:DeleteVolume', deleteDisk(ec2, id, dryRun));
+    await attempt('ec2:CreateSnapshot with tags', takeDiskSnapshot(ec2, { cluster, volume, id }, LAST, dryRun));
   }
-  if (backup !== undefined) await attempt('ec2:CreateTags', retireSnapshots(ec2, [backup.id], trial));
+  if (backup !== undefined) await attempt('ec2:CreateTags', retireSnapshots(ec2, [backup.id], dryRun));
   if (denied.size === 0) return;
   throw new OperateError(
     'MayNotDelete',
@@ -64,20 +64,21 @@ export async function deleteDisks(
   watcher: SnapshotWatcher,
 ): Promise<readonly string[] | undefined> {
   const { volume, disks, backups, isWhole, isLost } = deletion;
-  // A lost volume without disks and backups has nothing to delete. Return before the check for a new use of the volume,
-  // which would mistake an interrupted run's pending request for one.
+  // Returns early if the volume is lost and has neither disks nor backups to delete. Otherwise `refuseReusedVolume`
+  // would take the request that an interrupted `volumes delete` has left for the controller for a new use of the
+  // volume.
   if (isLost && disks.length + backups.length === 0) return [];
-  const last: string[] = [];
+  const lastSnapshots: string[] = [];
   for (const { id } of disks) {
-    await refuseTakenAgain(operator, deletion);
+    await refuseReusedVolume(operator, deletion);
     const snapshotId = await takeSnapshot(operator, { volume, id, kind: 'last' }, watcher);
     if (snapshotId === undefined) return undefined;
     watcher.tell(`taking ${snapshotId}, the last snapshot of ${id}`);
-    last.push(snapshotId);
+    lastSnapshots.push(snapshotId);
   }
-  if (!(await awaitSnapshots(operator, { volume, ids: last, ifFailed: 'no disk was deleted' }, watcher)))
+  if (!(await awaitSnapshots(operator, { volume, ids: lastSnapshots, ifFailed: 'no disk was deleted' }, watcher)))
     return undefined;
-  await refuseTakenAgain(operator, deletion);
+  await refuseReusedVolume(operator, deletion);
   if (isWhole) await retireBackups(operator, deletion);
   for (const [index, { id }] of disks.entries()) {
     try {
@@ -87,31 +88,31 @@ export async function deleteDisks(
       // request may have deleted the disk.
       if (!isNotFound(error)) throw error;
     }
-    const reason = `deleted ${id}; its last snapshot is ${last[index]}`;
+    const reason = `deleted ${id}; its last snapshot is ${lastSnapshots[index]}`;
     await logDecision(operator, { name: 'delete-disk', subject: volumeSubject(volume), reason });
     watcher.tell(`deleted ${id}`);
   }
   if (deletion.isAwaited) await wakeController(operator);
-  return last;
+  return lastSnapshots;
 }
 
 /**
  * Refuses to continue if the volume is in use again. A snapshot can take hours, and meanwhile somebody may restore the
  * volume, or deploy a service with it.
  */
-async function refuseTakenAgain(
+async function refuseReusedVolume(
   operator: Operator,
   { volume, disks, isWhole, isAwaited }: VolumeDeletion,
 ): Promise<void> {
-  const memory = await loadSpecAndRecords(operator);
-  refuseUnreadable(memory.records, VOLUME_RECORD_KINDS, volume);
-  const record = diskRecordOf(memory, volume);
-  const order = openOrder(memory.records, volume);
-  const named = [record?.diskId, record?.change?.diskId, order?.what === 'adopt' ? order.diskId : undefined];
+  const stored = await loadSpecAndRecords(operator);
+  refuseUnreadable(stored.records, VOLUME_RECORD_KINDS, volume);
+  const record = diskRecordOf(stored, volume);
+  const order = openOrder(stored.records, volume);
+  const diskIdsInUse = [record?.diskId, record?.change?.diskId, order?.what === 'adopt' ? order.diskId : undefined];
   const isBack = order !== undefined || (record !== undefined && !(isAwaited && record.state === 'wanted'));
-  if (!(isWhole && isBack) && disks.every(({ id }) => !named.includes(id))) return;
-  const found = `somebody has begun to use ${volume} again, so no disk was deleted`;
-  throw new OperateError('VolumeInUse', found, `See \`everswarm volumes ${volume}\`.`);
+  if (!(isWhole && isBack) && disks.every(({ id }) => !diskIdsInUse.includes(id))) return;
+  const problem = `somebody has begun to use ${volume} again, so no disk was deleted`;
+  throw new OperateError('VolumeInUse', problem, `See \`everswarm volumes ${volume}\`.`);
 }
 
 /**

@@ -23,17 +23,17 @@ const POLL_INTERVAL_MS = SECOND;
  * If the controller postpones (holds) its work on a disk for this long, a person must step in, so the command stops
  * waiting.
  */
-const HELD_FOR_GOOD = 2 * MINUTE;
+const NEEDS_PERSON_MS = 2 * MINUTE;
 /**
  * The command counts the work on a volume as done after the controller has reported no wait for this long. A shorter
  * gap may only be the moment between two actions.
  */
-const SETTLED = 5 * SECOND;
+const SETTLED_MS = 5 * SECOND;
 /**
  * The command prints what the controller waits for only after this long, because shorter waits are a normal part of the
  * work on a disk.
  */
-const LONG_WAIT = 15 * SECOND;
+const LONG_WAIT_MS = 15 * SECOND;
 /** How long the command needs to end after Ctrl-C. It has nothing to clean up. */
 const ENDING_MS = SECOND;
 
@@ -61,27 +61,27 @@ export async function followOrders(
   const signal = person.interruption(ENDING_MS);
   const began = clock.monotonic();
   const report = createProgressReporter(tools, operator, orders);
-  let freeAt = began;
+  let lastUnblockedAt = began;
   let busyAt = began;
   for (;;) {
     const { records } = await loadSpecAndRecords(operator);
     const { isHeld, isBusy, isWhole } = await report(records);
-    const fates = orders.map((order) => judgeOrderOutcome(records, order));
+    const outcomes = orders.map((order) => judgeOrderOutcome(records, order));
     const now = clock.monotonic();
-    if (!isHeld) freeAt = now;
-    if (isBusy || fates.includes('open')) busyAt = now;
+    if (!isHeld) lastUnblockedAt = now;
+    if (isBusy || outcomes.includes('open')) busyAt = now;
     const ends: readonly (readonly [OrdersEnd, boolean])[] = [
-      ['withdrawn', fates.includes('withdrawn')],
-      ['done', !fates.includes('open') && (isWhole || now - busyAt >= SETTLED)],
+      ['withdrawn', outcomes.includes('withdrawn')],
+      ['done', !outcomes.includes('open') && (isWhole || now - busyAt >= SETTLED_MS)],
       ['interrupted', signal.aborted],
-      ['held', now - freeAt >= HELD_FOR_GOOD],
+      ['held', now - lastUnblockedAt >= NEEDS_PERSON_MS],
       ['timeout', now - began + POLL_INTERVAL_MS > timeout],
     ];
     const [end] = ends.find(([, isReached]) => isReached) ?? [];
     if (end !== undefined) {
       const followed = { end, milliseconds: now - began };
-      const open = orders.find((_, index) => fates[index] === 'open');
-      if (end !== 'done') person.tell(paragraph(whyNotDone(followed, open)));
+      const open = orders.find((_, index) => outcomes[index] === 'open');
+      if (end !== 'done') person.tell(paragraph(explainUnfinishedOrders(followed, open)));
       return followed;
     }
     await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
@@ -94,7 +94,7 @@ export async function followOrders(
  */
 function createProgressReporter({ person, clock }: CommandTools, { store }: Operator, orders: readonly DiskOrder[]) {
   const volumes = new Map(orders.map(({ volume }) => [volumeSubject(volume), volume]));
-  const isOurs = ({ subject }: { readonly subject: string }) => volumes.has(subject);
+  const isOrderedVolume = ({ subject }: { readonly subject: string }) => volumes.has(subject);
   const orderedAt = Math.min(...orders.map(({ at }) => at));
   const newEvents = createNewEventReader(store, orderedAt);
   const shown = new Set<string>();
@@ -105,13 +105,13 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
     person.tell({ kind: 'volumeNews', volume, text, state });
   };
   const tellFailures = async () => {
-    for (const { kind, subject, reason } of (await newEvents()).filter(isOurs)) {
+    for (const { kind, subject, reason } of (await newEvents()).filter(isOrderedVolume)) {
       if (kind === 'action-failed') tell(subject, `failed: ${reason}`, 'failed');
     }
   };
-  // A wait is measured from the time of the user's request at the earliest, because the request may end what the volume
-  // had been waiting for before.
-  const isLong = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT;
+  // Whether the controller has waited long enough for the wait to be printed. The time counts from the user's request
+  // at the earliest, because that request may end what the volume had been waiting for before.
+  const isLong = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT_MS;
   const tellDelays = ({ held, waiting }: Pick<ClusterStatus, 'held' | 'waiting'>) => {
     for (const { subject, what, since } of waiting) if (isLong(since)) tell(subject, `waiting for ${what}`, 'working');
     for (const { subject, reason } of held) if (isLong()) tell(subject, `held: ${reason}`, 'held');
@@ -121,13 +121,14 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
     for (const order of orders)
       tell(volumeSubject(order.volume), describeOrderStage(order, disks?.get(order.volume)), 'working');
     await tellFailures();
-    const held = status?.held.filter(isOurs) ?? [];
-    const waits = status?.waiting.filter(isOurs) ?? [];
+    const held = status?.held.filter(isOrderedVolume) ?? [];
+    const waits = status?.waiting.filter(isOrderedVolume) ?? [];
     tellDelays({ held, waiting: waits });
-    const homes = orders.flatMap((order) => (order.what === 'release' ? [] : [order.home]));
-    const isUnknown = status?.held.some(({ rule, subject }) => rule === 'silent' && homes.includes(subject)) === true;
-    // The controller may postpone its work on a disk for hours while a snapshot or a copy finishes. That ends by
-    // itself, so the command keeps waiting.
+    const logicalIds = orders.flatMap((order) => (order.what === 'release' ? [] : [order.home]));
+    const isUnknown =
+      status?.held.some(({ rule, subject }) => rule === 'silent' && logicalIds.includes(subject)) === true;
+    // Whether the controller has postponed its work on a volume for a reason that ends by itself, such as an unfinished
+    // snapshot or copy. That can take hours, but needs no person, so the command keeps waiting.
     const isPassing = (subject: string) => {
       const volume = volumes.get(subject);
       return volume !== undefined && disks?.get(volume)?.obstacle?.isPassing === true;
@@ -140,7 +141,7 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
   };
 }
 
-function whyNotDone({ end, milliseconds }: FollowedOrders, open: DiskOrder | undefined): string {
+function explainUnfinishedOrders({ end, milliseconds }: FollowedOrders, open: DiskOrder | undefined): string {
   if (end === 'withdrawn') return 'Somebody has withdrawn the order. See `everswarm cluster events`.';
   const why = {
     interrupted: 'Stopped waiting.',

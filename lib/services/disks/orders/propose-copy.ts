@@ -95,8 +95,8 @@ function chooseSource(situation: DiskSituation, { from, backup: named }: VolumeC
   }
   const backup = named === undefined ? newestBackup(situation, from) : requireNamedBackup(situation, from, named);
   if (backup === undefined) {
-    const found = `${from} has neither a disk with data nor a complete backup`;
-    throw new OperateError('NoBackup', found, `See \`everswarm volumes ${from}\`.`);
+    const problem = `${from} has neither a disk with data nor a complete backup`;
+    throw new OperateError('NoBackup', problem, `See \`everswarm volumes ${from}\`.`);
   }
   const which = `from the backup ${describeDiskBackup(backup, cluster.now)}`;
   return { source: { snapshotId: backup.id }, sizeGiB: backup.volumeSizeGiB, which, first: [] };
@@ -114,6 +114,6 @@ export function warnAboutCopyTarget(
   if (record?.diskId !== undefined) return [`The copy takes the place of all data that ${volume} has now.`];
   if (record !== undefined) return [];
   const others = [...(cluster.records.disks?.keys() ?? [])].filter((one) => one !== from && one !== volume);
-  const meant = suggest(volume, others);
-  return meant === undefined ? [] : [`${volume} is a new volume. Did you mean ${meant}?`];
+  const suggestion = suggest(volume, others);
+  return suggestion === undefined ? [] : [`${volume} is a new volume. Did you mean ${suggestion}?`];
 }

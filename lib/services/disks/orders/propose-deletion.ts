@@ -33,7 +33,10 @@ export interface VolumeDeletion extends VolumePlan {
    * the data.
    */
   readonly isLost: boolean;
-  /** Whether services wait for a new disk, which they can't get while the old disks or backups exist. */
+  /**
+   * True if a service is waiting to get a new disk for this volume. The controller creates none while the volume's old
+   * disks or backups exist.
+   */
   readonly isAwaited: boolean;
   /** The disks to delete. The disk with the newest data comes last, so that its last snapshot is the newest backup. */
   readonly disks: readonly EbsVolumeSeen[];
@@ -43,7 +46,10 @@ export interface VolumeDeletion extends VolumePlan {
 
 export interface DeletionRequest {
   readonly volume: string;
-  /** The id of one disk that the volume no longer has. @default the volume, with all its disks */
+  /**
+   * The ID of a disk that the volume no longer uses, to delete only that disk.
+   * @default the whole volume is deleted, with all its disks
+   */
   readonly disk?: string | undefined;
   readonly own: OwnPrices;
 }
@@ -89,13 +95,13 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
   const isWhole = only === undefined;
   const needsRelease = isWhole && record !== undefined && record.state !== 'wanted';
   const isLost = isWhole && record?.isLost === true;
-  if (needsRelease) refuseUsed(cluster, volume);
-  const isLast = ({ id, mark }: EbsVolumeSeen) =>
+  if (needsRelease) refuseVolumeInUse(cluster, volume);
+  const rankByNewestData = ({ id, mark }: EbsVolumeSeen) =>
     id === record?.diskId ? 2 : Number((mark ?? 'retired') === 'retired');
   const disks = (isWhole ? disksNamed(cluster, volume) : [findUnusedDisk(cluster, volume, only)]).toSorted(
-    (a, b) => isLast(a) - isLast(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0),
+    (a, b) => rankByNewestData(a) - rankByNewestData(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0),
   );
-  for (const one of disks) refuseUnfit(one, needsRelease && one.id === record?.diskId);
+  for (const one of disks) refuseUndeletableDisk(one, needsRelease && one.id === record?.diskId);
   const isAwaited = record?.state === 'wanted';
   const current = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
   const backups = backupsToRetire(current, { disks, isAwaited });
@@ -131,7 +137,7 @@ function describeSteps(cluster: Cluster, scope: DeletionScope, spared: DiskSnaps
     steps.push(`The controller unmounts the volume at ${diskRecordOf(cluster, volume)?.home}, and forgets it.`);
   }
   for (const disk of disks) {
-    steps.push(`${diskInWords(disk, cluster.now)} gets a last snapshot. When that is complete, the disk is deleted.`);
+    steps.push(`${describeDisk(disk, cluster.now)} gets a last snapshot. When that is complete, the disk is deleted.`);
   }
   steps.push(isWhole ? describeReuseOfName(spared) : `${volume} keeps its other disks and backups.`);
   const kept = backups.length + disks.length;
@@ -188,15 +194,15 @@ function describeReuseOfName(spared: DiskSnapshot | undefined): string {
   );
 }
 
-function diskInWords({ id, disk, zone, createdAt }: EbsVolumeSeen, now: number): string {
+function describeDisk({ id, disk, zone, createdAt }: EbsVolumeSeen, now: number): string {
   return `${id} (${disk?.sizeGiB} GiB in ${zone}${createdAt === undefined ? '' : `, ${formatAge(now - createdAt)} old`})`;
 }
 
-function refuseUsed(cluster: Cluster, volume: string): void {
+function refuseVolumeInUse(cluster: Cluster, volume: string): void {
   const services = listServicesUsingVolume(cluster, volume);
   if (services === undefined) {
-    const found = `the managers can't say whether a service uses ${volume}`;
-    throw new OperateError('NoWorkingManager', found, 'See `everswarm status`.');
+    const problem = `the managers can't say whether a service uses ${volume}`;
+    throw new OperateError('NoWorkingManager', problem, 'See `everswarm status`.');
   }
   if (services.length === 0) return;
   const remedy =
@@ -222,14 +228,14 @@ function findUnusedDisk(cluster: Cluster, volume: string, id: string): EbsVolume
 }
 
 /** Refuses a disk that is damaged or still attached. @param isReleased whether the controller will detach the disk */
-function refuseUnfit({ id, state, attachedTo }: EbsVolumeSeen, isReleased: boolean): void {
+function refuseUndeletableDisk({ id, state, attachedTo }: EbsVolumeSeen, isReleased: boolean): void {
   if (state === 'error') {
     const remedy = `To delete it without one, run \`aws ec2 delete-volume --volume-id ${id}\`. Then repeat this command.`;
     throw new OperateError('UnfitDisk', `EC2 reports ${id} as damaged, so it can't get a last snapshot`, remedy);
   }
   if (isReleased || state === 'available') return;
-  const found = attachedTo === undefined ? `${id} is still ${state}` : `${id} is still attached to ${attachedTo}`;
+  const problem = attachedTo === undefined ? `${id} is still ${state}` : `${id} is still attached to ${attachedTo}`;
   const remedy =
     'The controller detaches a disk that it has replaced. If you attached it yourself, unmount and detach it.';
-  throw new OperateError('UnfitDisk', found, attachedTo === undefined ? 'Try again in a minute.' : remedy);
+  throw new OperateError('UnfitDisk', problem, attachedTo === undefined ? 'Try again in a minute.' : remedy);
 }

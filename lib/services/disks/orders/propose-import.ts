@@ -43,8 +43,10 @@ export async function proposeImport(
   const keyArn = cluster.committed.deployment.volumeKeyArn;
   const disk = { cluster: cluster.name, volume, zone: home.zone, snapshotId: backup.id, keyArn };
 
-  const left = volumesAmong(snapshots).filter((one) => one !== source.volume && !diskRecordOf(cluster, one));
-  const reminder = ` Before you deploy, restore these volumes too, or they begin empty: ${left.join(', ')}.`;
+  const unrestored = listRestorableVolumes(snapshots).filter(
+    (one) => one !== source.volume && !diskRecordOf(cluster, one),
+  );
+  const reminder = ` Before you deploy, restore these volumes too, or they begin empty: ${unrestored.join(', ')}.`;
   return {
     headline: `${volume} gets a copy of ${from}, from the backup ${describeDiskBackup(backup, cluster.now)}.`,
     steps,
@@ -57,7 +59,7 @@ export async function proposeImport(
     ],
     question: `Copy ${from} to ${cluster.name}/${volume}?`,
     prepare: async () => [{ what: 'adopt', volume, home: home.logicalId, diskId: await createDisk(operator, disk) }],
-    result: `${volume} has a copy of ${from}, ${ending}${left.length === 0 ? '' : reminder}`,
+    result: `${volume} has a copy of ${from}, ${ending}${unrestored.length === 0 ? '' : reminder}`,
   };
 }
 
@@ -84,13 +86,13 @@ function chooseBackup(snapshots: readonly DiskSnapshot[], source: ForeignVolume,
   const backup = id === undefined ? backupToRestore(snapshots, { volume }) : named;
   if (backup !== undefined) return backup;
 
-  const volumes = volumesAmong(snapshots).join(', ');
-  const found = `${cluster}/${volume} has no complete backup ${id ?? 'in this Region'}`;
+  const volumes = listRestorableVolumes(snapshots).join(', ');
+  const problem = `${cluster}/${volume} has no complete backup ${id ?? 'in this Region'}`;
   const remedy = volumes === '' ? "Check the cluster's name." : `${cluster} has backups of: ${volumes}.`;
-  throw new OperateError('NoBackup', found, remedy);
+  throw new OperateError('NoBackup', problem, remedy);
 }
 
-function volumesAmong(snapshots: readonly DiskSnapshot[]): readonly string[] {
+function listRestorableVolumes(snapshots: readonly DiskSnapshot[]): readonly string[] {
   const usable = snapshots.filter((one) => isCurrentBackup(one) && one.state === 'completed');
   return [...new Set(usable.map(({ volume }) => volume))].filter(isVolumeName).sort();
 }

@@ -55,7 +55,7 @@ export function proposeMove(situation: DiskSituation, request: MoveRequest): Pla
   }));
   const names = moving.map(({ volume }) => volume).join(', ');
   const services = household.services.map(({ name }) => name).join(', ');
-  const left = parts.flatMap(({ disk, leavesDisk }) => (leavesDisk && disk.seen !== undefined ? [disk] : []));
+  const leftDisks = parts.flatMap(({ disk, leavesDisk }) => (leavesDisk && disk.seen !== undefined ? [disk] : []));
   const [named] = household.volumes;
   const along = moving.map(({ volume }) => volume).filter((volume) => volume !== named);
   return {
@@ -64,8 +64,8 @@ export function proposeMove(situation: DiskSituation, request: MoveRequest): Pla
       ...(along.length === 0 ? [] : [`These volumes share a service with it, and move too: ${along.join(', ')}.`]),
       ...(services === '' ? [] : [`These services stop, and start again at the new home: ${services}.`]),
       ...parts.map(({ step }) => step),
-      ...(fromBackup ? [] : [left.length === 0 ? WITHIN_ZONE : TO_OTHER_ZONE]),
-      ...left.map((disk) => describeOldDiskCost(disk, own)),
+      ...(fromBackup ? [] : [leftDisks.length === 0 ? WITHIN_ZONE : TO_OTHER_ZONE]),
+      ...leftDisks.map((disk) => describeOldDiskCost(disk, own)),
     ],
     warnings: [
       ...parts.flatMap(({ warnings }) => warnings),
@@ -94,32 +94,36 @@ function moveWithoutData({ volume }: Disk, home: Home): VolumeMove {
 function moveDisk(situation: DiskSituation, { volume, record, seen, link }: Disk, home: Home): VolumeMove {
   const { now, observation } = situation.cluster;
   const backup = newestBackup(situation, volume);
-  const instead =
+  const backupAdvice =
     backup === undefined
       ? 'It has no backup that could move instead.'
       : `--from-backup moves its backup instead, and loses the writes of the last ${formatAge(now - backup.takenAt)}.`;
   if (seen === undefined || seen.state === 'error') {
-    const found = `the disk ${record.diskId} of ${volume} is ${seen === undefined ? 'missing' : 'damaged'}`;
-    throw new OperateError('UnfitDisk', found, instead);
+    const problem = `the disk ${record.diskId} of ${volume} is ${seen === undefined ? 'missing' : 'damaged'}`;
+    throw new OperateError('UnfitDisk', problem, backupAdvice);
   }
   if (observation.outages?.some(({ zone }) => zone === seen.zone) === true) {
-    const found = `the disk of ${volume} is in ${seen.zone}, which has an outage`;
-    throw new OperateError('UnfitDisk', found, `Its data is probably intact, so waiting loses nothing. ${instead}`);
+    const problem = `the disk of ${volume} is in ${seen.zone}, which has an outage`;
+    throw new OperateError(
+      'UnfitDisk',
+      problem,
+      `Its data is probably intact, so waiting loses nothing. ${backupAdvice}`,
+    );
   }
-  const isNear = seen.zone === home.zone;
+  const isSameZone = seen.zone === home.zone;
   const isSilent = seen.attachedTo !== undefined && link === undefined;
   return {
     order: { what: 'move', volume, home: home.logicalId },
-    step: isNear
+    step: isSameZone
       ? `${volume} keeps its disk ${seen.id}.`
       : `${volume} gets a new disk, from a snapshot after the stop.`,
     warnings: isSilent
       ? [
           `${record.home} doesn't report the disk of ${volume}. ` +
-            `The move waits until that disk is no longer in use. ${instead}`,
+            `The move waits until that disk is no longer in use. ${backupAdvice}`,
         ]
       : [],
-    leavesDisk: !isNear,
+    leavesDisk: !isSameZone,
   };
 }
 
@@ -152,7 +156,9 @@ export function describeOldDiskCost({ volume, record, seen }: Disk, own: OwnPric
 }
 
 function warnOfOtherProcessor(moving: readonly Disk[], { logicalId, spec }: Home): readonly string[] {
-  const own = architectureOf(spec.instanceType);
-  const differs = moving.some(({ home }) => home !== undefined && architectureOf(home.spec.instanceType) !== own);
-  return differs ? [`${logicalId} has another kind of processor. The services need images for ${own}.`] : [];
+  const architecture = architectureOf(spec.instanceType);
+  const differs = moving.some(
+    ({ home }) => home !== undefined && architectureOf(home.spec.instanceType) !== architecture,
+  );
+  return differs ? [`${logicalId} has another kind of processor. The services need images for ${architecture}.`] : [];
 }

@@ -43,7 +43,7 @@ export interface RestoreRequest {
   readonly own: OwnPrices;
 }
 
-type Source =
+type RestoreSource =
   | { readonly backup: DiskSnapshot; readonly disk?: never }
   | { readonly disk: EbsVolumeSeen; readonly backup?: never };
 
@@ -98,36 +98,39 @@ export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: 
   const { steps: runs = [] } = household;
   const servers = services.filter(({ name }) => !runs.some((one) => one.runsOnce && one.name === name));
   const names = servers.map(({ name }) => name).join(', ');
-  const again = runs.map(({ name, runsOnce }) => (runsOnce ? name : `the release step of ${name}`)).join(', ');
+  const stepsToRepeat = runs.map(({ name, runsOnce }) => (runsOnce ? name : `the release step of ${name}`)).join(', ');
   const sizeGiB = Math.max(leastGiB, diskRecordOf(cluster, volume)?.sizeGiB ?? 0);
-  const made = `${sizeGiB} GiB, ${formatDollars(diskPrice({ sizeGiB }, undefined, own).disk)} a month`;
+  const sizeAndPrice = `${sizeGiB} GiB, ${formatDollars(diskPrice({ sizeGiB }, undefined, own).disk)} a month`;
   const steps = [
     disk === undefined
-      ? `The controller makes a disk from it at ${home.logicalId} in ${home.zone}: ${made}.`
+      ? `The controller makes a disk from it at ${home.logicalId} in ${home.zone}: ${sizeAndPrice}.`
       : `The controller attaches it at ${home.logicalId} in ${home.zone}.`,
     names === ''
       ? 'No service uses the volume now. The next one that you deploy with it gets this data.'
       : `These services ${present === undefined ? 'start' : 'stop, and start again'} with this data: ${names}.`,
-    ...(again === ''
+    ...(stepsToRepeat === ''
       ? []
       : [
           `No migration runs now. If this data is older than a migration, ` +
-            `the next \`everswarm deploy\` runs these again: ${again}.`,
+            `the next \`everswarm deploy\` runs these again: ${stepsToRepeat}.`,
         ]),
     ...(present === undefined
       ? []
-      : [describeOldDiskCost(present, own), `To undo this, run ${restoreDiskCommand(volume, present.record.diskId)}.`]),
+      : [
+          describeOldDiskCost(present, own),
+          `To undo this, run ${formatRestoreDiskCommand(volume, present.record.diskId)}.`,
+        ]),
   ];
   return { home, steps, ending: `at ${home.logicalId}.${names === '' ? '' : SERVICES_START}` };
 }
 
-function restoreDiskCommand(volume: string, diskId: string | undefined): string {
+function formatRestoreDiskCommand(volume: string, diskId: string | undefined): string {
   return `\`everswarm volumes restore ${volume} --disk ${diskId}\``;
 }
 
 /**
- * Refuses to restore a volume for which an earlier request (order) is still pending, whose data is still in a local
- * volume, or that would exceed the cluster's limit of disks.
+ * Refuses to restore a volume in three cases: the controller has not finished an earlier request for the volume, the
+ * volume's data is still in a local volume on a machine, or the cluster already has its maximum number of disks.
  */
 export function refuseUnfitRestore(cluster: Cluster, volume: string): void {
   refuseOpenOrders(cluster.records, [volume]);
@@ -138,12 +141,12 @@ export function refuseUnfitRestore(cluster: Cluster, volume: string): void {
     throw new OperateError('VolumeInUse', describeLocalVolume(local), remedy);
   }
   if (record === undefined && listDisks(cluster).length >= DISK_LIMITS.inCluster) {
-    const found = `the cluster has ${DISK_LIMITS.inCluster} volumes with disks, which is the limit`;
-    throw new OperateError('UnfitHome', found, 'Delete one with `everswarm volumes delete`.');
+    const problem = `the cluster has ${DISK_LIMITS.inCluster} volumes with disks, which is the limit`;
+    throw new OperateError('UnfitHome', problem, 'Delete one with `everswarm volumes delete`.');
   }
 }
 
-function chooseSource(situation: DiskSituation, { volume, backup, disk }: RestoreRequest): Source {
+function chooseSource(situation: DiskSituation, { volume, backup, disk }: RestoreRequest): RestoreSource {
   const { cluster } = situation;
   if (backup !== undefined) return { backup: requireNamedBackup(situation, volume, backup) };
   if (disk !== undefined) return { disk: requireNamedDisk(cluster, volume, disk) };
@@ -154,8 +157,9 @@ function chooseSource(situation: DiskSituation, { volume, backup, disk }: Restor
   }
   const see = `\`everswarm volumes ${volume}\` lists its disks and backups.`;
   if (last !== undefined) {
-    const found = `several disks may have the newest data of ${volume}: ${[last, ...others].map(({ id }) => id).join(', ')}`;
-    throw new OperateError('UnfitDisk', found, `Choose one with --disk. ${see}`);
+    const diskIds = [last, ...others].map(({ id }) => id);
+    const problem = `several disks may have the newest data of ${volume}: ${diskIds.join(', ')}`;
+    throw new OperateError('UnfitDisk', problem, `Choose one with --disk. ${see}`);
   }
   const newest = newestBackup(situation, volume);
   if (newest === undefined) refuseOnlySuspects(situation, volume);
@@ -177,8 +181,8 @@ function findLastDisks(cluster: Cluster, volume: string): readonly EbsVolumeSeen
 
 export function requireNamedBackup({ snapshots }: DiskSituation, volume: string, id: string): DiskSnapshot {
   const backup = snapshots.find((one) => one.id === id);
-  const refuse = (found: string) =>
-    new OperateError('NotRestorable', found, `\`everswarm volumes ${volume}\` lists its backups.`);
+  const refuse = (problem: string) =>
+    new OperateError('NotRestorable', problem, `\`everswarm volumes ${volume}\` lists its backups.`);
   if (backup === undefined) throw refuse(`"${id}" is no backup of ${volume}, or lacks its tags`);
   if (backup.volume !== volume) throw refuse(`${id} is a backup of ${backup.volume}, not of ${volume}`);
   if (backup.state !== 'completed')
@@ -188,11 +192,11 @@ export function requireNamedBackup({ snapshots }: DiskSituation, volume: string,
 
 function requireNamedDisk(cluster: Cluster, volume: string, id: string): EbsVolumeSeen {
   const disk = disksNamed(cluster, volume).find((one) => one.id === id);
-  const refuse = (found: string, remedy = `\`everswarm volumes ${volume}\` lists its disks.`) =>
-    new OperateError('UnfitDisk', found, remedy);
+  const refuse = (problem: string, remedy = `\`everswarm volumes ${volume}\` lists its disks.`) =>
+    new OperateError('UnfitDisk', problem, remedy);
   if (disk === undefined) throw refuse(`"${id}" is no disk of ${volume}, or lacks its tags`);
-  // The disk that the volume has already is refused, unless it is marked as out of use. A DynamoDB table that was
-  // restored from a backup can name such a replaced disk, and a person must then confirm it.
+  // Refuses the disk that the volume uses already, unless that disk is tagged as out of use. After the DynamoDB table
+  // was restored from a backup, it can name such a replaced disk, and a person confirms that disk by restoring it.
   if (id === diskRecordOf(cluster, volume)?.diskId && disk.mark === undefined)
     throw refuse(`${volume} has the disk ${id} already`);
   if (disk.state === 'error') throw refuse(`EC2 reports ${id} as damaged`);
@@ -220,8 +224,8 @@ function chooseHome(
   if (disk !== undefined && home?.zone !== disk.zone) {
     const [there] = near;
     const remedy = there === undefined ? adviseSnapshot(cluster, volume, disk.id) : `Use --to ${there.logicalId}.`;
-    const found = home === undefined ? 'which has no home that fits' : `and ${home.logicalId} is in ${home.zone}`;
-    throw new OperateError('UnfitHome', `${disk.id} is in ${disk.zone}, ${found}`, remedy);
+    const problem = home === undefined ? 'which has no home that fits' : `and ${home.logicalId} is in ${home.zone}`;
+    throw new OperateError('UnfitHome', `${disk.id} is in ${disk.zone}, ${problem}`, remedy);
   }
   if (home === undefined) {
     throw new OperateError(
@@ -231,10 +235,10 @@ function chooseHome(
     );
   }
   if (partner !== undefined && partner.home !== home.logicalId) {
-    const found = `${volume} shares a service with ${partner.volume}, whose home is ${partner.home}`;
+    const problem = `${volume} shares a service with ${partner.volume}, whose home is ${partner.home}`;
     throw new OperateError(
       'UnfitHome',
-      found,
+      problem,
       `First run \`everswarm volumes move ${partner.volume} ${home.logicalId}\`.`,
     );
   }
@@ -269,17 +273,17 @@ function warnOfVolumesElsewhere(cluster: Cluster, { volume, to }: RestoreRequest
 function listWarnings(
   situation: DiskSituation,
   { volume, household }: RestoreRequest,
-  { backup, disk, home }: Source & { readonly home: Home },
+  { backup, disk, home }: RestoreSource & { readonly home: Home },
 ): readonly string[] {
   const { cluster } = situation;
   const diskId = diskRecordOf(cluster, volume)?.diskId;
-  const apart = warnOfOtherVolumes(household, volume);
+  const otherVolumeWarnings = warnOfOtherVolumes(household, volume);
   if (backup === undefined) {
     return [
       ...(diskId === undefined || diskId === disk.id
         ? []
         : [`Its services no longer see what they wrote to ${diskId}.`]),
-      ...apart,
+      ...otherVolumeWarnings,
     ];
   }
   const newest = newestBackup(situation, volume);
@@ -301,8 +305,8 @@ function listWarnings(
       : [`There is a newer backup: ${describeDiskBackup(newest, cluster.now)}.`]),
     ...warnOfSuspects(situation, backup),
     ...findLastDisks(cluster, volume).map(
-      ({ id }) => `The disk ${id} may have newer data. To use it, run ${restoreDiskCommand(volume, id)}.`,
+      ({ id }) => `The disk ${id} may have newer data. To use it, run ${formatRestoreDiskCommand(volume, id)}.`,
     ),
-    ...apart,
+    ...otherVolumeWarnings,
   ];
 }

@@ -5,7 +5,7 @@ import { type DiskSituation, diskRecordOf } from '../../../operate/disks/disk-si
 import { OperateError } from '../../../operate/errors.ts';
 
 /** The complete snapshots of a volume that may hold the damage of a failed disk, the newest first. */
-function findSuspects({ cluster, snapshots }: DiskSituation, volume: string): readonly DiskSnapshot[] {
+function findPossiblyDamagedSnapshots({ cluster, snapshots }: DiskSituation, volume: string): readonly DiskSnapshot[] {
   const record = diskRecordOf(cluster, volume);
   const complete = snapshots.filter((snapshot) => snapshot.volume === volume && snapshot.state === 'completed');
   return complete.filter((snapshot) => snapshot.isOfFailedDisk || judgeSnapshot(snapshot, record) !== 'sound');
@@ -13,7 +13,7 @@ function findSuspects({ cluster, snapshots }: DiskSituation, volume: string): re
 
 /** Warns if the chosen backup may be damaged, and names the newer snapshots that were passed over for that reason. */
 export function warnOfSuspects(situation: DiskSituation, chosen: DiskSnapshot): readonly string[] {
-  const suspects = findSuspects(situation, chosen.volume);
+  const suspects = findPossiblyDamagedSnapshots(situation, chosen.volume);
   if (suspects.some(({ id }) => id === chosen.id)) {
     return [
       `${chosen.id} was taken around a fault of its disk, so it may hold the damage. ` +
@@ -34,7 +34,7 @@ export function warnOfSuspects(situation: DiskSituation, chosen: DiskSnapshot): 
  * @throws OperateError `NoBackup` if the volume has such snapshots
  */
 export function refuseOnlySuspects(situation: DiskSituation, volume: string): void {
-  const suspects = findSuspects(situation, volume).map(({ id }) => id);
+  const suspects = findPossiblyDamagedSnapshots(situation, volume).map(({ id }) => id);
   if (suspects.length === 0) return;
   throw new OperateError(
     'NoBackup',

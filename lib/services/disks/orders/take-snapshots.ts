@@ -10,7 +10,10 @@ import { flushDisks } from '../flush.ts';
 
 const POLL_INTERVAL_MS = 5 * SECOND;
 
-/** How the caller follows work on snapshots. */
+/**
+ * The callbacks of a long wait, such as the wait for a snapshot. They show the progress to the person, and let the
+ * caller give up after Ctrl-C or a timeout.
+ */
 export interface SnapshotWatcher {
   tell(progress: string): void;
   /** Waits before the next check. @returns false if the caller gives up waiting */
@@ -78,13 +81,13 @@ export async function awaitSnapshots(
   watcher: SnapshotWatcher,
 ): Promise<boolean> {
   for (let pause = SECOND; ; pause = Math.min(2 * pause, POLL_INTERVAL_MS)) {
-    const own = (await readDiskSnapshots(aws.ec2, cluster, volume)).filter(({ id }) => ids.includes(id));
-    const failed = own.find(({ state }) => state === 'error');
+    const snapshots = (await readDiskSnapshots(aws.ec2, cluster, volume)).filter(({ id }) => ids.includes(id));
+    const failed = snapshots.find(({ state }) => state === 'error');
     if (failed !== undefined) {
       throw new OperateError('UnfitDisk', `the snapshot ${failed.id} failed, so ${ifFailed}`, 'Repeat the command.');
     }
     // The completed snapshots are counted against the expected IDs, because EC2 may not list a new snapshot at once.
-    if (own.filter(({ state }) => state === 'completed').length === ids.length) return true;
+    if (snapshots.filter(({ state }) => state === 'completed').length === ids.length) return true;
     if (!(await watcher.pause(pause))) return false;
   }
 }

@@ -18,10 +18,10 @@ export function refuseOutdatedDisk({ cluster, snapshots }: DiskSituation, volume
   const backups = snapshots.filter((one) => one.volume === volume && isCurrentBackup(one) && one.state === 'completed');
   const copy = findLaterCopy(backups, disk);
   if (copy === undefined) return;
-  const found =
+  const problem =
     `${volume} has the disk ${disk.id}, but ${copy.takenIn} has since copied a newer backup here: ` +
     `${describeDiskBackup(copy, cluster.now)}`;
-  throw new OperateError('UnfitDisk', found, `Choose with --backup ${copy.id} or --disk ${disk.id}.`);
+  throw new OperateError('UnfitDisk', problem, `Choose with --backup ${copy.id} or --disk ${disk.id}.`);
 }
 
 /**
@@ -35,8 +35,8 @@ export function refuseRivalBackup(situation: DiskSituation, chosen: DiskSnapshot
   const both = [chosen, rival].map(
     (one) => `${one.takenIn ?? 'this Region'} took ${describeDiskBackup(one, situation.cluster.now)}`,
   );
-  const found = `${chosen.volume} has run in two Regions, and only you know which data is right: ${both.join('; ')}`;
-  throw new OperateError('NotRestorable', found, `Choose with --backup ${chosen.id} or --backup ${rival.id}.`);
+  const problem = `${chosen.volume} has run in two Regions, and only you know which data is right: ${both.join('; ')}`;
+  throw new OperateError('NotRestorable', problem, `Choose with --backup ${chosen.id} or --backup ${rival.id}.`);
 }
 
 function findRivalBackup({ cluster, snapshots }: DiskSituation, chosen: DiskSnapshot): DiskSnapshot | undefined {
@@ -48,8 +48,9 @@ function findRivalBackup({ cluster, snapshots }: DiskSituation, chosen: DiskSnap
 
   const { subnets } = cluster.committed.deployment;
   const isCopy = (one: DiskSnapshot) => subnets.some(({ zone }) => isFromOtherRegion(one, zone));
-  // A newer snapshot counts even if `volumes delete` has retired it. That command spares copies from another Region, so
-  // they would otherwise hide the last snapshot of a volume that was restored in this Region.
-  const counts = (one: DiskSnapshot) => isCurrentBackup(one) || (one.isRetired && one.takenAt > chosen.takenAt);
-  return complete.find((one) => isCopy(one) !== isCopy(chosen) && counts(one));
+  // Whether a snapshot competes with the chosen backup. A newer snapshot does so even if `volumes delete` has tagged it
+  // as retired. That command leaves copies from another Region untagged, so such a copy would otherwise win silently
+  // over the last snapshot of a volume that was restored in this Region.
+  const competes = (one: DiskSnapshot) => isCurrentBackup(one) || (one.isRetired && one.takenAt > chosen.takenAt);
+  return complete.find((one) => isCopy(one) !== isCopy(chosen) && competes(one));
 }

@@ -1,4 +1,7 @@
-/** The end of a command that changes a stack: the record of its release, its undo, and its last lines. */
+/**
+ * Ends a command that changes a stack: records how its release has ended, runs the automatic rollback of `deploy
+ * --rollback` after a failure, and prints the final report.
+ */
 import { errorMessage, isAwsError } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { SpecError } from '../../../spec/error.ts';
@@ -28,7 +31,10 @@ import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
 
 export interface RunningCommand {
   readonly running: Promise<DeployOutcome>;
-  /** Says what the person should run after this failure, unless an undo follows. */
+  /**
+   * Chooses the commands that the report suggests after a failure. It isn't called if `deploy --rollback` rolls the
+   * stack back by itself.
+   */
   advise(failure: CommandFailure, writes: WriteSummary): Promise<readonly NextStep[]> | readonly NextStep[];
   /**
    * Rolls the deployment back after a failure, while the command still has the stack's lock.
@@ -53,16 +59,17 @@ export async function endCommand(
   let outcome: DeployOutcome;
   try {
     outcome = await (release === undefined ? command.running : orUnfinished(command.running, WITHOUT_MANAGER));
-    if (outcome.kind === 'running') await removeFormerObjects(deployment, planned);
+    if (outcome.kind === 'running') await removeUnusedSecretsAndConfigs(deployment, planned);
   } catch (error) {
-    // The first error says more than a second error that follows from it.
+    // An error while reporting the failure is ignored, because the original error tells the person more.
     await endWithFailure(deployment, planned, { ...command, failure: { error } }).catch(() => undefined);
     throw error;
   }
   const number = release && { release: release.about.number };
   if (outcome.kind === 'stopped') {
     const undo = await endWithFailure(deployment, planned, { ...command, failure: { error: outcome.error, outcome } });
-    // The exit code must say that the person has pressed Ctrl-C.
+    // If the person has interrupted the automatic rollback with Ctrl-C, that error is thrown, so that the command's
+    // exit code shows the interruption.
     if (undo?.outcome === undefined && undo?.error instanceof OperateError && undo.error.code === 'Interrupted')
       throw undo.error;
     return { ...outcome, ...number, undone: undo?.outcome };
@@ -106,7 +113,7 @@ async function endWithFailure(
       writes,
       unwritten: plan.changes.flatMap(({ kind, name }) => (kind === 'service' && !written.includes(name) ? name : [])),
       rolledBackBySwarm: listRolledBack(failure, stack).filter((name) => written.includes(name)),
-      down: (undone?.outcome === undefined ? down : downServicesOf(undone.outcome)).map((name) =>
+      down: (undone?.outcome === undefined ? down : listDownServices(undone.outcome)).map((name) =>
         shortName(name, stack),
       ),
       undo: undone && { writes: undoWrites, result: describeUndo(undone) },
@@ -119,7 +126,7 @@ async function endWithFailure(
   }
 }
 
-function downServicesOf(outcome: DeployOutcome): readonly string[] {
+function listDownServices(outcome: DeployOutcome): readonly string[] {
   return outcome.kind === 'stopped' ? outcome.down : [];
 }
 
@@ -147,16 +154,17 @@ function classifyFailure({ error, outcome }: CommandFailure): FailedRelease {
   const verdict = code === 'StackFailed' || outcome?.hasOutage ? 'failed' : 'unknown';
   if (code === 'Interrupted') return { end: 'interrupted', verdict, isFailure: false };
   if (code === 'StackUnfinished') return { end: 'timeout', verdict, isFailure: !outcome?.isStopping };
-  // An error of AWS or of the connection is no reason to take a version back.
+  // Only an error of Everswarm's own checks (`OperateError`) counts as a failed deployment. An error of AWS or of the
+  // connection is no reason to roll a version back.
   return { end: 'failed', verdict, isFailure: code !== undefined };
 }
 
-async function removeFormerObjects(deployment: DeployContext, planned: Lockable): Promise<void> {
+async function removeUnusedSecretsAndConfigs(deployment: DeployContext, planned: Lockable): Promise<void> {
   if (planned.release === undefined) return;
   const { stack } = planned.release;
-  const own = withReleaseLock(deployment, planned);
+  const locked = withReleaseLock(deployment, planned);
   const note = `info: the former secrets and configs of ${stack} stay until its next release`;
-  await requestOrNote(own, note, () => removeUnused(own.session, stack));
+  await requestOrNote(locked, note, () => removeUnused(locked.session, stack));
 }
 
 async function unlock(deployment: DeployContext, { release }: Lockable, end: ReleaseEnd): Promise<void> {
@@ -179,8 +187,8 @@ async function requestOrNote(deployment: DeployContext, note: string, request: (
 }
 
 /**
- * Errors in the Compose files and errors of AWS know nothing about the stack. If such an error comes before the first
- * write, this tells the person that the stack is as it was.
+ * Waits for a command, and tells the person that the stack is unchanged if the command fails before its first change.
+ * That is needed only for mistakes in the Compose files and errors of AWS, whose messages say nothing about the stack.
  */
 export async function tellIfUnchanged<T>(person: Dialogue, writes: WriteLog, command: Promise<T>): Promise<T> {
   try {

@@ -9,9 +9,13 @@ import type { DeployContext } from '../../model/tools.ts';
 import { releaseEventFields } from '../../swarm/about.ts';
 import type { CommandEnd } from '../../swarm/release-end.ts';
 
-/** `status` shows a failed release until the next event about its stack, so each successful release needs an event. */
+/**
+ * Makes sure that the event log has an event for a successful release, because `everswarm status` shows a failed
+ * release until the next event about its stack.
+ */
 export async function logSuccess({ operator }: DeployContext, release: NextRelease, { plan }: DeployOutcome) {
-  // A release that changes services has logged its event when it wrote them.
+  // Only a release without changes needs an event here. Any other release has logged its event when it changed the
+  // services.
   if (plan.changes.length > 0) return;
   const { stack, about } = release;
   const restored = Object.keys(about.backups ?? {});
@@ -40,7 +44,8 @@ const FAILURE_VERBS: Readonly<Partial<Record<CommandEnd, string>>> = {
 
 export async function logFailure({ operator }: DeployContext, { stack, about }: NextRelease, failed: FailedEnd) {
   const { end, outcome, next } = failed;
-  // An error may quote a command or a container, and so a secret. The log gets only names.
+  // The event names only the failed services, and not their errors, because an error may quote a command or a
+  // container's output, and so a secret.
   const troubled = (outcome?.failures ?? []).map(({ service }) => service);
   const place = troubled.length === 0 ? '' : ` at ${shortList(troubled)}`;
   const reason = `release ${about.number} ${FAILURE_VERBS[end] ?? 'failed'}${place}`;

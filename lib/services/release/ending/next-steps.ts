@@ -22,13 +22,19 @@ export interface WayBack {
 /** How the undo of `deploy --rollback` has ended. Its `error` is `undefined` if it has succeeded. */
 export interface UndoResult extends Pick<WayBack, 'offers'> {
   readonly error: unknown;
-  /** Absent if the undo ended with an error before it could judge the stack. */
+  /**
+   * The state of the stack after the automatic rollback. Absent if that rollback ended with an error before it could
+   * check whether the stack runs.
+   */
   readonly outcome?: DeployOutcome | undefined;
-  /** The version that ran before the command is not known to have worked, but an older version is. */
+  /**
+   * True if `everswarm rollback` would return to another version than the automatic rollback did. That happens if the
+   * version that ran before the deployment is not known to have worked, but an older version is.
+   */
   readonly hasBetterTarget: boolean;
 }
 
-const codeOf = (error: unknown) => (error instanceof OperateError ? error.code : undefined);
+const errorCodeOf = (error: unknown) => (error instanceof OperateError ? error.code : undefined);
 
 /**
  * Whether the command has ended before it was clear whether the deployed version works, so that running the same
@@ -36,7 +42,7 @@ const codeOf = (error: unknown) => (error instanceof OperateError ? error.code :
  */
 function isUnfinished({ error, outcome }: CommandFailure | UndoResult): boolean {
   const hasOutage = outcome?.kind === 'stopped' && outcome.hasOutage;
-  return codeOf(error) !== 'StackFailed' && !hasOutage;
+  return errorCodeOf(error) !== 'StackFailed' && !hasOutage;
 }
 
 /**
@@ -44,7 +50,7 @@ function isUnfinished({ error, outcome }: CommandFailure | UndoResult): boolean 
  * other person's work.
  */
 export function isOvertaken({ error }: Pick<CommandFailure, 'error'>): boolean {
-  return codeOf(error) === 'StackChanged';
+  return errorCodeOf(error) === 'StackChanged';
 }
 
 export function inspectStack(stack: string): NextStep {
@@ -63,11 +69,13 @@ export function stepsAfterDeploy(
   if (failure.outcome?.isStopping) return [{ kind: 'repeat', command: undefined }];
   const failed = new Set(failure.outcome?.failures?.map(({ service }) => service));
   const stopped = (failure.outcome?.services ?? []).filter(({ name, stopped }) => stopped && failed.has(name));
-  // The files are not at fault if the only failed services are those that their restart policy leaves stopped.
+  // If all failed services are merely stopped, and their restart policy starts no new task, the Compose files are not
+  // at fault, and a restart is all that is needed.
   if (stopped.length > 0 && stopped.length === failed.size) {
     return [{ kind: 'start', command: `everswarm restart ${stopped.map(({ name }) => name).join(' ')}` }];
   }
-  // An earlier command may have written the version that this one has seen failing.
+  // Whether a rollback could help: this command has changed services, or it has seen services fail, which an earlier
+  // command may have deployed.
   const mayRunBadVersion = listWrittenServices(writes).length > 0 || failure.outcome?.failures !== undefined;
   return [
     isUnfinished(failure) ? { kind: 'repeat', command: undefined } : { kind: 'fix' },
@@ -81,21 +89,22 @@ export function stepsAfterDeploy(
  * @param hasMigrated whether the failed release has started a migration, whose work the undo can't reverse
  */
 export function stepsAfterUndo(undo: UndoResult, stack: string, hasMigrated: boolean): readonly NextStep[] {
-  // No restore of data is offered if it belongs to an older version, because it would throw away the data written by a
-  // version that works.
+  // Restoring the volumes is offered only if a migration has run, and not if the backups belong to an older version
+  // than the one that is back. Such a restore would throw away the data written by a version that works.
   const offers = hasMigrated && !undo.hasBetterTarget ? undo.offers : [];
   if (undo.error === undefined) return [{ kind: 'fix' }, ...offerRestore(offers)];
   if (isOvertaken(undo)) return [inspectStack(stack)];
-  if (codeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
+  if (errorCodeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
   if (isUnfinished(undo) || undo.hasBetterTarget)
     return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...offerRestore(undo.offers)];
-  // The code that worked before is back and fails, so the data is the likely cause.
+  // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
+  // cause, and restoring it is the first suggestion.
   return undo.offers.length > 0 ? offerRestore(undo.offers) : [inspectStack(stack), { kind: 'fix' }];
 }
 
 /** The commands that can follow a rollback. */
 export interface RollbackCommands extends Pick<WayBack, 'offers'> {
-  /** The rollback itself, with the options that choose its release and its volumes. */
+  /** The command line that repeats this rollback, with the options that choose its release and its volumes. */
   readonly command: string;
   /** The command that rolls back to an even older release; `undefined` if the Swarm keeps none. */
   readonly further: string | undefined;
@@ -105,7 +114,8 @@ export function stepsAfterRollback(
   failure: CommandFailure,
   { command, further, offers }: RollbackCommands,
 ): readonly NextStep[] {
-  // Without an outcome, the rollback has ended before it could start the former version.
+  // Suggests running the rollback again if it has no clear result, or if it has ended before it could start the earlier
+  // version, in which case there is no `outcome`.
   if (isUnfinished(failure) || failure.outcome === undefined) return [{ kind: 'repeat', command }];
   const otherVersion: NextStep =
     further === undefined ? { kind: 'fix' } : { kind: 'rollBackFurther', command: further };
@@ -127,7 +137,10 @@ export function stepsAfterRestartOrScale(
   ];
 }
 
-/** The command that `status` and `doctor` name for a stack that is down; `undefined` if no step would bring it back. */
+/**
+ * Picks from the suggested steps the command that is most likely to bring a stack back up, which `everswarm status` and
+ * `doctor` then show. Returns `undefined` if no step has such a command.
+ */
 export function chooseRescueCommand(steps: readonly NextStep[]): string | undefined {
   const commands = steps.flatMap((step) => {
     if (step.kind === 'restore') return step.offers[0]?.command ?? [];

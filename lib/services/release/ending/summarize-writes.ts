@@ -15,13 +15,15 @@ export function summarizeWrites(
   stack: string,
   migrations: readonly string[] = [],
 ): WriteSummary {
-  // A restore also stops the temporary services of release steps and jobs, which belong to no stack.
+  // Leaves out the temporary services of migrations and jobs that `rollback --restore` has stopped, because they belong
+  // to no stack.
   const changes = listServiceChanges(entries).filter(
     ({ written }) => written?.Labels?.[STOPPED_LABEL] === undefined || written.Labels[STACK_LABEL] === stack,
   );
   const servicesThatWere = (verb: ChangeVerb) =>
-    changes.filter((change) => verbOf(change) === verb).map(({ name }) => shortName(name, stack));
-  const namesOf = (kind: 'step' | 'restore') => entries.flatMap(({ write }) => (write.kind === kind ? write.name : []));
+    changes.filter((change) => classifyChange(change) === verb).map(({ name }) => shortName(name, stack));
+  const listNames = (kind: 'step' | 'restore') =>
+    entries.flatMap(({ write }) => (write.kind === kind ? write.name : []));
   const migrating = changes.filter(({ name }) => migrations.includes(name));
   return {
     created: servicesThatWere('created'),
@@ -31,13 +33,13 @@ export function summarizeWrites(
     unconfirmed: servicesThatWere('unconfirmed'),
     migrations: [
       ...migrating.map(({ name }) => `the migration ${shortName(name, stack)}`),
-      ...namesOf('step').map((name) => `the release step of ${shortName(name, stack)}`),
+      ...listNames('step').map((name) => `the release step of ${shortName(name, stack)}`),
     ],
-    restored: namesOf('restore'),
+    restored: listNames('restore'),
   };
 }
 
-function verbOf({ replaced, written, isConfirmed }: ServiceChange): ChangeVerb {
+function classifyChange({ replaced, written, isConfirmed }: ServiceChange): ChangeVerb {
   if (!isConfirmed) return 'unconfirmed';
   if (written === undefined) return 'removed';
   if (replaced === undefined) return 'created';

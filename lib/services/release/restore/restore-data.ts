@@ -1,7 +1,7 @@
 /**
- * Restores the volumes for `rollback --restore`. The order of the steps keeps the newer code off the older data,
- * wherever the command ends: first that code stops, then the controller switches the disks, and only then does the
- * rollback write the older specs (Safety 35).
+ * Restores the volumes for `rollback --restore`. First the services of the newer version are stopped, then the
+ * controller switches the disks, and only then does the rollback deploy the older version. So wherever the command
+ * ends, the newer code never runs on the older data (Safety 35).
  */
 
 import type { ClusterStatus } from '../../../aws/store/store.ts';
@@ -27,8 +27,8 @@ import { stopServices } from './stop-services.ts';
 
 const POLL_MS = SECOND;
 /**
- * How often a waiting command sends a request to a manager. Each request renews the stack's lock, and notices a newer
- * release.
+ * How often a command that waits for disks or snapshots sends a request to a manager. Each request renews the stack's
+ * lock, and shows whether a newer release has taken the stack over.
  */
 const RENEW_MS = 10 * SECOND;
 
@@ -58,7 +58,7 @@ export async function restoreData(
     await awaitStep(awaitSnapshots(operator, awaited, watcher), 'AWS has not completed the snapshot yet');
   }
   const request = { ...planned, volumes: volumes.map(({ volume }) => volume) };
-  const names = stoppedNames(planned);
+  const names = formatStoppedServices(planned);
   // The user is told in advance, because a denied AWS call or a closed terminal would end the command without a word
   // about the stopped services.
   if (names !== '') person.tell(`Stopping ${names}. If this command ends early, run it again.`);
@@ -75,7 +75,7 @@ export async function restoreData(
   await awaitStep(awaitOrders(operator, { stack, orders }, watcher), stopped + continuation);
 }
 
-function stoppedNames({ stack, stopped }: DataReturn): string {
+function formatStoppedServices({ stack, stopped }: DataReturn): string {
   return stopped.map((name) => shortName(name, stack)).join(', ');
 }
 
@@ -83,7 +83,7 @@ function stoppedNames({ stack, stopped }: DataReturn): string {
  * Waits for the rest of a rollback whose data is restored. After a timeout, the error says which services are stopped.
  */
 export async function finishAfterRestore(data: DataReturn, rest: Promise<DeployOutcome>): Promise<DeployOutcome> {
-  const names = stoppedNames(data);
+  const names = formatStoppedServices(data);
   const stopped = names && `These may stay stopped: ${names}. `;
   const state = `The data is restored. ${stopped}Swarm starts the other services by itself when their disks are ready.`;
   const outcome = await orUnfinished(rest, state);
@@ -91,7 +91,10 @@ export async function finishAfterRestore(data: DataReturn, rest: Promise<DeployO
   return { ...outcome, error: new OperateError('StackUnfinished', outcome.error.message, state) };
 }
 
-/** Creates a watcher that tells each line only once, and that keeps the stack's lock while it pauses. */
+/**
+ * Creates the callbacks for a long wait during a release. They print each progress line only once, renew the stack's
+ * lock during the pauses, and give up after Ctrl-C or the timeout.
+ */
 export function createLockKeepingWatcher(
   { clock, person, session }: DeployContext,
   { stack, timeout, signal }: { readonly stack: string; readonly timeout: Milliseconds; readonly signal: AbortSignal },
@@ -135,8 +138,8 @@ async function awaitOrders(
       const { volume } = order;
       for (const line of describeOrder(order, records, status)) watcher.tell(`${volume}: ${line}`);
       if (judgeOrderOutcome(records, order) !== 'withdrawn') continue;
-      const found = `somebody has withdrawn the order to restore ${volume}, and the newer services of ${stack} are stopped`;
-      throw new OperateError('StackFailed', found, 'Repeat the command, with or without --restore, or deploy.');
+      const problem = `somebody has withdrawn the order to restore ${volume}, and the newer services of ${stack} are stopped`;
+      throw new OperateError('StackFailed', problem, 'Repeat the command, with or without --restore, or deploy.');
     }
     if (orders.every(({ volume, at }) => records.disks?.get(volume)?.doneOrder === at)) return true;
     if (!(await watcher.pause(POLL_MS))) return false;

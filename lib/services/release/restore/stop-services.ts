@@ -88,19 +88,22 @@ async function stopOnce(session: ManagerSession, request: StopRequest): Promise<
   const hasTask = ({ ID }: StoredService, counts: (task: Task) => boolean): boolean =>
     tasks.some((task) => task.service === ID && counts(task));
   const isOnMachine = ({ machine, state }: Task): boolean => Boolean(machine) && ON_MACHINE.has(state ?? '');
-  const isOpen = (task: Task): boolean => isOnMachine(task) || task.state === 'new' || task.state === 'pending';
+  const isUnfinished = (task: Task): boolean => isOnMachine(task) || task.state === 'new' || task.state === 'pending';
   const temporary = services.filter(
-    (one) => isTemporaryService(one.Spec, stack, names) && (isMarked(one.Spec) || hasTask(one, isOpen)),
+    (service) =>
+      isTemporaryService(service.Spec, stack, names) && (isMarked(service.Spec) || hasTask(service, isUnfinished)),
   );
-  const own = services.filter((one) => names.includes(nameOf(one)) && one.Spec.Labels?.[STACK_LABEL] === stack);
-  const all = [...own, ...temporary];
+  const stackServices = services.filter(
+    (service) => names.includes(nameOf(service)) && service.Spec.Labels?.[STACK_LABEL] === stack,
+  );
+  const all = [...stackServices, ...temporary];
   const unwritten = all.filter(({ Spec }) => !isStopped(Spec));
-  for (const one of unwritten) await writeService(session, one, stoppedSpec(one.Spec, volumes));
-  const left = all.filter((one) => unwritten.includes(one) || hasTask(one, isOnMachine));
-  if (left.length > 0) return `stopping ${left.map((one) => shortName(nameOf(one), stack)).join(', ')}`;
-  // The services are removed only now, because Swarm no longer lists the tasks of a removed service, although they may
-  // still run.
-  const ids = all.filter((one) => !stopped.includes(nameOf(one))).map(({ ID }) => ID);
+  for (const service of unwritten) await writeService(session, service, stoppedSpec(service.Spec, volumes));
+  const left = all.filter((service) => unwritten.includes(service) || hasTask(service, isOnMachine));
+  if (left.length > 0) return `stopping ${left.map((service) => shortName(nameOf(service), stack)).join(', ')}`;
+  // The temporary services, and those that the rollback removes, are removed only after their tasks have ended. Swarm
+  // no longer lists the tasks of a removed service, although they may still run.
+  const ids = all.filter((service) => !stopped.includes(nameOf(service))).map(({ ID }) => ID);
   if (ids.length === 0) return undefined;
   const { exitCode, stderr } = await runDocker(session, ['service', 'rm', ...ids], { seconds: 20 });
   return exitCode === 0 ? undefined : `removing the newer migrations: ${stderr.trim()}`;

@@ -29,12 +29,12 @@ export function describeHealthCheck(spec: ServiceSpec): CheckState | undefined {
   const { Interval, StartPeriod, StartInterval } = healthCheckOf(spec);
   const isEarly = StartInterval === EARLY_CHECK_INTERVAL;
   if (!(hasCheck(spec) ?? isEarly)) return undefined;
-  // If `deploy` has made the first health checks come sooner, the start period stands in for the image's unknown
-  // interval, because it is at least that long.
-  const ofImage = isEarly && StartPeriod !== LONG_START_PERIOD ? StartPeriod : undefined;
+  // Estimates the interval of the image's own health check, which the spec doesn't show. If `deploy` has made the first
+  // checks come sooner, it has set a start period that is at least as long as that interval.
+  const imageInterval = isEarly && StartPeriod !== LONG_START_PERIOD ? StartPeriod : undefined;
   const sharesSocket = mountsOf(spec).some(({ Source, Target }) => Source && SOCKETS.test(Target ?? ''));
   return {
-    interval: (Interval || ofImage || healthSettingOf(spec, undefined, 'Interval')) / 1e6,
+    interval: (Interval || imageInterval || healthSettingOf(spec, undefined, 'Interval')) / 1e6,
     isEarly,
     asksDatabase: CLIENT.test(healthTestOf(spec, undefined)?.join(' ') ?? '') && !sharesSocket,
   };

@@ -41,7 +41,10 @@ const FIELDS: readonly (readonly [path: string, what: string])[] = [
   ['Mode', 'mode'],
 ];
 
-/** The paths that get no generic difference, because they are compared separately or only follow from other fields. */
+/**
+ * The fields of a service's spec that the general comparison skips, because they are compared separately, or only
+ * follow from other fields.
+ */
 const COMPARED_SEPARATELY: ReadonlySet<string> = new Set([
   ...[REPLICAS, FORCE_UPDATE].map((path) => path.join('.')),
   'TaskTemplate.ContainerSpec.Image',
@@ -64,16 +67,17 @@ export function compareSpecs(
   to: ServiceSpec,
   networks: ReadonlyMap<string, string>,
 ): readonly SpecDifference[] {
-  const had = splitFiles(from);
-  const gets = splitFiles(to);
-  const before = withNamedNetworks(had.rest, networks);
-  const after = withNamedNetworks(gets.rest, networks);
+  const oldParts = splitFiles(from);
+  const newParts = splitFiles(to);
+  const before = withNamedNetworks(oldParts.rest, networks);
+  const after = withNamedNetworks(newParts.rest, networks);
   const differences: SpecDifference[] = [];
   const oldImage = imageOf(before);
   const newImage = imageOf(after);
-  // A new image without a digest means that the registry did not answer, which is no reason to replace the tasks.
+  // The image counts as unchanged if the new spec has the same name but no digest. That only means that the registry
+  // did not answer, which is no reason to replace the tasks.
   if (oldImage !== newImage && withoutDigest(oldImage) !== newImage) {
-    differences.push({ kind: 'image', what: 'image', ...imageChange(oldImage, newImage) });
+    differences.push({ kind: 'image', what: 'image', ...describeImageChange(oldImage, newImage) });
   }
   const oldMode = serviceModeOf(before);
   const newMode = serviceModeOf(after);
@@ -83,8 +87,8 @@ export function compareSpecs(
   if (oldReplicas !== undefined && newReplicas !== undefined && oldReplicas !== newReplicas) {
     differences.push({ kind: 'replicas', what: 'replicas', from: `${oldReplicas}`, to: `${newReplicas}` });
   }
-  differences.push(...variableChanges(before, after));
-  differences.push(...fileChanges(had, gets), ...scheduleChanges(before, after));
+  differences.push(...listVariableChanges(before, after));
+  differences.push(...fileChanges(oldParts, newParts), ...scheduleChanges(before, after));
   const old = flatten(withoutLock(before));
   const fresh = flatten(withoutLock(after));
   const changed = [...new Set([...old.keys(), ...fresh.keys()])].filter(
@@ -94,16 +98,16 @@ export function compareSpecs(
   const isShown = (path: string): boolean =>
     COMPARED_SEPARATELY.has(path) || (oldMode !== newMode && path.startsWith('Mode.'));
   for (const path of changed.filter((one) => !isShown(one))) {
-    const what = wordFor(path);
-    if (!differences.some((one) => one.what === what)) differences.push({ kind: kindOfField(path), what });
+    const what = nameComposeField(path);
+    if (!differences.some((one) => one.what === what)) differences.push({ kind: classifyField(path), what });
   }
-  // The host port that keeps a second task off a disk (the lock port) comes and goes with the disk, so the plan
-  // mentions it only if nothing else changes.
+  // A service with a disk publishes a host port that keeps a second task off the disk. That port comes and goes with
+  // the disk, so it is listed as a difference only if nothing else changes.
   const isOnlyLock = differences.length === 0 && lockPortOf(before) !== lockPortOf(after);
   return isOnlyLock ? [{ kind: 'other', what: 'the port that guards its disk' }] : differences;
 }
 
-function wordFor(path: string): string {
+function nameComposeField(path: string): string {
   if (path.startsWith(`Labels.${MOUNT_LABEL_PREFIX}`)) return 'volumes';
   const [, folder] = path.split(`TaskTemplate.ContainerSpec.Labels.${COPIED_LABEL_PREFIX}`);
   if (folder !== undefined) return `files in ${folder}`;
@@ -117,13 +121,13 @@ const KINDS_OF_FIELDS: ReadonlyMap<string, DifferenceKind> = new Map([
   ['Mode', 'mode'],
 ]);
 
-function kindOfField(path: string): DifferenceKind {
+function classifyField(path: string): DifferenceKind {
   const [field = ''] = path.split('.');
   return KINDS_OF_FIELDS.get(field) ?? 'other';
 }
 
 /** Describes a change of image by the two names without digests, or in words if only the digest differs. */
-function imageChange(from: string, to: string): Pick<SpecDifference, 'from' | 'to' | 'digestChange'> {
+function describeImageChange(from: string, to: string): Pick<SpecDifference, 'from' | 'to' | 'digestChange'> {
   const oldName = withoutDigest(from);
   const newName = withoutDigest(to);
   if (oldName !== newName) return { from: oldName, to: newName };
@@ -132,9 +136,9 @@ function imageChange(from: string, to: string): Pick<SpecDifference, 'from' | 't
 }
 
 /** Lists the changed variables by name only, because a value can be a secret. */
-function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly SpecDifference[] {
-  const old = variablesOf(from);
-  const fresh = variablesOf(to);
+function listVariableChanges(from: ServiceSpec, to: ServiceSpec): readonly SpecDifference[] {
+  const old = parseVariables(from);
+  const fresh = parseVariables(to);
   return [...new Set([...old.keys(), ...fresh.keys()])]
     .filter((name) => old.get(name) !== fresh.get(name))
     .map((name) => {
@@ -143,7 +147,7 @@ function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly SpecDiffe
     });
 }
 
-function variablesOf(spec: ServiceSpec): ReadonlyMap<string, string> {
+function parseVariables(spec: ServiceSpec): ReadonlyMap<string, string> {
   return new Map(containerOf(spec).Env?.map((one) => /^([^=]*)=?(.*)$/s.exec(one)?.slice(1) as [string, string]));
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Decides from a service's spec and tasks in which condition it is before a deployment: fine, finished, failed, paused
+ * or stopped. It also tells kinds of services apart, such as jobs and migrations. The conditions of `depends_on` are
+ * something else, and are in `release/depends-on-conditions.ts`.
+ */
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { nameOf, networksOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
@@ -29,8 +34,8 @@ export function classifyServices(
 ): PriorConditions {
   return new Map(
     services.map((service) => {
-      const own = tasks.filter((task) => task.service === service.ID);
-      return [shortName(nameOf(service), stack), classifyService(service, own)];
+      const serviceTasks = tasks.filter((task) => task.service === service.ID);
+      return [shortName(nameOf(service), stack), classifyService(service, serviceTasks)];
     }),
   );
 }
@@ -56,12 +61,13 @@ function classifyService({ Spec, UpdateStatus }: Service, tasks: readonly TaskFa
 /** Explains why a service has no task that should run. Returns `undefined` if only ordinary failures explain it. */
 function classifyWithoutTask(spec: ServiceSpec, tasks: readonly TaskFacts[]): PriorCondition | undefined {
   if (isStoppedServer(spec, tasks)) return 'stopped';
-  const own = tasks.filter(({ isOutdated }) => !isOutdated);
-  const last = own.find(({ state }) => ENDED.has(state));
-  const completed = own.filter(({ state }) => state === 'complete');
-  const isWhole = !runsOnce(spec) || completed.length >= (replicasOf(spec) ?? own.length);
-  if (last?.state === 'complete' && isWhole) return 'finished';
-  // A run that has not completed has failed, also if a drain or a lost machine has interrupted it.
+  const currentTasks = tasks.filter(({ isOutdated }) => !isOutdated);
+  const last = currentTasks.find(({ state }) => ENDED.has(state));
+  const completed = currentTasks.filter(({ state }) => state === 'complete');
+  const hasAllCompleted = !runsOnce(spec) || completed.length >= (replicasOf(spec) ?? currentTasks.length);
+  if (last?.state === 'complete' && hasAllCompleted) return 'finished';
+  // A service that runs once counts as failed if it has had tasks but has not completed, also if a drain or a lost
+  // machine has interrupted its task.
   return runsOnce(spec) && tasks.length > 0 ? 'failed' : undefined;
 }
 

@@ -21,8 +21,8 @@ export function lockPortOf(spec: ServiceSpec | undefined): number | undefined {
 }
 
 export function withoutLock(spec: ServiceSpec): ServiceSpec {
-  const own = portsOf(spec).filter((port) => !isLock(port));
-  return portsOf(spec).some(isLock) ? withValue(spec, PORTS, own) : spec;
+  const otherPorts = portsOf(spec).filter((port) => !isLock(port));
+  return portsOf(spec).some(isLock) ? withValue(spec, PORTS, otherPorts) : spec;
 }
 
 export function withLock(spec: ServiceSpec, port: number): ServiceSpec {
@@ -31,8 +31,9 @@ export function withLock(spec: ServiceSpec, port: number): ServiceSpec {
 }
 
 /**
- * A placeholder for the lock port that locks nothing, because the engine chooses a free port for each task. Its target
- * port differs from that of any real lock, because Swarm would otherwise not notice the change.
+ * A port entry that takes the place of the lock port when a service no longer needs the lock. It locks nothing, because
+ * the engine publishes it on a free port for each task. Its target port differs from that of any real lock, because
+ * Swarm would otherwise not notice the change.
  */
 const OPEN_LOCK = {
   Name: LOCK_NAME,
@@ -42,12 +43,13 @@ const OPEN_LOCK = {
 } as const;
 
 /**
- * Removes the lock port from a running service. If the number of its ports changed, Swarm would choose other published
- * ports, and again in a rollback, while the old task still serves the previous ones. So a placeholder keeps the number.
+ * Removes the port that keeps a second task off a disk (the lock port) from a running service's new spec. If Swarm
+ * chooses any of the service's published ports, a placeholder takes its place. With another number of ports, Swarm
+ * would choose them again, and once more in a rollback, while the old task still serves the previous ones.
  * Source: github.com/moby/swarmkit, manager/allocator/cnmallocator/portallocator.go, `reconcilePortConfigs`
  */
-export function releaseLockPort(given: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
-  const spec = withoutLock(given);
+export function releaseLockPort(newSpec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
+  const spec = withoutLock(newSpec);
   const isChosen = ({ PublishMode, PublishedPort }: EndpointPort): boolean => PublishMode !== 'host' && !PublishedPort;
   const isNeeded = portsOf(current).some(isLock) && portsOf(spec).some(isChosen);
   return isNeeded ? withValue(spec, PORTS, [...portsOf(spec), OPEN_LOCK]) : spec;
@@ -91,7 +93,7 @@ export function chooseLockPorts(
     const port = chosen.get(name);
     if (port !== undefined) return port;
     const range = `${LOCK_PORTS.first} to ${LOCK_PORTS.first + LOCK_PORTS.count - 1}`;
-    const found = `${name} needs a UDP port from ${range} to guard its disk, but services publish them all`;
-    throw new OperateError('EngineRefused', found, 'Publish fewer ports of that range.');
+    const problem = `${name} needs a UDP port from ${range} to guard its disk, but services publish them all`;
+    throw new OperateError('EngineRefused', problem, 'Publish fewer ports of that range.');
   };
 }

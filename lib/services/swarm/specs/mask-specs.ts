@@ -30,14 +30,17 @@ function learnFromSpec(mask: Mask, spec: ServiceSpec | undefined): void {
   const { Env, Command, Args, Image } = containerOf(spec);
   mask.spare(spec?.Name ?? '');
   const variables = (Env ?? []).map((one) => one.split(/=(.*)/s));
-  const names = variables.flatMap(([name = '', own]) => (hasPublicName(name) && !/[:=]/.test(own ?? '') ? own : []));
+  const names = variables.flatMap(([name = '', value]) =>
+    hasPublicName(name) && !/[:=]/.test(value ?? '') ? value : [],
+  );
   const hosts = HOST_LABELS.map((label) => spec?.Labels?.[label]);
-  // Public words are never masked, even if somebody has used the name of the app or its user as a password.
+  // The words in the image's name, in the host names and in variables with public values are never hidden in the
+  // output, even if somebody has used the name of the app or its user as a password.
   const words = [Image?.split(':')[0], ...hosts, ...names].join(' ').match(/\b[a-z]+\b/g);
   for (const word of words ?? []) mask.spare(word);
-  for (const [name = '', own = ''] of variables) {
+  for (const [name = '', value = ''] of variables) {
     // Only the token is masked in a role's credentials URI, because the role's name before it is public.
-    maskVariable(mask, name, name === CREDENTIALS_VARIABLE ? own.replace(/^.*\//, '') : own);
+    maskVariable(mask, name, name === CREDENTIALS_VARIABLE ? value.replace(/^.*\//, '') : value);
   }
   maskPasswordsIn(mask, [Command, Args, spec?.Labels?.[RELEASE_LABEL]].flat().join(' '));
 }

@@ -37,16 +37,16 @@ export function outlineOf(spec: ServiceSpec): ServiceOutline {
   return {
     name: spec.Name ?? '',
     labels: spec.Labels ?? {},
-    mounts: volumeMounts(mountsOf(spec)),
+    mounts: parseVolumeMounts(mountsOf(spec)),
     constraints: constraintsOf(spec),
   };
 }
 
 export function knownOutline(service: SwarmInventory['services'][number]): ServiceOutline {
-  return { ...service, mounts: volumeMounts(service.mounts) };
+  return { ...service, mounts: parseVolumeMounts(service.mounts) };
 }
 
-function volumeMounts(mounts: readonly Mount[]): readonly VolumeMount[] {
+function parseVolumeMounts(mounts: readonly Mount[]): readonly VolumeMount[] {
   return mounts.flatMap((mount, index): VolumeMount[] => {
     const volume = mount.Source ?? '';
     if (mount.Type !== 'volume' || volume === '') return [];
@@ -57,7 +57,7 @@ function volumeMounts(mounts: readonly Mount[]): readonly VolumeMount[] {
         volume,
         target: mount.Target ?? '',
         index,
-        kind: kindOf(volume, mount),
+        kind: classifyMount(volume, mount),
         isExternal: labels[STACK_LABEL] === undefined,
         isReadOnly: mount.ReadOnly === true,
         isDisposable: saysDisposable(labels),
@@ -69,7 +69,7 @@ function volumeMounts(mounts: readonly Mount[]): readonly VolumeMount[] {
 }
 
 /** Tells where a mounted volume keeps its data. `driver: local` without options only spells out Docker's default. */
-function kindOf(volume: string, { VolumeOptions }: Mount): VolumeMount['kind'] {
+function classifyMount(volume: string, { VolumeOptions }: Mount): VolumeMount['kind'] {
   const { Name, Options } = VolumeOptions?.DriverConfig ?? {};
   if ((Name || 'local') !== 'local') return 'other';
   if (Options?.device === deviceOf(volume)) return 'disk';
@@ -125,8 +125,9 @@ export function isTemplate(volume: string): boolean {
 
 /** Whether a service writes to another service's disk at the same path, as it does after a rename. */
 export function takesDiskOf(spec: ServiceSpec, former: ServiceSpec): boolean {
-  const written = (own: ServiceSpec) => outlineOf(own).mounts.filter((one) => one.kind === 'disk' && !one.isReadOnly);
-  return written(spec).some((one) =>
-    written(former).some((old) => old.volume === one.volume && old.target === one.target),
+  const listWritableDisks = (serviceSpec: ServiceSpec) =>
+    outlineOf(serviceSpec).mounts.filter((one) => one.kind === 'disk' && !one.isReadOnly);
+  return listWritableDisks(spec).some((one) =>
+    listWritableDisks(former).some((old) => old.volume === one.volume && old.target === one.target),
   );
 }

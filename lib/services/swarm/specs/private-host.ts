@@ -8,7 +8,7 @@ import { addressLabels, hasAddress } from '../addressed-service.ts';
 /** The labels that say who can reach a service at which URL. The other labels for the URL describe its tasks. */
 const ACCESS_LABELS: readonly string[] = [ADDRESS_LABELS.host, ADDRESS_LABELS.path, ...Object.values(PRIVATE_LABELS)];
 
-const labelsOf = ({ Labels }: ServiceSpec) => addressLabels((name) => Labels?.[name]);
+const readAddressLabels = ({ Labels }: ServiceSpec) => addressLabels((name) => Labels?.[name]);
 
 export function hasPrivateHost(spec: ServiceSpec | undefined): boolean {
   return spec?.Labels?.[PRIVATE_LABELS.privateHost] !== undefined;
@@ -16,7 +16,7 @@ export function hasPrivateHost(spec: ServiceSpec | undefined): boolean {
 
 /** Reads the key and the IP ranges that a private service admits. Returns `undefined` if it admits no request. */
 export function accessIn(spec: ServiceSpec): PrivateAccess | undefined {
-  return readPrivateAccess(labelsOf(spec));
+  return readPrivateAccess(readAddressLabels(spec));
 }
 
 export function hasSameAccess(one: ServiceSpec, other: ServiceSpec): boolean {
@@ -25,14 +25,14 @@ export function hasSameAccess(one: ServiceSpec, other: ServiceSpec): boolean {
 
 /** Returns `spec` with the host, path, key and IP ranges of another spec. */
 export function withAccessOf(spec: ServiceSpec, { Labels }: ServiceSpec): ServiceSpec {
-  const own = Object.entries(spec.Labels ?? {}).filter(([name]) => !ACCESS_LABELS.includes(name));
-  const taken = Object.entries(Labels ?? {}).filter(([name]) => ACCESS_LABELS.includes(name));
-  return { ...spec, Labels: Object.fromEntries([...own, ...taken]) };
+  const otherLabels = Object.entries(spec.Labels ?? {}).filter(([name]) => !ACCESS_LABELS.includes(name));
+  const accessLabels = Object.entries(Labels ?? {}).filter(([name]) => ACCESS_LABELS.includes(name));
+  return { ...spec, Labels: Object.fromEntries([...otherLabels, ...accessLabels]) };
 }
 
 /**
- * No request comes from this address, because RFC 5737 reserves it for documentation. A closed host allows it,
- * so that its labels stay valid and the load balancer keeps its target group.
+ * An IP range from which no request comes, because RFC 5737 reserves it for documentation. A private host that should
+ * admit nobody allows only this range, so that its labels stay valid and the load balancer keeps its target group.
  */
 const UNUSED_RANGE = '192.0.2.0/32';
 
@@ -46,18 +46,18 @@ export function admittedTo(spec: ServiceSpec): PrivateAccess {
 
 /** Makes the host of a spec private, with this key and these ranges. A label that already says so keeps its spelling. */
 export function withAdmitted(spec: ServiceSpec, { key, ranges }: PrivateAccess): ServiceSpec {
-  const own = accessIn(spec);
-  const { host, privateHost = host, key: keyLabel, allow } = labelsOf(spec);
+  const currentAccess = accessIn(spec);
+  const { host, privateHost = host, key: keyLabel, allow } = readAddressLabels(spec);
   const allowed = key === undefined && ranges.length === 0 ? [UNUSED_RANGE] : ranges;
   const labels = {
     ...spec.Labels,
     [ADDRESS_LABELS.host]: undefined,
     [PRIVATE_LABELS.privateHost]: privateHost,
-    [PRIVATE_LABELS.key]: own !== undefined && own.key === key ? keyLabel : key,
-    [PRIVATE_LABELS.allow]: own?.ranges.join() === allowed.join() ? allow : allowed.join(', ') || undefined,
+    [PRIVATE_LABELS.key]: currentAccess !== undefined && currentAccess.key === key ? keyLabel : key,
+    [PRIVATE_LABELS.allow]: currentAccess?.ranges.join() === allowed.join() ? allow : allowed.join(', ') || undefined,
   };
-  const given = Object.entries(labels).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
-  return { ...spec, Labels: Object.fromEntries(given) };
+  const definedLabels = Object.entries(labels).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
+  return { ...spec, Labels: Object.fromEntries(definedLabels) };
 }
 
 /** Selects the ranges that admit an IP address which none of the `former` ranges admits. */
@@ -70,8 +70,8 @@ export function intersectRanges(ranges: readonly string[], former: readonly stri
   const common = ranges.flatMap((range) =>
     former.some((wide) => covers(wide, range)) ? [range] : former.filter((narrow) => covers(range, narrow)),
   );
-  // The result is cut to the length of the longer input list, which is known to be within the load balancer's limit of
-  // IP ranges for a rule.
+  // The result has at most as many ranges as the longer of the two lists, which is known to fit into one rule of the
+  // load balancer.
   return [...new Set(common)].slice(0, Math.max(ranges.length, former.length));
 }
 
@@ -85,7 +85,7 @@ function covers(...ranges: readonly [wide: string, narrow: string]): boolean {
 /** The URLs of a service without their scheme, such as `shop.example.com/admin`. */
 export function hostsAndPathsOf(spec: ServiceSpec): readonly string[] {
   if (!hasAddress(spec)) return [];
-  const { host, privateHost = host, path } = labelsOf(spec);
+  const { host, privateHost = host, path } = readAddressLabels(spec);
   return privateHost.split(',').map((name) => `${name.trim().toLowerCase()}${path.trim().replace(/\/$/, '')}`);
 }
 

@@ -28,10 +28,10 @@ export interface RoleAccess {
 export function withRole(spec: ServiceSpec, { iamName, token, region, buckets }: RoleAccess): ServiceSpec {
   const chosen = REGION_VARIABLES.map((name) => variableOf(spec, name)).find(Boolean) ?? region;
   const regions = REGION_VARIABLES.map((name) => [name, variableOf(spec, name) || chosen] as const);
-  const own = new Map([...regions, ...buckets, [CREDENTIALS_VARIABLE, `/${iamName}/${token}`]]);
-  const others = (containerOf(spec).Env ?? []).filter((one) => !own.has(one.split('=', 1)[0] ?? ''));
+  const roleVariables = new Map([...regions, ...buckets, [CREDENTIALS_VARIABLE, `/${iamName}/${token}`]]);
+  const others = (containerOf(spec).Env ?? []).filter((one) => !roleVariables.has(one.split('=', 1)[0] ?? ''));
   // The variables are sorted, because another order would make Swarm replace the tasks.
-  const all = [...others, ...[...own].map(([name, value]) => `${name}=${value}`)].sort();
+  const all = [...others, ...[...roleVariables].map(([name, value]) => `${name}=${value}`)].sort();
   return withValue(spec, [...CONTAINER, 'Env'], all);
 }
 

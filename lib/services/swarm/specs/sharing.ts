@@ -38,10 +38,12 @@ export interface DissentingWriter {
  * can't have labels, and job runs, which copy their service's mounts.
  */
 export function findUnlabelledWriter(
-  own: ServiceOutline,
+  service: ServiceOutline,
   others: readonly ServiceOutline[],
 ): DissentingWriter | undefined {
-  const shared = own.mounts.flatMap(({ volume, isShared, isReadOnly }) => (isShared && !isReadOnly ? [volume] : []));
+  const shared = service.mounts.flatMap(({ volume, isShared, isReadOnly }) =>
+    isShared && !isReadOnly ? [volume] : [],
+  );
   return others
     .filter(({ labels }) => labels[STACK_LABEL] !== undefined && labels[RUN_LABEL] === undefined)
     .flatMap((other) =>
@@ -60,8 +62,8 @@ export function describeMultiTaskConflict(spec: ServiceSpec, dissent?: Dissentin
   const [unshared] = unsharedMounts(service);
   if (unshared !== undefined) return `${several}, and writes to ${unshared.volume}, which is not shared`;
   if (dissent !== undefined) return `${several}, and ${dissent.other} writes to ${dissent.volume} without the label`;
-  // A service that still has the lock port for a single task also has a limit of one replica per node. That is no
-  // conflict, because both are removed when the volume becomes shared.
+  // A service that still has the port which keeps a second task off its disk (the lock port) also has a limit of one
+  // replica per node. Neither is a conflict, because both are removed when the volume becomes shared.
   if (lockPortOf(spec) !== undefined) return undefined;
   const [port] = hostPortsOf(spec);
   if (port !== undefined)
@@ -81,7 +83,10 @@ export function sharingLine(volume: string, { stack, tree }: { stack: string; tr
   return `\`${key}: { labels: { ${label}: ${value} } }\``;
 }
 
-/** Suggests the label `shared` in a message about replicas that a disk forbids, if the service has a URL. */
+/**
+ * Returns a sentence that suggests the label `shared`, to append to the error that a service with a disk has several
+ * replicas. Only a service with a URL gets it, because its volume may hold nothing but uploads.
+ */
 export function uploadsHint({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
   if (!hasAddress({ Labels: labels }) || isShared || isExternal) return '';
   return `. If it has only files such as uploads, and no database, give the volume the label ${SHARED_WORDS}`;

@@ -13,7 +13,10 @@ export class SendCredit {
     this.#more = Promise.withResolvers();
   }
 
-  /** Lifts the limit, because the other end is gone and nothing should wait for it. */
+  /**
+   * Lets all further bytes pass without an acknowledgement. Call it when the other end is gone, so that no sender waits
+   * for it forever.
+   */
   end(): void {
     this.give(Number.POSITIVE_INFINITY);
   }

@@ -20,7 +20,9 @@ export interface ContainerCommand {
   readonly directory: string;
 }
 
-/** A command for a service that may not exist yet. */
+/**
+ * A command that runs in a new task with the given spec, such as a migration whose service has not been deployed yet.
+ */
 export type PlannedCommand = Omit<ContainerCommand, 'service'> & {
   readonly spec: ServiceSpec;
   /** The stack in which no other release may begin while the command runs. @default none */
@@ -117,11 +119,12 @@ export async function runInNewTask(
     const code = await runOnMachine(operator, machine, attach, streams);
     try {
       await manager.send('D');
-      // The manager answers once it has removed the command's service.
+      // Waits for the manager's answer, which comes once it has removed the temporary service that ran the command.
       await manager.receive();
     } catch {
-      // The manager was lost while the command ran.
-      await removeElsewhere(operator, service, waiting);
+      // The connection to the manager was lost while the command ran, so another manager must remove the temporary
+      // service.
+      await removeOnAnyManager(operator, service, waiting);
     }
     return code;
   } finally {
@@ -129,8 +132,11 @@ export async function runInNewTask(
   }
 }
 
-/** Has another manager remove the service of a command, or the same manager once its machine is replaced. */
-async function removeElsewhere(
+/**
+ * Asks any manager to remove the temporary service that has run a command. It retries until one answers, which may be
+ * the lost manager once its machine is replaced.
+ */
+async function removeOnAnyManager(
   operator: Operator,
   service: string | undefined,
   waiting: (reason: string) => void,

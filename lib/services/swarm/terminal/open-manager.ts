@@ -21,7 +21,7 @@ const NEXT_MANAGER_MS = 4 * SECOND;
 export async function openManager(operator: Operator, except: ReadonlySet<string>): Promise<MachineTerminal> {
   const { clock } = operator;
   const opening: Promise<MachineTerminal>[] = [];
-  for (const id of await managersToAsk(operator)) {
+  for (const id of await listManagersToAsk(operator)) {
     if (except.has(id)) continue;
     opening.push(openTerminal(operator, id));
     const terminal = await awaitAtMost(takeFirstOpened([...opening]), { clock, timeout: NEXT_MANAGER_MS });
@@ -37,7 +37,7 @@ export async function openManager(operator: Operator, except: ReadonlySet<string
 }
 
 /** Lists the running managers, those with an online SSM agent first. Reads little, because a person is waiting. */
-async function managersToAsk(operator: Operator): Promise<readonly string[]> {
+async function listManagersToAsk(operator: Operator): Promise<readonly string[]> {
   const [{ committed, records }, observation] = await Promise.all([loadSpecAndRecords(operator), operator.observe()]);
   const now = operator.clock.now();
   const cluster = new Cluster({ committed, records, observation, lastGoodGroups: new Map(), lastWaits: [], now });

@@ -22,7 +22,7 @@ export interface MachineTerminal {
   send(kind: string, content?: Buffer | string | object): Promise<void>;
   /** The next frame. @throws OperateError `SessionLost` if the connection ends before the program's last frame */
   receive(): Promise<Frame>;
-  /** Ends the program, unless it has ended by itself. */
+  /** Closes the connection, and ends the program on the machine unless it has ended by itself. */
   close(): void;
 }
 
@@ -57,12 +57,12 @@ export async function openTerminal(
   const greetingMs = Math.max(GREETING_MS, (timeouts?.secondsFor(instanceId) ?? 0) * SECOND);
   const tooLong = setTimeout(() => channel.destroy(new Error('it does not answer')), greetingMs);
   try {
-    const inside = await openArmouredStream(channel);
+    const armoured = await openArmouredStream(channel);
     // The certificate isn't verified: the key is new in each session, and Systems Manager has identified the machine.
-    const secure = connect({ socket: inside.stream, rejectUnauthorized: false });
+    const secure = connect({ socket: armoured.stream, rejectUnauthorized: false });
     // A TLS error is reported by the next call of `receive` or `send`.
     secure.on('error', () => {});
-    const receive = createReceiver(instanceId, secure, inside);
+    const receive = createReceiver(instanceId, secure, armoured);
     const terminal: MachineTerminal = {
       instanceId,
       async receive() {
@@ -73,7 +73,7 @@ export async function openTerminal(
       send: (kind, content) =>
         new Promise((resolve, reject) => {
           const done = (error?: Error | null) => {
-            if (error || channel.destroyed) reject(lostError(instanceId, inside, error));
+            if (error || channel.destroyed) reject(createConnectionLostError(instanceId, armoured, error));
             else resolve();
           };
           secure.write(encodeFrame(kind, content), done);
@@ -92,33 +92,33 @@ export async function openTerminal(
   }
 }
 
-function createReceiver(instanceId: string, secure: TLSSocket, inside: ArmouredStream): MachineTerminal['receive'] {
+function createReceiver(instanceId: string, secure: TLSSocket, armoured: ArmouredStream): MachineTerminal['receive'] {
   const frames = readFrames(secure);
   return async () => {
     const { value, done } = await frames.next().catch((error: unknown) => {
-      throw lostError(instanceId, inside, error);
+      throw createConnectionLostError(instanceId, armoured, error);
     });
-    if (done === true) throw lostError(instanceId, inside);
+    if (done === true) throw createConnectionLostError(instanceId, armoured);
     return value;
   };
 }
 
-function lostError(instanceId: string, inside: ArmouredStream, error?: unknown): OperateError {
-  const reason = inside.lastWords() || (error ? errorMessage(error) : 'it ended the session');
+function createConnectionLostError(instanceId: string, armoured: ArmouredStream, error?: unknown): OperateError {
+  const reason = armoured.lastWords() || (error ? errorMessage(error) : 'it ended the session');
   const what = `the connection to ${instanceId} is lost: ${reason}. It is unknown whether the command ended`;
   return new OperateError('SessionLost', what, 'See `everswarm status`.');
 }
 
 function explainOpenError(instanceId: string, error: unknown): unknown {
   if (isInvalidDocument(error)) {
-    const found = "the cluster doesn't know this command yet, because it is older than this program";
-    return new OperateError('CommandRefused', found, 'Run `npx cdk deploy`.');
+    const problem = "the cluster doesn't know this command yet, because it is older than this program";
+    return new OperateError('CommandRefused', problem, 'Run `npx cdk deploy`.');
   }
   if (errorCode(error) === 'AccessDeniedException') {
     const remedy = askForPolicy('deploy');
     return new OperateError('CommandRefused', `permission denied: ${errorMessage(error)}`, remedy, error);
   }
   if (isAwsError(error) && errorCode(error) !== 'TargetNotConnected') return error;
-  const found = `can't connect to ${instanceId}: ${errorMessage(error)}`;
-  return new OperateError('SessionLost', found, 'See `everswarm status`, and `everswarm doctor`.');
+  const problem = `can't connect to ${instanceId}: ${errorMessage(error)}`;
+  return new OperateError('SessionLost', problem, 'See `everswarm status`, and `everswarm doctor`.');
 }

@@ -32,14 +32,17 @@ export async function withPipedInput(
   if (input.state === 'silent') warn('the command gets no input, because the image has no /bin/sh');
   const code = await start(withoutInput);
   if (!input.hasContent()) return code;
-  const found = `the command ended with exit code ${code}, but did not get your input: the image has no /bin/sh`;
-  throw new OperateError('EngineRefused', found, 'Send the input with `everswarm exec`.');
+  const problem = `the command ended with exit code ${code}, but did not get your input: the image has no /bin/sh`;
+  throw new OperateError('EngineRefused', problem, 'Send the input with `everswarm exec`.');
 }
 
 /** An input whose first bytes are read ahead. */
 class PeekedInput implements AsyncIterable<Buffer> {
   #state: 'silent' | 'empty' | 'content' = 'silent';
-  /** Resolves when the input is no longer silent. */
+  /**
+   * Resolves as soon as the first bytes or the end of the input have arrived, so that it is known whether the input is
+   * empty.
+   */
   readonly known: Promise<void>;
   readonly #chunks: AsyncIterator<Buffer>;
   readonly #first: Promise<IteratorResult<Buffer>>;
@@ -52,7 +55,8 @@ class PeekedInput implements AsyncIterable<Buffer> {
         this.#state = done === true ? 'empty' : 'content';
       },
       (error: unknown) => {
-        // `nohup` leaves an input that is open only for writing. The reader reports each other error.
+        // An input that can't be read at all (EBADF) counts as empty, because `nohup` leaves the input open only for
+        // writing. After any other error, it counts as content, so that whoever reads it reports that error.
         const isClosed = error instanceof Error && 'code' in error && error.code === 'EBADF';
         this.#state = isClosed ? 'empty' : 'content';
       },

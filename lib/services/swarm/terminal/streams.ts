@@ -38,7 +38,10 @@ const REFUSED = z.object({
   lacksShell: z.boolean().default(false),
 });
 
-/** A one-off task can't get piped input, so its command has not begun. */
+/**
+ * The error for a one-off task that should get piped input, but whose image has no shell to pass it on. The command has
+ * not begun.
+ */
 export class NoShellError extends OperateError {
   constructor(reason: string) {
     const remedy = 'Send the input with `everswarm exec`. To run the command without input, add `< /dev/null`.';

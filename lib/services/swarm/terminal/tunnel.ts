@@ -28,7 +28,10 @@ export class Tunnel {
   #count = 0;
   #hasEnded = false;
 
-  /** Starts to relay frames. @param terminal a terminal whose machine has accepted the request `forward` */
+  /**
+   * Starts to pass on what the machine sends for the tunnel's connections.
+   * @param terminal a session whose machine has accepted the request `forward`
+   */
   constructor(terminal: MachineTerminal) {
     this.#terminal = terminal;
     this.ended = this.#listen();
@@ -66,7 +69,8 @@ export class Tunnel {
     try {
       for await (const chunk of credit.pace(socket.iterator({ destroyOnReturn: false }))) this.#send('I', id, chunk);
     } catch {
-      // If the socket fails, its listener for `close` tells the machine.
+      // An error of the local socket needs no handling here, because the socket then closes, and its `close` listener
+      // tells the machine.
       return;
     }
     this.#send('E', id);
@@ -104,9 +108,9 @@ export class Tunnel {
 
   #handleFrame({ kind, content }: Frame): void {
     const id = content.length < ID_BYTES ? 0 : content.readUInt32BE();
-    const passing = this.#open.get(id);
-    if (passing === undefined) return;
-    const { socket, credit, refused } = passing;
+    const connection = this.#open.get(id);
+    if (connection === undefined) return;
+    const { socket, credit, refused } = connection;
     const data = content.subarray(ID_BYTES);
     if (kind === 'O') socket.write(data, () => this.#send('C', id, String(data.length)));
     if (kind === 'C') credit.give(Number(data.toString()));
