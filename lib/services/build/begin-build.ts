@@ -40,8 +40,8 @@ export class BegunBuild {
   readonly #tools: DeployTools;
   readonly #stop = new AbortController();
   readonly #requiredImages = Promise.withResolvers<readonly BuildNeed[]>();
-  readonly #guessed: Promise<readonly BuildJob[] | undefined>;
-  readonly #early: Promise<Images | undefined>;
+  readonly #guessedJobs: Promise<readonly BuildJob[] | undefined>;
+  readonly #earlyBuild: Promise<Images | undefined>;
   #answers: Promise<DockerAnswers> | undefined;
   #isBuilding = false;
   #interruption: OperateError | undefined;
@@ -54,15 +54,15 @@ export class BegunBuild {
     this.mode = chooseBuildMode(options);
     this.repository = tools.connect().then(({ findRepository }) => findRepository?.());
     const isIdle = this.mode === 'none' || options.isDryRun;
-    const certain = isIdle ? [] : [...builds.values()].filter((one) => isAlwaysBuilt(one, this.mode));
+    const alwaysBuilt = isIdle ? [] : [...builds.values()].filter((one) => isAlwaysBuilt(one, this.mode));
     // An error while guessing which images to build is ignored: the normal build runs into the same error later, and
     // reports it.
-    this.#guessed = this.#guess(certain.length === builds.size ? builds : new Map()).catch(() => undefined);
-    this.#early = this.#guessed.then((jobs) => {
-      if (jobs === undefined && certain.length > 0) void Promise.allSettled([this.#askDocker()]);
+    this.#guessedJobs = this.#guessJobs(alwaysBuilt.length === builds.size ? builds : new Map()).catch(() => undefined);
+    this.#earlyBuild = this.#guessedJobs.then((jobs) => {
+      if (jobs === undefined && alwaysBuilt.length > 0) void Promise.allSettled([this.#askDocker()]);
       return jobs && this.#run(jobs, this.#requiredImages.promise, this.#stop.signal);
     });
-    this.#early.catch((error: unknown) => {
+    this.#earlyBuild.catch((error: unknown) => {
       const isCtrlC = error instanceof OperateError && error.code === 'Interrupted' && !this.#stop.signal.aborted;
       if (isCtrlC) this.#interruption = error;
     });
@@ -77,12 +77,12 @@ export class BegunBuild {
    */
   async finish(jobs: readonly BuildJob[]): Promise<Images> {
     const needs = jobs.flatMap((job) => job.needs);
-    const guessed = await this.#guessed;
+    const guessed = await this.#guessedJobs;
     if (guessed !== undefined && fingerprintJobs(guessed) === fingerprintJobs(jobs))
       this.#requiredImages.resolve(needs);
     else await this.stop();
     if (this.#interruption !== undefined) throw this.#interruption;
-    const early = this.#stop.signal.aborted ? undefined : await this.#early;
+    const early = this.#stop.signal.aborted ? undefined : await this.#earlyBuild;
     if (early !== undefined) return early;
     if (guessed !== undefined)
       this.#tools.person.tell('Building again, because the machines or the files need other images.');
@@ -95,7 +95,7 @@ export class BegunBuild {
     if (this.#isBuilding) this.#tools.person.tell('Stopping the build.');
     this.#stop.abort();
     this.#requiredImages.resolve([]);
-    await Promise.allSettled([this.#early]);
+    await Promise.allSettled([this.#earlyBuild]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -112,7 +112,7 @@ export class BegunBuild {
     requiredImages: Promise<readonly BuildNeed[]>,
     signal?: AbortSignal,
   ): Promise<Images> {
-    const [repository, guessed] = await Promise.all([this.repository, this.#guessed]);
+    const [repository, guessed] = await Promise.all([this.repository, this.#guessedJobs]);
     signal?.throwIfAborted();
     this.#isBuilding = true;
     try {
@@ -133,30 +133,39 @@ export class BegunBuild {
    * Guesses what to build from the images that this computer built last time. Without those images there is no guess,
    * because the build then needs the running image as its cache, and only the Swarm knows that image.
    */
-  async #guess(builds: ServiceBuilds): Promise<readonly BuildJob[] | undefined> {
+  async #guessJobs(builds: ServiceBuilds): Promise<readonly BuildJob[] | undefined> {
     const { docker, inspect, connect } = this.#tools;
     const { stack, problems } = this.files.bundle;
-    const all = [...builds];
+    const serviceBuilds = [...builds];
     const repository = await this.repository;
-    if (repository === undefined || all.length === 0 || problems.all.length > 0) return undefined;
-    // Don't build early if the build may leak a secret, or may need stored secrets, because only the Swarm knows
-    // whether the leak is refused and which values the build must get.
+    if (repository === undefined || serviceBuilds.length === 0 || problems.all.length > 0) return undefined;
+    // The early build is skipped if the image may get a secret by accident, or if its variables may have to come from
+    // Secrets Manager. Only the Swarm knows whether such a secret is refused, and whether the stack uses Secrets
+    // Manager.
     if (
       hasNewLeaks(this.files.bundle) ||
       buildsWithLocalValues(this.files.bundle) ||
       buildLacksValues(this.files.bundle.results)
     )
       return undefined;
-    const names = all.map(([service]) => `${repository.uri}:${stack}_${service}`);
+    const names = serviceBuilds.map(([service]) => `${repository.uri}:${stack}_${service}`);
     const [local, { committed }, missing] = await Promise.all([
       docker.ask(['image', 'inspect', '--format', '{{.Os}}/{{.Architecture}}', '--', ...names]),
       connect().then(({ operator }) => loadSpecAndRecords(operator)),
-      Promise.all(all.map(async ([, build]) => [...build.problems, ...(await missingSources(build, inspect))])),
+      Promise.all(
+        serviceBuilds.map(async ([, build]) => [...build.problems, ...(await missingSources(build, inspect))]),
+      ),
     ]);
     const platforms = [...new Set(local?.code === 0 ? local.output.trim().split(/\s+/) : [])];
     const isMixed = platforms.length !== 1 || listEligiblePlatforms({}, [], committed.spec).length > 1;
     if (isMixed || !platforms.every((one) => EC2_PLATFORMS.includes(one))) return undefined;
-    const needs = all.map(([service, build]) => ({ service, build, platforms, why: undefined, running: undefined }));
+    const needs = serviceBuilds.map(([service, build]) => ({
+      service,
+      build,
+      platforms,
+      why: undefined,
+      running: undefined,
+    }));
     return missing.flat().length + platformProblems(needs).length > 0 ? undefined : planBuildJobs(needs, builds);
   }
 }

@@ -10,11 +10,14 @@ import { unsupportedCaches } from './buildx-arguments.ts';
 import { type BuildJob, servicesOfBuildJob } from './jobs.ts';
 import { type BuildContext, checkBuilder, runJobs } from './run-jobs.ts';
 
-interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'> {
+interface BuildAllOptions extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'> {
   /** The cluster's ECR repository. It is `undefined` if an earlier version of Everswarm deployed the cluster. */
   readonly repository: ImageRepository | undefined;
   answers(): Promise<DockerAnswers>;
-  /** Whether the local Docker has just listed the previous images of these services, which shows that it works. */
+  /**
+   * Whether the local Docker has just listed images that it built earlier for these services. That shows that Docker
+   * works, so a simple build can start without checking the builder first.
+   */
   readonly hasBuilt: boolean;
 }
 
@@ -26,7 +29,7 @@ interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'
 export async function buildAll(
   tools: DeployTools,
   jobs: readonly BuildJob[],
-  { repository, answers, hasBuilt, ...order }: Order,
+  { repository, answers, hasBuilt, ...context }: BuildAllOptions,
 ): Promise<ReadonlyMap<string, string>> {
   const { person, docker, clock, variables } = tools;
   const names = [...new Set(jobs.flatMap(servicesOfBuildJob))].join(', ');
@@ -42,7 +45,7 @@ export async function buildAll(
   // `cache_to`) asks only after it has failed.
   const isPlain = jobs.every(({ build, platforms }) => platforms.length < 2 && build.recipe.cacheTo.length === 0);
   const builder = hasBuilt && isPlain ? ANY_BUILDER : await askBuilder();
-  order.signal?.throwIfAborted();
+  context.signal?.throwIfAborted();
   checkBuilder(jobs, builder);
   // The builds are announced before the deployment's plan and not in it, because the plan needs the digests of the
   // built images.
@@ -66,7 +69,7 @@ export async function buildAll(
       person.tell({ kind: 'build', services, text, isDone: true });
     };
   };
-  return await runJobs(jobs, { ...order, docker, builder, askBuilder, repository, environment: variables, began });
+  return await runJobs(jobs, { ...context, docker, builder, askBuilder, repository, environment: variables, began });
 }
 
 function describeJob(job: BuildJob) {

@@ -61,24 +61,24 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
   const input = await readDeployInput(deployment, bundle, options);
   const survey = await surveyStack(session, bundle, { input, builds, mode, uri: repository?.uri });
   const { needs } = survey;
-  if (mode === 'none') return withImages(bundle, runningImages(bundle, needs));
-  const notes = [...bundle.notes, ...pulledNotes(builds, needs)];
+  if (mode === 'none') return withImages(bundle, findRunningImages(bundle, needs));
+  const notes = [...bundle.notes, ...describePulledImages(builds, needs)];
   if (needs.length === 0) return { ...bundle, notes };
   const jobs = planBuildJobs(needs, builds);
   const warnings = [...bundle.warnings, ...(await check([...needs, ...jobs].map((one) => one.build)))];
-  report(bundle, platformProblems(needs));
+  reportProblems(bundle, platformProblems(needs));
   const built = new Set(needs.map(({ service }) => service));
   for (const { name, current } of plannedServices(bundle, survey.answer)) {
-    if (built.has(name)) report(bundle, findValuesLostByBuild(name, bundle.results, current));
+    if (built.has(name)) reportProblems(bundle, findValuesLostByBuild(name, bundle.results, current));
   }
   assertNoProblems(bundle.problems);
   if (options.isDryRun) {
-    const standIn = `${repository?.uri ?? bundle.stack}:${NOT_BUILT}`;
-    const known = new Map(needs.map(({ service, running }) => [service, running ?? standIn]));
+    const placeholderImage = `${repository?.uri ?? bundle.stack}:${NOT_BUILT}`;
+    const knownImages = new Map(needs.map(({ service, running }) => [service, running ?? placeholderImage]));
     const names = [...built].join(', ');
-    const unknown = `a dry run builds nothing; these get a new image if their sources have changed: ${names}`;
-    const remarks = [...(bundle.remarks ?? []), remark('dryRunBuildsNothing', unknown)];
-    return { ...withImages(bundle, known), notes: [...notes, unknown], remarks, warnings };
+    const dryRunNote = `a dry run builds nothing; these get a new image if their sources have changed: ${names}`;
+    const remarks = [...(bundle.remarks ?? []), remark('dryRunBuildsNothing', dryRunNote)];
+    return { ...withImages(bundle, knownImages), notes: [...notes, dryRunNote], remarks, warnings };
   }
   looks.expect(listRunningContainers(survey.answer.facts.tasks).map(({ machine }) => machine));
   const images = await begun.finish(jobs);
@@ -86,20 +86,20 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
   // because containers keep writing files during it.
   looks.ahead(questionsAfter(bundle, survey, images));
   const results = { ...bundle.results, built };
-  return { ...withImages(bundle, images), results, notes, warnings, ...withSources(bundle, jobs) };
+  return { ...withImages(bundle, images), results, notes, warnings, ...addBuildSourceLines(bundle, jobs) };
 }
 
 /**
  * Returns a note for each service that has a `build` but pulls its `image` instead. Otherwise a user who edited the
  * sources would only see "no change".
  */
-function pulledNotes(builds: ServiceBuilds, needs: readonly BuildNeed[]): readonly string[] {
+function describePulledImages(builds: ServiceBuilds, needs: readonly BuildNeed[]): readonly string[] {
   return [...builds]
     .filter(([name, { owner }]) => name === owner && !needs.some(({ service }) => service === name))
     .map(([name, { image }]) => `${name} gets the image ${image}, not your sources; to build them, add --build`);
 }
 
-function report({ problems }: Bundle, found: readonly ComposeProblem[]): void {
+function reportProblems({ problems }: Bundle, found: readonly ComposeProblem[]): void {
   for (const one of found) problems.add(one.place, one.path, one.value, one.found, one.remedy);
 }
 
@@ -112,8 +112,8 @@ function createBuildChecker(bundle: Bundle, { inspect }: DeployTools) {
       checked.add(build.owner);
       // For a service without `image`, the mistakes in `build` were already reported when the Compose files were
       // translated.
-      if (build.image !== undefined) report(bundle, build.problems);
-      report(bundle, await missingSources(build, inspect));
+      if (build.image !== undefined) reportProblems(bundle, build.problems);
+      reportProblems(bundle, await missingSources(build, inspect));
     }
     return reportLeaks(bundle, ({ isOfBuild, service }) => isOfBuild === true && checked.has(service));
   };
@@ -123,9 +123,9 @@ function createBuildChecker(bundle: Bundle, { inspect }: DeployTools) {
  * Returns the built images that the services run now, for `--no-build`.
  * @throws SpecError for a service that has no image without a build
  */
-function runningImages(bundle: Bundle, needs: readonly BuildNeed[]): ReadonlyMap<string, string> {
-  const lacking = needs.filter(({ running, build }) => running === undefined && build.image === undefined);
-  for (const { service, build } of lacking) {
+function findRunningImages(bundle: Bundle, needs: readonly BuildNeed[]): ReadonlyMap<string, string> {
+  const needsWithoutImage = needs.filter(({ running, build }) => running === undefined && build.image === undefined);
+  for (const { service, build } of needsWithoutImage) {
     const remedy = 'a deployment without --no-build, or `image`';
     bundle.problems.add(build.place, ['services', service], undefined, 'has no image that was built for it', remedy);
   }
@@ -133,7 +133,7 @@ function runningImages(bundle: Bundle, needs: readonly BuildNeed[]): ReadonlyMap
   return new Map(needs.flatMap(({ service, running }) => (running === undefined ? [] : [[service, running]])));
 }
 
-function withSources(bundle: Bundle, jobs: readonly BuildJob[]): Pick<Bundle, 'lines' | 'remarks'> {
+function addBuildSourceLines(bundle: Bundle, jobs: readonly BuildJob[]): Pick<Bundle, 'lines' | 'remarks'> {
   const lines = new Map(bundle.lines);
   const remarks = [...(bundle.remarks ?? [])];
   for (const job of jobs) {

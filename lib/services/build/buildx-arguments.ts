@@ -6,7 +6,7 @@ import type { BuilderAbilities } from './builder.ts';
 export interface BuildOrder {
   readonly build: ServiceBuild;
   readonly platforms: readonly string[];
-  /** The names under which the image is pushed. */
+  /** The full image names, with repository and tag, under which the built image is pushed to ECR. */
   readonly names: readonly string[];
   /**
    * The images of other services that this build uses through `additional_contexts`, each with the name of that
@@ -19,8 +19,11 @@ export interface BuildOrder {
   readonly former: string | undefined;
 }
 
-/** Variables that would change how Docker itself works. */
-const DOCKERS_OWN =
+/**
+ * Matches the environment variables that would change how Docker itself works. A build argument with such a name is
+ * therefore passed on the command line, and not through the environment.
+ */
+const AFFECTS_DOCKER =
   /^(DOCKER_|BUILDX_|BUILDKIT_|LD_|DYLD_|SSL_CERT_|XDG_|OTEL_|EVERSWARM_)|^(DEBUG|GODEBUG|HOME|PATH|TMPDIR)$|_PROXY$/i;
 
 const isInline = (cache: string): boolean => /(^|,)type=inline(,|$)/.test(cache);
@@ -39,13 +42,13 @@ export function createBuildxCall(order: BuildOrder, builder: BuilderAbilities, e
   const { context, dockerfile, inline, args, secrets, contexts, cacheTo, options } = build.recipe;
   const variables = new Map<string, string>();
   // Windows ignores the case of a variable's name.
-  const taken = new Set(Object.keys(environment).map((name) => name.toUpperCase()));
-  const argumentOf = ([name, value]: readonly [string, string]): string => {
+  const usedNames = new Set(Object.keys(environment).map((name) => name.toUpperCase()));
+  const passBuildArgument = ([name, value]: readonly [string, string]): string => {
     if (environment[name] === value) return name;
-    if (value === '' || !/^\w+$/.test(name) || DOCKERS_OWN.test(name) || taken.has(name.toUpperCase())) {
+    if (value === '' || !/^\w+$/.test(name) || AFFECTS_DOCKER.test(name) || usedNames.has(name.toUpperCase())) {
       return `${name}=${value}`;
     }
-    taken.add(name.toUpperCase());
+    usedNames.add(name.toUpperCase());
     variables.set(name, value);
     return name;
   };
@@ -61,7 +64,7 @@ export function createBuildxCall(order: BuildOrder, builder: BuilderAbilities, e
     ...names.map((name) => `--tag=${name}`),
     '--push',
     ...(file === undefined ? [] : [`--file=${file}`]),
-    ...args.map((one) => `--build-arg=${argumentOf(one)}`),
+    ...args.map((one) => `--build-arg=${passBuildArgument(one)}`),
     ...secretWords.map((secret) => `--secret=${secret}`),
     ...contexts.map(([name, place]) => `--build-context=${name}=${place}`),
     ...bases.map(([name, image]) => `--build-context=${name}=docker-image://${image}`),

@@ -20,7 +20,7 @@ export interface BuildJob {
 /** Plans the runs of buildx. Equal builds share one job, and each job comes after the jobs of its base images. */
 export function planBuildJobs(needs: readonly BuildNeed[], builds: ServiceBuilds): readonly BuildJob[] {
   const jobs = new Map<string, BuildJob>();
-  const jobOf = (build: ServiceBuild, platforms: readonly string[]): BuildJob => {
+  const findOrAddJob = (build: ServiceBuild, platforms: readonly string[]): BuildJob => {
     const key = JSON.stringify([build.recipe, platforms]);
     const known = jobs.get(key);
     if (known !== undefined) return known;
@@ -28,13 +28,13 @@ export function planBuildJobs(needs: readonly BuildNeed[], builds: ServiceBuilds
     // loop forever.
     const bases = (build.problems.length > 0 ? [] : build.recipe.bases).flatMap(([name, service]) => {
       const base = builds.get(service);
-      return base === undefined ? [] : [[name, jobOf(base, platforms)] as const];
+      return base === undefined ? [] : [[name, findOrAddJob(base, platforms)] as const];
     });
     const job = { build, platforms, needs: [], bases };
     jobs.set(key, job);
     return job;
   };
-  for (const need of needs) jobOf(need.build, platformsFor(need)).needs.push(need);
+  for (const need of needs) findOrAddJob(need.build, choosePlatforms(need)).needs.push(need);
   return [...jobs.values()];
 }
 
@@ -46,7 +46,7 @@ export function servicesOfBuildJob({ needs, build }: BuildJob): readonly string[
 /**
  * Returns the platforms to build for. `build.platforms` can only narrow them, because only the cluster gets the image.
  */
-function platformsFor({ build, platforms }: BuildNeed): readonly string[] {
+function choosePlatforms({ build, platforms }: BuildNeed): readonly string[] {
   const listed = build.recipe.platforms.map((one) =>
     one
       .replace(/^(linux\/)?/, 'linux/')
@@ -58,7 +58,7 @@ function platformsFor({ build, platforms }: BuildNeed): readonly string[] {
 
 export function platformProblems(needs: readonly BuildNeed[]): readonly ComposeProblem[] {
   return needs
-    .filter((need) => need.platforms.length > 0 && platformsFor(need).length === 0)
+    .filter((need) => need.platforms.length > 0 && choosePlatforms(need).length === 0)
     .map(({ service, build, platforms }) => ({
       place: build.place,
       path: ['services', build.owner, 'build', 'platforms'],

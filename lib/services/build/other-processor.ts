@@ -6,7 +6,7 @@ import type { ClusterAccess } from '../model/tools.ts';
 import { readState, type StoredService } from '../swarm/manager.ts';
 import { withSession } from '../swarm/session.ts';
 
-const NAMES = { arm64: ['arm64', 'aarch64'], x86_64: ['amd64', 'x86_64'] };
+const DOCKER_ARCHITECTURES = { arm64: ['arm64', 'aarch64'], x86_64: ['amd64', 'x86_64'] };
 
 /**
  * Refuses an instance type if services run images that `deploy` did not build for that type's processor (ARM or x86).
@@ -16,10 +16,10 @@ export async function refuseOtherProcessor(access: ClusterAccess, instanceType: 
   const uri = (await access.findRepository?.())?.uri;
   if (uri === undefined) return;
   const { services } = await withSession(access.operator, (session) => readState(session));
-  const stranded = findServicesBuiltForOtherProcessor(instanceType, services, uri);
-  if (stranded.length === 0) return;
+  const incompatibleServices = findServicesBuiltForOtherProcessor(instanceType, services, uri);
+  if (incompatibleServices.length === 0) return;
   const architecture = architectureOf(instanceType);
-  const images = `the images of these services were not built for that processor: ${shortList(stranded)}`;
+  const images = `the images of these services were not built for that processor: ${shortList(incompatibleServices)}`;
   throw new OperateError(
     'OtherProcessor',
     `${instanceType} has another processor (${architecture}), and ${images}`,
@@ -36,7 +36,7 @@ export function findServicesBuiltForOtherProcessor(
   services: readonly Pick<StoredService, 'Spec'>[],
   uri: string,
 ): readonly string[] {
-  const names = NAMES[architectureOf(instanceType)];
+  const names = DOCKER_ARCHITECTURES[architectureOf(instanceType)];
   return services.flatMap(({ Spec: spec }) => {
     const isBuilt = [':', '@'].some((mark) => imageOf(spec).startsWith(uri + mark));
     const fits = spec.TaskTemplate?.Placement?.Platforms?.some(({ Architecture }) =>

@@ -54,7 +54,7 @@ export function checkBuilder(jobs: readonly BuildJob[], { isClassic }: BuilderAb
  */
 export async function runJobs(jobs: readonly BuildJob[], context: BuildContext): Promise<ReadonlyMap<string, string>> {
   const { stack, docker, builder, repository, environment, signal } = context;
-  const nameOf = (service: string): string => `${repository.uri}:${stack}_${service}`;
+  const imageNameOf = (service: string): string => `${repository.uri}:${stack}_${service}`;
   const login = await repository.signIn();
   const digests = new Map<BuildJob, string>();
   const images = new Map<string, string>();
@@ -66,7 +66,7 @@ export async function runJobs(jobs: readonly BuildJob[], context: BuildContext):
       build,
       platforms,
       bases,
-      names: servicesOfBuildJob(job).map(nameOf),
+      names: servicesOfBuildJob(job).map(imageNameOf),
       former: await findCacheImage(job, context),
     };
     const outcome = await docker.build(createBuildxCall(order, builder, environment), login, signal);
@@ -79,14 +79,14 @@ export async function runJobs(jobs: readonly BuildJob[], context: BuildContext):
       );
     }
     if (outcome.kind !== 'done') throw createBuildError(job, await context.askBuilder());
-    const digest = digestIn(outcome.metadata, job);
+    const digest = parseDigest(outcome.metadata, job);
     digests.set(job, digest);
     const needs = requiredImages.filter(({ service }) => job.needs.some((need) => need.service === service));
     const contents = new Map<string, Promise<string | undefined>>();
     for (const { service, running } of needs) {
       const old = running?.split('@')[1];
       const isSame = old !== undefined && (await haveSameContent([old, digest], repository, contents));
-      images.set(service, `${nameOf(service)}@${isSame ? old : digest}`);
+      images.set(service, `${imageNameOf(service)}@${isSame ? old : digest}`);
     }
     ended({ isUnchanged: needs.length > 0 && needs.every(({ service, running }) => images.get(service) === running) });
   }
@@ -118,7 +118,7 @@ async function haveSameContent(
   return old !== undefined && old === fresh;
 }
 
-function digestIn(metadata: string, job: BuildJob): string {
+function parseDigest(metadata: string, job: BuildJob): string {
   const parsed = METADATA.safeParse(metadata === '' ? undefined : JSON.parse(metadata));
   if (parsed.success) return parsed.data['containerimage.digest'];
   const found = `buildx reported no digest for ${servicesOfBuildJob(job).join(', ')}`;
@@ -130,18 +130,18 @@ function digestIn(metadata: string, job: BuildJob): string {
  * because a Dockerfile without `RUN` builds without one.
  */
 function createBuildError(job: BuildJob, builder: BuilderAbilities): OperateError {
-  const foreign = job.platforms.filter((platform) => !builder.platforms.includes(platform));
+  const unsupportedPlatforms = job.platforms.filter((platform) => !builder.platforms.includes(platform));
   const failed = `the build of ${servicesOfBuildJob(job).join(', ')} failed`;
-  if (foreign.length === 0 || builder.platforms.length === 0) {
+  if (unsupportedPlatforms.length === 0 || builder.platforms.length === 0) {
     return new OperateError('BuildFailed', failed, `${NO_CHANGE} Docker's output above says why.`);
   }
-  const processors = foreign.map((platform) => platform.replace('linux/', '')).join(',');
+  const processors = unsupportedPlatforms.map((platform) => platform.replace('linux/', '')).join(',');
   const remedy =
     `${NO_CHANGE} If Docker's output above says "exec format error", install an emulator: ` +
     `\`docker run --privileged --rm tonistiigi/binfmt --install ${processors}\`.`;
   return new OperateError(
     'BuildFailed',
-    `${failed}, and your Docker can't run programs for ${describePlatforms(foreign)}`,
+    `${failed}, and your Docker can't run programs for ${describePlatforms(unsupportedPlatforms)}`,
     remedy,
   );
 }

@@ -74,14 +74,14 @@ export async function surveyStack(
   options: SurveyOptions,
 ): Promise<BuildSurvey> {
   const { input, builds, mode, uri } = options;
-  const certain = [...builds].filter(([, build]) => isAlwaysBuilt(build, mode)).map(([name]) => name);
-  const standIns = new Map(uri === undefined ? [] : certain.map((name) => [name, `${uri}:${NOT_BUILT}`]));
-  const answer = await planBeforeBuild(session, withImages(bundle, standIns), options);
+  const alwaysBuilt = [...builds].filter(([, build]) => isAlwaysBuilt(build, mode)).map(([name]) => name);
+  const placeholderImages = new Map(uri === undefined ? [] : alwaysBuilt.map((name) => [name, `${uri}:${NOT_BUILT}`]));
+  const answer = await planBeforeBuild(session, withImages(bundle, placeholderImages), options);
   const { nodes, unresolved } = answer.facts;
   const machines = nodes.flatMap(({ hostname, isReady }) => (isReady ? [hostname] : []));
   const isBuilt = (image: string): boolean => uri !== undefined && image.startsWith(`${uri}:`);
-  const missing = async (owner: string): Promise<string | undefined> => {
-    const { spec, running } = serviceIn(answer, bundle.stack, owner);
+  const whyBuildIsNeeded = async (owner: string): Promise<string | undefined> => {
+    const { spec, running } = findPlannedService(answer, bundle.stack, owner);
     const name = imageOf(spec);
     const onMachines = () => input.lookups.findImage(name, machines);
     return whyImageNeedsBuild({
@@ -96,17 +96,20 @@ export async function surveyStack(
     listEligiblePlatforms(spec, nodes, input.cluster.spec).filter((platform) => EC2_PLATFORMS.includes(platform));
   const needs: BuildNeed[] = [];
   for (const [service, build] of builds) {
-    const why = certain.includes(service) ? undefined : await missing(build.owner);
-    if (why === undefined && !certain.includes(service)) continue;
-    const { spec, running } = serviceIn(answer, bundle.stack, service);
-    const own = platformsFor(spec);
-    const platforms = own.length > 0 ? own : platformsFor({});
+    const why = alwaysBuilt.includes(service) ? undefined : await whyBuildIsNeeded(build.owner);
+    if (why === undefined && !alwaysBuilt.includes(service)) continue;
+    const { spec, running } = findPlannedService(answer, bundle.stack, service);
+    const eligiblePlatforms = platformsFor(spec);
+    const platforms = eligiblePlatforms.length > 0 ? eligiblePlatforms : platformsFor({});
     needs.push({ service, build, why, platforms, running: isBuilt(running) ? running : undefined });
   }
   // Checks that the machines can pull from ECR. That is skipped if a service already runs an image from there, which
   // proves that they can.
   if (uri !== undefined && mode !== 'none' && needs.length > 0 && needs.every(({ running }) => running === undefined)) {
-    checkRepositoryAccess(standIns.size > 0 ? answer : await askAboutRepository(session, bundle.stack, uri), uri);
+    checkRepositoryAccess(
+      placeholderImages.size > 0 ? answer : await askAboutRepository(session, bundle.stack, uri),
+      uri,
+    );
   }
   return { needs, answer };
 }
@@ -134,14 +137,20 @@ export function questionsAfter(
 async function planBeforeBuild(session: ManagerSession, bundle: Bundle, options: SurveyOptions): Promise<PlanAnswer> {
   const input = withIntent(options.input, { isBeforeBuild: true });
   const answer = await askForWrites(session, bundle, input);
-  const buildable = [...options.builds.keys()].map((name) => imageOf(serviceIn(answer, bundle.stack, name).spec));
+  const buildable = [...options.builds.keys()].map((name) =>
+    imageOf(findPlannedService(answer, bundle.stack, name).spec),
+  );
   const findImage: FindImage = async (image, machines) =>
     buildable.includes(image) ? undefined : input.lookups.findImage(image, machines);
   await planOrRefuse(bundle, answer, { ...input, lookups: { ...input.lookups, findImage } });
   return answer;
 }
 
-function serviceIn({ writes }: PlanAnswer, stack: string, name: string): { spec: ServiceSpec; running: string } {
+function findPlannedService(
+  { writes }: PlanAnswer,
+  stack: string,
+  name: string,
+): { spec: ServiceSpec; running: string } {
   const write = writes.find(({ path, body }) => path.startsWith('/services') && body?.Name === `${stack}_${name}`);
   return { spec: write?.body ?? {}, running: imageOf(write?.current?.Spec) };
 }

@@ -25,7 +25,10 @@ import {
   withoutPath,
 } from './values/tree.ts';
 
-/** Everything that `docker stack deploy` needs on the manager. */
+/**
+ * A project's Compose files after their translation for Swarm. It has everything that `docker stack deploy` needs on
+ * the manager, and the errors, warnings and notes for the user.
+ */
 export interface Bundle {
   readonly stack: string;
   /** All Compose files merged into one, with their variables replaced. */
@@ -76,8 +79,8 @@ export async function bundleProject(
     },
     warnings: [...translated.warnings, ...warnOfUnknownLabels(tree)],
     stack,
-    tree: forDocker(sent),
-    shown: withSendLines(forPeople(shown, translated.results.builds), translated.results.leaks),
+    tree: prepareForStackDeploy(sent),
+    shown: withSendLines(prepareForPrinting(shown, translated.results.builds), translated.results.leaks),
     cargo,
     ports,
     problems,
@@ -100,19 +103,19 @@ const ONLY_SHOWN: ReadonlySet<string> = new Set([
 ]);
 
 /** The translated files as `docker stack deploy` takes them. */
-function forDocker(tree: TreeFields): TreeFields {
+function prepareForStackDeploy(tree: TreeFields): TreeFields {
   return mapServices(tree, (service) => {
     const needs = service.fields.get('depends_on');
     const mounts = service.fields.get('volumes');
     const items = itemsOf(mounts).map((mount) => withoutPath(mount, ['tmpfs', 'mode']));
     return withFields(
       filterFields(service, (name) => !ONLY_SHOWN.has(name)),
-      { depends_on: namesOf(needs), volumes: mounts?.kind === 'list' ? { ...mounts, items } : mounts },
+      { depends_on: toNameList(needs), volumes: mounts?.kind === 'list' ? { ...mounts, items } : mounts },
     );
   });
 }
 
-function namesOf(needs: Tree | undefined): Tree | undefined {
+function toNameList(needs: Tree | undefined): Tree | undefined {
   if (needs?.kind !== 'fields') return needs;
   const names = [...needs.fields.keys()].map((name) => textTree(name, needs.place));
   return listTree(names, needs.place);
@@ -122,17 +125,21 @@ function namesOf(needs: Tree | undefined): Tree | undefined {
  * Rewrites each `build` for the output of `everswarm config`, so that the printed file builds the same image, also from
  * another folder.
  */
-function forPeople(tree: TreeFields, builds: ServiceBuilds | undefined): TreeFields {
+function prepareForPrinting(tree: TreeFields, builds: ServiceBuilds | undefined): TreeFields {
   return mapServices(tree, (service, name) => {
-    const found = builds?.get(name);
+    const serviceBuild = builds?.get(name);
     const build = service.fields.get('build');
-    if (found === undefined || build === undefined) return service;
+    if (serviceBuild === undefined || build === undefined) return service;
     const isShared = [...(builds ?? [])].some(([other, { owner }]) => owner === name && other !== name);
-    const isCertain = found.image === undefined;
+    const isAlwaysBuilt = serviceBuild.image === undefined;
     return withFields(service, {
-      build: fieldsTree([...fieldsOf(build), ['context', textTree(found.recipe.context, build.place)]], build.place),
-      // An image that is always built needs a name only if other services use it.
-      ...(isCertain && (isShared ? { pull_policy: textTree('build', build.place) } : { image: undefined })),
+      build: fieldsTree(
+        [...fieldsOf(build), ['context', textTree(serviceBuild.recipe.context, build.place)]],
+        build.place,
+      ),
+      // For a service that is always built, the printed file leaves out `image`. If other services use that image, it
+      // keeps the name, and `pull_policy: build` says that the image isn't pulled.
+      ...(isAlwaysBuilt && (isShared ? { pull_policy: textTree('build', build.place) } : { image: undefined })),
     });
   });
 }

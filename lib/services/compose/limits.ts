@@ -26,7 +26,11 @@ export interface TreeSize {
 /** Adds a size to a running total. @throws SpecError at the place where the total exceeds a limit */
 export type CountSize = (size: Partial<TreeSize>, place: FilePlace, path: TreePath) => void;
 
-/** Creates a counter that limits the size of a stack. @param found what the error says about the place */
+/**
+ * Creates a counter that adds up the values and characters of the Compose files while they are expanded, and throws
+ * when they exceed the maximum size of a stack.
+ * @param found what the error says about the field at which the limit is exceeded
+ */
 export function createSizeCounter(found: string): CountSize {
   const sums = { values: 0, characters: 0 };
   return (size, place, path) => {

@@ -7,7 +7,10 @@ import { type ComposeProblems, problemAt, throwProblems } from './problems.ts';
 import type { FilePlace, TreePath } from './values/tree.ts';
 import type { Variables } from './variables/use.ts';
 
-/** What the deployment reads on this computer, and what it found there. */
+/**
+ * The access to this computer's files while the Compose files are read and translated. It also collects the mistakes
+ * and notes that are found, and carries what is known about the running stack.
+ */
 export interface LocalFiles {
   /** The folder of the first Compose file. All relative paths start there, as with Docker. */
   readonly folder: string;
@@ -21,8 +24,9 @@ export interface LocalFiles {
    */
   readonly variableFiles?: Map<string, 'command' | 'files'>;
   /**
-   * The paths at which `read` and `inspect` return files from Secrets Manager, and in `disk` the real file system,
-   * which is all that Docker sees. @default none
+   * Set if the stack takes files of secrets from Secrets Manager. `paths` are the local paths at which `read` and
+   * `inspect` return those files instead. `disk` reads the real file system, which is all that a Docker build sees.
+   * @default none
    */
   readonly stored?: { readonly paths: readonly string[]; readonly disk: Pick<LocalFiles, 'read' | 'inspect'> };
   /** The filter (mask) that hides secrets in the command's output. It learns the secrets while the files are read. */
@@ -72,9 +76,9 @@ export interface RunningService {
 
 /** What is at a path of this computer. */
 export interface LocalEntry {
-  /** `other`: a socket, a device or a pipe. */
+  /** Whether the path is a file or a folder. `other` is a socket, a device or a pipe. */
   readonly kind: 'file' | 'folder' | 'other';
-  /** The permissions, such as 0o644. */
+  /** The Unix permissions of the file or folder, such as 0o644. */
   readonly mode: number;
   readonly bytes: number;
   /** The path without symbolic links. */
@@ -85,7 +89,10 @@ export interface LocalEntry {
   git?(project: string): Promise<GitFacts | undefined>;
 }
 
-/** Makes an `inspect` for a caller that can only read files. It takes everything that can be read for a plain file. */
+/**
+ * Creates a substitute for `LocalFiles.inspect` for a caller that only has a function to read files. It describes each
+ * readable path as a plain file, and knows no folders.
+ */
 export function inspectByReading(read: LocalFiles['read']): LocalFiles['inspect'] {
   return async (path) => {
     const content = await read(path);
@@ -104,17 +111,20 @@ export function decodeComposeText(content: Uint8Array, file: string): string {
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
-/** Reads a file that a Compose file names. @returns `undefined` after a problem */
+/**
+ * Reads a local file that a Compose file refers to, such as the `file` of a secret.
+ * @returns `undefined` if the file doesn't exist, which is then added to `problems`
+ */
 export async function readReferencedFile(
   { folder, read, problems }: LocalFiles,
   name: string,
   place: FilePlace,
   path: TreePath,
 ): Promise<Uint8Array | undefined> {
-  const found = resolve(folder, name);
-  const content = await read(found);
+  const absolutePath = resolve(folder, name);
+  const content = await read(absolutePath);
   if (content !== undefined) return content;
-  problems.add(place, path, name, `does not exist (${found})`, 'a path relative to the first Compose file');
+  problems.add(place, path, name, `does not exist (${absolutePath})`, 'a path relative to the first Compose file');
   return undefined;
 }
 

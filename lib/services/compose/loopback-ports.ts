@@ -18,10 +18,10 @@ import {
 
 const EVERY_ADDRESS = /^(|0\.0\.0\.0|\[?::\]?)$/;
 
-/** Who can connect to a published port. */
+/** The words with which messages say who can connect to a published port. */
 export const OPEN_TO = 'open to every machine and container of the cluster';
 
-interface Entry {
+interface PortEntry {
   readonly address: string;
   /** The entry of `ports` without its host IP address. */
   readonly rest: Tree;
@@ -38,25 +38,30 @@ export const loopbackPorts: Translation = {
     const notes: string[] = [];
     const loopback = new Map<string, readonly PublishedPort[]>();
     let wasRefused = false;
-    const translated = mapServices(tree, (given, name) => {
-      const service = withLabelledPort(given);
+    const translated = mapServices(tree, (original, name) => {
+      const service = withLabelledPort(original);
       const list = service.fields.get('ports');
       if (list?.kind !== 'list' || list.items.length === 0) return service;
       wasRefused ||= itemsOf(list).some((entry) => fieldsOf(entry).has('host_ip'));
       const entries = itemsOf(list).map(
-        (entry): Entry => ({ ...splitAddress(entry), ports: parsePortEntry(entry) ?? [] }),
+        (entry): PortEntry => ({ ...splitAddress(entry), ports: parsePortEntry(entry) ?? [] }),
       );
-      const serves = servesAddress(service, entries);
-      const isClosed = (entry: Entry): boolean => isLoopback(entry) && !serves(entry);
+      const serves = createLoadBalancerPortTest(service, entries);
+      const isClosed = (entry: PortEntry): boolean => isLoopback(entry) && !serves(entry);
       const closed = entries.filter(isClosed).flatMap(({ ports }) => ports);
       if (closed.length > 0) loopback.set(name, closed);
       const open = entries.filter((entry) => !isClosed(entry));
-      notes.push(...open.flatMap((entry) => openNote(name, entry)));
+      notes.push(...open.flatMap((entry) => describeOpenPort(name, entry)));
       return withFields(service, {
         ports: open.length === 0 ? undefined : listTree(withoutDuplicates(open), list.place),
       });
     });
-    return { tree: translated, notes: [...closedNote(stack, loopback), ...notes], wasRefused, results: { loopback } };
+    return {
+      tree: translated,
+      notes: [...describeClosedPorts(stack, loopback), ...notes],
+      wasRefused,
+      results: { loopback },
+    };
   },
 };
 
@@ -89,7 +94,7 @@ function withLabelledPort(service: TreeFields): TreeFields {
   return withFields(service, { ports: listTree(ports, label.place) });
 }
 
-function isLoopback({ address, ports }: Entry): boolean {
+function isLoopback({ address, ports }: PortEntry): boolean {
   return LOOPBACK.test(address) && ports.length > 0;
 }
 
@@ -97,24 +102,24 @@ function isLoopback({ address, ports }: Entry): boolean {
  * Returns a function that says whether the load balancer needs an entry of `ports` to serve the service's URL. A port
  * bound to 127.0.0.1 is chosen only if no other port fits.
  */
-function servesAddress(service: TreeFields, entries: readonly Entry[]): (entry: Entry) => boolean {
+function createLoadBalancerPortTest(service: TreeFields, entries: readonly PortEntry[]): (entry: PortEntry) => boolean {
   const labels = addressLabelsOf(service);
   if (!wantsAddress(service)) return () => false;
   const chosen = textOf(labels.get(ADDRESS_LABELS.port))?.trim() ?? '';
-  const fits = ({ ports }: Entry): boolean =>
+  const fits = ({ ports }: PortEntry): boolean =>
     ports.some(({ target, protocol }) => protocol === 'tcp' && (chosen === '' || String(target) === chosen));
   const hasOther = entries.some((entry) => !isLoopback(entry) && fits(entry));
   return (entry) => !hasOther && fits(entry);
 }
 
 /** Removes duplicate entries, because a file may name a port once for IPv4 and once for IPv6. */
-function withoutDuplicates(entries: readonly Entry[]): readonly Tree[] {
-  const keyOf = ({ ports }: Entry, index: number) =>
+function withoutDuplicates(entries: readonly PortEntry[]): readonly Tree[] {
+  const keyOf = ({ ports }: PortEntry, index: number) =>
     ports[0]?.published === undefined ? index : JSON.stringify([ports[0], ports.at(-1)]);
   return [...new Map(entries.map((entry, index) => [keyOf(entry, index), entry.rest])).values()];
 }
 
-function openNote(service: string, entry: Entry): readonly string[] {
+function describeOpenPort(service: string, entry: PortEntry): readonly string[] {
   const [port] = entry.ports;
   if (port === undefined || EVERY_ADDRESS.test(entry.address)) return [];
   // A port for 127.0.0.1 without a fixed number gets no note: no local program can rely on a port that Docker chooses,
@@ -124,7 +129,7 @@ function openNote(service: string, entry: Entry): readonly string[] {
   return [`${service}: port ${port.published ?? port.target} is meant for ${entry.address}, but is ${OPEN_TO}: ${why}`];
 }
 
-function closedNote(stack: string, loopback: ReadonlyMap<string, readonly PublishedPort[]>): readonly Note[] {
+function describeClosedPorts(stack: string, loopback: ReadonlyMap<string, readonly PublishedPort[]>): readonly Note[] {
   const all = [...loopback].flatMap(([service, ports]) => ports.map((port) => ({ ...port, service })));
   if (all.length === 0) return [];
   const names = shortList([...new Set(all.map(({ service, target }) => `${service}:${target}`))]);

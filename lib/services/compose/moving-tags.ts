@@ -3,7 +3,10 @@ import { parseMountEntry } from './mounts/binds.ts';
 import type { TranslationResults } from './results.ts';
 import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './values/tree.ts';
 
-/** Where databases keep files that another major version refuses, or converts for good. */
+/**
+ * Matches the data folders of databases. Another major version of the database refuses the files there, or converts
+ * them for good.
+ */
 const FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
 /** Matches the last part of a database image's name, for databases whose folder is just `/data` or `/config`. */
 const NAME = new RegExp(`^${anyDatabase('names')}$`);
@@ -41,8 +44,8 @@ export function movingImage(
   const signs = [
     NAME.test(program),
     [...lasting, ...volumes].some((path) => FOLDER.test(path)),
-    // The third sign of a database server is its command: clients and backup jobs have the same image or mount, but a
-    // command of their own.
+    // A database server also shows by starting the image's own command. Clients and backup jobs may have the same image
+    // or mount, but they have a command of their own.
     isNothing(fieldAt(service, 'entrypoint')) && SERVER.test(textsOf(fieldAt(service, 'command')).join(' ')),
   ];
   return lasting.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;

@@ -58,24 +58,28 @@ export async function packObjects(
   let sent = tree;
   let shown = tree;
   for (const section of ['secrets', 'configs'] as const) {
-    const all = tree.fields.get(section);
-    if (all?.kind !== 'fields') continue;
-    const { packed, named } = await packSection(section, all, { stack, files, cargo });
-    sent = withFields(sent, { [section]: { ...all, fields: packed } });
-    shown = withFields(shown, { [section]: { ...all, fields: named } });
+    const entries = tree.fields.get(section);
+    if (entries?.kind !== 'fields') continue;
+    const { packed, named } = await packSection(section, entries, { stack, files, cargo });
+    sent = withFields(sent, { [section]: { ...entries, fields: packed } });
+    shown = withFields(shown, { [section]: { ...entries, fields: named } });
   }
   return { sent, shown };
 }
 
-/** Packs the entries of `secrets` or `configs`. Returns them for the manager as `packed`, and for people as `named`. */
+/**
+ * Reads the content of each entry of `secrets` or `configs`, adds it to the files to upload, and gives the entry its
+ * versioned name. Returns the entries twice: `packed` for the manager, and `named` for the output of `everswarm
+ * config`.
+ */
 async function packSection(
   section: 'secrets' | 'configs',
-  all: TreeFields,
+  entries: TreeFields,
   { stack, files, cargo }: { readonly stack: string; readonly files: LocalFiles; readonly cargo: BundleFiles },
 ) {
-  const packed = new Map(all.fields);
-  const named = new Map(all.fields);
-  for (const [key, entry] of all.fields) {
+  const packed = new Map(entries.fields);
+  const named = new Map(entries.fields);
+  for (const [key, entry] of entries.fields) {
     if (entry.kind !== 'fields') continue;
     const content = await readContent(entry, [section, key], files);
     if (content === undefined) continue;
@@ -84,9 +88,9 @@ async function packSection(
     cargo.set(cargoName, content);
 
     const hasOwnName = entry.fields.has('name');
-    const withName = hasOwnName ? entry : versioned(entry, key, versionedName(stack, key, section, content));
+    const withName = hasOwnName ? entry : withVersionedName(entry, key, versionedName(stack, key, section, content));
     const forPeople = section === 'secrets' ? withFields(withName, { content: undefined }) : withName;
-    named.set(key, withPath(forPeople, files));
+    named.set(key, withAbsolutePath(forPeople, files));
     const onManager = { file: textTree(`./${cargoName}`, entry.place), environment: undefined, content: undefined };
     packed.set(key, withFields(withName, onManager));
   }
@@ -122,7 +126,7 @@ function checkContent(
 }
 
 /** Makes the entry's `file` absolute, because the printed Compose file may be read in another folder. */
-function withPath(entry: TreeFields, { folder }: LocalFiles): TreeFields {
+function withAbsolutePath(entry: TreeFields, { folder }: LocalFiles): TreeFields {
   const file = entry.fields.get('file');
   if (file?.kind !== 'text') return entry;
   return withFields(entry, { file: { ...file, text: resolve(folder, file.text) } });
@@ -203,7 +207,7 @@ export function versionedNamePrefix(stack: string, key: string): string {
   return `${`${stack}_${key}`.slice(0, MAX_NAME_LENGTH - VERSION_CHARACTERS - 1)}_`;
 }
 
-function versioned(entry: TreeFields, key: string, name: string): TreeFields {
+function withVersionedName(entry: TreeFields, key: string, name: string): TreeFields {
   const { place } = entry;
   const label = textTree(key, place);
   const labels = entry.fields.get('labels');

@@ -42,8 +42,8 @@ function readLongForm({ fields }: TreeFields): readonly PublishedPort[] | undefi
 
 function readShortForm(entry: Tree): readonly PublishedPort[] | undefined {
   const text = textOf(splitAddress(entry).rest)?.trim() ?? '';
-  const [whole, first, last, target, lastTarget, protocol = 'tcp'] = SHORT.exec(text) ?? [];
-  if (whole === undefined) return undefined;
+  const [match, first, last, target, lastTarget, protocol = 'tcp'] = SHORT.exec(text) ?? [];
+  if (match === undefined) return undefined;
   const inside = range(target, lastTarget);
   const outside = Number(first ?? 0) === 0 ? [] : range(first, last);
   if (inside === undefined || outside === undefined) return undefined;
@@ -53,7 +53,8 @@ function readShortForm(entry: Tree): readonly PublishedPort[] | undefined {
     protocol: protocol.toLowerCase(),
     mode: 'ingress',
   });
-  // Swarm publishes a single target under each port of a range.
+  // With a range of published ports and a single container port, as in `8000-8002:80`, Swarm publishes that container
+  // port under each port of the range.
   if (inside.length === 1 && outside.length > 1) return outside.map((outer) => port(inside[0], outer));
   if (outside.length > 0 && outside.length !== inside.length) return undefined;
   return inside.map((inner, index) => port(inner, outside[index]));
@@ -65,9 +66,9 @@ export function splitAddress(entry: Tree): { readonly address: string; readonly 
     return { address: textOf(entry.fields.get('host_ip')) ?? '', rest: withFields(entry, { host_ip: undefined }) };
   }
   const text = textOf(entry)?.trim() ?? '';
-  const [whole, address = ''] = ADDRESS.exec(text) ?? [];
-  if (whole === undefined) return { address, rest: entry };
-  return { address, rest: textTree(text.slice(whole.length).replace(/^:/, ''), entry.place) };
+  const [match, address = ''] = ADDRESS.exec(text) ?? [];
+  if (match === undefined) return { address, rest: entry };
+  return { address, rest: textTree(text.slice(match.length).replace(/^:/, ''), entry.place) };
 }
 
 /**

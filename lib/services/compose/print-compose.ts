@@ -7,23 +7,23 @@ import { isNothing, type Tree, type TreeFields, type TreeText } from './values/t
  * aliases, and all scalars that aren't numbers, true or false are marked as text.
  */
 export function printCompose(tree: TreeFields): string {
-  const document = new Document(nodeOf(tree), { schema: 'failsafe' });
+  const document = new Document(toYamlNode(tree), { schema: 'failsafe' });
   return document.toString({ lineWidth: 0 });
 }
 
-function nodeOf(tree: Tree): YAMLMap | YAMLSeq | Scalar {
-  if (tree.kind === 'text') return scalarOf(tree);
+function toYamlNode(tree: Tree): YAMLMap | YAMLSeq | Scalar {
+  if (tree.kind === 'text') return toYamlScalar(tree);
   if (tree.kind === 'list') {
     const list = new YAMLSeq();
-    list.items = tree.items.map(nodeOf);
+    list.items = tree.items.map(toYamlNode);
     return list;
   }
   const mapping = new YAMLMap();
-  mapping.items = [...tree.fields].map(([name, value]) => new Pair(textScalar(name), nodeOf(value)));
+  mapping.items = [...tree.fields].map(([name, value]) => new Pair(textScalar(name), toYamlNode(value)));
   return mapping;
 }
 
-function scalarOf(tree: TreeText): Scalar {
+function toYamlScalar(tree: TreeText): Scalar {
   if (!tree.plain || !isValue(tree.text)) return textScalar(tree.text.replaceAll('$', '$$$$'));
   const scalar = new Scalar(isNothing(tree) ? 'null' : tree.text);
   scalar.type = Scalar.PLAIN;

@@ -43,20 +43,23 @@ export function problemAt(
   return { path: formatPath(path), value, found, remedy, position: { line, column }, source: file };
 }
 
-/** @throws SpecError with all problems, in the order of the files */
+/**
+ * Stops the command if any mistake was found in the Compose files.
+ * @throws SpecError with all problems, in the order of the files
+ */
 export function assertNoProblems({ all }: Pick<ComposeProblems, 'all'>): void {
   if (all.length > 0) throwProblems(all);
 }
 
 export function throwProblems(all: readonly SpecProblem[]): never {
   const files = [...new Set(all.map(({ source }) => source ?? ''))];
-  const orderOf = ({ source, position }: SpecProblem) => [
+  const sortKeyOf = ({ source, position }: SpecProblem) => [
     files.indexOf(source ?? ''),
     position?.line ?? 0,
     position?.column ?? 0,
   ];
   const sorted = all
-    .map((problem) => ({ problem, order: orderOf(problem) }))
+    .map((problem) => ({ problem, order: sortKeyOf(problem) }))
     .sort(({ order: a }, { order: b }) => a.map((one, at) => one - (b[at] ?? 0)).find((one) => one !== 0) ?? 0);
   throw new SpecError(
     sorted.map(({ problem }) => problem),
@@ -64,7 +67,10 @@ export function throwProblems(all: readonly SpecProblem[]): never {
   );
 }
 
-/** A reason to refuse the files. */
+/**
+ * A mistake in the Compose files for which `deploy` refuses them: where it is, what is wrong, and what to write
+ * instead.
+ */
 export interface ComposeProblem {
   readonly place: FilePlace;
   readonly path: TreePath;

@@ -20,8 +20,8 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
   translate(tree, { results: { order = NO_ORDER, loopback, builds } }, built) {
     const needs = [...order.needs.values()].flat();
     const services = servicesOfTree(tree);
-    const hosts = new Set(services.flatMap(([, service]) => settingsOf(service).flatMap(hostsIn)));
-    const checks = Map.groupBy(services, ([, service]) => checkOf(service));
+    const hosts = new Set(services.flatMap(([, service]) => listVariablesAndCommand(service).flatMap(hostsIn)));
+    const checks = Map.groupBy(services, ([, service]) => healthcheckOf(service));
     const notes: string[] = [];
     const repeated: string[] = [];
     for (const [name, service] of services) {
@@ -29,10 +29,11 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
       if (isRestartDecided(name, service, order)) continue;
       const hasLoopback = (loopback?.get(name) ?? []).length > 0;
       const isDatabase = knownDatabase(service, builds?.has(name) === true) !== undefined;
-      const tool = bareTool(service);
+      const tool = findToolWithoutArguments(service);
       if (tool === undefined && whyServer(service, awaited, { hasLoopback, isDatabase })) continue;
-      // Only a healthcheck of its own suggests a server, because a migration often shares its application's check.
-      const hasOwnCheck = hasHealthcheck(service) && checks.get(checkOf(service))?.length === 1;
+      // A healthcheck only suggests a server if no other service has the same one, because a migration often shares the
+      // healthcheck of its application.
+      const hasOwnCheck = hasHealthcheck(service) && checks.get(healthcheckOf(service))?.length === 1;
       const note = describeNeedlessRestarts(name, service, built.get(name));
       if (note !== undefined) notes.push(note);
       else if (!(hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name)))) repeated.push(name);
@@ -62,21 +63,24 @@ function describeNeedlessRestarts(
     const remedy = 'if it should end, add to deploy: restart_policy: { condition: on-failure }';
     return `Swarm starts ${name} again also after exit code 0, in spite of restart: on-failure; ${remedy}`;
   }
-  const tool = bareTool(service);
+  const tool = findToolWithoutArguments(service);
   if (tool === undefined && !isBareShell(service, built)) return undefined;
   const remedy = 'to leave it out, give it `profiles`';
   return `${name} only starts ${tool ?? 'a shell'}, which ends at once, and Swarm repeats that; ${remedy}`;
 }
 
-/** Returns the plan's lines about repeated services as one note, for commands that show no plan. */
+/**
+ * Returns one note that names the services which Swarm will start again whenever they end. It is for commands that show
+ * no plan, because a plan says that below each service.
+ */
 export function repeatNotes({ repeated = [] }: StartOrder = NO_ORDER): readonly string[] {
   return repeated.length === 0 ? [] : [`${repeated.join(', ')}: ${REPEATS}`];
 }
 
-const checkOf = (service: TreeFields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');
+const healthcheckOf = (service: TreeFields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');
 
 /** Lists a service's variables as `NAME=value`, and its command. */
-function settingsOf({ fields }: TreeFields): readonly string[] {
+function listVariablesAndCommand({ fields }: TreeFields): readonly string[] {
   const variables = [...labelsIn(fields.get('environment'))].map(([name, value]) => `${name}=${textOf(value) ?? ''}`);
   return [...variables, textsOf(fields.get('command')).join(' ')];
 }
@@ -95,7 +99,7 @@ function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): b
  * Returns the name of a tool such as npm that a service starts without arguments, so that it only prints its help. The
  * ports of such a service are meant for `docker compose run`.
  */
-function bareTool({ fields }: TreeFields): string | undefined {
+function findToolWithoutArguments({ fields }: TreeFields): string | undefined {
   if (fields.has('command')) return undefined;
   const entrypoint = textsOf(fields.get('entrypoint')).join(' ');
   return /^(?:php )?(?:\S*\/)?(npm|npx|yarn|pnpm|composer|artisan)(?: --\S+)*$/.exec(entrypoint)?.[1];

@@ -11,8 +11,9 @@ import type { FilePlace, TreePath } from './values/tree.ts';
 import type { VariableUse } from './variables/use.ts';
 
 /**
- * What is known about a project besides its translated files. The fields are no alternatives: each step adds its own,
- * so a field is missing before its step has run, and often also if the step has found nothing.
+ * What the steps that translate the Compose files have found out about a project, besides the translated files
+ * themselves. Each step adds its own fields, so a field is missing before its step has run, and often also if the step
+ * has found nothing.
  */
 export interface TranslationResults
   extends BuildResults,
@@ -57,7 +58,7 @@ interface ServiceResults {
  * mounts a path of this computer.
  */
 interface StorageResults {
-  /** The data in volumes without a name, by the name of its service. */
+  /** The container paths at which each service has data in anonymous volumes, by the service's name. */
   readonly unnamed?: ReadonlyMap<string, UnnamedData>;
   /** What the Compose files and Dockerfiles show about where each service keeps data, by the service's name. */
   readonly storage?: ReadonlyMap<string, StorageEvidence>;
@@ -76,8 +77,8 @@ interface StorageResults {
 
 interface SecretResults {
   /**
-   * What the Compose files say about the syntax of their `env_file`s: that of Compose or of `docker stack deploy`.
-   * `environments` always sets it.
+   * What the Compose files say about whether their `env_file`s are parsed as by Compose or as by `docker stack deploy`.
+   * The translation `environments` always sets this field.
    */
   readonly reading?: ReadingWish;
   /** Which variables the services and their builds get. */
@@ -93,7 +94,10 @@ interface SecretResults {
   readonly secrets?: SecretSource;
 }
 
-/** `bundleProject` copies these fields from the project that `readProject` has read. */
+/**
+ * The facts that were found while the Compose files were read, before their translation. `bundleProject` copies them
+ * from the result of `readProject`.
+ */
 interface ProjectResults {
   /** The services that no chosen profile has. */
   readonly inactive?: readonly string[];
@@ -108,11 +112,14 @@ export type ServiceBuilds = ReadonlyMap<string, ServiceBuild>;
 
 /** In which order a deployment starts the services, and which of them end. */
 export interface StartOrder {
-  /** What each service waits for. The needs have no cycle, and name only services of the files. */
+  /**
+   * The services that each service waits for (its `depends_on`), by the service's name. Cycles and services that the
+   * Compose files don't have were removed.
+   */
   readonly needs: ServiceNeeds;
   /**
-   * The services that should run once, by name. A service's `deploy.restart_policy` or its running policy can override
-   * that.
+   * The services that should run once and end, such as migrations, by name. A `deploy.restart_policy` in the Compose
+   * files, or the restart policy of the running service, can override that.
    */
   readonly once: ReadonlyMap<string, RunOnceWish>;
   /**
@@ -122,7 +129,11 @@ export interface StartOrder {
   readonly servers: ReadonlySet<string>;
   /** The services that must become healthy, although the files give them no healthcheck. */
   readonly unchecked: ReadonlySet<string>;
-  /** The services that Swarm restarts although Compose would not, and that don't look like servers. @default none */
+  /**
+   * The services that Swarm starts again whenever they end, although Compose would not, and that don't look like
+   * servers. The user is told about them, because they may be meant to run once.
+   * @default none
+   */
   readonly repeated?: readonly string[];
 }
 
@@ -164,20 +175,21 @@ export type SpecAddition = { readonly service: string; readonly field: string } 
   | { readonly kind: 'no entrypoint' }
   | { readonly kind: 'host network' }
   | { readonly kind: 'no network' }
-  // Docker's command line can't express the following kinds, so they are not in the translated files.
+  // The kinds `mode` (of a tmpfs) and `setting` can't be written in a file for `docker stack deploy`, so unlike the
+  // kinds above they don't appear in the translated Compose files.
   | { readonly kind: 'mode'; readonly target: string; readonly mode: number }
   | {
       readonly kind: 'setting';
       readonly path: Extract<PathIn<ContainerSpec>, readonly ['Groups' | 'DNSConfig' | 'Privileges', ...string[]]>;
       readonly value: string | boolean | readonly string[];
-      /** The first major version of Docker that knows the setting. */
+      /** The first major version of the Docker Engine that supports this setting of a service. */
       readonly since: number;
     }
 );
 
-/** What a service has in volumes without a name. */
+/** The data that a service keeps in anonymous volumes, which Swarm doesn't hand from one task to the next. */
 export interface UnnamedData {
-  /** The paths with data, without those that may be lost. */
+  /** The container paths that have data, except those whose loss the user has allowed. */
   readonly paths: readonly UnnamedPath[];
   /**
    * The container paths whose data the user allows to be lost with an `x-everswarm …: skip` line, including any disks
@@ -198,13 +210,16 @@ export interface StorageEvidence {
 
 /** A file of this computer that is not in Git, and that a build may put where a volume is. */
 export interface LocalDataFile {
-  /** The target of the volume. */
+  /** The container path of the volume that would start with this file. */
   readonly target: string;
   /** The file's path below the build's context. */
   readonly file: string;
   /** The line for `.dockerignore` that keeps the file out of the image. */
   readonly line: string;
-  /** False if the Dockerfile doesn't say where the file ends up. Then only the image can tell. */
+  /**
+   * Whether the Dockerfile says that the file ends up at the volume's path. If it doesn't, only a look into the built
+   * image can tell.
+   */
   readonly isCertain: boolean;
 }
 
@@ -228,13 +243,16 @@ export interface ProjectFiles {
   /** The hash of the local file that is mounted at this path of a service's container, if Git tracks that file. */
   digestAt(service: string, path: string): Promise<string | undefined>;
   /**
-   * Returns the given files that a folder no longer has. Ignored files never count, because a fresh clone lacks them
-   * too.
+   * Returns those of `files` that no longer exist in a mounted local folder, such as `./data`. Files that Git ignores
+   * are never returned, because a fresh clone lacks them too.
    */
   departed(folder: string, files: readonly string[]): Promise<readonly string[]>;
 }
 
-/** What this computer has of a service that may be a proxy. */
+/**
+ * The image and the local configuration files of a service, from which Everswarm recognises a reverse proxy such as
+ * Traefik, Caddy or nginx.
+ */
 export interface ProxyFiles {
   /** The service's image, or the base image of its Dockerfile. */
   readonly image: string;
@@ -263,8 +281,8 @@ export interface ServiceUse extends VariableUse {
   readonly path: TreePath;
   readonly place: FilePlace;
   /**
-   * For a variable without a value: the text before and after it, up to the next such variable, without quotes and
-   * spaces. That text may be a secret. It is `undefined` if the variable has a value.
+   * Set only if the variable has no value: the text that stands before and after it in the field, up to the next
+   * variable without a value, and without quotes and spaces. That text may be a secret.
    */
   readonly around?: readonly [before: string, after: string];
 }

@@ -20,7 +20,7 @@ export function normalizeServiceFields(service: TreeFields): TreeFields {
   const envFile = service.fields.get('env_file');
   const long = (item: Tree): Tree => (item.kind === 'text' ? fieldsTree([['path', item]], item.place) : item);
   return withFields(service, {
-    // Older versions of YAML read 22:22 as a number.
+    // Marks each short entry of `ports` as text, because older versions of YAML would read `22:22` as a number.
     ports: ports?.kind === 'list' ? { ...ports, items: ports.items.map(asText) } : ports,
     env_file: envFile && {
       ...listTree(oneOrMany(envFile).map(long), envFile.place),
@@ -52,12 +52,14 @@ function asText(value: Tree): Tree {
 export const surprises: Translation = {
   translate: (tree) => ({
     notes: servicesOfTree(tree).flatMap(([name, { fields }]) =>
-      ['environment', 'labels'].flatMap((field) => surprisesIn(fields.get(field), `services.${name}.${field}`)),
+      ['environment', 'labels'].flatMap((field) =>
+        describeSurprisingValues(fields.get(field), `services.${name}.${field}`),
+      ),
     ),
   }),
 };
 
-function surprisesIn(values: Tree | undefined, path: string): readonly string[] {
+function describeSurprisingValues(values: Tree | undefined, path: string): readonly string[] {
   return [...fieldsOf(values)].flatMap(([name, value]) => {
     if (value.kind !== 'text' || !value.plain) return [];
     const read = readAsNumber(value.text);

@@ -6,15 +6,21 @@ import type { SpecAddition, TranslationResults } from './results.ts';
 import type { TreeFields } from './values/tree.ts';
 import type { Variables } from './variables/use.ts';
 
-/** What a translation knows beside the files. */
+/**
+ * What a step that translates the Compose files knows besides the files themselves: the stack, its variables, and the
+ * results of earlier steps.
+ */
 export interface TranslationContext {
   readonly stack: string;
   /** The project's folder. All relative paths start there, also those of included and extended files. */
   readonly folder: string;
   readonly variables: Variables;
-  /** What the earlier translations found. */
+  /** What the earlier steps of the translation have found out, such as the builds and the start order. */
   readonly results: TranslationResults;
-  /** Whether the reader or an earlier translation has found something that earlier versions of Everswarm refused. */
+  /**
+   * Whether the Compose files are known so far to have something that earlier versions of Everswarm refused. If so, no
+   * running stack depends on how those versions read the files.
+   */
   readonly wasRefused?: boolean;
 }
 
@@ -46,7 +52,10 @@ export interface TranslatedTree {
   readonly results?: TranslationResults;
 }
 
-/** Turns a part of Compose into what a Swarm can run. */
+/**
+ * One step in turning Compose files into what `docker stack deploy` accepts. Each step handles one feature of Compose,
+ * such as `build` or bind mounts, and `TRANSLATIONS` lists them in order.
+ */
 export interface Translation<Facts = unknown> {
   /** Reads what the translation needs from this computer. It gets the same tree as `translate`. */
   gather?(tree: TreeFields, files: LocalFiles, results: TranslationResults, stack: string): Promise<Facts>;
@@ -64,10 +73,13 @@ export interface TranslatedFiles {
   readonly results: TranslationResults;
 }
 
-/** Passes the files through all translations. Their notes and problems go to `files`. */
+/**
+ * Runs each translation step on the Compose files, in order. The notes and mistakes that the steps find are added to
+ * `files.notes` and `files.problems`.
+ */
 export async function translateAll(
   translations: readonly Translation[],
-  given: { readonly tree: TreeFields; readonly stack: string; readonly wasRefused?: boolean },
+  input: { readonly tree: TreeFields; readonly stack: string; readonly wasRefused?: boolean },
   files: LocalFiles,
 ): Promise<TranslatedFiles> {
   const { folder, variables, notes, problems } = files;
@@ -76,23 +88,23 @@ export async function translateAll(
   const remarks: Remark[] = [];
   const leaks: Leak[] = [];
   const allowed: string[] = [];
-  let { tree, wasRefused = false } = given;
+  let { tree, wasRefused = false } = input;
   let results: TranslationResults = {};
   for (const translation of translations) {
-    const facts = await translation.gather?.(tree, files, results, given.stack);
-    const done = translation.translate(tree, { stack: given.stack, folder, variables, results, wasRefused }, facts);
-    tree = done.tree ?? tree;
-    results = { ...results, ...done.results };
-    wasRefused ||= done.wasRefused === true;
-    warnings.push(...(done.warnings ?? []));
-    leaks.push(...(done.leaks ?? []));
-    allowed.push(...(done.allows ?? []));
-    notes.push(...(done.notes ?? []).map(noteText));
-    remarks.push(...findRemarks(done));
-    for (const { place, path, value, found, remedy } of done.problems ?? []) {
+    const facts = await translation.gather?.(tree, files, results, input.stack);
+    const outcome = translation.translate(tree, { stack: input.stack, folder, variables, results, wasRefused }, facts);
+    tree = outcome.tree ?? tree;
+    results = { ...results, ...outcome.results };
+    wasRefused ||= outcome.wasRefused === true;
+    warnings.push(...(outcome.warnings ?? []));
+    leaks.push(...(outcome.leaks ?? []));
+    allowed.push(...(outcome.allows ?? []));
+    notes.push(...(outcome.notes ?? []).map(noteText));
+    remarks.push(...findRemarks(outcome));
+    for (const { place, path, value, found, remedy } of outcome.problems ?? []) {
       problems.add(place, path, value, found, remedy);
     }
-    for (const { service, line } of done.lines ?? [])
+    for (const { service, line } of outcome.lines ?? [])
       lines.set(service, [...(lines.get(service) ?? []), noteText(line)]);
   }
   if (allowed.length > 0) results = { ...results, allowed };

@@ -53,8 +53,8 @@ export const TRANSLATIONS: readonly Translation[] = [
   memoryMounts,
   engineSettings,
   surprises,
-  // Reads `env_file`, whose syntax depends on whether earlier versions of Everswarm refused these Compose files. So no
-  // later translation may set `wasRefused`.
+  // This step reads each `env_file`. It chooses their syntax by whether earlier versions of Everswarm refused these
+  // Compose files (`wasRefused`), so all steps that set `wasRefused` must come before it.
   environments,
   unnamedVolumes,
   proxies,

@@ -23,12 +23,12 @@ import type { AwsCredentials } from '../model/tools.ts';
 import { textInSpec } from '../swarm/specs/text-in-spec.ts';
 
 /**
- * Listing this variable under `send` in `x-everswarm` allows services to get all parts of the AWS credentials: key ID,
- * secret key and session token.
+ * The variable that the user names in `x-everswarm AWS_SECRET_ACCESS_KEY: send`. That one line allows services to get
+ * all parts of the AWS credentials: key ID, secret key and session token.
  */
-const SECRET = 'AWS_SECRET_ACCESS_KEY';
+const SECRET_KEY_VARIABLE = 'AWS_SECRET_ACCESS_KEY';
 const PARTS = [
-  ['secretAccessKey', SECRET, 'secret key'],
+  ['secretAccessKey', SECRET_KEY_VARIABLE, 'secret key'],
   ['sessionToken', 'AWS_SESSION_TOKEN', 'session token'],
   ['accessKeyId', 'AWS_ACCESS_KEY_ID', 'key ID'],
 ] as const;
@@ -46,7 +46,7 @@ export function credentialsInUse(shell: Variables, signing: AwsCredentials | und
 }
 
 /** A value or file that a service or its build gets, and that is searched for the user's AWS credentials. */
-interface Sent {
+interface SentContent {
   readonly service: string;
   /** The field's path below the service. */
   readonly path: TreePath;
@@ -64,19 +64,22 @@ const MIN_SEARCH_LENGTH = 8;
 /** Matches the cache settings of a build. Docker itself uses their credentials, which get into no image. */
 const CACHES = /^build\/cache_(from|to)/;
 
-/** Returns one problem (leak) for each field of the Compose files that gets a part of these AWS credentials. */
+/**
+ * Finds each field of the Compose files through which a service or a build would get a part of these AWS credentials,
+ * such as the secret key.
+ */
 export async function credentialLeaks(
   bundle: Bundle,
-  all: readonly AwsCredentials[],
+  credentialSets: readonly AwsCredentials[],
   read: LocalFiles['read'],
 ): Promise<readonly JudgedLeak[]> {
-  if (all.length === 0) return [];
+  if (credentialSets.length === 0) return [];
   const { uses = [], allowed = [] } = bundle.results;
-  const variables = uses.flatMap(({ value, name, ...use }): Sent[] =>
+  const variables = uses.flatMap(({ value, name, ...use }): SentContent[] =>
     value === undefined || CACHES.test(use.path.join('/')) ? [] : [{ ...use, content: value, variable: name }],
   );
-  const contents = [...sentToTasks(bundle), ...(await sentToBuilds(bundle, read))];
-  const parts = all.flatMap((credentials) =>
+  const contents = [...listSentToTasks(bundle), ...(await listSentToBuilds(bundle, read))];
+  const parts = credentialSets.flatMap((credentials) =>
     PARTS.flatMap(([part, name, words]) => {
       const value = credentials[part];
       return value ? [{ credentials, name, words, value }] : [];
@@ -84,18 +87,18 @@ export async function credentialLeaks(
   );
   const leaks = new Map<string, JudgedLeak>();
   for (const { credentials, name, words, value } of parts) {
-    const state = allowed.includes(SECRET) || allowed.includes(name) ? 'allowed' : 'new';
-    for (const sent of findCarriers(value, variables, contents)) {
+    const state = allowed.includes(SECRET_KEY_VARIABLE) || allowed.includes(name) ? 'allowed' : 'new';
+    for (const sent of findFieldsWithValue(value, variables, contents)) {
       const path = ['services', sent.service, ...sent.path];
       const isOfBuild = sent.path[0] === 'build';
-      const isIn = (running: ServiceSpec) => hasAlready(running, sent, { bundle, credentials, value });
+      const isIn = (running: ServiceSpec) => alreadyGetsCredentials(running, sent, { bundle, credentials, value });
       leaks.set(JSON.stringify([path, name]), {
-        name: SECRET,
+        name: SECRET_KEY_VARIABLE,
         service: sent.service,
         place: sent.place,
         path,
         found: `gets the ${words} of the AWS credentials with which this command runs`,
-        remedy: remedyFor(sent, name),
+        remedy: adviseOwnKey(sent, name),
         state,
         ...(isOfBuild ? { isOfBuild } : { isIn }),
       });
@@ -108,10 +111,14 @@ export async function credentialLeaks(
  * Finds the variables and fields through which a secret value reaches a service. If a variable brings the value into a
  * field, only the variable is reported.
  */
-function findCarriers(value: string, variables: readonly Sent[], contents: readonly Sent[]): readonly Sent[] {
+function findFieldsWithValue(
+  value: string,
+  variables: readonly SentContent[],
+  contents: readonly SentContent[],
+): readonly SentContent[] {
   const direct = variables.filter(({ content }) => hasValue(`${content}`, value));
   if (value.length < MIN_SEARCH_LENGTH) return direct;
-  const isNew = (one: Sent) => !direct.some((it) => it.service === one.service && it.path[0] === one.path[0]);
+  const isNew = (one: SentContent) => !direct.some((it) => it.service === one.service && it.path[0] === one.path[0]);
   return [...direct, ...contents.filter((one) => one.content.includes(value) && isNew(one))];
 }
 
@@ -119,7 +126,7 @@ function hasValue(text: string, value: string): boolean {
   return value.length < MIN_SEARCH_LENGTH ? text.split(/[^\w./-]/).includes(value) : text.includes(value);
 }
 
-function remedyFor({ variable, path }: Sent, name: string): string {
+function adviseOwnKey({ variable, path }: SentContent, name: string): string {
   if (variable !== name) return "a key of the app's own there, with only the rights that the app needs";
   const here = path.includes('secrets') || path.includes('configs') ? 'that name' : `\${APP_${name}}`;
   const why = "the app's own key under another name, because the shell's variables override .env";
@@ -136,9 +143,9 @@ const TEMPORARY_ID = /\bASIA[A-Z0-9]{12}/;
  * Whether the running service already gets these credentials, and not a key of its own. Temporary credentials differ at
  * each run, so any temporary key counts as the same.
  */
-function hasAlready(
+function alreadyGetsCredentials(
   running: ServiceSpec,
-  { service, path }: Sent,
+  { service, path }: SentContent,
   { bundle, credentials, value }: { bundle: Bundle; credentials: AwsCredentials; value: string },
 ): boolean {
   const text = textInSpec(running, path) ?? '';
@@ -155,13 +162,13 @@ function hasAlready(
   return text.split(' ').some((one) => one === name || (isTemporary && one.startsWith(name.replace(/[^_]+$/, ''))));
 }
 
-function sentToTasks({ tree, cargo }: Bundle): readonly Sent[] {
+function listSentToTasks({ tree, cargo }: Bundle): readonly SentContent[] {
   return servicesOfTree(tree).flatMap(([service, fields]) => {
-    const texts = (value: Tree, path: TreePath): Sent[] =>
+    const texts = (value: Tree, path: TreePath): SentContent[] =>
       value.kind === 'fields'
         ? [...value.fields].flatMap(([name, inner]) => texts(inner, [...path, name]))
         : textsIn(value).map(({ text, place }) => ({ service, path, place, content: text }));
-    const objects = findReferencedObjects(fields, tree).flatMap(({ path, section, key, entry }): Sent[] => {
+    const objects = findReferencedObjects(fields, tree).flatMap(({ path, section, key, entry }): SentContent[] => {
       const bytes = cargo.get(`${section}-${key}`) ?? new Uint8Array();
       const all = [
         Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length),
@@ -173,8 +180,8 @@ function sentToTasks({ tree, cargo }: Bundle): readonly Sent[] {
   });
 }
 
-async function sentToBuilds({ results }: Bundle, read: LocalFiles['read']): Promise<readonly Sent[]> {
-  const sent: Sent[] = [];
+async function listSentToBuilds({ results }: Bundle, read: LocalFiles['read']): Promise<readonly SentContent[]> {
+  const sent: SentContent[] = [];
   for (const [service, { owner, place, recipe }] of results.builds ?? []) {
     if (service !== owner) continue;
     const add = (content: string | Buffer, ...path: TreePath) =>

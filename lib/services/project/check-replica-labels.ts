@@ -26,7 +26,10 @@ const REMOVE = `remove ${RANGE} and ${CPU}`;
 
 type Files = Pick<Bundle, 'tree' | 'results'>;
 
-/** Reports services that could not autoscale by CPU as their labels ask (docs/apps/replicas.md). */
+/**
+ * Checks the labels with which a service asks to autoscale by CPU, and reports what would prevent that, such as a
+ * missing CPU reservation or a volume with a disk (docs/apps/replicas.md).
+ */
 export function checkReplicaLabels(files: Files, { problems, notes }: Pick<LocalFiles, 'problems' | 'notes'>): void {
   for (const [name, service] of servicesOfTree(files.tree)) {
     const labels = labelsIn(fieldAt(service, ...LABELS));
@@ -36,19 +39,20 @@ export function checkReplicaLabels(files: Files, { problems, notes }: Pick<Local
         `${name}: the controller doesn't see labels of containers; move ${misplaced.join(' and ')} to deploy.labels`,
       );
     }
-    const reading = readScaling(service, labels);
+    const scaling = readScaling(service, labels);
     const label = labels.get(RANGE) ?? labels.get(CPU);
-    if (reading === undefined || label === undefined) continue;
+    if (scaling === undefined || label === undefined) continue;
     const all = [
-      ...(reading.problems ?? []).flatMap((problem) => inComposeWords(problem, service) ?? []),
+      ...(scaling.problems ?? []).flatMap((problem) => describeReplicaProblem(problem, service) ?? []),
       ...(endsByItself(name, service, files) ? [ONCE] : []),
-      ...lastingVolumes(service, files.tree),
+      ...findVolumesWithDisk(service, files.tree),
     ];
     for (const { path, value, found, remedy } of all) {
       const place = (valueAt(service, path) ?? label).place;
       problems.add(place, ['services', name, ...path], value, found, remedy);
     }
-    if (reading.wish !== undefined) notes.push(...notesOf(service, reading.wish).map((note) => `${name}: ${note}`));
+    if (scaling.wish !== undefined)
+      notes.push(...describeReplicaRange(service, scaling.wish).map((note) => `${name}: ${note}`));
   }
 }
 
@@ -73,7 +77,7 @@ function valueAt(service: TreeFields, path: ServiceProblem['path']): Tree | unde
   return path[1] === 'labels' ? labelsIn(fieldAt(service, ...LABELS)).get(`${path[2]}`) : fieldAt(service, ...path);
 }
 
-function inComposeWords({ about }: ReplicaProblem, service: TreeFields): ServiceProblem | undefined {
+function describeReplicaProblem({ about }: ReplicaProblem, service: TreeFields): ServiceProblem | undefined {
   const labels = labelsIn(fieldAt(service, ...LABELS));
   const at = (path: readonly string[], found: string, remedy: string): ServiceProblem => {
     const value = textOf(valueAt(service, path));
@@ -133,7 +137,7 @@ function endsByItself(name: string, service: TreeFields, { results }: Files): bo
  * Reports the volumes with a disk that an autoscaled service mounts. A volume with its own driver or options can be
  * shared, as NFS is.
  */
-function lastingVolumes(service: TreeFields, tree: TreeFields): readonly ServiceProblem[] {
+function findVolumesWithDisk(service: TreeFields, tree: TreeFields): readonly ServiceProblem[] {
   const mayLose = (labels: Tree | undefined) => textOf(labelsIn(labels).get(DISPOSABLE.key)) === DISPOSABLE.value;
   if (mayLose(fieldAt(service, ...LABELS))) return [];
   const entries = itemsOf(service.fields.get('volumes'));
@@ -156,7 +160,10 @@ function lastingVolumes(service: TreeFields, tree: TreeFields): readonly Service
   });
 }
 
-function notesOf(service: TreeFields, range: { readonly min: number; readonly max: number }): readonly string[] {
+function describeReplicaRange(
+  service: TreeFields,
+  range: { readonly min: number; readonly max: number },
+): readonly string[] {
   const { min, max } = range;
   const declared = Number(textOf(fieldAt(service, 'deploy', 'replicas')) ?? min);
   const port = itemsOf(service.fields.get('ports'))

@@ -30,7 +30,7 @@ function checkVolumes(tree: TreeFields, { problems, notes }: Reports): void {
   for (const [name, volume] of fieldsOf(tree.fields.get('volumes'))) {
     for (const [label, value] of labelsIn(fieldAt(volume, 'labels'))) {
       const text = textOf(value) ?? '';
-      const mistake = text === '' ? undefined : mistakeIn(label, text);
+      const mistake = text === '' ? undefined : checkLabelValue(label, text);
       if (mistake !== undefined) {
         problems.add(value.place, ['volumes', name, 'labels', label], text, mistake.found, mistake.remedy);
       }
@@ -43,18 +43,18 @@ function checkVolumes(tree: TreeFields, { problems, notes }: Reports): void {
 /** Returns a note if a volume's label looks like one of Everswarm's, but isn't. */
 function describeUnknownLabel(label: string): string | undefined {
   if (KNOWN.includes(label) || !/^everswarm[._-]/i.test(label)) return undefined;
-  const ending = endingOf(label);
+  const ending = withoutPrefix(label);
   const isKindOfData = [disposable, shared].some(({ value }) => value === ending);
-  const meant = suggest(ending, KNOWN.map(endingOf)) ?? (isKindOfData ? endingOf(disposable.key) : undefined);
+  const meant = suggest(ending, KNOWN.map(withoutPrefix)) ?? (isKindOfData ? withoutPrefix(disposable.key) : undefined);
   const hint = meant === undefined ? `a volume can have ${KNOWN.join(' and ')}` : `did you mean everswarm.${meant}?`;
   return `the label ${label} has no effect; ${hint}`;
 }
 
-function endingOf(label: string): string {
+function withoutPrefix(label: string): string {
   return label.slice('everswarm.'.length);
 }
 
-function mistakeIn(label: string, text: string): { readonly found: string; readonly remedy: string } | undefined {
+function checkLabelValue(label: string, text: string): { readonly found: string; readonly remedy: string } | undefined {
   if (label === size) {
     const read = readSize(text);
     return 'found' in read ? read : undefined;
@@ -68,14 +68,14 @@ function mistakeIn(label: string, text: string): { readonly found: string; reado
 
 function checkServices(tree: TreeFields, { problems, notes }: Reports): void {
   for (const [name, service] of fieldsOf(tree.fields.get('services'))) {
-    const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
-    for (const [label, { place }] of own) {
+    const deployLabels = labelsIn(fieldAt(service, 'deploy', 'labels'));
+    for (const [label, { place }] of deployLabels) {
       if (!label.startsWith(DISK_LABEL_PREFIX)) continue;
       const remedy = `the label ${size} on the volume to size its disk, or \`everswarm volumes move\` to move the disk`;
       problems.add(place, ['services', name, 'deploy', 'labels', label], undefined, 'is set by `deploy`', remedy);
     }
     const ofContainers = labelsIn(fieldAt(service, 'labels'));
-    const misplaced = KNOWN.filter((label) => ofContainers.has(label) || (label === size && own.has(label)));
+    const misplaced = KNOWN.filter((label) => ofContainers.has(label) || (label === size && deployLabels.has(label)));
     for (const label of misplaced) {
       notes.push(`services.${name}: the label ${label} has no effect here; set it below the top-level \`volumes\``);
     }

@@ -24,8 +24,9 @@ export function hasNewLeaks({ results }: Bundle): boolean {
 }
 
 /**
- * Sorts the secrets that would leak to services: a leak that the running stack has already becomes a warning, and a new
- * one an error. Leaks into images are reported only when the image is built, through `reportLeaks`.
+ * Decides about each secret that would reach a service by accident (a leak). If the running stack has that secret
+ * already, the user gets a warning, and otherwise an error. Secrets that would get into an image are only reported when
+ * the image is built, by `reportLeaks`.
  */
 export function judgeLeaks(bundle: Bundle, { services, kept }: RunningStack): Bundle {
   const all = bundle.results.leaks ?? [];
@@ -36,7 +37,7 @@ export function judgeLeaks(bundle: Bundle, { services, kept }: RunningStack): Bu
     return (!leak.isOfBuild || isBuiltFor(imageOf(spec), name)) && mayHaveBeenSent(leak, kept);
   });
   const leaks = all.map((leak): JudgedLeak => {
-    const isOld = running.some((one) => (leak.isFile ? markOf(one) === markOf(leak) : one === leak));
+    const isOld = running.some((one) => (leak.isFile ? hashLeakName(one) === hashLeakName(leak) : one === leak));
     return isLeakRefused(leak) && isOld ? { ...leak, state: 'running' } : leak;
   });
   const judged = { ...bundle, results: { ...bundle.results, leaks } };
@@ -55,7 +56,7 @@ export function reportLeaks(bundle: Bundle, counts: (leak: Leak) => boolean): re
   return leakWarnings(leaks.filter((leak) => !isLeakRefused(leak)));
 }
 
-const markOf = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? 'build' : 'task'} ${name}`);
+const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? 'build' : 'task'} ${name}`);
 
 /**
  * Lists hashes of the names of the possible secrets (leaks) that each service gets, to store with the release. The
@@ -63,8 +64,10 @@ const markOf = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? '
  */
 export function sentBy({ tree, results }: Bundle): ReleaseMetadata['sent'] {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
-  const marksOf = (name: string) => [...new Set(sent.filter(({ service }) => service === name).map(markOf))];
-  return Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, marksOf(name)]));
+  const listLeakHashes = (name: string) => [
+    ...new Set(sent.filter(({ service }) => service === name).map(hashLeakName)),
+  ];
+  return Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, listLeakHashes(name)]));
 }
 
 /**
@@ -74,15 +77,15 @@ export function sentBy({ tree, results }: Bundle): ReleaseMetadata['sent'] {
 function mayHaveBeenSent(leak: Leak, kept: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
   let undoneFrom = Number.POSITIVE_INFINITY;
-  for (const { number, about, verdict } of numberReleases(kept)) {
-    if (number >= undoneFrom || about?.isByHand) continue;
-    if (about?.from !== undefined) {
-      undoneFrom = about.from;
+  for (const { number, about: metadata, verdict } of numberReleases(kept)) {
+    if (number >= undoneFrom || metadata?.isByHand) continue;
+    if (metadata?.from !== undefined) {
+      undoneFrom = metadata.from;
       continue;
     }
-    if (about?.sent === undefined) return true;
-    const marks = Object.hasOwn(about.sent, leak.service) ? about.sent[leak.service] : undefined;
-    if (marks?.includes(markOf(leak))) return true;
+    if (metadata?.sent === undefined) return true;
+    const marks = Object.hasOwn(metadata.sent, leak.service) ? metadata.sent[leak.service] : undefined;
+    if (marks?.includes(hashLeakName(leak))) return true;
     // A release that has worked (`served`) replaced the service for certain, so older releases don't matter. After any
     // other release, the service may still be that of the release before.
     if (marks !== undefined && verdict === 'served') return false;

@@ -18,7 +18,10 @@ import { maskBundle } from './secrets/mask-files.ts';
 /** Matches the names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
 export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
 
-/** The lookups outside the Swarm on which the meaning of the Compose files can depend. */
+/**
+ * What the translation of the Compose files may need to look up in AWS: which volumes have a disk or a backup, and how
+ * a removed stack's `env_file`s were parsed.
+ */
 export interface ReadingLookups {
   readVolumes(): Promise<VolumeFacts>;
   /**
@@ -60,7 +63,8 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
       // Safety 21: a mounted folder for logs normally gets no disk. But if it had one before its service was removed,
       // it keeps that disk.
       const { forgoneVolumes = [] } = latest.results;
-      const keptVolumes = forgoneVolumes.length === 0 ? [] : withData(forgoneVolumes, await lookups.readVolumes());
+      const keptVolumes =
+        forgoneVolumes.length === 0 ? [] : selectVolumesWithData(forgoneVolumes, await lookups.readVolumes());
       if (keptVolumes.length > 0) latest = await bundleStack({ ...known, keptVolumes });
       if (!hasNewLeaks(latest)) return latest;
       const { kept } = await readStoredReleases(session, bundle.stack);
@@ -81,8 +85,11 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
   };
 }
 
-/** Returns the volumes that have a disk or a backup. @throws AWS's error if the backups are unknown */
-function withData(volumes: readonly string[], facts: VolumeFacts): readonly string[] {
+/**
+ * Returns those of the named volumes that already have an EBS disk or a backup.
+ * @throws AWS's error if the backups could not be listed
+ */
+function selectVolumesWithData(volumes: readonly string[], facts: VolumeFacts): readonly string[] {
   const known = volumesWithData(facts);
   return volumes.filter((volume) => known.has(volume) || findNewestSnapshot(facts, volume) !== undefined);
 }
@@ -92,7 +99,7 @@ function withData(volumes: readonly string[], facts: VolumeFacts): readonly stri
  * @throws SpecError for files that can't be read at all; OperateError `StackName`
  */
 export async function bundleStack({
-  notes: given = [],
+  notes: earlierNotes = [],
   credentials,
   withSource,
   ...options
@@ -104,15 +111,16 @@ export async function bundleStack({
     throw new OperateError('StackName', found, 'Name it with letters, digits, - and _: `everswarm deploy shop`.');
   }
   const bundle = await bundleProject(project);
-  const notes = [...given, ...bundle.notes];
+  const notes = [...earlierNotes, ...bundle.notes];
   checkVolumeLabels(bundle.tree, { problems: bundle.problems, notes });
   checkReplicaLabels(bundle, { problems: bundle.problems, notes });
-  // If the files have mistakes, the credentials are not fetched, so that the error needs no connection to AWS.
+  // Fetches the AWS credentials of this command, to check that no service gets them. That is skipped if the Compose
+  // files have mistakes, so that reporting those needs no connection to AWS.
   const signing = bundle.problems.all.length === 0 ? await credentials?.() : undefined;
-  const own = await credentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
-  const leaks = [...(bundle.results.leaks ?? []), ...own];
-  const checked = { ...bundle, notes, results: { ...bundle.results, ...(own.length > 0 && { leaks }) } };
-  const whole = (await withSource?.(checked)) ?? checked;
-  if (options.mask !== undefined) maskBundle(options.mask, whole);
-  return whole;
+  const awsLeaks = await credentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
+  const leaks = [...(bundle.results.leaks ?? []), ...awsLeaks];
+  const checked = { ...bundle, notes, results: { ...bundle.results, ...(awsLeaks.length > 0 && { leaks }) } };
+  const complete = (await withSource?.(checked)) ?? checked;
+  if (options.mask !== undefined) maskBundle(options.mask, complete);
+  return complete;
 }

@@ -39,7 +39,7 @@ export class FieldReader {
   /** Returns a field that must be text, or `undefined` if the field is missing or empty. */
   text(name: string): string | undefined {
     const tree = this.field(name);
-    if (tree === undefined || tree.kind === 'text') return this.#usable(tree, [name]) || undefined;
+    if (tree === undefined || tree.kind === 'text') return this.#textWithoutNul(tree, [name]) || undefined;
     this.refuse([name], 'is not text', 'one value');
     return undefined;
   }
@@ -56,7 +56,7 @@ export class FieldReader {
     const tree = this.field(name);
     const items = tree?.kind === 'text' ? [tree] : itemsOf(tree);
     if (tree?.kind !== 'fields' && items.every(({ kind }) => kind === 'text')) {
-      return items.flatMap((item, index) => this.#usable(item, [name, index]) || []);
+      return items.flatMap((item, index) => this.#textWithoutNul(item, [name, index]) || []);
     }
     this.refuse([name], 'is not a list of texts', 'a list such as `[a, b]`');
     return [];
@@ -69,19 +69,19 @@ export class FieldReader {
   pairs(name: string, unset: (key: string) => string | undefined): NameValuePairs {
     const tree = this.field(name);
     if (tree === undefined) return [];
-    const entries = tree.kind === 'fields' ? [...tree.fields] : this.#entriesOf(name, tree);
+    const entries = tree.kind === 'fields' ? [...tree.fields] : this.#parseListEntries(name, tree);
     const pairs = entries.flatMap(([key, value]) => {
       if (key === '' || /[=\0]/.test(key) || (value !== undefined && value.kind !== 'text')) {
         this.refuse([name, key], 'is not a name with a text', '`NAME: value`');
         return [];
       }
-      const text = isNothing(value) ? unset(key) : this.#usable(value, [name, key]);
+      const text = isNothing(value) ? unset(key) : this.#textWithoutNul(value, [name, key]);
       return text === undefined ? [] : [[key, text] as const];
     });
     return [...new Map(pairs)].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  #entriesOf(name: string, tree: Tree): readonly (readonly [string, Tree | undefined])[] {
+  #parseListEntries(name: string, tree: Tree): readonly (readonly [string, Tree | undefined])[] {
     return this.list(name).map((item) => {
       const [key = '', ...rest] = item.split('=');
       return [
@@ -92,7 +92,7 @@ export class FieldReader {
   }
 
   /** Returns a text unless it contains NUL, which no program can get in an argument or a variable. */
-  #usable(tree: Tree | undefined, path: TreePath): string | undefined {
+  #textWithoutNul(tree: Tree | undefined, path: TreePath): string | undefined {
     const text = textOf(tree);
     if (!text?.includes('\0')) return text;
     this.refuse(path, 'contains the character NUL', 'text without that character');

@@ -20,27 +20,32 @@ import { BUILD_FATES, readRecipe, sourceOfObjectEntry } from './read-recipe.ts';
 import type { ServiceBuild } from './recipe.ts';
 
 /** The placeholder for an image that is not built yet. No registry can have a name in `.invalid` (RFC 6761). */
-const STAND_IN = 'not-built-yet.invalid/image';
+const PLACEHOLDER_IMAGE = 'not-built-yet.invalid/image';
 
-/** Finds out how services get their images from sources. `deploy` decides what it builds. */
+/**
+ * Reads each service's `build` from the Compose files, and gives a service without `image` a placeholder image. Whether
+ * an image is really built is decided later, by `deploy`.
+ */
 export const readBuilds: Translation = {
   translate(tree, project) {
-    const own = new Map<string, ServiceBuild>();
+    const declaredBuilds = new Map<string, ServiceBuild>();
     for (const [name, service] of servicesOfTree(tree)) {
-      if (!isNothing(service.fields.get('build'))) own.set(name, readBuild(name, tree, project));
+      if (!isNothing(service.fields.get('build'))) declaredBuilds.set(name, readBuild(name, tree, project));
     }
-    if (own.size === 0) return {};
-    const builds = new Map([...own, ...findServicesSharingImage(tree, own)]);
+    if (declaredBuilds.size === 0) return {};
+    const builds = new Map([...declaredBuilds, ...findServicesSharingImage(tree, declaredBuilds)]);
     const named = mapServices(tree, (service, name) =>
-      own.has(name) && imageOf(service) === undefined
-        ? withFields(service, { image: textTree(`${STAND_IN}:${name}`, service.place) })
+      declaredBuilds.has(name) && imageOf(service) === undefined
+        ? withFields(service, { image: textTree(`${PLACEHOLDER_IMAGE}:${name}`, service.place) })
         : service,
     );
-    const certain = [...own.values()].filter(({ image }) => image === undefined);
+    const alwaysBuilt = [...declaredBuilds.values()].filter(({ image }) => image === undefined);
     return {
       tree: withoutBuildSecrets(named),
-      problems: certain.flatMap(({ problems }) => problems),
-      wasRefused: servicesOfTree(tree).some(([name, service]) => own.has(name) && imageOf(service) === undefined),
+      problems: alwaysBuilt.flatMap(({ problems }) => problems),
+      wasRefused: servicesOfTree(tree).some(
+        ([name, service]) => declaredBuilds.has(name) && imageOf(service) === undefined,
+      ),
       results: { builds },
     };
   },
@@ -58,9 +63,9 @@ function buildOf(service: Tree | undefined): TreeFields | undefined {
 
 function readBuild(owner: string, tree: TreeFields, project: TranslationContext): ServiceBuild {
   const service = fieldAt(tree, 'services', owner);
-  const readerOf = (name: string): FieldReader =>
+  const createReader = (name: string): FieldReader =>
     new FieldReader(name, buildOf(fieldAt(tree, 'services', name)) ?? fieldsTree([], tree.place), project);
-  const reader = readerOf(owner);
+  const reader = createReader(owner);
   const recipe = readRecipe(reader, tree);
   for (const [name, base] of recipe.bases) {
     const refuse = (found: string, remedy: string) => reader.refuse(['additional_contexts', name], found, remedy, base);
@@ -69,7 +74,7 @@ function readBuild(owner: string, tree: TreeFields, project: TranslationContext)
       continue;
     }
     const needed = new Set([base]);
-    for (const one of needed) for (const [, next] of readRecipe(readerOf(one), tree).bases) needed.add(next);
+    for (const one of needed) for (const [, next] of readRecipe(createReader(one), tree).bases) needed.add(next);
     if (needed.has(owner))
       refuse(`needs the image of ${owner} itself`, "builds that don't depend on each other in a cycle");
   }
@@ -85,13 +90,16 @@ function readBuild(owner: string, tree: TreeFields, project: TranslationContext)
 }
 
 /** The services that have no `build`, but the `image` of a service with one. */
-function findServicesSharingImage(tree: TreeFields, own: ServiceBuilds): readonly (readonly [string, ServiceBuild])[] {
+function findServicesSharingImage(
+  tree: TreeFields,
+  declaredBuilds: ServiceBuilds,
+): readonly (readonly [string, ServiceBuild])[] {
   const fullImageOf = (name: string): string | undefined =>
     imageOf(fieldAt(tree, 'services', name))?.replace(/:latest$/, '');
   return servicesOfTree(tree).flatMap(([name, service]) => {
     const image = fullImageOf(name);
-    const build = [...own.values()].find(({ owner }) => image !== undefined && fullImageOf(owner) === image);
-    if (own.has(name) || build === undefined) return [];
+    const build = [...declaredBuilds.values()].find(({ owner }) => image !== undefined && fullImageOf(owner) === image);
+    if (declaredBuilds.has(name) || build === undefined) return [];
     return [[name, { ...build, image: build.image && imageOf(service) }] as const];
   });
 }

@@ -6,14 +6,14 @@ import { fieldAt, fieldsOf, itemsOf, type Tree, type TreeFields, textOf } from '
 import type { FieldReader } from './field-reader.ts';
 import { type BuildRecipe, type BuildSecret, isRemote } from './recipe.ts';
 
-/** The fields below `build`, by name. */
+/** Says for each Compose field below `build`, by the field's name, whether it works or is left out. */
 export const BUILD_FATES: ReadonlyMap<string, FieldFate> = new Map(
   FATES.flatMap(({ paths, fate }) =>
     paths.flatMap((path) => /(?<=^services\.\*\.build\.)\w+$/.exec(path)?.map((name) => [name, fate] as const) ?? []),
   ),
 );
 
-const SERVICE = 'service:';
+const SERVICE_PREFIX = 'service:';
 
 /** Reads the fields below one `build`. @param tree the merged Compose files */
 export function readRecipe(reader: FieldReader, tree: TreeFields): BuildRecipe {
@@ -22,8 +22,8 @@ export function readRecipe(reader: FieldReader, tree: TreeFields): BuildRecipe {
     const near = suggest(name, [...BUILD_FATES.keys()]);
     reader.refuse([name], 'is not a field of `build`', near ? `\`${near}\`` : 'a field that Compose knows');
   }
-  const placeOf = (text: string): string => (isRemote(text) ? text : reader.local(text));
-  const context = placeOf(reader.text('context') ?? '.');
+  const resolveContext = (text: string): string => (isRemote(text) ? text : reader.local(text));
+  const context = resolveContext(reader.text('context') ?? '.');
   const dockerfile = reader.text('dockerfile');
   const inline = reader.text('dockerfile_inline');
   if (dockerfile !== undefined && inline !== undefined) {
@@ -33,15 +33,15 @@ export function readRecipe(reader: FieldReader, tree: TreeFields): BuildRecipe {
     reader.refuse(['additional_contexts', name], 'has no value', 'a folder, a URL, or `service:` and a name');
     return undefined;
   });
-  const isBase = ([, value]: readonly [string, string]): boolean => value.startsWith(SERVICE);
+  const isBase = ([, value]: readonly [string, string]): boolean => value.startsWith(SERVICE_PREFIX);
   return {
     context,
     dockerfile: dockerfile === undefined || isRemote(context) ? dockerfile : resolve(context, dockerfile),
     inline,
     args: reader.pairs('args', (name) => reader.variable(name)),
     secrets: readSecrets(reader, tree),
-    contexts: named.filter((one) => !isBase(one)).map(([name, value]) => [name, placeOf(value)]),
-    bases: named.filter(isBase).map(([name, value]) => [name, value.slice(SERVICE.length)]),
+    contexts: named.filter((one) => !isBase(one)).map(([name, value]) => [name, resolveContext(value)]),
+    bases: named.filter(isBase).map(([name, value]) => [name, value.slice(SERVICE_PREFIX.length)]),
     cacheTo: reader.list('cache_to'),
     platforms: reader.list('platforms'),
     options: readOptions(reader),
@@ -64,7 +64,8 @@ function readOptions(reader: FieldReader): readonly string[] {
     ...option('shm-size', readShmSize(reader)),
     ...option('ulimit', ...readUlimits(reader)),
     ...option('allow', ...new Set(allowed)),
-    // Provenance has the time of the build, so each build would get a new digest: github.com/moby/buildkit/issues/5894
+    // The provenance attestation is switched off by default. It contains the time of the build, so each build would get
+    // a new digest even if nothing has changed: github.com/moby/buildkit/issues/5894
     ...option('provenance', reader.text('provenance') ?? 'false'),
     ...option('sbom', reader.text('sbom')),
     ...(reader.flag('no_cache') ? ['--no-cache'] : []),
@@ -138,8 +139,10 @@ function readSecrets(reader: FieldReader, tree: TreeFields): readonly BuildSecre
     };
     const secret = fieldAt(tree, 'secrets', source);
     if (secret === undefined) return refuse('is not a secret of this file', 'a name below `secrets` at the top');
-    const [file, variable, given] = ['file', 'environment', 'content'].map((name) => textOf(fieldAt(secret, name)));
-    const content = variable === undefined ? given : reader.variable(variable);
+    const [file, variable, inlineContent] = ['file', 'environment', 'content'].map((name) =>
+      textOf(fieldAt(secret, name)),
+    );
+    const content = variable === undefined ? inlineContent : reader.variable(variable);
     if (`${id}${file}${content}`.includes('\0'))
       return refuse('contains the character NUL', 'a secret with `file`, which may contain any bytes');
     if (file !== undefined) return [{ id, file: reader.local(file) }];

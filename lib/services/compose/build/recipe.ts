@@ -8,7 +8,7 @@ export type BuildSecret = { readonly id: string } & ({ readonly file: string } |
 
 /** Everything that determines an image. It is plain JSON without file positions, so that equal builds can be found. */
 export interface BuildRecipe {
-  /** An absolute path or a URL. */
+  /** The build context, as an absolute path on this computer or as a URL. */
   readonly context: string;
   /**
    * The Dockerfile's path, which is absolute unless the context is a URL. It is `undefined` for Docker's default, and
@@ -20,9 +20,9 @@ export interface BuildRecipe {
   /** The build's arguments. Their values may be secrets. */
   readonly args: NameValuePairs;
   readonly secrets: readonly BuildSecret[];
-  /** Named contexts that are absolute paths or URLs. */
+  /** The entries of `additional_contexts` that are absolute paths or URLs. */
   readonly contexts: NameValuePairs;
-  /** Named contexts that are the images of other services, which are built first. */
+  /** The entries of `additional_contexts` that name another service, whose image is therefore built first. */
   readonly bases: NameValuePairs;
   readonly cacheTo: readonly string[];
   /** The entries of `build.platforms`. An empty list allows all platforms. */

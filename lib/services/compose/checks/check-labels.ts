@@ -20,9 +20,9 @@ export function checkLabels(tree: TreeFields, problems: ComposeProblems): void {
 
 function checkAddress([name, service]: Service, problems: ComposeProblems): void {
   const labels = { keys: ADDRESS_LABEL_NAMES, effect: "the load balancer doesn't see it" };
-  const own = addressLabelsOf(service);
+  const addressLabels = addressLabelsOf(service);
   if (reportMisplaced([name, service], labels, problems) || wantsAddress(service)) return;
-  for (const [label, { place }] of own) {
+  for (const [label, { place }] of addressLabels) {
     const isPrivate = label === PRIVATE_LABELS.key || label === PRIVATE_LABELS.allow;
     const found = `has no effect without the label ${isPrivate ? PRIVATE_LABELS.privateHost : ADDRESS_LABELS.host}`;
     problems.add(place, ['services', name, 'deploy', 'labels', label], undefined, found, 'both, or remove it');
@@ -31,33 +31,33 @@ function checkAddress([name, service]: Service, problems: ComposeProblems): void
 
 function checkRelease([name, service]: Service, problems: ComposeProblems): void {
   reportMisplaced([name, service], { keys: [RELEASE_LABEL], effect: '`deploy` would not run it' }, problems);
-  const own = labelsIn(fieldAt(service, 'deploy', 'labels')).get(RELEASE_LABEL);
-  if (own === undefined) return;
+  const label = labelsIn(fieldAt(service, 'deploy', 'labels')).get(RELEASE_LABEL);
+  if (label === undefined) return;
   const path = ['services', name, 'deploy', 'labels', RELEASE_LABEL];
-  const text = textOf(own) ?? '';
+  const text = textOf(label) ?? '';
   const split = commandWords(text);
-  if ('found' in split) problems.add(own.place, path, text || undefined, split.found, split.remedy);
+  if ('found' in split) problems.add(label.place, path, text || undefined, split.found, split.remedy);
 }
 
 function checkNotify([name, service]: Service, problems: ComposeProblems): void {
   const { key, on, off } = NOTIFY_LABEL;
   reportMisplaced([name, service], { keys: [key], effect: 'the controller would not see it' }, problems);
-  const own = labelsIn(fieldAt(service, 'deploy', 'labels')).get(key);
-  const text = own && textOf(own);
-  if (own === undefined || text === on || text === off) return;
+  const label = labelsIn(fieldAt(service, 'deploy', 'labels')).get(key);
+  const text = label && textOf(label);
+  if (label === undefined || text === on || text === off) return;
   const path = ['services', name, 'deploy', 'labels', key];
   const remedy = `"${off}" to get no messages about this service, or "${on}"`;
-  problems.add(own.place, path, text || undefined, `is neither "${on}" nor "${off}"`, remedy);
+  problems.add(label.place, path, text || undefined, `is neither "${on}" nor "${off}"`, remedy);
 }
 
 function checkRole([name, service]: Service, problems: ComposeProblems): void {
   reportMisplaced([name, service], { keys: [ROLE_LABEL], effect: 'the service would get no role' }, problems);
-  const own = labelsIn(fieldAt(service, 'deploy', 'labels')).get(ROLE_LABEL);
-  const text = (own && textOf(own)) ?? '';
-  if (own === undefined || NAME.test(text)) return;
+  const label = labelsIn(fieldAt(service, 'deploy', 'labels')).get(ROLE_LABEL);
+  const text = (label && textOf(label)) ?? '';
+  if (label === undefined || NAME.test(text)) return;
   const path = ['services', name, 'deploy', 'labels', ROLE_LABEL];
   const remedy = 'one name from `roles` in swarm.yaml, such as `shop` (`everswarm docs roles`)';
-  problems.add(own.place, path, text || undefined, 'is not the name of a role', remedy);
+  problems.add(label.place, path, text || undefined, 'is not the name of a role', remedy);
 }
 
 /**
@@ -68,8 +68,10 @@ function reportMisplaced(
   { keys, effect }: { readonly keys: readonly string[]; readonly effect: string },
   problems: ComposeProblems,
 ): boolean {
-  const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
-  const misplaced = [...labelsIn(fieldAt(service, 'labels'))].filter(([key]) => keys.includes(key) && !own.has(key));
+  const deployLabels = labelsIn(fieldAt(service, 'deploy', 'labels'));
+  const misplaced = [...labelsIn(fieldAt(service, 'labels'))].filter(
+    ([key]) => keys.includes(key) && !deployLabels.has(key),
+  );
   for (const [key, { place }] of misplaced) {
     const found = `is a label of the containers, so ${effect}`;
     problems.add(place, ['services', name, 'labels', key], undefined, found, 'it under `deploy: labels:`');

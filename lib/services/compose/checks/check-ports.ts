@@ -10,12 +10,15 @@ export interface DeclaredPort extends PublishedPort {
   readonly path: TreePath;
 }
 
-/** The number of ports of TCP, UDP and SCTP together. A few ranges such as 1-65535 could stand for far more. */
+/**
+ * The maximum number of ports that a stack may publish, which is all ports of TCP, UDP and SCTP together. A few ranges
+ * such as 1-65535 could otherwise expand to far more.
+ */
 const MAX_PORTS = 3 * 65_535;
 
-/** The ports that services want to have. Reports entries that Docker can't read. */
+/** Lists the fixed ports that the services publish, and reports the entries of `ports` that Docker can't read. */
 export function declaredPorts(tree: TreeFields, problems: ComposeProblems): readonly DeclaredPort[] {
-  let left = MAX_PORTS;
+  let portsLeft = MAX_PORTS;
   return [...fieldsOf(tree.fields.get('services'))].flatMap(([service, fields]) => {
     const entries = itemsOf(fieldsOf(fields).get('ports'));
     return entries.flatMap((entry, index) => {
@@ -25,8 +28,8 @@ export function declaredPorts(tree: TreeFields, problems: ComposeProblems): read
         problems.add(entry.place, path, textOf(entry), 'is not a port', 'a form such as 8080:80, 8080:80/udp or 80');
         return [];
       }
-      left -= ports.length;
-      if (left < 0) {
+      portsLeft -= ports.length;
+      if (portsLeft < 0) {
         problems.add(entry.place, path, textOf(entry), 'publishes more ports than there are', 'a smaller range');
         return [];
       }

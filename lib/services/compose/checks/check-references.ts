@@ -32,7 +32,7 @@ interface ServiceEntry extends Pick<TreeFields, 'fields'> {
 }
 
 function checkNetworks({ fields, path }: ServiceEntry, networks: ReadonlySet<string>, problems: ComposeProblems): void {
-  for (const [key, network, { place: at }] of namesIn(fields.get('networks'))) {
+  for (const [key, network, { place: at }] of listNetworks(fields.get('networks'))) {
     if (networks.has(network) || network === 'default' || network === '') continue;
     problems.add(
       at,
@@ -64,7 +64,7 @@ function adviseDeclaration(section: string, name: string): string {
 }
 
 /** Lists the networks of a service, each with its key or index in the file, its name and its value. */
-function namesIn(networks: Tree | undefined): readonly (readonly [string | number, string, Tree])[] {
+function listNetworks(networks: Tree | undefined): readonly (readonly [string | number, string, Tree])[] {
   if (networks?.kind === 'fields') return [...networks.fields].map(([name, value]) => [name, name, value]);
   return itemsOf(networks).map((item, index) => [index, textOf(item) ?? '', item]);
 }

@@ -1,4 +1,7 @@
-/** Docker accepts every label, so a misspelt label of Everswarm would silently have no effect. */
+/**
+ * Finds labels that look like Everswarm's but are unknown, and suggests the nearest known one. Docker accepts every
+ * label, so a misspelt label would otherwise silently have no effect.
+ */
 
 import {
   ADDRESS_LABELS,

@@ -15,16 +15,16 @@ const FATE_OF = new Map(FATES.flatMap(({ paths, fate }) => paths.map((path) => [
  * The names of the known Compose fields below each path, e.g. `image` and `ports` below `services.*`. It is derived
  * from `FATES`.
  */
-const INNER = new Map<string, Set<string>>();
+const KNOWN_FIELDS_BELOW = new Map<string, Set<string>>();
 for (const parts of [...FATE_OF.keys()].map((path) => path.split('.'))) {
   for (const [index, name] of parts.entries()) {
     const parent = parts.slice(0, index).join('.');
-    INNER.set(parent, (INNER.get(parent) ?? new Set()).add(name));
+    KNOWN_FIELDS_BELOW.set(parent, (KNOWN_FIELDS_BELOW.get(parent) ?? new Set()).add(name));
   }
 }
 
 /** A field that was found in the Compose files, with its value and its position. */
-interface Found {
+interface VisitedField {
   readonly value: Tree;
   /** The field's path in the Compose files, such as `['services', 'web', 'ports']`. */
   readonly path: TreePath;
@@ -38,9 +38,9 @@ interface Found {
  * Copies the Compose files with only the fields that `keeps` accepts. `keeps` is asked only about the levels whose
  * fields `FATES` lists, so not about the user's own keys, such as those in `environment`.
  */
-function filterKnownFields(tree: TreeFields, keeps: (found: Found) => boolean): TreeFields {
+function filterKnownFields(tree: TreeFields, keeps: (found: VisitedField) => boolean): TreeFields {
   function inFields(value: TreeFields, path: TreePath, parent: string): TreeFields {
-    const names = INNER.get(parent);
+    const names = KNOWN_FIELDS_BELOW.get(parent);
     if (names === undefined || parent === 'services.*.build') return value;
     const kept = [...value.fields].flatMap(([name, inner]) => {
       const pattern = [parent, names.has('*') ? '*' : name].filter(Boolean).join('.');
@@ -51,7 +51,7 @@ function filterKnownFields(tree: TreeFields, keeps: (found: Found) => boolean): 
   }
   function visit(value: Tree, path: TreePath, pattern: string): Tree {
     if (value.kind === 'fields') return inFields(value, path, pattern);
-    if (value.kind === 'text' || !INNER.has(`${pattern}.*`)) return value;
+    if (value.kind === 'text' || !KNOWN_FIELDS_BELOW.has(`${pattern}.*`)) return value;
     return { ...value, items: value.items.map((item, index) => visit(item, [...path, index], `${pattern}.*`)) };
   }
   return inFields(tree, [], '');
@@ -67,11 +67,14 @@ export function wasAnyRefused(tree: TreeFields): boolean {
   return isFound;
 }
 
-/** Reports fields that are refused, or that Compose doesn't know. Removes `x-` fields and empty ones. */
+/**
+ * Reports the Compose fields that `deploy` refuses because Swarm can't support them, and the fields that Compose
+ * doesn't know. It also removes the user's `x-` fields, and fields without a value.
+ */
 export const refuseFields: Translation = {
-  translate(given) {
+  translate(original) {
     const problems: ComposeProblem[] = [];
-    const tree = filterKnownFields(given, (found) => {
+    const tree = filterKnownFields(original, (found) => {
       const { value, path, pattern, parent } = found;
       const { place } = value;
       const fate = FATE_OF.get(pattern);
@@ -85,7 +88,7 @@ export const refuseFields: Translation = {
 };
 
 /** Decides whether an unknown field stays in the Compose files, and reports the field if it is a mistake. */
-function judgeUnknownField({ value: { place }, path, parent }: Found, problems: ComposeProblem[]): boolean {
+function judgeUnknownField({ value: { place }, path, parent }: VisitedField, problems: ComposeProblem[]): boolean {
   const name = String(path.at(-1));
   if (name.startsWith('x-')) {
     if (!isEverswarmExtension(name)) return false;
@@ -95,7 +98,7 @@ function judgeUnknownField({ value: { place }, path, parent }: Found, problems: 
     return remedy === undefined;
   }
   if (UNCHECKED.has(parent)) return true;
-  const near = suggest(name, [...(INNER.get(parent) ?? [])]);
+  const near = suggest(name, [...(KNOWN_FIELDS_BELOW.get(parent) ?? [])]);
   const remedy = near === undefined ? 'the fields in `everswarm docs compose`, or remove it' : `\`${near}\``;
   problems.push({ place, path, found: 'is not a field of Compose files', remedy });
   return false;
@@ -112,18 +115,20 @@ function findRemedyForOwnField(name: string, parent: string): string | undefined
 
 /** Removes the fields that a Swarm can't follow. Fields with the same consequence share one note. */
 export const leaveOutFields: Translation = {
-  translate(given) {
-    const found = new Map<FieldFate & { kind: 'left out' }, { owners: Set<string>; names: Set<string> }>();
-    const tree = filterKnownFields(given, ({ value, path, pattern }) => {
+  translate(original) {
+    const omittedFields = new Map<FieldFate & { kind: 'left out' }, { owners: Set<string>; names: Set<string> }>();
+    const tree = filterKnownFields(original, ({ value, path, pattern }) => {
       const fate = FATE_OF.get(pattern);
       if (fate?.kind !== 'left out' || fate.isForeign) return true;
       if (asksNothing(value, fate.usual)) return false;
-      const { owners, names } = found.get(fate) ?? { owners: new Set<string>(), names: new Set<string>() };
+      const { owners, names } = omittedFields.get(fate) ?? { owners: new Set<string>(), names: new Set<string>() };
       owners.add(path[0] === 'services' ? `${path[1]}` : `network ${path[1]}`);
-      found.set(fate, { owners, names: names.add(`${path.at(-1)}`) });
+      omittedFields.set(fate, { owners, names: names.add(`${path.at(-1)}`) });
       return false;
     });
-    const notes = [...found].map(([{ follows }, { owners, names }]) => leftOutNote([...owners], [...names], follows));
+    const notes = [...omittedFields].map(([{ follows }, { owners, names }]) =>
+      leftOutNote([...owners], [...names], follows),
+    );
     return { tree, notes };
   },
 };

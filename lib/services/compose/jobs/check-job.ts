@@ -15,10 +15,10 @@ export interface DeclaredJob {
 
 /** Finds the labels and fields that keep a service with a schedule from being a job. */
 export function problemsOfJob(job: DeclaredJob): readonly ComposeProblem[] {
-  return [...wrongLabels(job), ...serverFields(job)];
+  return [...findInvalidLabels(job), ...findServerOnlyFields(job)];
 }
 
-function serverFields({ name, service }: DeclaredJob): readonly ComposeProblem[] {
+function findServerOnlyFields({ name, service }: DeclaredJob): readonly ComposeProblem[] {
   const at = (path: TreePath, found: string, remedy: string): ComposeProblem => {
     const field = fieldAt(service, ...path) ?? service;
     return { place: field.place, path: ['services', name, ...path], value: textOf(field), found, remedy };
@@ -34,11 +34,11 @@ function serverFields({ name, service }: DeclaredJob): readonly ComposeProblem[]
   ];
 }
 
-function wrongLabels({ name, service }: DeclaredJob): readonly ComposeProblem[] {
+function findInvalidLabels({ name, service }: DeclaredJob): readonly ComposeProblem[] {
   const labels = labelsIn(fieldAt(service, 'deploy', 'labels'));
   const at = (label: string, found: string, remedy: string): ComposeProblem => {
-    const given = labels.get(label) ?? service;
-    return { place: given.place, path: pathOf(name, label), value: textOf(given), found, remedy };
+    const value = labels.get(label) ?? service;
+    return { place: value.place, path: labelPath(name, label), value: textOf(value), found, remedy };
   };
   const { problems = [] } = readSchedule(Object.fromEntries([...labels].map(([key, one]) => [key, textOf(one) ?? ''])));
   const host = HOST_LABELS.find((label) => labels.has(label));
@@ -49,7 +49,7 @@ function wrongLabels({ name, service }: DeclaredJob): readonly ComposeProblem[] 
   ];
 }
 
-function pathOf(name: string, label: string): TreePath {
+function labelPath(name: string, label: string): TreePath {
   return ['services', name, 'deploy', 'labels', label];
 }
 
@@ -58,17 +58,17 @@ function pathOf(name: string, label: string): TreePath {
  * without a schedule.
  */
 export function strayLabels(name: string, service: TreeFields): readonly ComposeProblem[] {
-  const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
+  const deployLabels = labelsIn(fieldAt(service, 'deploy', 'labels'));
   const ofContainers = labelsIn(fieldAt(service, 'labels'));
-  const hasSchedule = own.has(JOB_LABELS.schedule) || ofContainers.has(JOB_LABELS.schedule);
-  const misplaced = [...ofContainers].flatMap(([label, given]) => {
-    if (!JOB_LABEL_NAMES.includes(label) || own.has(label)) return [];
+  const hasSchedule = deployLabels.has(JOB_LABELS.schedule) || ofContainers.has(JOB_LABELS.schedule);
+  const misplaced = [...ofContainers].flatMap(([label, value]) => {
+    if (!JOB_LABEL_NAMES.includes(label) || deployLabels.has(label)) return [];
     const found = 'is a label of the containers, so the controller would not see it';
     const path = ['services', name, 'labels', label];
-    return [{ place: given.place, path, value: textOf(given), found, remedy: 'it under `deploy: labels:`' }];
+    return [{ place: value.place, path, value: textOf(value), found, remedy: 'it under `deploy: labels:`' }];
   });
-  const useless = [...own].flatMap(([label, given]) => {
-    const at = { place: given.place, path: pathOf(name, label), value: textOf(given) };
+  const useless = [...deployLabels].flatMap(([label, value]) => {
+    const at = { place: value.place, path: labelPath(name, label), value: textOf(value) };
     if (label === RUN_LABEL) {
       return [
         { ...at, found: 'would mark the service as a run of that job', remedy: `${JOB_LABELS.schedule} for a job` },
@@ -85,12 +85,12 @@ export function strayLabels(name: string, service: TreeFields): readonly Compose
  * run at once, and again and again.
  */
 export function misspeltLabels(name: string, service: TreeFields): readonly string[] {
-  const endingOf = (label: string): string => label.replace(/^everswarm[._-]/i, '');
+  const withoutPrefix = (label: string): string => label.replace(/^everswarm[._-]/i, '');
   return [...labelsIn(fieldAt(service, 'deploy', 'labels')).keys()].flatMap((label) => {
-    if (JOB_LABEL_NAMES.includes(label) || endingOf(label) === label) return [];
-    const meant = /^cron(tab)?$/.test(endingOf(label))
+    if (JOB_LABEL_NAMES.includes(label) || withoutPrefix(label) === label) return [];
+    const meant = /^cron(tab)?$/.test(withoutPrefix(label))
       ? 'schedule'
-      : suggest(endingOf(label), JOB_LABEL_NAMES.map(endingOf));
+      : suggest(withoutPrefix(label), JOB_LABEL_NAMES.map(withoutPrefix));
     return meant === undefined ? [] : [`${name}: the label ${label} has no effect; did you mean everswarm.${meant}?`];
   });
 }

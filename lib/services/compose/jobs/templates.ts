@@ -20,18 +20,21 @@ import { misspeltLabels, problemsOfJob, strayLabels } from './check-job.ts';
  * replicas, so deploying it doesn't run the job.
  */
 export const jobTemplates: Translation = {
-  translate(given) {
-    const services = servicesOfTree(given);
+  translate(tree) {
+    const services = servicesOfTree(tree);
     const jobs = new Map(services.filter(([, service]) => hasSchedule(service)));
     return {
-      tree: mapServices(given, (service, name) => (jobs.has(name) ? asTemplate(service) : service)),
+      tree: mapServices(tree, (service, name) => (jobs.has(name) ? asTemplate(service) : service)),
       problems: [
         ...services.flatMap(([name, service]) => strayLabels(name, service)),
         ...[...jobs].flatMap(([name, service]) => problemsOfJob({ name, service })),
       ],
       notes: [
         ...services.flatMap(([name, service]) => misspeltLabels(name, service)),
-        ...[...jobs].flatMap(([name, service]) => [...ignoredRestarts(name, service), ...ignoredCheck(name, service)]),
+        ...[...jobs].flatMap(([name, service]) => [
+          ...describeIgnoredRestart(name, service),
+          ...describeIgnoredHealthcheck(name, service),
+        ]),
       ],
       results: { jobs: new Set(jobs.keys()) },
     };
@@ -54,7 +57,7 @@ function asTemplate(service: TreeFields): TreeFields {
   return withPath(idle, ['deploy', 'restart_policy'], fieldsTree([['condition', textTree('none', place)]], place));
 }
 
-function ignoredRestarts(name: string, service: TreeFields): readonly string[] {
+function describeIgnoredRestart(name: string, service: TreeFields): readonly string[] {
   const policy = fieldAt(service, 'deploy', 'restart_policy');
   const [field, value] =
     policy === undefined
@@ -68,7 +71,7 @@ function ignoredRestarts(name: string, service: TreeFields): readonly string[] {
  * Notes that a job's healthcheck is left out. A job often shares the fields of its application, and would fail that
  * server's check.
  */
-function ignoredCheck(name: string, service: TreeFields): readonly string[] {
+function describeIgnoredHealthcheck(name: string, service: TreeFields): readonly string[] {
   return hasHealthcheck(service)
     ? [`${name}: \`healthcheck\` is left out, because only its exit code decides whether a run has succeeded`]
     : [];

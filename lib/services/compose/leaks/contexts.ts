@@ -6,7 +6,10 @@ import type { CopySource, StageCopy } from '../mounts/evidence/dockerfile.ts';
 import { createIgnoreMatcher, type IgnoreFile, readIgnoreFile } from '../mounts/evidence/ignore-file.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
 
-/** A folder of this computer from which a build copies. */
+/**
+ * A build context on this computer from which the Dockerfile copies files: the main context, or one of
+ * `additional_contexts`.
+ */
 export interface ContextFolder {
   /** The name under `additional_contexts`, or `undefined` for the build's main context. */
   readonly name: string | undefined;
@@ -36,18 +39,18 @@ export async function findContextFolders(
     isRemote(path) ? [] : [{ name, context: normalizeMountPath(path) }],
   );
   const contexts: ContextFolder[] = [];
-  for (const one of built === undefined ? named : [{ ...built, name: undefined }, ...named]) {
-    const { name, context: path } = one;
+  for (const candidate of built === undefined ? named : [{ ...built, name: undefined }, ...named]) {
+    const { name, context: path } = candidate;
     const entry = await files.inspect(path);
     if (entry?.kind !== 'folder') continue;
     const realPath = normalizeMountPath(entry.realPath);
-    const all = built === undefined ? [{ context: name, from: '', excluded: [] }] : (built.image?.taken ?? []);
-    const ownSources = all.filter(({ context }) => context === name);
+    const copySources = built === undefined ? [{ context: name, from: '', excluded: [] }] : (built.image?.taken ?? []);
+    const ownSources = copySources.filter(({ context }) => context === name);
     const taken = await followLinks(ownSources, realPath, files);
-    const hasLinks = taken.some(({ from }) => !all.some((take) => take.from === from));
+    const hasLinks = taken.some(({ from }) => !copySources.some((take) => take.from === from));
     const moves = hasLinks ? undefined : built?.image?.moves;
     if (taken.length > 0)
-      contexts.push({ name, path, realPath, taken, moves, ignoreFile: await readIgnoreFile(one, files) });
+      contexts.push({ name, path, realPath, taken, moves, ignoreFile: await readIgnoreFile(candidate, files) });
   }
   return contexts;
 }

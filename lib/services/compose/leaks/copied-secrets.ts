@@ -30,13 +30,13 @@ export async function copiedSecrets(
     const entry = await files.inspect(path);
     const file = entry && pathBelow(context.realPath, normalizeMountPath(entry.realPath));
     if (!file || !isCopied(context, file) || (await isInGit(path, files))) continue;
-    const own = kind === 'token' || kind === 'history' ? posix.dirname(file) : file;
-    if (copied.has(own)) continue;
-    copied.set(own, {
+    const reportedPath = kind === 'token' || kind === 'history' ? posix.dirname(file) : file;
+    if (copied.has(reportedPath)) continue;
+    copied.set(reportedPath, {
       kind,
-      path: posix.join(context.path, own),
+      path: posix.join(context.path, reportedPath),
       ignoreFile: context.ignoreFile.path,
-      line: ignoreLine(own),
+      line: ignoreLine(reportedPath),
       isNamed: isNamedByDockerfile(context, file),
       staysInStage: context.moves !== undefined && !reachesStage(context.moves, context.name, file),
     });

@@ -15,11 +15,14 @@ import { describeOutsidePath, findProjectTree, type ProjectTree } from './projec
 import { findSecretFiles, namedFiles } from './secret-files.ts';
 import { sentFiles } from './sent-files.ts';
 
-interface Computer {
+interface LeakSearch {
   readonly files: LocalFiles;
   readonly origin: PathOrigin;
   readonly project: ProjectTree;
-  /** The names in the `x-everswarm …: send` lines, by their absolute paths. */
+  /**
+   * The paths that the user allows to be uploaded with `x-everswarm PATH: send`. Each absolute path maps to the name
+   * that the line uses for it, such as `../.env`.
+   */
   readonly sent: ReadonlyMap<string, string>;
   /**
    * Returns the name that an `x-everswarm` line uses for an absolute path. @param typed the path in the Compose files
@@ -33,28 +36,32 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
     const files = { ...given, ...given.stored?.disk };
     const origin = await findPathOrigin(files);
     const sent = sentPaths(tree, origin);
-    const computer: Computer = {
+    const search: LeakSearch = {
       files,
       origin,
       sent,
-      project: await findProjectTree(origin, files, pathsIn(tree, builds, files)),
-      nameOf: (path, typed = fromProject(path, origin)) => sent.get(path) ?? locateMountSource(typed, origin).name,
+      project: await findProjectTree(origin, files, listReferencedPaths(tree, builds, files)),
+      nameOf: (path, typed = relativeToProject(path, origin)) =>
+        sent.get(path) ?? locateMountSource(typed, origin).name,
     };
-    const leaks = await outsideFiles(tree, computer);
-    for (const found of await readBuildCopies(tree, builds, computer))
-      leaks.push(...(await findLeaksOfBuild(found, tree, computer)));
+    const leaks = await findFilesOutsideProject(tree, search);
+    for (const found of await readBuildCopies(tree, builds, search))
+      leaks.push(...(await findLeaksOfBuild(found, tree, search)));
     return leaks;
   },
   translate: (_, __, leaks) => ({ leaks }),
 };
 
-/** Returns the names in the `x-everswarm …: send` lines, by their absolute paths. */
+/**
+ * Finds the paths that the user allows to be uploaded with `x-everswarm PATH: send`. Each absolute path maps to the
+ * name that the line uses for it, such as `../.env`.
+ */
 export function sentPaths(tree: TreeFields, origin: PathOrigin): ReadonlyMap<string, string> {
   const names = [...readMountAnswers(tree, origin).sent].filter((name) => !/^\w+$/.test(name));
   return new Map(names.map((name) => [locateMountSource(name, origin).path, name]));
 }
 
-function pathsIn(tree: TreeFields, builds: ServiceBuilds, files: LocalFiles): readonly string[] {
+function listReferencedPaths(tree: TreeFields, builds: ServiceBuilds, files: LocalFiles): readonly string[] {
   const ofBuilds = [...builds.values()].flatMap(({ recipe }) => [
     ...[recipe.context, ...recipe.contexts.map(([, path]) => path)].filter((path) => !isRemote(path)),
     ...secretFilesOf(recipe),
@@ -66,12 +73,15 @@ function secretFilesOf({ secrets }: BuildRecipe): readonly string[] {
   return secrets.flatMap((one) => ('file' in one ? [normalizeMountPath(one.file)] : []));
 }
 
-function fromProject(path: string, { folder }: PathOrigin): string {
+function relativeToProject(path: string, { folder }: PathOrigin): string {
   return posix.relative(`/${folder}`, `/${path}`) || '.';
 }
 
 /** Finds the files from outside the project that go to the Swarm. A `send` line for a folder covers all files in it. */
-async function outsideFiles(tree: TreeFields, { files, project, sent, nameOf }: Computer): Promise<Leak[]> {
+async function findFilesOutsideProject(
+  tree: TreeFields,
+  { files, project, sent, nameOf }: LeakSearch,
+): Promise<Leak[]> {
   const leaks: Leak[] = [];
   for (const { typed, place, path, users } of sentFiles(tree, files)) {
     const absolute = normalizeMountPath(resolve(files.folder, typed));
@@ -97,17 +107,17 @@ export interface BuildCopies {
 export async function readBuildCopies(
   tree: TreeFields,
   builds: ServiceBuilds,
-  { files, project }: Pick<Computer, 'files' | 'project'>,
+  { files, project }: Pick<LeakSearch, 'files' | 'project'>,
 ): Promise<readonly BuildCopies[]> {
-  const own = [...builds].flatMap(([service, build]) => (service === build.owner ? [build] : []));
+  const ownedBuilds = [...builds].flatMap(([service, build]) => (service === build.owner ? [build] : []));
   const built = await readBuildEvidence(builds, [...builds.keys()], files);
   const named = namedFiles(tree, files);
   // The secret files that only builds use come from the builds' settings, because `readBuilds` has already removed them
   // from the Compose files.
-  const ofBuilds = own.flatMap(({ recipe }) => secretFilesOf(recipe));
+  const ofBuilds = ownedBuilds.flatMap(({ recipe }) => secretFilesOf(recipe));
   const all = { ...named, secrets: [...named.secrets, ...ofBuilds, ...project.stored] };
   return await Promise.all(
-    own.map(async (build) => {
+    ownedBuilds.map(async (build) => {
       const contexts = await findContextFolders(build.recipe, built.get(build.owner), files);
       const dockerfile = built.get(build.owner)?.text ?? '';
       if (contexts.length === 0) return { build, dockerfile, contexts, secrets: [] };
@@ -118,7 +128,7 @@ export async function readBuildCopies(
   );
 }
 
-const HOLDS = {
+const WHY_SENSITIVE = {
   stack: 'has secrets of the stack and is not in Git',
   other: 'seems to have secrets and is not in Git',
   token: 'has credentials in its file `config`',
@@ -131,12 +141,12 @@ const IN_STAGE =
 async function findLeaksOfBuild(
   { build, contexts, secrets }: BuildCopies,
   tree: TreeFields,
-  computer: Computer,
+  search: LeakSearch,
 ): Promise<Leak[]> {
-  const { files, origin, project, nameOf } = computer;
+  const { files, origin, project, nameOf } = search;
   const { owner: service, place, recipe } = build;
   const path = ['services', service, 'build'];
-  const leakOf = (name: string, found: string, remedy: string): Leak => ({
+  const createLeak = (name: string, found: string, remedy: string): Leak => ({
     place,
     path,
     service,
@@ -148,21 +158,21 @@ async function findLeaksOfBuild(
     remedy,
   });
   const { variables } = namedFiles(tree, files);
-  const passed = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>
+  const envFilePaths = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>
     normalizeMountPath(resolve(files.folder, textOf(fieldAt(one, 'path')) ?? '')),
   );
   const leaks = secrets.map(({ kind, path, ignoreFile, line, isNamed, staysInStage }): Leak => {
     const found = staysInStage
       ? IN_STAGE
-      : `${HOLDS[kind]}, but the build copies it, and every machine can read the image`;
-    const ignore = `the line \`${line}\` at the end of ${fromProject(ignoreFile, origin)}`;
+      : `${WHY_SENSITIVE[kind]}, but the build copies it, and every machine can read the image`;
+    const ignore = `the line \`${line}\` at the end of ${relativeToProject(ignoreFile, origin)}`;
     const remedy = isNamed ? `${ignore}, and a Dockerfile that doesn't name it` : ignore;
     const instead = staysInStage
       ? '. If the build reads it, pass its values by `build.args` or `build.secrets`'
-      : `. If your app reads it, also add \`env_file: ${fromProject(path, origin)}\` to ${service}`;
-    const losesValues = variables.includes(path) && (staysInStage || !passed.includes(path));
+      : `. If your app reads it, also add \`env_file: ${relativeToProject(path, origin)}\` to ${service}`;
+    const losesValues = variables.includes(path) && (staysInStage || !envFilePaths.includes(path));
     return {
-      ...leakOf(nameOf(path), found, losesValues ? remedy + instead : remedy),
+      ...createLeak(nameOf(path), found, losesValues ? remedy + instead : remedy),
       isDoubtful: staysInStage || kind === 'other' || kind === 'history',
     };
   });
@@ -174,14 +184,15 @@ async function findLeaksOfBuild(
     if (found === undefined || isOwn) continue;
     const typed = name === undefined ? (fieldAt(tree, ...path, 'context') ?? fieldAt(tree, ...path)) : undefined;
     leaks.push(
-      leakOf(nameOf(folder, textOf(typed)), `${found}, and the build copies from it`, 'a folder in the project'),
+      createLeak(nameOf(folder, textOf(typed)), `${found}, and the build copies from it`, 'a folder in the project'),
     );
   }
   for (const file of secretFilesOf(recipe)) {
     const entry = await files.inspect(file);
     const found = entry && describeOutsidePath(project, file, entry.realPath);
     const typed = pathBelow(posix.dirname(project.root), file) === undefined ? file : undefined;
-    if (found) leaks.push(leakOf(nameOf(file, typed), `${found}, and the build can read it`, 'a file in the project'));
+    if (found)
+      leaks.push(createLeak(nameOf(file, typed), `${found}, and the build can read it`, 'a file in the project'));
   }
   return leaks;
 }

@@ -10,8 +10,8 @@ import type { ComposeProblem } from '../problems.ts';
 import { type TreeFields, textTree, withFields } from '../values/tree.ts';
 
 /**
- * A file or value of this computer that a service gets only if an `x-everswarm …: send` line allows it. The `remedy`
- * says how to avoid sending it.
+ * A possible secret, either a file or a value of this computer, that would be uploaded to the cluster. The user can
+ * allow that with a line `x-everswarm NAME: send`. The `remedy` says how to avoid the upload.
  */
 export interface Leak extends ComposeProblem {
   /**
@@ -19,9 +19,16 @@ export interface Leak extends ComposeProblem {
    * `./.env`.
    */
   readonly name: string;
-  /** The service that would get the file or value. For a build, it is the build's `owner`. */
+  /**
+   * The service that would get the file or value. If it would get into an image, this is the service that has the
+   * `build`.
+   */
   readonly service: string;
-  /** Whether the leak happens in a build, so that it counts only if the image is built. @default false */
+  /**
+   * Whether the secret would reach an image build instead of a container. It is then only reported if that image is
+   * really built.
+   * @default false
+   */
   readonly isOfBuild?: boolean;
   /**
    * Whether the possible secret is a file. If one running service already has the file, it counts as uploaded for the
@@ -34,7 +41,10 @@ export interface Leak extends ComposeProblem {
    * stack. @default false
    */
   readonly isDoubtful?: boolean;
-  /** The value that the remedy suggests for the `x-everswarm` line. @default send */
+  /**
+   * The value that the error suggests for the line `x-everswarm NAME: …`, with which the user can allow the upload.
+   * @default send
+   */
   readonly answer?: 'files';
   /**
    * Whether the running service may already have this secret file or value. @default the service's Docker spec doesn't
@@ -45,8 +55,9 @@ export interface Leak extends ComposeProblem {
 
 export interface JudgedLeak extends Leak {
   /**
-   * - `allowed`: an `x-everswarm` line allows the leak.
-   * - `running`: the running stack has the leak already.
+   * Decides whether the upload of a possible secret is accepted, warned about or refused.
+   * - `allowed`: an `x-everswarm` line allows the upload.
+   * - `running`: the running stack has the secret already.
    * - `new`: neither is true, or the Swarm was not asked.
    */
   readonly state: 'allowed' | 'running' | 'new';
@@ -80,14 +91,14 @@ export function leakWarnings(leaks: readonly JudgedLeak[] = []): readonly string
   for (const leak of leaks.filter(({ state }) => state !== 'allowed')) {
     const { path, value, found, remedy } = leakAsProblem(leak);
     const what = [formatPath(path), value].filter(Boolean).join(': ');
-    const sentences = [`${what} ${found}`, ...whyWarned(leak), `Use ${remedy}`];
+    const sentences = [`${what} ${found}`, ...explainWarning(leak), `Use ${remedy}`];
     const key = JSON.stringify(leak.isFile ? [value, found, remedy] : sentences);
     if (!warnings.has(key)) warnings.set(key, sentences.join('. '));
   }
   return [...warnings.values()];
 }
 
-function whyWarned({ state, isDoubtful, isOfBuild }: JudgedLeak): readonly string[] {
+function explainWarning({ state, isDoubtful, isOfBuild }: JudgedLeak): readonly string[] {
   if (isDoubtful) return [];
   if (state === 'new') return ['`deploy` refuses that, unless the stack has it already'];
   const running = '`deploy` allows that only because the running stack does the same already';

@@ -12,9 +12,9 @@ export function mountLeaks(fated: readonly BindWithFate[], project: ProjectTree)
     if (isAdded || !('sent' in fate) || fate.sent.length === 0) return [];
     const found = describeOutsidePath(project, path, fate.survey.realPath ?? path);
     if (found === undefined) return [];
-    // The error suggests the line `x-everswarm PATH: files` only if that would upload no more files than the mount does
-    // now.
-    const isCopy = fate.kind === 'files' && fate.sent.length === fate.survey.files.length;
+    // Checks whether the mount already uploads all its files as a read-only copy. Only then may the error suggest the
+    // line `x-everswarm PATH: files`, which would otherwise upload more files than now.
+    const isCompleteCopy = fate.kind === 'files' && fate.sent.length === fate.survey.files.length;
     return [
       {
         place: entry.place,
@@ -25,7 +25,7 @@ export function mountLeaks(fated: readonly BindWithFate[], project: ProjectTree)
         service,
         remedy: 'a path in the project',
         isFile: true,
-        ...(isCopy && { answer: 'files' }),
+        ...(isCompleteCopy && { answer: 'files' }),
         isIn: ({ Labels }) => readDeployedMounts(Labels).some((one) => one.name === name && one.kind !== 'volume'),
       },
     ];

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { normalizeMountPath, type PathOrigin, pathBelow } from '../mounts/paths.ts';
 
-/** The files that belong to a project. */
+/** The folder tree that counts as the project. Uploading a file from outside it needs the user's consent. */
 export interface ProjectTree {
   /** The top of the project's Git tree, or else the project's own folder, without symbolic links. */
   readonly root: string;
@@ -24,20 +24,22 @@ export async function findProjectTree(
   const { inspect } = files.stored?.disk ?? files;
   const stored = files.stored?.paths.map(normalizeMountPath) ?? [];
   const entry = await inspect(folder);
-  const own = normalizeMountPath(entry?.realPath ?? folder);
-  const alone = { root: own, stored, name: "the project's folder" };
+  const realFolder = normalizeMountPath(entry?.realPath ?? folder);
+  const folderOnly = { root: realFolder, stored, name: "the project's folder" };
   const entries = await Promise.all(paths.map(inspect));
-  if (entries.every((one) => one === undefined || pathBelow(own, normalizeMountPath(one.realPath)) !== undefined))
-    return alone;
+  if (
+    entries.every((one) => one === undefined || pathBelow(realFolder, normalizeMountPath(one.realPath)) !== undefined)
+  )
+    return folderOnly;
   const realHome = home === undefined ? undefined : normalizeMountPath((await inspect(home))?.realPath ?? home);
-  for (let root = own; root !== posix.dirname(root); root = posix.dirname(root)) {
-    if (root !== own && realHome !== undefined && pathBelow(root, realHome) !== undefined) break;
+  for (let root = realFolder; root !== posix.dirname(root); root = posix.dirname(root)) {
+    if (root !== realFolder && realHome !== undefined && pathBelow(root, realHome) !== undefined) break;
     if ((await inspect(`${root}/.git`)) === undefined) continue;
-    if (root === own || (await entry?.git?.(folder)) !== undefined)
+    if (root === realFolder || (await entry?.git?.(folder)) !== undefined)
       return { root, stored, name: "the project's Git tree" };
     break;
   }
-  return alone;
+  return folderOnly;
 }
 
 /**

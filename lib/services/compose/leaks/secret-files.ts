@@ -9,9 +9,11 @@ export interface SecretFile {
   /** The file's absolute path. For a Git repository, it is the path of `.git/config`. */
   readonly path: string;
   /**
-   * - `stack`: the Compose files or the command name it, or it repeats a secret of such a file.
+   * Why the file should stay out of images.
+   * - `stack`: the Compose files or the command use it for secrets, or it repeats a secret of a file that they use.
    * - `other`: only its name and its content suggest secrets.
-   * - `token`, `history`: a repository with credentials in its settings, and one without.
+   * - `token`: it is a Git repository with credentials in its settings.
+   * - `history`: it is a Git repository without credentials, which still has each file that was ever committed.
    */
   readonly kind: 'stack' | 'other' | 'token' | 'history';
 }
@@ -31,9 +33,12 @@ export function namedFiles(tree: TreeFields, { folder, variableFiles }: LocalFil
   };
 }
 
-const FOR_VARIABLES = /^\.env|\.env$/;
+const ENV_FILE_NAME = /^\.env|\.env$/;
 const EXAMPLE = /example|sample|template|\.dist$/i;
-/** A value counts as a copy of a secret only from this length on, because shorter values may be equal by chance. */
+/**
+ * The minimum length from which a value that appears in two `.env` files counts as the same secret. Shorter values may
+ * be equal by chance.
+ */
 const MIN_SECRET_LENGTH = 8;
 /**
  * Matches credentials in `.git/config`. `actions/checkout` leaves a header, and other CI systems put a token into the
@@ -57,21 +62,21 @@ export async function findSecretFiles(
   };
   const named = [...new Set([...variables, ...secrets])];
   const texts = await Promise.all(named.map(textAt));
-  const found = named
+  const secretFiles = named
     .filter((path, at) => (secrets.includes(path) ? /\S/ : /^[ \t]*[^#\s]/m).test(texts[at] ?? ''))
     .map((path): SecretFile => ({ path, kind: 'stack' }));
   for (const folder of new Set([...folders, ...named.map((path) => posix.dirname(path))])) {
-    const names = ((await inspect(folder))?.names ?? []).filter((one) => FOR_VARIABLES.test(one) && !EXAMPLE.test(one));
+    const names = ((await inspect(folder))?.names ?? []).filter((one) => ENV_FILE_NAME.test(one) && !EXAMPLE.test(one));
     for (const path of names.map((name) => posix.join(folder, name)).filter((one) => !named.includes(one))) {
       const kind = classifyEnvFile(await textAt(path), texts);
-      if (kind !== undefined) found.push({ path, kind });
+      if (kind !== undefined) secretFiles.push({ path, kind });
     }
   }
   for (const path of new Set(folders.map((folder) => posix.join(folder, '.git/config')))) {
     const text = await textAt(path);
-    if (text !== '') found.push({ path, kind: CREDENTIALS.test(text) ? 'token' : 'history' });
+    if (text !== '') secretFiles.push({ path, kind: CREDENTIALS.test(text) ? 'token' : 'history' });
   }
-  return found;
+  return secretFiles;
 }
 
 /**

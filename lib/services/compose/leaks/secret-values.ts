@@ -20,7 +20,8 @@ const PUBLIC_NAME = new RegExp(
 /** The minimum length of a value that is masked: `named` if its name or place shows that it is secret, else `other`. */
 const MIN_LENGTH = { named: 6, other: 8 };
 /** Values that are never masked, because ordinary messages contain these words. */
-const USUAL = /^(password|postgres(ql)?|mariadb|mongodb|rabbitmq|wordpress|secret|example|default|(en|dis)abled)$/i;
+const COMMON_WORDS =
+  /^(password|postgres(ql)?|mariadb|mongodb|rabbitmq|wordpress|secret|example|default|(en|dis)abled)$/i;
 const WORD = /^([A-Z]?[a-z]*|[A-Z]+|v?\d{1,2})$/;
 const MAX_PHRASE_LENGTH = 15;
 const HOST = /^([\w.+-]+@|\*?\.)?([a-z\d-]+(\.[a-z\d-]+)*\.[a-z]{2,12}(:\d+)?|[a-z][\w-]*:\d+|localhost)$/;
@@ -39,19 +40,20 @@ const isPasswordSetting = (name: string): boolean => /^pwd$/i.test(name) || (has
 /** Whether a variable's value is secret. That includes a password which is too short to be masked. */
 export function isSecretVariable(name: string, value: string): boolean {
   if (/^(|true|false)$/i.test(value)) return false;
-  if (hasSecretName(name) || passwordsIn(value).length > 0) return true;
+  if (hasSecretName(name) || findPasswords(value).length > 0) return true;
   if (value.length < MIN_LENGTH.other || hasPublicName(name)) return false;
   if (value.length <= MAX_PHRASE_LENGTH && value.split(/[ _./-]/).every((word) => WORD.test(word))) return false;
   const isPublic = (item: string): boolean =>
-    HOST.test(item) || NUMBERS.test(item) || (LOCATION.test(item) && tokensIn(item).length === 0);
+    HOST.test(item) || NUMBERS.test(item) || (LOCATION.test(item) && findTokens(item).length === 0);
   return !value.split(/[\s,]+/).every(isPublic);
 }
 
 /** Finds the passwords in a text: in URLs, and in settings such as `password=…`. */
-function passwordsIn(text: string): readonly string[] {
+function findPasswords(text: string): readonly string[] {
   const settings = [...text.matchAll(SETTING)]
     .map(([, name = '', ...forms]) => ({ name, value: forms.join('') }))
-    // Configuration files have many harmless lines such as `key: word`.
+    // A setting such as `key` or `token` only counts as a password if its value isn't an ordinary word, because
+    // configuration files have many harmless lines such as `key: word`.
     .filter(({ name, value }) => isPasswordSetting(name) || (hasSecretName(name) && !WORD.test(value)));
   return [
     ...[...text.matchAll(LOGIN)].flatMap(([, password = '']) => [password, percentDecoded(password)]),
@@ -63,7 +65,7 @@ const percentDecoded = (text: string): string =>
   text.replace(/(%[\da-f]{2})+/gi, (codes) => Buffer.from(codes.replaceAll('%', ''), 'hex').toString());
 
 /** Finds long, random-looking words, such as the token in the URL of a webhook. */
-function tokensIn(text: string): readonly string[] {
+function findTokens(text: string): readonly string[] {
   const words = text.replace(/(:\/\/|@)[a-z\d.-]+(?=[/:\s]|$)/g, ' ').match(/[\w+-]{16,}/g) ?? [];
   return words.filter((word) => /\d[a-z]/i.test(word) || /([a-z][A-Z].*){3}|\d{4}/.test(word));
 }
@@ -75,25 +77,25 @@ export function maskVariable(mask: Mask, name: string, value: string): void {
 }
 
 /**
- * Adds a secret to the mask. A URL or a document also has public parts, such as a host, which stay readable by
- * themselves.
+ * Registers a secret with the filter (mask) that hides secrets in the command's output. If the secret is a URL or a
+ * document, its public parts, such as the host name, stay readable where they appear alone.
  */
-export function maskSecret(mask: Mask, given: string, shown = HIDDEN): void {
-  const text = given.trim();
+export function maskSecret(mask: Mask, secret: string, shown = HIDDEN): void {
+  const text = secret.trim();
   const isCompound = /:\/\/|\n|^[{[<].*[>\]}]$|[=:].*[ ;].*[=:]/.test(text) || LOCATION.test(text);
-  addForms(mask, text, { shown, hasParts: !isCompound });
+  maskAllEncodings(mask, text, { shown, hasParts: !isCompound });
   maskPasswordsIn(mask, text);
   if (!isCompound) return;
   const linesOfKey = (text.match(/^[\w+/-]+=*$/gm) ?? []).filter((line) => isSecretVariable('', line));
-  for (const part of [...linesOfKey, ...tokensIn(text)]) mask.add(part, HIDDEN, true);
+  for (const part of [...linesOfKey, ...findTokens(text)]) mask.add(part, HIDDEN, true);
 }
 
 export function maskPasswordsIn(mask: Mask, text: string): void {
-  for (const password of passwordsIn(text)) addForms(mask, password, { shown: HIDDEN, hasParts: true });
+  for (const password of findPasswords(text)) maskAllEncodings(mask, password, { shown: HIDDEN, hasParts: true });
 }
 
-function addForms(mask: Mask, text: string, { shown, hasParts }: { shown: string; hasParts: boolean }): void {
-  if (text.length < MIN_LENGTH.named || USUAL.test(text)) return;
+function maskAllEncodings(mask: Mask, text: string, { shown, hasParts }: { shown: string; hasParts: boolean }): void {
+  if (text.length < MIN_LENGTH.named || COMMON_WORDS.test(text)) return;
   mask.add(text, shown, hasParts);
   // A host name is printed in lower case.
   if (!WORD.test(text)) mask.add(text.toLowerCase(), shown);
@@ -128,14 +130,15 @@ const COMMAND = /^services\/[^/]+\/(command|entrypoint|healthcheck\/test)\b/;
  * hides a secret which is too short to be found by itself.
  */
 export function maskAsTyped(mask: Mask, typed: string, { text, uses, path }: Substitution & { path: TreePath }): void {
-  const given = uses.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
-  for (const { name, value } of given) maskVariable(mask, name, value);
+  const variables = uses.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
+  for (const { name, value } of variables) maskVariable(mask, name, value);
   maskAddressKey(mask, text, path);
   // In a list of labels or variables, the `NAME=` at the start of an item stays visible.
   const key = typeof path.at(-1) === 'number' ? (/^\w[\w.-]*=/.exec(typed)?.[0] ?? '') : '';
   const result = text.slice(key.length).trim();
-  if (given.length === 0 || given.some(({ value }) => value.trim() === result)) return;
+  if (variables.length === 0 || variables.some(({ value }) => value.trim() === result)) return;
   const isCommand = COMMAND.test(path.join('/')) || [path.at(-1), key.slice(0, -1)].includes(RELEASE_LABEL);
-  const hasSecret = result.length >= MIN_LENGTH.other && given.some(({ name, value }) => isSecretVariable(name, value));
+  const hasSecret =
+    result.length >= MIN_LENGTH.other && variables.some(({ name, value }) => isSecretVariable(name, value));
   if (hasSecret || (isCommand && /\s/.test(result))) mask.add(result, typed.slice(key.length).trim());
 }

@@ -5,7 +5,7 @@ import type { StageCopy } from '../mounts/evidence/dockerfile.ts';
 import { createIgnoreMatcher } from '../mounts/evidence/ignore-file.ts';
 import { pathBelow } from '../mounts/paths.ts';
 
-/** Stands for the path of a file that may be anywhere in its stage. */
+/** The placeholder for the path of a file that is in a stage of the Dockerfile, but at an unknown place. */
 const ANYWHERE = '?';
 /** The maximum number of paths that are tracked for one file, because each stage can multiply them. */
 const MAX_PLACES = 100;
@@ -16,23 +16,23 @@ const MAX_PLACES = 100;
  * @param file the file's path below its context
  */
 export function reachesStage(moves: readonly StageCopy[], context: string | undefined, file: string): boolean {
-  const known = new Map<readonly StageCopy[], readonly string[]>();
+  const pathsByStage = new Map<readonly StageCopy[], readonly string[]>();
   const placesIn = (stage: readonly StageCopy[]): readonly string[] => {
     const sourcesOf = (move: StageCopy): readonly string[] => {
       if (move.stage) return placesIn(move.stage);
       return move.context === context ? [`/${file}`] : [];
     };
-    const places = known.get(stage) ?? [
-      ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => moved(one, move)))),
+    const places = pathsByStage.get(stage) ?? [
+      ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => findPathsAfterCopy(one, move)))),
     ];
-    const few = places.length > MAX_PLACES ? [ANYWHERE] : places;
-    known.set(stage, few);
-    return few;
+    const limited = places.length > MAX_PLACES ? [ANYWHERE] : places;
+    pathsByStage.set(stage, limited);
+    return limited;
   };
   return placesIn(moves).length > 0;
 }
 
-function moved(place: string, { from, to }: StageCopy): readonly string[] {
+function findPathsAfterCopy(place: string, { from, to }: StageCopy): readonly string[] {
   if (place === ANYWHERE) return [ANYWHERE];
   const rest = pathBelow(`/${from}`, place);
   if (rest === undefined && !createIgnoreMatcher([from.replace(/^[!#]/, '[$&]')])(place.slice(1))) return [];

@@ -16,7 +16,10 @@ export interface MountedLocalFile {
   readonly mode: number;
   readonly content: Uint8Array;
   readonly place: FilePlace;
-  /** Whether the Swarm has this content as the config with that key. */
+  /**
+   * Whether this file, with its current content, is already deployed as a Docker config. `key` is the config's name in
+   * the translated Compose files.
+   */
   isConfig(key: string): boolean;
 }
 
@@ -75,28 +78,33 @@ export function createFileCarriers(file: MountedLocalFile, user: string | undefi
   const kind = isPrivateFile(file) || looksSecret(name, content) || hasPassword ? 'secret' : 'config';
   const [, uid, gid] = /^(\d+)(?::(\d+))?/.exec(user ?? '') ?? [];
   const carrier = (from: Readonly<Record<string, string>>, part?: number): FileCarrier => {
-    const [own, at] = part === undefined ? [key, target] : [`${key}-${part}`, partPath(target, part)];
+    const [objectKey, mountPath] = part === undefined ? [key, target] : [`${key}-${part}`, partPath(target, part)];
     const labels = toMapping({ [FILE_LABEL]: name, [PART_LABEL]: part?.toString() }, place);
     const octal = textTree(`0${(part === undefined ? mode : 0o400).toString(8)}`, place, true);
     return {
       section: `${kind}s`,
-      key: own,
+      key: objectKey,
       definition: toMapping({ ...from, labels }, place),
-      reference: toMapping({ source: own, target: at, mode: octal, uid, gid }, place),
+      reference: toMapping({ source: objectKey, target: mountPath, mode: octal, uid, gid }, place),
     };
   };
   if (content.length > 0 && content.length <= PART_BYTES) return [carrier({ file: path })];
   const parts = Array.from({ length: Math.ceil(content.length / PART_BYTES) }, (_, part) => part);
   const template = parts.map((part) => `{{${kind} ${JSON.stringify(partPath(target, part))}}}`).join('') || '{{""}}';
-  const whole = carrier({ content: template, template_driver: 'golang' });
-  return [whole, ...parts.map((part) => carrier({ file: path }, part))];
+  const joiningTemplate = carrier({ content: template, template_driver: 'golang' });
+  return [joiningTemplate, ...parts.map((part) => carrier({ file: path }, part))];
 }
 
 function carrierKey(name: string, identity = name): string {
   return `file-${posix.basename(name).replace(/\W+/g, '-').slice(0, 24)}-${shortHash(identity)}`;
 }
 
-/** Whether one of the Swarm's configs and secrets in `objects` carries a version of the small file with this name. */
+/**
+ * Whether some version of a mounted file is already deployed as a Docker config or secret. It only finds files that are
+ * small enough to be sent in one piece.
+ * @param objects the names of the Swarm's configs and secrets
+ * @param name the file's name in the project, such as `./conf/site.conf`
+ */
 export function hasCarrier(objects: readonly string[], stack: string, name: string): boolean {
   const prefix = versionedNamePrefix(stack, carrierKey(name));
   return objects.some((one) => one.startsWith(prefix));

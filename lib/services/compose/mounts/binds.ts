@@ -81,9 +81,9 @@ export function costOfDisk(bind: BindMount, tree: TreeFields): string | undefine
   );
   const isSafe =
     wantsAddress(service) || volumes.some(({ source }) => isSharedVolume(fieldAt(tree, 'volumes', source)));
-  const isAsked = textOf(fieldAt(service, 'deploy', 'update_config', 'order')) === 'start-first';
-  const isFree = isSharedVolume(fieldAt(tree, 'volumes', volumeKeyOf(bind.source)));
-  return !isFree && (isAsked || (isSafe && !pauses)) ? 'its updates without downtime' : undefined;
+  const isStartFirst = textOf(fieldAt(service, 'deploy', 'update_config', 'order')) === 'start-first';
+  const isDiskShared = isSharedVolume(fieldAt(tree, 'volumes', volumeKeyOf(bind.source)));
+  return !isDiskShared && (isStartFirst || (isSafe && !pauses)) ? 'its updates without downtime' : undefined;
 }
 
 export function isSharedVolume(volume: Tree | undefined): boolean {

@@ -15,7 +15,9 @@ export interface MountFacts {
   readonly running: readonly RunningService[];
   /** The files that this computer has behind each bind mount, by the mounted absolute path. */
   readonly surveys: ReadonlyMap<string, SourceSurvey>;
-  /** What the Dockerfiles say, by the name of the service. */
+  /**
+   * The build context and the parsed Dockerfile of each built service that mounts a local path, by the service's name.
+   */
   readonly built: ReadonlyMap<string, BuildEvidence>;
   /**
    * Whether the user has written a line `x-everswarm SERVICE:PATH: …` for this container path or a folder above it.

@@ -85,36 +85,36 @@ export function findDeployedMountKind(
  */
 export function decideMountFates(facts: MountFacts): readonly BindWithFate[] {
   const early = new Map(facts.binds.map((bind) => [bind, decideWithoutEvidence(bind, facts)]));
-  const open = facts.binds.filter((bind) => early.get(bind) === undefined);
+  const undecided = facts.binds.filter((bind) => early.get(bind) === undefined);
   const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
   const shared = sharedFolders(leftOut, facts);
   const joining = shared.filter(({ isApart }) => !isApart);
-  const fates = withScratch(judgeSources([...open, ...joining], facts), [...open, ...joining], facts);
+  const fates = withScratch(judgeSources([...undecided, ...joining], facts), [...undecided, ...joining], facts);
   const judged = facts.binds.flatMap((bind) => {
     const fate = early.get(bind) ?? fates.get(bind.source.path);
     const apart = shared.filter(({ isApart, entry }) => isApart && entry === bind.entry);
     return fate === undefined ? [] : [{ ...bind, fate, apart: apart.filter((one) => one.service === bind.service) }];
   });
-  const fated = withFirstDisks(judged, facts);
+  const bindsWithFate = withFirstDisks(judged, facts);
   const added = joining.flatMap((bind): BindWithFate[] => {
     const fate = fates.get(bind.source.path);
     return fate !== undefined && isLasting(fate.kind) ? [{ ...bind, fate, isAdded: true }] : [];
   });
-  return [...fated, ...added, ...innerVolumes(fated, facts)];
+  return [...bindsWithFate, ...added, ...findInnerVolumeMounts(bindsWithFate, facts)];
 }
 
-function withFirstDisks(given: readonly BindWithFate[], facts: MountFacts): readonly BindWithFate[] {
+function withFirstDisks(judged: readonly BindWithFate[], facts: MountFacts): readonly BindWithFate[] {
   const sentBy = (some: readonly BindWithFate[]) => [
     ...new Set(some.flatMap(({ fate }) => ('sent' in fate ? fate.sent : []))),
   ];
-  let all = given;
-  for (const [path, own] of Map.groupBy(given, ({ source }) => source.path)) {
-    const [first, ...more] = own;
-    const isOpen = own.every(({ fate }) => fate.kind === 'files' || isInImage(fate));
+  let all = judged;
+  for (const [path, bindsOfPath] of Map.groupBy(judged, ({ source }) => source.path)) {
+    const [first, ...more] = bindsOfPath;
+    const isOpen = bindsOfPath.every(({ fate }) => fate.kind === 'files' || isInImage(fate));
     if (first === undefined || !isOpen || findDeployedMountKind(facts, first.source) !== undefined) continue;
-    const binds = all.filter((one) => !own.includes(one) && 'sent' in one.fate);
+    const binds = all.filter((one) => !bindsOfPath.includes(one) && 'sent' in one.fate);
     const disk = planFirstDisk(
-      { binds: [first, ...more], copied: sentBy(own), others: { binds, sent: sentBy(binds) } },
+      { binds: [first, ...more], copied: sentBy(bindsOfPath), others: { binds, sent: sentBy(binds) } },
       facts,
     );
     const survey = facts.surveys.get(path) ?? NOTHING;
@@ -122,12 +122,15 @@ function withFirstDisks(given: readonly BindWithFate[], facts: MountFacts): read
       disk && 'sent' in disk
         ? { fate: { kind: 'writable' as const, ...disk, survey }, isPrecaution: true as const }
         : disk;
-    all = all.map((one) => (own.includes(one) ? { ...one, ...change } : one));
+    all = all.map((one) => (bindsOfPath.includes(one) ? { ...one, ...change } : one));
   }
   return all;
 }
 
-/** Whether a mount is left out because the image is built from it. */
+/**
+ * Whether a bind mount is left out of the deployment because it mounts source code that the built image already
+ * contains.
+ */
 export function isInImage(fate: MountFate | undefined): boolean {
   return fate?.kind === 'skipped' && fate.why === 'in image';
 }
@@ -158,23 +161,23 @@ function withScratch(fates: SourceFates, binds: readonly BindMount[], facts: Mou
   const candidates = binds.filter(({ source }) => {
     const former = findDeployedMountKind(facts, source);
     const isFree = former === undefined ? !hasKnownData(source, facts) : former === 'scratch';
-    const own = binds.filter((one) => one.source.path === source.path);
-    return fates.get(source.path)?.kind === 'volume' && isFree && isOnlyScratch(source, own, facts);
+    const bindsOfPath = binds.filter((one) => one.source.path === source.path);
+    return fates.get(source.path)?.kind === 'volume' && isFree && isOnlyScratch(source, bindsOfPath, facts);
   });
-  // A folder for logs keeps its volume if another mount covers a parent folder, because that service, e.g. a backup,
-  // must see the files.
-  const viewers = binds
+  // Finds the mounts that may show a parent of a folder for logs. A folder for logs below such a mount keeps its
+  // volume, because the other service, e.g. a backup, must see its files.
+  const outerBinds = binds
     .filter((bind) => !candidates.includes(bind))
     .filter(({ source }) => isLasting(fates.get(source.path)?.kind) || isNamedAsScratch(source.name));
   const changed = candidates
-    .filter(({ source }) => !viewers.some((outer) => pathBelow(outer.source.path, source.path)))
+    .filter(({ source }) => !outerBinds.some((outer) => pathBelow(outer.source.path, source.path)))
     .map(({ source }): [string, AcceptedSource] => [source.path, { kind: 'scratch', sent: [], survey: NOTHING }]);
   return new Map([...fates, ...changed]);
 }
 
 function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFates {
   const sources = [...new Map(binds.map(({ source }) => [source.path, source])).values()];
-  const evidenceOf = (source: MountSource) => ({
+  const collectEvidence = (source: MountSource) => ({
     source,
     binds: binds.filter((one) => one.source.path === source.path),
     answer: facts.answers.given.get(source.name)?.answer,
@@ -189,25 +192,27 @@ function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFat
       isLasting(kind) ? (pathBelow(source.path, path) ?? []) : [],
     );
     const survey = withoutSubfolders(facts.surveys.get(source.path) ?? NOTHING, inner);
-    // A path in the project can lead to personal files, such as `./keys` that is a link to `~/.ssh`.
+    // A path in the project counts as outside it (`personal`) if it is a link into a hidden folder of the home folder,
+    // such as `./keys` that leads to `~/.ssh`.
     const where =
       survey.realPath !== undefined && isHiddenInHome(survey.realPath, facts.origin) ? 'personal' : source.where;
-    const verdict = judgeMountSource({ ...evidenceOf({ ...source, where }), survey });
+    const verdict = judgeMountSource({ ...collectEvidence({ ...source, where }), survey });
     fates.set(source.path, verdict.kind === 'refused' ? verdict : { ...verdict, survey });
   }
   for (const source of sources) {
     const outer = sources.find(({ path }) => pathBelow(path, source.path) && isLasting(fates.get(path)?.kind));
     if (outer === undefined) continue;
-    const fate = judgeInsideVolume(evidenceOf(source), { outer, kind: fates.get(source.path)?.kind }, facts);
+    const fate = judgeInsideVolume(collectEvidence(source), { outer, kind: fates.get(source.path)?.kind }, facts);
     if (fate !== undefined) fates.set(source.path, fate);
   }
   return fates;
 }
 
 /**
- * Decides again about a mounted folder that lies inside the folder `outer`, which becomes a volume. Under Compose, what
- * a container writes to the outer folder appears in the inner one. Returns `undefined` if the first decision, `kind`,
- * stays.
+ * Revises what a mounted folder becomes if it lies inside another mounted folder, `outer`, that becomes a volume. The
+ * inner folder then usually needs a volume too, because under Compose it shows what a container writes to the outer
+ * one.
+ * @returns `undefined` if the earlier decision, `kind`, stays
  */
 function judgeInsideVolume(
   evidence: Omit<SourceEvidence, 'survey'>,
@@ -233,7 +238,10 @@ function judgeInsideVolume(
  * Adds the mounts with which a service that mounts `./data` also sees `./data/uploads`. The inner folder is a volume of
  * its own if a service mounts it, or once did.
  */
-function innerVolumes(fated: readonly BindWithFate[], { running, origin }: MountFacts): readonly BindWithFate[] {
+function findInnerVolumeMounts(
+  bindsWithFate: readonly BindWithFate[],
+  { running, origin }: MountFacts,
+): readonly BindWithFate[] {
   const former = running
     .flatMap(({ labels }) => readDeployedMounts(labels))
     .filter(({ kind }) => isLasting(kind))
@@ -241,8 +249,8 @@ function innerVolumes(fated: readonly BindWithFate[], { running, origin }: Mount
       source: locateMountSource(name, origin),
       fate: { kind: 'volume', sent: [], survey: NOTHING } as const,
     }));
-  const all = new Map([...former, ...fated].map(({ source, fate }) => [source.path, { source, fate }]));
-  const added = fated.flatMap((outer) => {
+  const all = new Map([...former, ...bindsWithFate].map(({ source, fate }) => [source.path, { source, fate }]));
+  const added = bindsWithFate.flatMap((outer) => {
     // A mount of the whole project (`.`) that is uploaded as a copy doesn't get the volumes of its subfolders.
     // Otherwise its service would have to run on the machine of each database.
     if (!('sent' in outer.fate) || (outer.fate.kind === 'files' && /^[./]+$/.test(outer.source.name))) return [];

@@ -12,16 +12,17 @@ import { pathBelow, volumeKeyOf } from './paths.ts';
  */
 export interface DiskCandidate {
   readonly binds: readonly [BindMount, ...BindMount[]];
-  /** The files that a copy of the folder would have. */
+  /** The files that would be uploaded if the folder became a read-only copy instead of getting a disk. */
   readonly copied: readonly SurveyedFile[];
   /** The stack's other bind mounts that are not left out, and the files that are uploaded for them. */
   readonly others: { readonly binds: readonly BindMount[]; readonly sent: readonly SurveyedFile[] };
 }
 
 /**
- * Gives a new service's writable folder a disk, unless the folder has code or evidently has settings. The reason is
- * that a crash would lose the folder's data, and no check of `deploy` can prevent a crash.
- * @returns the files for the disk, or what speaks against one; `undefined` if the folder needs none
+ * Decides whether a folder that a new service mounts writable gets an EBS disk as a precaution. It does unless it has
+ * code, or evidently has settings. Without a disk a crash would lose what the service writes there, and no check of
+ * `deploy` can prevent a crash.
+ * @returns the files to copy to the disk, or the reason why the folder can't get one; `undefined` if it needs none
  */
 export function planFirstDisk(
   { binds, copied, others }: DiskCandidate,
@@ -30,12 +31,12 @@ export function planFirstDisk(
   const [{ source }] = binds;
   const { tree, stack, running } = facts;
   const survey = facts.surveys.get(source.path) ?? NOTHING;
-  const isOpen = ({ service, target, isReadOnly }: BindMount): boolean =>
+  const mayKeepData = ({ service, target, isReadOnly }: BindMount): boolean =>
     !isReadOnly && !facts.hasLine(service, target) && !isDisposable(fieldAt(tree, 'services', service, 'deploy'));
   const isAnswered =
     facts.answers.given.has(source.name) || isDisposable(fieldAt(tree, 'volumes', volumeKeyOf(source)));
   const isNew = binds.every(({ service }) => running.every(({ name }) => name !== `${stack}_${service}`));
-  if (!isNew || isAnswered || !binds.some(isOpen) || survey.kind !== 'folder') return undefined;
+  if (!isNew || isAnswered || !binds.some(mayKeepData) || survey.kind !== 'folder') return undefined;
   if (/^[./]+$/.test(source.name) || holdsCode(survey) || guessMountContent({ source, binds }) === 'settings')
     return undefined;
   const sent = survey.files.filter(({ git }) => git === 'tracked');

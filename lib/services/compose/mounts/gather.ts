@@ -68,9 +68,9 @@ export async function gatherMounts(
   const surveys = await surveySources(local, { ...known, built }, files);
   const baked = await findBakedFolders(local, { surveys, built }, files);
   const facts = { ...known, surveys, built, baked };
-  const fated = decideMountFates(facts);
-  const databases = await findLeftOutDatabases(fated, files);
-  const contents = await readSentFiles(fated, files);
+  const bindsWithFate = decideMountFates(facts);
+  const databases = await findLeftOutDatabases(bindsWithFate, files);
+  const contents = await readSentFiles(bindsWithFate, files);
   const project = await findProjectTree(origin, files, [...surveys.keys()]);
   return {
     ...facts,
@@ -110,8 +110,8 @@ async function findBakedFolders(
   const baked = new Set<string>();
   for (const { service, source, target } of binds) {
     const build = built.get(service);
-    const found = surveys.get(source.path) ?? NOTHING;
-    if (build === undefined || holdsCode(found) || found.files.every(({ git }) => git === 'tracked')) continue;
+    const survey = surveys.get(source.path) ?? NOTHING;
+    if (build === undefined || holdsCode(survey) || survey.files.every(({ git }) => git === 'tracked')) continue;
     const data = await findLocalDataInImage(build, [{ target, isFolder: true }], files);
     if (data.length > 0) baked.add(source.path);
   }
@@ -119,18 +119,21 @@ async function findBakedFolders(
 }
 
 async function findLeftOutDatabases(
-  fated: readonly BindWithFate[],
+  bindsWithFate: readonly BindWithFate[],
   files: LocalFiles,
 ): Promise<GatheredMounts['databases']> {
   const databases = new Map<string, readonly string[]>();
-  for (const { source } of fated.filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)) {
+  for (const { source } of bindsWithFate.filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)) {
     if (!databases.has(source.path)) databases.set(source.path, await databasesIn(source.path, files));
   }
   return databases;
 }
 
-async function readSentFiles(fated: readonly BindWithFate[], files: LocalFiles): Promise<GatheredMounts['contents']> {
-  const sent = listSentMountFiles(fated);
+async function readSentFiles(
+  bindsWithFate: readonly BindWithFate[],
+  files: LocalFiles,
+): Promise<GatheredMounts['contents']> {
+  const sent = listSentMountFiles(bindsWithFate);
   const contents = new Map<string, Uint8Array>();
   if (findExceededFileLimit([...sent.values()]) !== undefined) return contents;
   for (const path of sent.keys()) {
@@ -153,12 +156,12 @@ async function surveySource(
   { answers, stack }: Pick<MountFacts, 'answers' | 'stack'>,
   files: LocalFiles,
 ): Promise<SourceSurvey> {
-  const all = await surveyLocalPath(path, files);
-  if (answers.given.get(name)?.answer === 'files') return all;
+  const survey = await surveyLocalPath(path, files);
+  if (answers.given.get(name)?.answer === 'files') return survey;
   // Editor backups such as `x.conf~` are not uploaded. But one that the Swarm already has as a config or secret stays,
   // so that an unchanged project restarts nothing.
   const objects = [...(files.configs ?? []), ...(files.secrets ?? [])];
-  return withoutLeftovers(all, (file) => hasCarrier(objects, stack, `${name}/${file}`));
+  return withoutLeftovers(survey, (file) => hasCarrier(objects, stack, `${name}/${file}`));
 }
 
 export async function findPathOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<PathOrigin> {
@@ -169,9 +172,9 @@ export async function findPathOrigin({ folder, variables, isPiped = false, inspe
 }
 
 /** All files that are sent to the Swarm, by their absolute paths. */
-export function listSentMountFiles(fated: readonly BindWithFate[]): ReadonlyMap<string, SurveyedFile> {
+export function listSentMountFiles(bindsWithFate: readonly BindWithFate[]): ReadonlyMap<string, SurveyedFile> {
   return new Map(
-    fated.flatMap(({ source, fate }) =>
+    bindsWithFate.flatMap(({ source, fate }) =>
       'sent' in fate ? fate.sent.map((one) => [posix.join(source.path, one.path), one] as const) : [],
     ),
   );

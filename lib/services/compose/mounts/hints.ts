@@ -21,7 +21,10 @@ const DATA = words(`
 const SETTINGS = words(`
   conf config configs configuration cfg settings etc script scripts bin init initdb entrypoint hooks healthchecks
   migrations templates provisioning dashboards datasources rules pipeline certs certificates ssl tls secrets keys`);
-/** Folders for settings in which programs also keep keys, databases, or what a person sets in the browser. */
+/**
+ * Matches container folders for settings that programs also write to, such as `/etc/letsencrypt`. They keep keys there,
+ * or databases, or what a person sets in the browser.
+ */
 const MIXED =
   /^\/config$|^\/etc\/(letsencrypt|gitlab|gitea|pihole|dnsmasq\.d|wireguard|openvpn|acme\.sh)$|\/wp-content$/;
 /** Folders that well-known images only read. */
@@ -34,8 +37,8 @@ export function guessFolderContent(path: string): FolderNameHint | undefined {
   if (MIXED.test(path)) return 'mixed';
   if (ONLY_READ.test(path)) return 'settings';
   for (const part of path.toLowerCase().split('/').toReversed()) {
-    const own = part.split(/[^a-z]+/);
-    const word = own.findLast((one) => DATA.has(one) || SETTINGS.has(one));
+    const pathWords = part.split(/[^a-z]+/);
+    const word = pathWords.findLast((one) => DATA.has(one) || SETTINGS.has(one));
     if (word !== undefined) return DATA.has(word) ? 'data' : 'settings';
   }
   return /^\/(var\/(lib|opt)|bitnami)\//.test(path) ? 'data' : undefined;
@@ -49,7 +52,9 @@ const CODE = `template tmpl tpl j2 vcl alloy lua sh bash sql
   html htm css scss js mjs cjs jsx ts tsx vue svelte py rb php go rs java kt cs ex exs pl`;
 const WRITTEN_BY_PEOPLE = words(`conf config cfg cnf ini toml yaml yml xml properties hcl env rules ${CODE}`);
 const OF_A_PROGRAM = words(`${CODE} c cpp h swift scala clj dart r jar war dll erb twig ejs hbs pug prisma proto po`);
-const BESIDE_THEM = words('json txt md lock map svg png ico jpg gif webp woff woff2 ttf example sample pem crt key');
+const BESIDE_SOURCE_FILES = words(
+  'json txt md lock map svg png ico jpg gif webp woff woff2 ttf example sample pem crt key',
+);
 const DATABASE = new RegExp(`\\.${anyDatabase('extensions')}(-wal|-shm)?$|^${anyDatabase('files', 'serverFiles')}$`);
 
 function extensionOf(path: string): string {
@@ -68,7 +73,7 @@ export function isOfProgram(path: string): boolean {
 
 /** Whether a file is a setting, a script or source code, or what often lies beside such files. */
 export function mayBeHandWritten(path: string): boolean {
-  return isHandWritten(path) || isPlaceholder(path) || BESIDE_THEM.has(extensionOf(path));
+  return isHandWritten(path) || isPlaceholder(path) || BESIDE_SOURCE_FILES.has(extensionOf(path));
 }
 
 /** Whether a file is a configuration that its program must be able to rewrite, or else it refuses to start. */
@@ -119,7 +124,8 @@ export function looksSecret(name: string, content: Uint8Array): boolean {
 }
 
 /**
- * Whether a file has a password without a telling name. Earlier versions made configs of such files, and not secrets.
+ * Whether a file contains a password that no name such as `password=` gives away: in a URL, or in the configuration of
+ * Redis. Earlier versions of Everswarm deployed such files as Docker configs, and not as secrets.
  */
 export function hasBarePassword(content: Uint8Array): boolean {
   return BARE_PASSWORD.test(Buffer.from(content).toString('latin1'));

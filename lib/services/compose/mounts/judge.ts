@@ -47,7 +47,7 @@ export interface SourceRefusal {
 /** What a mounted file or folder becomes in the cluster and which of its files are uploaded, or why it is refused. */
 export type SourceVerdict = { readonly kind: MountKind; readonly sent: readonly SurveyedFile[] } | SourceRefusal;
 
-const IMPORT = '`everswarm secrets import` on the computer with the original';
+const IMPORT_ADVICE = '`everswarm secrets import` on the computer with the original';
 const VOLUME: SourceVerdict = { kind: 'volume', sent: [] };
 const EMPTY: SourceVerdict = { kind: 'empty', sent: [] };
 
@@ -59,13 +59,13 @@ const EMPTY: SourceVerdict = { kind: 'empty', sent: [] };
 export function judgeMountSource(evidence: SourceEvidence): SourceVerdict {
   const { survey, answer, former } = evidence;
   const chosen = answer ?? (isLasting(former) ? former : undefined);
-  if (survey.kind === 'other') return ask(evidence, 'is a socket or a device of this computer', ['skip']);
+  if (survey.kind === 'other') return askUser(evidence, 'is a socket or a device of this computer', ['skip']);
   if (isLasting(chosen) && survey.kind === 'file') {
     return refuse('is a file, and only a folder can be a volume', 'a mount of the folder that has the file');
   }
   if (chosen === 'volume' || (answer ?? former) === 'scratch') return VOLUME;
   if (chosen === 'both' || chosen === 'writable') return withTracked(evidence, chosen);
-  const verdict = answer === 'files' ? allFiles(evidence) : judgeByEvidence(evidence);
+  const verdict = answer === 'files' ? copyAllFiles(evidence) : judgeByEvidence(evidence);
   if (verdict.kind === 'refused' || answer !== undefined) return verdict;
   return checkInferredVerdict(verdict, evidence);
 }
@@ -78,11 +78,11 @@ function checkInferredVerdict(verdict: Exclude<SourceVerdict, SourceRefusal>, ev
   const { source, former } = evidence;
   if (former === 'files') {
     if (verdict.sent.length > 0) return { ...verdict, kind: 'files' };
-    const remedy = `the same files here, ${IMPORT}, or ${offerAnswerLines(source.name, ['files', 'volume'])}`;
+    const remedy = `the same files here, ${IMPORT_ADVICE}, or ${offerAnswerLines(source.name, ['files', 'volume'])}`;
     return refuse('had files when the running stack was deployed, but this computer has none of those files', remedy);
   }
   if (source.where !== 'project' && verdict.sent.length > 0) {
-    return ask(evidence, 'is outside the project, so `deploy` uploads it only if you say so', ['files', 'skip']);
+    return askUser(evidence, 'is outside the project, so `deploy` uploads it only if you say so', ['files', 'skip']);
   }
   return verdict;
 }
@@ -91,7 +91,7 @@ function refuse(found: string, remedy: string): SourceRefusal {
   return { kind: 'refused', found, remedy };
 }
 
-function ask({ source }: SourceEvidence, found: string, answers: readonly MountAnswer[]): SourceRefusal {
+function askUser({ source }: SourceEvidence, found: string, answers: readonly MountAnswer[]): SourceRefusal {
   return refuse(found, offerAnswerLines(source.name, answers));
 }
 
@@ -105,25 +105,26 @@ const isTracked = ({ git }: SurveyedFile): boolean => git === 'tracked';
  * Chooses how a volume gets the files from Git: copied into it (`writable`), or mounted read-only over it (`both`). It
  * is `both` if the volume has no disk to fill, or if the service already runs with read-only copies, which must stay.
  */
-function lastingKind({ isDiskless, former }: SourceEvidence): 'both' | 'writable' {
+function chooseVolumeKind({ isDiskless, former }: SourceEvidence): 'both' | 'writable' {
   return isDiskless || former === 'files' ? 'both' : 'writable';
 }
 
 /**
- * Turns a mounted folder into a volume with the files that Git tracks in it. If there are none, the user must decide,
- * because the volume would lose its files, or show the empty files that Docker has created as mount points.
+ * Turns a mounted folder into a volume that starts with the files that Git tracks in it. If Git tracks none, the mount
+ * is refused until the user chooses with an `x-everswarm` line. Otherwise the volume would lose its files, or show the
+ * empty files that Docker has created as mount points.
  */
-function withTracked(evidence: SourceEvidence, kind = lastingKind(evidence)): SourceVerdict {
+function withTracked(evidence: SourceEvidence, kind = chooseVolumeKind(evidence)): SourceVerdict {
   const { survey, answer } = evidence;
   // A `writable` volume also gets placeholders such as `.gitkeep`, because programs expect their folders.
   const sent = survey.files.filter((one) => isTracked(one) && (kind === 'writable' || !isPlaceholder(one.path)));
   if (sent.length > 0) return { kind, sent };
-  const own = answer === 'writable' ? survey.files.filter(({ git }) => git === 'new') : [];
-  if (own.length > 0) return { kind, sent: own };
-  return ask(evidence, 'should start with the files that Git tracks in it, but Git tracks none there', ['volume']);
+  const untracked = answer === 'writable' ? survey.files.filter(({ git }) => git === 'new') : [];
+  if (untracked.length > 0) return { kind, sent: untracked };
+  return askUser(evidence, 'should start with the files that Git tracks in it, but Git tracks none there', ['volume']);
 }
 
-function allFiles(evidence: SourceEvidence): SourceVerdict {
+function copyAllFiles(evidence: SourceEvidence): SourceVerdict {
   const { source, survey, binds } = evidence;
   if (survey.closed.length > 0) {
     return refuse("can't be sent, because you may not read all of it", 'the permission to read it');
@@ -139,7 +140,7 @@ function allFiles(evidence: SourceEvidence): SourceVerdict {
   const answers: readonly MountAnswer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
   return refuse(
     `does not exist (${source.path})`,
-    `that file, ${IMPORT}, or ${offerAnswerLines(source.name, answers)}`,
+    `that file, ${IMPORT_ADVICE}, or ${offerAnswerLines(source.name, answers)}`,
   );
 }
 
@@ -154,7 +155,10 @@ export function adviseFolderMount({ service, target }: BindMount): string {
   return `a mount of a folder, which becomes a lasting volume: ${example}`;
 }
 
-/** Guesses the contents of a mounted folder. The path in the container counts more than the name on this computer. */
+/**
+ * Guesses from its names whether a mounted folder has settings, data or both. The path in the container counts more
+ * than the name on this computer.
+ */
 export function guessMountContent({
   source,
   binds,
@@ -163,8 +167,8 @@ export function guessMountContent({
     .toSorted((a, b) => Number(a.isReadOnly) - Number(b.isReadOnly))
     .map((one) => guessFolderContent(one.target));
   const hint = hints.find((one) => one !== undefined);
-  const own = guessFolderContent(posix.basename(source.name));
-  return hint === 'data' && own === 'settings' ? 'mixed' : (hint ?? own);
+  const localHint = guessFolderContent(posix.basename(source.name));
+  return hint === 'data' && localHint === 'settings' ? 'mixed' : (hint ?? localHint);
 }
 
 /**
@@ -180,14 +184,14 @@ function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
   const isWritten = binds.some(({ isReadOnly }) => !isReadOnly);
   if (survey.kind === 'file') return judgeFile(evidence, isWritten);
   if (survey.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target, evidence.former)))
-    return allFiles(evidence);
+    return copyAllFiles(evidence);
   const content = survey.files.filter(({ path }) => !isPlaceholder(path));
   // A writable folder with files that the user may not read, and none in Git, becomes a volume, because only a
   // container makes such files.
   if (survey.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
   if (content.length === 0) {
     const mayGetData = binds.length > 1 || binds.some(({ target }) => !isOnlyRead(target));
-    return isWritten && mayGetData ? VOLUME : allFiles(evidence);
+    return isWritten && mayGetData ? VOLUME : copyAllFiles(evidence);
   }
   if (/^[./]+$/.test(source.name)) return judgeProject(evidence, isWritten);
   if (!isWritten) return judgeReadOnly(evidence, content);
@@ -197,7 +201,7 @@ function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
 function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
   const { source, survey, binds } = evidence;
   const [file] = survey.files;
-  if (file === undefined) return allFiles(evidence);
+  if (file === undefined) return copyAllFiles(evidence);
   const { git, bytes } = file;
   const isOutput = git !== 'tracked' && isProgramOutput(source.name, evidence.former);
   const isFilled = !isHandWritten(source.name) && (bytes === 0 || (git !== 'tracked' && isInData(evidence)));
@@ -210,25 +214,28 @@ function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict 
     return refuse("looks like a file that the container writes, and a single file can't keep changes", remedy);
   }
   return isOutput
-    ? ask(evidence, 'looks like data, so `deploy` uploads it only if you say so', ['files', 'skip'])
-    : allFiles(evidence);
+    ? askUser(evidence, 'looks like data, so `deploy` uploads it only if you say so', ['files', 'skip'])
+    : copyAllFiles(evidence);
 }
 
 function isInData({ binds }: SourceEvidence): boolean {
   return binds.some(({ target }) => guessFolderContent(target.replace(/\.\w+$/, '')) === 'data');
 }
 
-/** Judges a mount of the whole project, which may have passwords, the data of other services, and private notes. */
+/**
+ * Decides what a mount of the whole project (`.`) becomes. Only the files that Git tracks are uploaded, because the
+ * others may be passwords, the data of other services, or private notes.
+ */
 function judgeProject(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
   const sent = evidence.survey.files.filter(isTracked);
   if (sent.length === 0) {
-    return ask(evidence, 'is the whole project, so `deploy` uploads it only if you say so', [
+    return askUser(evidence, 'is the whole project, so `deploy` uploads it only if you say so', [
       'files',
       'skip',
       'volume',
     ]);
   }
-  return { kind: isWritten && guessMountContent(evidence) === 'data' ? lastingKind(evidence) : 'files', sent };
+  return { kind: isWritten && guessMountContent(evidence) === 'data' ? chooseVolumeKind(evidence) : 'files', sent };
 }
 
 function judgeReadOnly(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
@@ -238,15 +245,19 @@ function judgeReadOnly(evidence: SourceEvidence, content: readonly SurveyedFile[
     const isDoubtful = git === 'ignored' || (isBelowData(evidence) && !isHandWritten(path));
     return isProgramOutput(path, evidence.former) || hint === 'data' || (isDoubtful && hint === undefined);
   });
-  return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, ['files', 'skip']);
+  return data === undefined ? copyAllFiles(evidence) : judgePossibleData(evidence, data, ['files', 'skip']);
 }
 
-function mayBeData(evidence: SourceEvidence, { path }: SurveyedFile, answers: readonly MountAnswer[]): SourceVerdict {
+function judgePossibleData(
+  evidence: SourceEvidence,
+  { path }: SurveyedFile,
+  answers: readonly MountAnswer[],
+): SourceVerdict {
   const tracked = evidence.survey.files.filter(isTracked);
-  // If the folder is already deployed as a copy, only its files in Git are sent, as from a fresh clone. The untracked
-  // files that may be data are left out.
+  // If the running stack already has this folder as a read-only copy, the deployment is not refused. It uploads only
+  // the files in Git, as a fresh clone would, and leaves out the untracked files that may be data.
   if (evidence.former === 'files' && tracked.some((one) => !isPlaceholder(one.path))) return files(tracked);
-  return ask(evidence, `may have data, such as ${path}, which \`deploy\` uploads only if you say so`, answers);
+  return askUser(evidence, `may have data, such as ${path}, which \`deploy\` uploads only if you say so`, answers);
 }
 
 function judgeTracked(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
@@ -254,7 +265,7 @@ function judgeTracked(evidence: SourceEvidence, content: readonly SurveyedFile[]
   const hint = guessMountContent(evidence);
   const database = content.find((one) => isTracked(one) && isDatabaseFile(one.path, evidence.former));
   if (database !== undefined) {
-    return ask(evidence, `has ${database.path} from Git, which \`deploy\` uploads only if you say so`, [
+    return askUser(evidence, `has ${database.path} from Git, which \`deploy\` uploads only if you say so`, [
       'writable',
       'volume',
       'files',
@@ -263,14 +274,16 @@ function judgeTracked(evidence: SourceEvidence, content: readonly SurveyedFile[]
   const expectsMore = survey.files.some((one) => isTracked(one) && /(^|\/)\.(gitignore|(git)?keep)$/.test(one.path));
   if (hint === 'data' || hint === 'mixed' || (hint === undefined && expectsMore)) return withTracked(evidence);
   const mustWrite = content.some((one) => isTracked(one) && isRewritten(one.path));
-  if (mustWrite && lastingKind(evidence) === 'writable') return withTracked(evidence);
+  if (mustWrite && chooseVolumeKind(evidence) === 'writable') return withTracked(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
     return (
       isProgramOutput(path, evidence.former) || (hint === undefined && (git === 'ignored' || !mayBeHandWritten(path)))
     );
   });
-  return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, [lastingKind(evidence), 'files']);
+  return data === undefined
+    ? copyAllFiles(evidence)
+    : judgePossibleData(evidence, data, [chooseVolumeKind(evidence), 'files']);
 }
 
 function judgeUntracked(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
@@ -281,13 +294,13 @@ function judgeUntracked(evidence: SourceEvidence, content: readonly SurveyedFile
   if (hint === undefined && content.some(({ path }) => isDatabaseFile(path, evidence.former))) return VOLUME;
   const isScript = ({ path, mode }: SurveyedFile): boolean =>
     (mode & 0o111) !== 0 && mode !== 0o777 && !path.includes('.');
-  const isOwn =
+  const isWrittenByPeople =
     hint === 'settings'
       ? !content.some(({ path }) => isProgramOutput(path, evidence.former))
       : content.every((one) => mayBeHandWritten(one.path) || isScript(one)) &&
         content.some((one) => isHandWritten(one.path) || isScript(one));
   const isKnown = evidence.former === 'files' || (!isIgnored && hint !== 'mixed');
-  if (isOwn && isKnown) return allFiles(evidence);
+  if (isWrittenByPeople && isKnown) return copyAllFiles(evidence);
   if (isBelowData(evidence) && !content.some(({ path }) => isHandWritten(path))) return VOLUME;
-  return ask(evidence, 'may have your settings, or data that the container writes', ['files', 'volume']);
+  return askUser(evidence, 'may have your settings, or data that the container writes', ['files', 'volume']);
 }

@@ -19,14 +19,21 @@ export const STEP_LABEL = 'everswarm.copies';
 export const COPIED_LABEL_PREFIX = 'everswarm.copied.';
 
 /**
- * What a bind mount can become. `writable`: a volume, into which the files that Git tracks are copied. `both`: a
- * volume, with these files mounted over it. `files`: a read-only copy. `empty`: a folder without files. `scratch`: a
- * folder for logs or caches, which ends with its task.
+ * What a bind mount of a local path can become in the cluster.
+ * - `volume`: a volume that starts without the local files.
+ * - `writable`: a volume, into which the files that Git tracks are copied.
+ * - `both`: a volume, with the files that Git tracks mounted over it.
+ * - `files`: a read-only copy.
+ * - `empty`: a folder without files.
+ * - `scratch`: a folder for logs or caches, which is deleted with its task.
  */
 const KINDS = ['volume', 'writable', 'both', 'files', 'empty', 'scratch'] as const;
 export type MountKind = (typeof KINDS)[number];
 
-/** What a mount of a running service became. */
+/**
+ * What a bind mount from the Compose files became in a running service, such as a volume or a read-only copy. It is
+ * recorded in a label of the service.
+ */
 export interface DeployedMount {
   readonly target: string;
   readonly kind: MountKind;
@@ -65,7 +72,8 @@ export function scratchPaths(labels: Labels | null | undefined): readonly string
 }
 
 /**
- * Further values of a mount's label, for the commands that have no Compose file.
+ * The values of a service's label `everswarm.mount.PATH` for a container path that has no mount. Commands without a
+ * Compose file learn from them what happens to data there.
  * - `image`: a writable mount is left out, because the image has its files.
  * - `skip`: an `x-everswarm` line says that the service's data at this path may be lost.
  */

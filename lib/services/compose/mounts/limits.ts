@@ -14,7 +14,10 @@ export const FILE_LIMITS = {
    * current and the previous deployment.
    */
   bytes: 10 * MB,
-  /** The compressed size is limited because Systems Manager carries only 18 KB in each command. */
+  /**
+   * The maximum total size of a stack's mounted files after compression. They reach the manager through Systems
+   * Manager, which carries only 18 KB in each command.
+   */
   packedBytes: 3 * MB,
 } as const;
 
@@ -22,7 +25,10 @@ export function describeMountSize(bytes: number): string {
   return bytes < MB ? `${Math.ceil(bytes / 1024)} KB` : `${Math.ceil((bytes / MB) * 10) / 10} MB`;
 }
 
-/** The limit that these files exceed, in words. It needs no contents, so a huge folder is never read. */
+/**
+ * Checks mounted files against the limits for their number and total size, and describes the exceeded limit, e.g. `more
+ * than 500 files`. It needs only the sizes, so a huge folder is never read.
+ */
 export function findExceededFileLimit(files: readonly { readonly bytes: number }[]): string | undefined {
   const bytes = files.reduce((sum, one) => sum + one.bytes, 0);
   if (files.length > FILE_LIMITS.count) return `more than ${FILE_LIMITS.count} files`;

@@ -2,8 +2,11 @@ import { shortList } from '../../../base/text/few.ts';
 import type { BindMount } from './binds.ts';
 import { answerLine } from './evidence/answers.ts';
 
-/** The paths that every Linux machine with Docker has. */
-const OF_THE_SYSTEM = [
+/**
+ * Matches the paths that every Linux machine with Docker has. A bind mount of such a path gets no warning that a
+ * machine may lack it.
+ */
+const SYSTEM_PATHS = [
   /^\/(|etc|tmp|usr|var|var\/log|var\/log\/journal)$/,
   /^\/(proc|sys|dev|run|boot|lib|usr\/(bin|lib|src|share\/zoneinfo)|var\/(run|lib\/docker))(\/|$)/,
   /^\/etc\/(localtime|hostname|hosts|passwd|group|machine-id|os-release|resolv\.conf|ssl\/certs)$/,
@@ -22,23 +25,25 @@ export function timeZoneNote(services: readonly string[]): string {
 /**
  * Returns the notes and warnings for mounts of the machine's own paths. Services with the same mount share a sentence.
  */
-export function describeMachineMounts(fated: readonly (BindMount & { readonly fate: { readonly kind: string } })[]) {
+export function describeMachineMounts(
+  bindsWithFate: readonly (BindMount & { readonly fate: { readonly kind: string } })[],
+) {
   const notes: string[] = [];
   const warnings: string[] = [];
-  const mounts = fated.filter(({ fate }) => fate.kind === 'machine');
-  for (const same of Map.groupBy(mounts, ({ source, isReadOnly }) => `${isReadOnly} ${source.name}`).values()) {
-    const [first] = same;
+  const mounts = bindsWithFate.filter(({ fate }) => fate.kind === 'machine');
+  for (const sameMounts of Map.groupBy(mounts, ({ source, isReadOnly }) => `${isReadOnly} ${source.name}`).values()) {
+    const [first] = sameMounts;
     if (first === undefined) continue;
     const { path, name } = first.source;
     // proxies/proxies.ts writes the note about Docker's socket, because that note depends on the program.
-    if (path.endsWith('/docker.sock') || OF_THE_SYSTEM.some((pattern) => pattern.test(path))) continue;
-    const services = [...new Set(same.map(({ service }) => service))];
-    const who = shortList(services);
+    if (path.endsWith('/docker.sock') || SYSTEM_PATHS.some((pattern) => pattern.test(path))) continue;
+    const services = [...new Set(sameMounts.map(({ service }) => service))];
+    const serviceList = shortList(services);
     const [starts, writes] = services.length === 1 ? ['starts', 'it writes'] : ['start', 'they write'];
-    const found = `${who} ${starts} only on a machine that has ${path}`;
+    const found = `${serviceList} ${starts} only on a machine that has ${path}`;
     if (path === TIME_ZONE_FILE) {
       const remedy = `to leave the mount out, add the line ${answerLine(name, 'skip')}`;
-      notes.push(`${who} can't start on a machine without ${path}, such as Amazon Linux; ${remedy}`);
+      notes.push(`${serviceList} can't start on a machine without ${path}, such as Amazon Linux; ${remedy}`);
     } else if (first.isReadOnly) {
       notes.push(`${found}; to send this computer's files, add the line ${answerLine(name, 'files')}`);
     } else {

@@ -12,7 +12,10 @@ export interface PathOrigin {
    * paths absolute.
    */
   readonly isPiped: boolean;
-  /** The current directory as `${PWD}` has it, and without symbolic links. `folder` never has symbolic links. */
+  /**
+   * The current directory in two forms: `typed` as `${PWD}` has it, and `real` without symbolic links. Both are needed
+   * to recognise `${PWD}/data` as a path in the project, because `folder` never has symbolic links.
+   */
   readonly current?: { readonly typed: string; readonly real: string };
 }
 
@@ -30,7 +33,10 @@ export interface MountSource {
 }
 
 const DRIVE = /^[A-Za-z]:\//;
-/** Folders that every machine has too. Paths below them never count as the project's, even if the project is there. */
+/**
+ * Matches system folders such as `/opt`, which every cluster machine has too. If the project lies directly in such a
+ * folder, an absolute path below it still means the machine's path, and not a file of the project.
+ */
 const SHARED_FOLDER = /^\/(|etc|var|var\/(lib|log|run)|run|usr|tmp|srv|opt|mnt|home)$/;
 const MACHINE_HOME = /^\/(|root|home\/(ec2-user|ubuntu|admin))$/;
 
@@ -55,29 +61,32 @@ export function pathBelow(folder: string, path: string): string | undefined {
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
 
-/** Finds out which computer a path in a Compose file means. */
+/**
+ * Resolves the source of a bind mount, and finds out whether it is in the project, elsewhere on this computer, or on
+ * the cluster's machine.
+ */
 export function locateMountSource(typed: string, origin: PathOrigin): MountSource {
   const { folder, home } = origin;
   const inHome = /^~(?:[/\\]|$)(.*)/s.exec(typed)?.[1];
   if (inHome !== undefined)
-    return personal(normalizeMountPath(`${home ?? '/~'}/${inHome}`), { ...origin, home: home ?? '/~' });
-  const text = withoutLink(normalizeMountPath(typed), origin);
+    return toPersonalSource(normalizeMountPath(`${home ?? '/~'}/${inHome}`), { ...origin, home: home ?? '/~' });
+  const text = resolveCurrentDirectory(normalizeMountPath(typed), origin);
   if (text.startsWith('/') || DRIVE.test(text)) return locateAbsolute(text, origin);
   const path = normalizeMountPath(`${folder}/${text}`);
-  return isHiddenInHome(path, origin) ? personal(path, origin) : inProject(path, folder);
+  return isHiddenInHome(path, origin) ? toPersonalSource(path, origin) : toProjectSource(path, folder);
 }
 
 function locateAbsolute(text: string, origin: PathOrigin): MountSource {
   const { folder, home, isPiped } = origin;
   // A path such as `${HOME}/.aws` is personal even if the project's folder is the home folder.
-  if (folder === home && pathBelow(home, text)?.startsWith('.')) return personal(text, origin);
-  if (pathBelow(folder, text) !== undefined && !SHARED_FOLDER.test(folder)) return inProject(text, folder);
+  if (folder === home && pathBelow(home, text)?.startsWith('.')) return toPersonalSource(text, origin);
+  if (pathBelow(folder, text) !== undefined && !SHARED_FOLDER.test(folder)) return toProjectSource(text, folder);
   const parent = posix.dirname(folder);
   const isBeside = isPiped && parent !== home && !SHARED_FOLDER.test(parent) && pathBelow(parent, text) !== undefined;
-  if (isBeside) return inProject(text, folder);
+  if (isBeside) return toProjectSource(text, folder);
   const isInHome = home !== undefined && pathBelow(home, text) !== undefined && home !== '/';
   const isPersonal = isInHome ? isPiped || !MACHINE_HOME.test(home) : /^([A-Z]:|\/Users)\//.test(text);
-  return isPersonal ? personal(text, origin) : { path: text, name: text, where: 'machine' };
+  return isPersonal ? toPersonalSource(text, origin) : { path: text, name: text, where: 'machine' };
 }
 
 /** Whether a path is in a hidden folder of the home folder, such as `~/.ssh`, while the project itself is not. */
@@ -86,18 +95,18 @@ export function isHiddenInHome(path: string, { folder, home }: PathOrigin): bool
   return isHidden(path) && !isHidden(folder) && folder !== home;
 }
 
-function withoutLink(path: string, { current, folder }: PathOrigin): string {
+function resolveCurrentDirectory(path: string, { current, folder }: PathOrigin): string {
   const rest = current && pathBelow(current.typed, path);
   const real = normalizeMountPath(`${current?.real}/${rest}`);
   return rest !== undefined && pathBelow(folder, real) !== undefined ? real : path;
 }
 
-function inProject(path: string, folder: string): MountSource {
+function toProjectSource(path: string, folder: string): MountSource {
   const name = posix.relative(`/${folder}`, `/${path}`) || '.';
   return { path, name: /^\.\.?(\/|$)/.test(name) ? name : `./${name}`, where: 'project' };
 }
 
-function personal(path: string, { home }: PathOrigin): MountSource {
+function toPersonalSource(path: string, { home }: PathOrigin): MountSource {
   const rest = home === undefined ? undefined : pathBelow(home, path);
   return { path, name: rest === undefined ? path : posix.join('~', rest), where: 'personal' };
 }

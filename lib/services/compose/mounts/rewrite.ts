@@ -27,7 +27,10 @@ import type { GatheredMounts } from './gather.ts';
 import { isLasting, mountLabel } from './labels.ts';
 import { isOnWindows, normalizeMountPath, pathBelow, volumeKeyOf } from './paths.ts';
 
-/** A service whose mounts a Swarm can run. */
+/**
+ * A service after its bind mounts of local paths were replaced by volumes, configs and secrets, together with the files
+ * that must be uploaded for it.
+ */
 export interface RewrittenService {
   readonly service: TreeFields;
   /** The service's mounts, including those that were added. */
@@ -47,21 +50,21 @@ export function rewriteServiceMounts(
   facts: GatheredMounts,
 ): RewrittenService {
   const entries = itemsOf(service.fields.get('volumes'));
-  const taken = [...entries.map((entry) => parseMountEntry(entry).target), ...otherTargets(service)];
+  const taken = [...entries.map((entry) => parseMountEntry(entry).target), ...listConfigAndSecretTargets(service)];
   const fated = all.filter(({ isAdded, target }) => !isAdded || !taken.includes(target));
-  const own = new Map(fated.flatMap((one) => (one.isAdded ? [] : [[one.index, one] as const])));
-  const dropped = entries.filter((entry, index) => !own.has(index) && guardsPackages(entry, fated));
+  const bindsByIndex = new Map(fated.flatMap((bind) => (bind.isAdded ? [] : [[bind.index, bind] as const])));
+  const dropped = entries.filter((entry, index) => !bindsByIndex.has(index) && onlyPreservesPackages(entry, fated));
   const volumes = [
     ...entries.flatMap((entry, index) => {
-      const one = own.get(index);
-      if (one !== undefined) return createMountEntries(one, service);
+      const bind = bindsByIndex.get(index);
+      if (bind !== undefined) return createMountEntries(bind, service);
       return dropped.includes(entry) ? [] : [entry];
     }),
-    ...fated.filter(({ isAdded }) => isAdded).flatMap((one) => createMountEntries(one, service)),
+    ...fated.filter(({ isAdded }) => isAdded).flatMap((bind) => createMountEntries(bind, service)),
   ];
   const skipped = fated.filter(({ fate }) => fate.kind === 'skipped').map(({ target }) => target);
   const targets = [...taken, ...fated.map(({ target }) => target)].filter((target) => !skipped.includes(target));
-  const files = fated.flatMap((one) => (one.fate.kind === 'writable' ? [] : listMountedFiles(one, targets, facts)));
+  const files = fated.flatMap((bind) => (bind.fate.kind === 'writable' ? [] : listMountedFiles(bind, targets, facts)));
   const carriers = files.flatMap((file) => createFileCarriers(file, textOf(service.fields.get('user'))));
   const changed = withFields(service, {
     volumes: volumes.length === 0 ? undefined : listTree(volumes, fieldAt(service, 'volumes')?.place ?? service.place),
@@ -73,22 +76,23 @@ export function rewriteServiceMounts(
 export function withCarriers(service: TreeFields, carriers: readonly FileCarrier[]): TreeFields {
   const listed = (section: FileCarrier['section']): Tree | undefined => {
     const added = carriers.filter((one) => one.section === section).map(({ reference }) => reference);
-    const given = service.fields.get(section);
-    return added.length === 0 ? given : listTree([...itemsOf(given), ...added], given?.place ?? service.place);
+    const existing = service.fields.get(section);
+    return added.length === 0 ? existing : listTree([...itemsOf(existing), ...added], existing?.place ?? service.place);
   };
   return withFields(service, { configs: listed('configs'), secrets: listed('secrets') });
 }
 
-function otherTargets({ fields }: TreeFields): readonly string[] {
+function listConfigAndSecretTargets({ fields }: TreeFields): readonly string[] {
   const objects = ['configs', 'secrets'].flatMap((section) => itemsOf(fields.get(section)));
   return objects.flatMap((entry) => textOf(fieldAt(entry, 'target')) ?? []).map(normalizeMountPath);
 }
 
 /**
- * Whether a volume only kept a mount of sources from hiding the image's packages. Such a volume is dropped, because it
- * would keep the packages of the first image forever.
+ * Whether a volume such as `/app/node_modules` is only there so that a bind mount of the source code doesn't hide the
+ * image's packages. When that bind mount is left out, the volume is dropped too, because it would keep the packages of
+ * the first image forever.
  */
-function guardsPackages(entry: Tree, fated: readonly BindWithFate[]): boolean {
+function onlyPreservesPackages(entry: Tree, fated: readonly BindWithFate[]): boolean {
   const { type, source, target } = parseMountEntry(entry);
   const skipped = fated.filter(({ fate }) => isInImage(fate));
   if (type !== 'volume' || skipped.length === 0) return false;
@@ -116,8 +120,9 @@ function createMountEntries(
   if (!('sent' in fate) || fate.survey.kind === 'file') return [];
   if (isLasting(fate.kind)) return mount('volume', volumeKeyOf(source));
   if (fate.kind === 'scratch') return mount('volume');
-  // Mounts an empty folder below the uploaded files, to hide what the image has there. It is a tmpfs if it is read-only
-  // (only a tmpfs then takes further mounts), or if the service isn't root (a volume would belong to root).
+  // A read-only copy of a folder gets an empty mount below its uploaded files, to hide what the image has at that path.
+  // The mount is a tmpfs if it is read-only, because only a tmpfs then accepts further mounts, or if the service
+  // doesn't run as root, because a volume would belong to root.
   return mount(isReadOnly || !runsAsRoot(service) ? 'tmpfs' : 'volume');
 }
 
@@ -128,15 +133,15 @@ export function listMountedFiles(
   facts: GatheredMounts,
 ): MountedLocalFile[] {
   const inner = targets.filter((other) => pathBelow(target, other));
-  return ('sent' in fate ? fate.sent : []).flatMap((found) => {
-    const path = posix.join(source.path, found.path);
-    const at = posix.join(target, found.path);
+  return ('sent' in fate ? fate.sent : []).flatMap((file) => {
+    const path = posix.join(source.path, file.path);
+    const containerPath = posix.join(target, file.path);
     const content = facts.contents.get(path);
-    if (content === undefined || inner.some((other) => pathBelow(other, at) !== undefined)) return [];
-    const name = found.path === '' ? source.name : `${source.name}/${found.path}`;
-    const mode = chooseFileMode(found, { name, content }, isOnWindows(facts.origin));
+    if (content === undefined || inner.some((other) => pathBelow(other, containerPath) !== undefined)) return [];
+    const name = file.path === '' ? source.name : `${source.name}/${file.path}`;
+    const mode = chooseFileMode(file, { name, content }, isOnWindows(facts.origin));
     const isConfig = (key: string) => facts.configs.includes(versionedName(facts.stack, key, 'configs', content));
-    return [{ path, name, target: at, mode, content, place: entry.place, isConfig }];
+    return [{ path, name, target: containerPath, mode, content, place: entry.place, isConfig }];
   });
 }
 
@@ -151,8 +156,8 @@ function withLabels(service: TreeFields, fated: readonly BindWithFate[]): TreeFi
     return [[key, textTree(value, entry.place)] as const];
   });
   if (labels.length === 0) return service;
-  const given = fieldAt(service, 'deploy', 'labels');
-  const all = fieldsTree([...labelsIn(given), ...labels], given?.place ?? service.place);
+  const existing = fieldAt(service, 'deploy', 'labels');
+  const all = fieldsTree([...labelsIn(existing), ...labels], existing?.place ?? service.place);
   return withPath(service, ['deploy', 'labels'], all);
 }
 

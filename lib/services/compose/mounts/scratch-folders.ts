@@ -1,4 +1,7 @@
-/** Folders for logs and caches. A disk would tie their services to one machine, and pause them in each update. */
+/**
+ * Recognises mounted folders that only hold logs, caches or temporary files. They get no EBS disk, because a disk would
+ * tie their service to one machine, and pause it in each update.
+ */
 
 import { posix } from 'node:path';
 import { anyDatabase } from '../../docker/programs.ts';
@@ -13,9 +16,12 @@ import { type MountSource, pathBelow, volumeKeyOf } from './paths.ts';
 import { knownImage } from './unnamed/known-images.ts';
 
 const SCRATCH_NAME = /^(logs?|te?mp|(\.|\w+[-_])?caches?)$/i;
-const STORE = new RegExp(`(?<![a-z])(${anyDatabase('names', 'words')}|db|database|broker)(?![a-z])`, 'i');
-const STORE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
-/** A setting that says where data is. Kafka's is `log.dirs`. */
+const DATABASE_NAME = new RegExp(`(?<![a-z])(${anyDatabase('names', 'words')}|db|database|broker)(?![a-z])`, 'i');
+const DATABASE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+/**
+ * Matches a variable or option that tells a server where to store its data. `log.dirs` is among them, because that is
+ * Kafka's name for its data folder.
+ */
 const DATA_SETTING = /log[._]dirs|data|stor(e|age)|sqlite|(?<![a-z])(db|wal)(?![a-z])/i;
 
 /** Whether a path is named for logs, caches or temporary files. `/var/log/nginx` is, and `/tmp/uploads` isn't. */
@@ -33,7 +39,7 @@ export function isOnlyScratch(source: MountSource, binds: readonly BindMount[], 
   if (binds.some(({ service, target, isReadOnly }) => isReadOnly || facts.hasLine(service, target, 'volume'))) {
     return false;
   }
-  return binds.every((bind) => hasScratchNames(bind) && !mayHoldStore(bind, facts) && !needsSharing(bind, facts));
+  return binds.every((bind) => hasScratchNames(bind) && !mayHoldDatabase(bind, facts) && !needsSharing(bind, facts));
 }
 
 /**
@@ -54,8 +60,9 @@ function isTemporary({ source, target }: BindMount): boolean {
 }
 
 /**
- * Services hand files to each other through a common `./tmp`, so it gets a volume that they share. Services that already
- * run with separate folders keep them, because an unchanged file must restart nothing.
+ * Whether a folder for temporary files, such as `./tmp`, needs a volume after all, because several services mount it to
+ * hand files to each other. Services that already run with separate folders keep those, because an unchanged Compose
+ * file must restart nothing.
  */
 function needsSharing(bind: BindMount, { binds, running, stack, tree }: MountFacts): boolean {
   const others = findTempSharers(bind, binds);
@@ -77,8 +84,8 @@ export function hasKnownData(source: MountSource, { stack, surveys, keptVolumes 
 }
 
 /**
- * Whether both ends of a mount are named for logs or caches. The target is not enough: people mount data below `/tmp`
- * too.
+ * Whether both the source and the target of a bind mount are named for logs or caches. The target alone is not enough,
+ * because people mount data below `/tmp` too.
  */
 function hasScratchNames({ source, target }: BindMount): boolean {
   if (!isNamedAsScratch(target)) return false;
@@ -87,17 +94,17 @@ function hasScratchNames({ source, target }: BindMount): boolean {
 }
 
 /**
- * Whether a folder may hold the data of a database or a broker. Its logs can be its data, unless that is evidently
- * elsewhere.
+ * Whether a mounted folder that is named for logs may really hold the data of a database or a message broker. The logs
+ * of such a server can be its data, so they count as data unless its data is evidently in another folder.
  */
-function mayHoldStore({ service, target }: BindMount, { tree, built }: MountFacts): boolean {
+function mayHoldDatabase({ service, target }: BindMount, { tree, built }: MountFacts): boolean {
   const field = (name: string) => fieldAt(tree, 'services', service, name);
   const variables = [...labelsIn(field('environment'))].map(([name, value]) => `${name}=${textOf(value)}`);
   const command = [...textsOf(field('entrypoint')), ...textsOf(field('command'))].join(' ');
   const settings = [...variables, ...command.split(/\s(?=-)/)].filter((one) => one.includes(target));
-  if (STORE_FOLDER.test(target) || settings.some((one) => DATA_SETTING.test(one))) return true;
+  if (DATABASE_FOLDER.test(target) || settings.some((one) => DATA_SETTING.test(one))) return true;
   const image = built.get(service)?.image?.base ?? textOf(field('image')) ?? '';
-  if (!STORE.test(`${service} ${image}`)) return false;
+  if (!DATABASE_NAME.test(`${service} ${image}`)) return false;
   const mounts = itemsOf(field('volumes')).map(parseMountEntry);
   const others = mounts.filter((one) => !one.isReadOnly && !isNamedAsScratch(one.target)).map((one) => one.target);
   const folders = [

@@ -13,7 +13,10 @@ import { knownImage } from './unnamed/known-images.ts';
  * below `.:/app`.
  */
 export interface SharedFolder extends BindMount {
-  /** Whether the service runs without this mount, so that other services don't see what it writes there. */
+  /**
+   * Whether the application is deployed without a volume for this subfolder, so that the other services don't see what
+   * it writes there.
+   */
   readonly isApart: boolean;
 }
 
@@ -34,7 +37,9 @@ export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts):
       const rest = pathBelow(outer.source.path, source.path);
       const target = `${outer.target}/${rest}`;
       if (!rest || outer.isReadOnly || others.some(({ service }) => service === outer.service)) return [];
-      const writes = facts.hasLine(outer.service, target) ? undefined : writtenByApp({ source, target }, others, facts);
+      const writes = facts.hasLine(outer.service, target)
+        ? undefined
+        : estimateAppWrites({ source, target }, others, facts);
       if (writes === undefined) return [];
       const running = facts.running.find(({ name }) => name === `${facts.stack}_${outer.service}`);
       const isApart =
@@ -48,8 +53,11 @@ export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts):
 
 const BACKUP = /backup|dump|restic|borg|rclone|kopia|duplica/i;
 
-/** Estimates whether an application writes to a folder of its sources that `others` mount. */
-function writtenByApp(
+/**
+ * Estimates whether an application that mounts its source code writes to a subfolder of it, such as `./media`.
+ * @param others the mounts with which other services mount that subfolder
+ */
+function estimateAppWrites(
   { source: { path, name }, target }: Pick<BindMount, 'source' | 'target'>,
   others: readonly BindMount[],
   { surveys, answers, tree }: MountFacts,

@@ -33,8 +33,8 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
     const all = decideMountFates(facts);
     const rewritten = new Map(
       servicesOfTree(tree).flatMap(([name, service]) => {
-        const own = all.filter((one) => one.service === name);
-        return own.length === 0 ? [] : [[name, rewriteServiceMounts(service, own, facts)] as const];
+        const serviceBinds = all.filter((one) => one.service === name);
+        return serviceBinds.length === 0 ? [] : [[name, rewriteServiceMounts(service, serviceBinds, facts)] as const];
       }),
     );
     const fated = [...rewritten.values()].flatMap((one) => one.fated);
@@ -56,7 +56,7 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ],
       notes: [
         ...collectMountNotes(rewritten),
-        ...scratchNotes(newScratch(fated, facts)),
+        ...scratchNotes(findNewScratchMounts(fated, facts)),
         ...ignoredNotes(fated, facts),
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
@@ -66,7 +66,7 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
         ...fated.flatMap((one) => apartWarnings(one, project.stack)),
         ...noDiskWarnings(fated),
         ...separateTempWarnings(fated),
-        ...skippedDatabases(fated, facts).map(skippedDatabaseWarning),
+        ...findSkippedDatabases(fated, facts).map(skippedDatabaseWarning),
       ],
       wasRefused: fated.some(
         ({ entry }) => parseMountEntry(entry).type === 'bind' && !parseMountEntry(entry).source.startsWith('/'),
@@ -80,7 +80,7 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
   },
 };
 
-function newScratch(fated: readonly BindWithFate[], facts: GatheredMounts): readonly BindWithFate[] {
+function findNewScratchMounts(fated: readonly BindWithFate[], facts: GatheredMounts): readonly BindWithFate[] {
   return fated.filter(
     ({ fate, source }) => fate.kind === 'scratch' && findDeployedMountKind(facts, source) === undefined,
   );
@@ -90,7 +90,10 @@ function newScratch(fated: readonly BindWithFate[], facts: GatheredMounts): read
  * Finds the mounted database files that the user has left out with `x-everswarm …: skip`. That line doesn't say that
  * the service's writes to the database may be lost, so they get a warning.
  */
-function skippedDatabases(fated: readonly BindWithFate[], { tree, hasLine }: GatheredMounts): readonly BindWithFate[] {
+function findSkippedDatabases(
+  fated: readonly BindWithFate[],
+  { tree, hasLine }: GatheredMounts,
+): readonly BindWithFate[] {
   const isInVolume = ({ service, target }: BindWithFate): boolean => {
     const mounts = itemsOf(fieldAt(tree, 'services', service, 'volumes')).map(parseMountEntry);
     const folders = fated.filter((one) => one.service === service && isLasting(one.fate.kind));
@@ -107,35 +110,35 @@ function collectResults(fated: readonly BindWithFate[], facts: GatheredMounts) {
   const leftOut = fated
     .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
     .map(({ service, source, target }): LeftOut => {
-      const isOwn = (path: string): boolean =>
+      const isUnprotected = (path: string): boolean =>
         !hasLine(service, `${target}/${path}`) &&
         !mounted.some(
           (other) =>
             pathBelow(source.path, other.source.path) &&
             pathBelow(other.source.path, `${source.path}/${path}`) !== undefined,
         );
-      const own = (databases.get(source.path) ?? []).filter(isOwn);
+      const unprotectedDatabases = (databases.get(source.path) ?? []).filter(isUnprotected);
       const survey = surveys.get(source.path);
       return {
         service,
         name: source.name,
         target,
         ...(survey && !holdsCode(survey) && { isPlain: true }),
-        databases: own.map((path) => `${target}/${path}`),
+        databases: unprotectedDatabases.map((path) => `${target}/${path}`),
       };
     });
   const declined = [...answers.given].flatMap(([name, { answer }]) => (isLasting(answer) ? [] : [name]));
-  const files = skippedDatabases(fated, facts).map(({ service, target }) => ({ service, target, databases: [] }));
-  const forgoneVolumes = newScratch(fated, facts).map(({ source }) => `${stack}_${volumeKeyOf(source)}`);
+  const files = findSkippedDatabases(fated, facts).map(({ service, target }) => ({ service, target, databases: [] }));
+  const forgoneVolumes = findNewScratchMounts(fated, facts).map(({ source }) => `${stack}_${volumeKeyOf(source)}`);
   return { leftOut: [...leftOut, ...files], forgoneVolumes, declined, project: projectFiles };
 }
 
 function findRefusals(all: readonly BindWithFate[], facts: GatheredMounts): readonly ComposeProblem[] {
   const fated = all.filter(({ isAdded }) => !isAdded);
-  const tooMuch = refuseOversizedMount(fated, facts);
+  const oversized = refuseOversizedMount(fated, facts);
   const problems = fated.flatMap((one) => {
     const { service, index, entry, source, fate } = one;
-    const refusal = fate.kind === 'refused' ? fate : tooMuch.get(one);
+    const refusal = fate.kind === 'refused' ? fate : oversized.get(one);
     if (refusal === undefined) return [];
     const { found, remedy } = refusal;
     return [{ place: entry.place, path: ['services', service, 'volumes', index], value: source.name, found, remedy }];
@@ -153,17 +156,20 @@ function refuseOversizedMount(
   { contents }: GatheredMounts,
 ): ReadonlyMap<BindWithFate, SourceRefusal> {
   const sent = [...listSentMountFiles(fated).values()];
-  const weightOf = ({ fate }: BindWithFate): number =>
+  const measureMount = ({ fate }: BindWithFate): number =>
     'sent' in fate ? fate.sent.reduce((sum, { bytes }) => sum + (sent.length > FILE_LIMITS.count ? 1 : bytes), 0) : 0;
   // A folder whose listing was cut off must be refused, because only a part of it would be sent.
-  const cut = fated.find(
+  const truncatedMount = fated.find(
     ({ fate }) =>
       (fate.kind === 'empty' || (fate.kind === 'files' && fate.sent.some(({ git }) => git !== 'tracked'))) &&
       fate.survey.isCut,
   );
-  const [largest = cut] = cut === undefined ? fated.toSorted((a, b) => weightOf(b) - weightOf(a)) : [];
+  const [largest = truncatedMount] =
+    truncatedMount === undefined ? fated.toSorted((a, b) => measureMount(b) - measureMount(a)) : [];
   const excess =
-    findExceededFileLimit(sent) ?? findExceededPackedLimit([...contents.values()]) ?? (cut && 'too many files to list');
+    findExceededFileLimit(sent) ??
+    findExceededPackedLimit([...contents.values()]) ??
+    (truncatedMount && 'too many files to list');
   if (largest === undefined || excess === undefined) return new Map();
   const found = `is too large to send: with it, the stack mounts ${excess}`;
   const remedy = `\`build\` with a COPY of it, or ${offerAnswerLines(largest.source.name, ['volume', 'skip'])}`;

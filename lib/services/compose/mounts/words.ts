@@ -46,23 +46,28 @@ export function describeMount(
 export function collectMountNotes(all: ReadonlyMap<string, RewrittenService>): readonly Note[] {
   const fated = [...all.values()].flatMap((one) => one.fated);
   const writable = fated.filter(({ fate, isReadOnly, obstacle }) => fate.kind === 'files' && !isReadOnly && !obstacle);
-  const names = namesOf(writable);
-  const zoned = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
+  const names = listSourceNames(writable);
+  const timeZoneMounts = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
     ...describeMachineMounts(fated).notes,
-    ...(zoned.length === 0 ? [] : [timeZoneNote(zoned.map(({ service }) => service))]),
-    ...leftOutNotes(all),
-    ...precautionNotes(fated),
-    ...fated.flatMap((one) => ('sent' in one.fate ? arrivalNotes(one, one.fate) : [])),
+    ...(timeZoneMounts.length === 0 ? [] : [timeZoneNote(timeZoneMounts.map(({ service }) => service))]),
+    ...describeLeftOutMounts(all),
+    ...describePrecautionDisks(fated),
+    ...fated.flatMap((one) => ('sent' in one.fate ? describeFolderDifferences(one, one.fate) : [])),
     ...(names.length === 0
       ? []
       : [remark('mountIsReadOnly', `containers can't change the files from ${shortList(names)}`)]),
-    ...[...all].flatMap(([name, one]) => ownerNotes(name, one)),
-    ...[...all.values()].flatMap(({ files }) => files.flatMap(({ name, content }) => lineEndNote(name, content))),
+    ...[...all].flatMap(([name, one]) => describeRootOnlyFiles(name, one)),
+    ...[...all.values()].flatMap(({ files }) =>
+      files.flatMap(({ name, content }) => describeWindowsLineEnds(name, content)),
+    ),
   ];
 }
 
-/** Warns about a service that runs without a volume that it should share with other services. */
+/**
+ * Warns that other services don't see what a service writes to a subfolder of its source code, such as `./media`. That
+ * happens if its mount of the source code is left out, and it has no volume for the subfolder.
+ */
 export function apartWarnings({ service, apart = [] }: BindWithFate, stack: string): readonly string[] {
   return apart.map(
     ({ source, target }) =>
@@ -72,17 +77,17 @@ export function apartWarnings({ service, apart = [] }: BindWithFate, stack: stri
   );
 }
 
-function namesOf(mounts: readonly BindWithFate[]): readonly string[] {
+function listSourceNames(mounts: readonly BindWithFate[]): readonly string[] {
   return [...new Set(mounts.map(({ source }) => source.name))];
 }
 
 /** Returns one warning for all folders of new services that should get a disk, but can't. */
-export function noDiskWarnings(fated: readonly BindWithFate[]): readonly string[] {
-  const mounts = fated.filter(({ obstacle, isReadOnly }) => obstacle !== undefined && !isReadOnly);
+export function noDiskWarnings(bindsWithFate: readonly BindWithFate[]): readonly string[] {
+  const mounts = bindsWithFate.filter(({ obstacle, isReadOnly }) => obstacle !== undefined && !isReadOnly);
   const [first] = mounts;
   if (first === undefined) return [];
   const reasons = [...Map.groupBy(mounts, ({ obstacle }) => obstacle)].map(([obstacle, same]) => {
-    const names = namesOf(same);
+    const names = listSourceNames(same);
     return `${names.join(', ')} ${names.length === 1 ? 'gets' : 'get'} no disk, because ${obstacle}`;
   });
   return [
@@ -91,15 +96,15 @@ export function noDiskWarnings(fated: readonly BindWithFate[]): readonly string[
   ];
 }
 
-function precautionNotes(fated: readonly BindWithFate[]): readonly string[] {
-  const names = namesOf(fated.filter(({ isPrecaution }) => isPrecaution));
+function describePrecautionDisks(fated: readonly BindWithFate[]): readonly string[] {
+  const names = listSourceNames(fated.filter(({ isPrecaution }) => isPrecaution));
   if (names.length === 0) return [];
   const found = `${names.join(', ')} ${names.length === 1 ? 'gets a disk' : 'get a disk each'}`;
   return [`${found}, in case a service writes there. If none does, mount with \`:ro\` before you deploy`];
 }
 
 export function scratchNotes(mounts: readonly BindWithFate[]): readonly Note[] {
-  const names = namesOf(mounts);
+  const names = listSourceNames(mounts);
   const [first] = names;
   if (first === undefined) return [];
   const apart = mounts.length > names.length ? ", and services don't see each other's files" : '';
@@ -114,7 +119,7 @@ export function scratchNotes(mounts: readonly BindWithFate[]): readonly Note[] {
 export function separateTempWarnings(fated: readonly BindWithFate[]): readonly string[] {
   const scratch = fated.filter(({ fate }) => fate.kind === 'scratch');
   const separate = scratch.filter((one) => findTempSharers(one, scratch).length > 0);
-  return namesOf(separate).map(
+  return listSourceNames(separate).map(
     (name) =>
       `several services mount ${name}, but each of their tasks has a folder of its own, so none sees the files of ` +
       `another. To share the folder, add the line ${answerLine(name, 'volume')} (\`everswarm docs volumes\`)`,
@@ -144,7 +149,7 @@ export function ignoredNotes(fated: readonly BindWithFate[], { answers, stored }
   ];
 }
 
-function leftOutNotes(all: ReadonlyMap<string, RewrittenService>): readonly Note[] {
+function describeLeftOutMounts(all: ReadonlyMap<string, RewrittenService>): readonly Note[] {
   const inImage = [...all.values()].flatMap(({ fated }) => fated).filter(({ fate }) => isInImage(fate));
   return [...Map.groupBy(inImage, ({ source, target }) => `${source.name}:${target}`)].map(([mount, same]) => {
     const services = same.map(({ service }) => service);
@@ -158,11 +163,15 @@ function leftOutNotes(all: ReadonlyMap<string, RewrittenService>): readonly Note
 }
 
 /** Notes that the local files of a folder stay on this computer, because the folder becomes an empty volume. */
-function notUploadedNotes({ source: { name }, target }: BindWithFate, { survey }: AcceptedSource): readonly Note[] {
+function describeFilesNotUploaded(
+  { source: { name }, target }: BindWithFate,
+  { survey }: AcceptedSource,
+): readonly Note[] {
   const staying = survey.files.filter((one) => !isPlaceholder(one.path));
   if (staying.length === 0 && survey.closed.length === 0) return [];
-  const isOwn = staying.length > 0 && staying.every(({ path, git }) => git === 'new' && mayBeHandWritten(path));
-  const toStart = isOwn ? `; to start it with them, add the line ${answerLine(name, 'writable')}` : '';
+  const isWrittenByPeople =
+    staying.length > 0 && staying.every(({ path, git }) => git === 'new' && mayBeHandWritten(path));
+  const toStart = isWrittenByPeople ? `; to start it with them, add the line ${answerLine(name, 'writable')}` : '';
   const advice = guessFolderContent(target) === 'data' ? toStart : `; ${adviseSending(name)}`;
   return [`${name} is a volume in the cluster, and its files here are not uploaded${advice}`];
 }
@@ -172,9 +181,9 @@ function adviseSending(name: string): string {
 }
 
 /** Notes how the folder in the container differs from the folder on this computer. */
-function arrivalNotes(mount: BindWithFate, fate: AcceptedSource): readonly Note[] {
+function describeFolderDifferences(mount: BindWithFate, fate: AcceptedSource): readonly Note[] {
   const { kind, sent, survey } = fate;
-  if (kind === 'volume') return notUploadedNotes(mount, fate);
+  if (kind === 'volume') return describeFilesNotUploaded(mount, fate);
   const { isReadOnly } = mount;
   const { name } = mount.source;
   const staying = survey.files.filter((one) => !sent.includes(one) && !isPlaceholder(one.path));
@@ -193,14 +202,14 @@ function arrivalNotes(mount: BindWithFate, fate: AcceptedSource): readonly Note[
   return notes;
 }
 
-function ownerNotes(name: string, { service, files }: RewrittenService): readonly string[] {
+function describeRootOnlyFiles(name: string, { service, files }: RewrittenService): readonly string[] {
   const user = textOf(service.fields.get('user'));
   const closed = /^\d/.test(user ?? '') ? [] : files.filter(isPrivateFile).map((file) => file.name);
   if (closed.length === 0) return [];
   return [`${name}: only root can read ${shortList(closed)}; for another user, set \`user\` to its number`];
 }
 
-function lineEndNote(name: string, content: Uint8Array): readonly string[] {
+function describeWindowsLineEnds(name: string, content: Uint8Array): readonly string[] {
   const isBroken = /^#![^\n]*\r\n/.test(Buffer.from(content.subarray(0, 200)).toString('latin1'));
   return isBroken ? [`${name} has the line ends of Windows, so Linux can't run it; save it with LF`] : [];
 }

@@ -16,7 +16,7 @@ interface Mention {
   readonly at: number;
 }
 
-function mentionsIn(command: string): readonly Mention[] {
+function findHostMentions(command: string): readonly Mention[] {
   return [...command.slice(0, MAX_TEXT_LENGTH).matchAll(WORD)].flatMap(({ 0: word, index }) => {
     const end = index + word.length;
     const before = command.slice(Math.max(0, index - CONTEXT), index);
@@ -31,17 +31,17 @@ function mentionsIn(command: string): readonly Mention[] {
 
 /** The words of a command that stand where a host would. Compare them with the names that you look for. */
 export function hostsIn(command: string): readonly string[] {
-  return mentionsIn(command).map(({ host }) => host);
+  return findHostMentions(command).map(({ host }) => host);
 }
 
 /** Replaces a host in the words of a command. A user or a database with the host's name is left alone. */
 export function withHost(words: readonly string[], host: string, other: string): string[] {
-  const places = mentionsIn(words.join(' ')).flatMap((one) => (one.host === host ? [one.at] : []));
+  const places = findHostMentions(words.join(' ')).flatMap((one) => (one.host === host ? [one.at] : []));
   let start = 0;
   return words.map((word) => {
-    const own = places.map((at) => at - start).filter((at) => at >= 0 && at < word.length);
+    const positions = places.map((at) => at - start).filter((at) => at >= 0 && at < word.length);
     start += word.length + 1;
-    return own.reduceRight((text, at) => text.slice(0, at) + other + text.slice(at + host.length), word);
+    return positions.reduceRight((text, at) => text.slice(0, at) + other + text.slice(at + host.length), word);
   });
 }
 

@@ -5,11 +5,14 @@ import { fieldAt, fieldsOf, isNothing, itemsOf, type Tree, type TreeFields, text
 export interface ServiceNeed {
   readonly service: string;
   /**
-   * The state to wait for. `written` means that the Swarm has accepted the other service's change; no Compose file asks
-   * for that.
+   * The state that the other service must reach, usually from the `condition` in `depends_on`. `written` only means
+   * that the Swarm has accepted the other service's change, and no Compose file asks for that.
    */
   readonly until: 'written' | 'started' | 'healthy' | 'completed';
-  /** Whether the other service must succeed. If not, its failure also ends the waiting. */
+  /**
+   * Whether the service that is waited for must succeed (`required` in `depends_on`). If it needn't, its failure also
+   * ends the waiting.
+   */
   readonly isRequired: boolean;
   /** Whether the waiting service gets new tasks whenever the other service does. */
   readonly restarts: boolean;
@@ -28,16 +31,19 @@ function plainNeed(service: string): ServiceNeed {
   return { service, until: 'started', isRequired: true, restarts: false };
 }
 
-/** Reads `depends_on`, and adds the services that other fields name. */
+/**
+ * Lists the services that a service waits for: those in its `depends_on`, and those that `links`, `volumes_from`,
+ * `network_mode`, `ipc` or `pid` name.
+ */
 export function readNeeds(
   name: string,
   service: TreeFields,
 ): { needs: readonly ServiceNeed[]; problems: readonly ComposeProblem[] } {
-  const given = service.fields.get('depends_on');
+  const dependsOn = service.fields.get('depends_on');
   const problems: ComposeProblem[] = [];
   const needs = new Map<string, ServiceNeed>();
-  for (const other of itemsOf(given).flatMap((item) => textOf(item) ?? [])) needs.set(other, plainNeed(other));
-  for (const [other, entry] of fieldsOf(given)) {
+  for (const other of itemsOf(dependsOn).flatMap((item) => textOf(item) ?? [])) needs.set(other, plainNeed(other));
+  for (const [other, entry] of fieldsOf(dependsOn)) {
     const condition = fieldAt(entry, 'condition');
     const until = isNothing(condition) ? 'started' : CONDITIONS.get(textOf(condition) ?? '');
     if (until === undefined) {
@@ -49,22 +55,22 @@ export function readNeeds(
         remedy: 'service_started, service_healthy or service_completed_successfully',
       });
     }
-    const isRequired = !says(entry, 'required', NO);
-    const restarts = says(entry, 'restart', YES);
+    const isRequired = !fieldMatches(entry, 'required', NO);
+    const restarts = fieldMatches(entry, 'restart', YES);
     needs.set(other, { service: other, until: until ?? 'started', isRequired, restarts });
   }
-  for (const other of impliedBy(service)) if (!needs.has(other)) needs.set(other, plainNeed(other));
+  for (const other of findImpliedDependencies(service)) if (!needs.has(other)) needs.set(other, plainNeed(other));
   return { needs: [...needs.values()], problems };
 }
 
 const YES = /^(true|yes|y|on)$/i;
 const NO = /^(false|no|n|off)$/i;
 
-function says(entry: Tree, field: string, word: RegExp): boolean {
+function fieldMatches(entry: Tree, field: string, word: RegExp): boolean {
   return word.test(textOf(fieldAt(entry, field)) ?? '');
 }
 
-function impliedBy({ fields }: TreeFields): readonly string[] {
+function findImpliedDependencies({ fields }: TreeFields): readonly string[] {
   const linked = [...textsOf(fields.get('links')), ...textsOf(fields.get('volumes_from'))];
   const joined = ['network_mode', 'ipc', 'pid'].flatMap((field) => textsOf(fields.get(field)));
   return [
@@ -86,20 +92,22 @@ export function reachedFrom(needs: ServiceNeeds, names: Iterable<string>): Reado
  * healthy, then started) are kept first.
  * @returns `dropped`: pairs of a service and the service that it no longer waits for
  */
-export function withoutCycles(given: ServiceNeeds): {
+export function withoutCycles(allNeeds: ServiceNeeds): {
   needs: ServiceNeeds;
   dropped: readonly (readonly [string, string])[];
 } {
-  const needs = new Map([...given.keys()].map((name): [string, ServiceNeed[]] => [name, []]));
+  const needs = new Map([...allNeeds.keys()].map((name): [string, ServiceNeed[]] => [name, []]));
   const dropped: [string, string][] = [];
   for (const until of ['completed', 'healthy', 'started', 'written']) {
-    for (const [name, own] of given) {
-      for (const need of own.filter((one) => one.until === until)) {
+    for (const [name, serviceNeeds] of allNeeds) {
+      for (const need of serviceNeeds.filter((one) => one.until === until)) {
         if (reachedFrom(needs, [need.service]).has(name)) dropped.push([name, need.service]);
         else needs.get(name)?.push(need);
       }
     }
   }
-  const kept = [...given].map(([name, own]) => [name, own.filter((one) => needs.get(name)?.includes(one))] as const);
+  const kept = [...allNeeds].map(
+    ([name, serviceNeeds]) => [name, serviceNeeds.filter((one) => needs.get(name)?.includes(one))] as const,
+  );
   return { needs: new Map(kept), dropped };
 }

@@ -47,7 +47,8 @@ export function whyServer(
   if (hasLoopback || itemsOf(service.fields.get('ports')).length > 0) return 'it has ports';
   if (awaited.includes('healthy')) return 'others wait until it is healthy';
   if (isDatabase) return 'it is a database';
-  // A healthcheck alone says little, because a migration often shares the fields of its application.
+  // A healthcheck only marks a server if other services also depend on it. Alone it says little, because a migration
+  // often shares the fields of its application, including the healthcheck.
   return awaited.length > 0 && hasHealthcheck(service) ? 'it has a healthcheck, and others need it' : undefined;
 }
 
@@ -66,6 +67,7 @@ export function knownDatabase({ fields }: TreeFields, isBuilt: boolean): 'always
   const [command = '-'] = textsOf(fields.get('command'));
   if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
   if (FORMERLY.server.test(`${image} ${command}`)) return 'always';
-  // The name of a built image says nothing: `acme/postgres` may have the migrations.
+  // A built image doesn't count as a database by its name alone, because an image such as `acme/postgres` may only
+  // contain the migrations.
   return isBuilt ? undefined : 'newly';
 }

@@ -19,15 +19,21 @@ export const startOrder: Translation<readonly string[]> = {
     const read = [...services].map(([name, service]) => ({ name, ...readNeeds(name, service) }));
     const { jobs = new Set() } = results;
     const isAwaitable = ({ service }: ServiceNeed): boolean => services.has(service) && !jobs.has(service);
-    const given = new Map(read.map(({ name, needs }) => [name, needs.filter(isAwaitable)]));
-    const onJobs = needsOfJobs(tree, read, jobs);
-    const { needs, dropped } = withoutCycles(given);
-    const all = [...given.values()].flat();
-    const decided: Decided = { once: new Map(), servers: new Set(), unchecked: new Set(), lines: [], notes: [] };
+    const declaredNeeds = new Map(read.map(({ name, needs }) => [name, needs.filter(isAwaitable)]));
+    const onJobs = checkDependenciesOnJobs(tree, read, jobs);
+    const { needs, dropped } = withoutCycles(declaredNeeds);
+    const all = [...declaredNeeds.values()].flat();
+    const decisions: RestartDecisions = {
+      once: new Map(),
+      servers: new Set(),
+      unchecked: new Set(),
+      lines: [],
+      notes: [],
+    };
     let needsSwarm = false;
     const notes = [
-      ...read.flatMap(({ name, needs: own }) =>
-        own
+      ...read.flatMap(({ name, needs: serviceNeeds }) =>
+        serviceNeeds
           .filter(({ service, isRequired }) => isRequired && !services.has(service))
           .map(({ service }) => `${name} doesn't wait for ${service}, because the files have no such service`),
       ),
@@ -36,20 +42,20 @@ export const startOrder: Translation<readonly string[]> = {
     ];
     for (const [name, service] of services) {
       const isJob = jobs.has(name);
-      decided.lines.push(...describeWaiting(name, needs.get(name) ?? [], isJob));
+      decisions.lines.push(...describeWaiting(name, needs.get(name) ?? [], isJob));
       if (isJob) continue;
       const awaited = all.flatMap((need) => (need.service === name ? [need.until] : []));
       const ranOnce = runningOnce.includes(`${stack}_${name}`);
       const facts = { name, wish: readRunOnceWish(service, awaited), awaited, ranOnce };
       const { server, dependsOnSwarm } = whyKeptRunning(service, facts, results);
       needsSwarm ||= dependsOnSwarm;
-      classifyService(service, { ...facts, server }, decided);
+      classifyService(service, { ...facts, server }, decisions);
     }
-    const { once, servers, unchecked, lines } = decided;
+    const { once, servers, unchecked, lines } = decisions;
     const problems = [...read.flatMap((one) => one.problems), ...onJobs.problems];
     const order = { needs, once, servers, unchecked };
     return {
-      notes: [...notes, ...decided.notes],
+      notes: [...notes, ...decisions.notes],
       lines,
       problems,
       results: { order, ...(needsSwarm && { needsSwarm }) },
@@ -57,8 +63,11 @@ export const startOrder: Translation<readonly string[]> = {
   },
 };
 
-/** Collects which services run once and which stay up, and the messages that explain this to the user. */
-interface Decided {
+/**
+ * Collects, while the services are examined, which of them run once and which must keep running, and the plan's lines
+ * and notes that explain this to the user.
+ */
+interface RestartDecisions {
   readonly once: Map<string, RunOnceWish>;
   readonly servers: Set<string>;
   readonly unchecked: Set<string>;
@@ -76,7 +85,7 @@ function describeWaiting(service: string, needs: readonly ServiceNeed[], isJob: 
 function classifyService(
   service: TreeFields,
   { name, wish, awaited, server }: RestartFacts & { readonly server: string | undefined },
-  { once, servers, unchecked, lines, notes }: Decided,
+  { once, servers, unchecked, lines, notes }: RestartDecisions,
 ): void {
   if (wish !== undefined && server === undefined) once.set(name, wish);
   else if (server !== undefined || STAYS_UP.test(textOf(service.fields.get('restart')) ?? '')) servers.add(name);
@@ -92,13 +101,19 @@ function classifyService(
 interface RestartFacts {
   readonly name: string;
   readonly wish: RunOnceWish | undefined;
-  /** The states of this service that other services wait for. */
+  /**
+   * The states, such as `healthy` or `completed`, that other services wait for this service to reach through their
+   * `depends_on`.
+   */
   readonly awaited: readonly ServiceNeed['until'][];
   /** Whether the Swarm already has the service as one that runs once. */
   readonly ranOnce: boolean;
 }
 
-/** Returns in `server` why a service stays up although its file wants no restart. */
+/**
+ * Decides whether a service with `restart: "no"` is kept running anyway, because it is evidently a server. Returns the
+ * reason in `server`, and in `dependsOnSwarm` whether the answer depends on how the service runs now.
+ */
 function whyKeptRunning(
   service: TreeFields,
   { name, wish, awaited, ranOnce }: RestartFacts,
@@ -113,7 +128,10 @@ function whyKeptRunning(
   return { server: whyServer(service, awaited, { hasLoopback, isDatabase }), dependsOnSwarm: database === 'newly' };
 }
 
-/** The services for whose end another one waits. */
+/**
+ * Returns the run-once services, such as migrations, that another service waits for with
+ * `service_completed_successfully`.
+ */
 export function endingServices({ once }: StartOrder = NO_ORDER): ReadonlySet<string> {
   return new Set([...once].flatMap(([name, { isAwaited }]) => (isAwaited ? [name] : [])));
 }
@@ -131,8 +149,11 @@ export function needsInWords(needs: readonly ServiceNeed[]): string {
   return clauses.join(', and ');
 }
 
-/** Reports the services that depend on a job. No service can wait for a job, because a deployment starts no run. */
-function needsOfJobs(
+/**
+ * Reports the services whose `depends_on` names a cron job. No service can wait for a cron job, because a deployment
+ * doesn't run it.
+ */
+function checkDependenciesOnJobs(
   tree: TreeFields,
   services: readonly { readonly name: string; readonly needs: readonly ServiceNeed[] }[],
   jobs: ReadonlySet<string>,

@@ -27,7 +27,7 @@ export function publishedTargets(service: Tree, modes: readonly string[] = ['ing
 }
 
 /** A route with a single path. The path is empty if the route is for all paths. */
-type Single = Omit<WantedAddress['routes'][number], 'paths'> & { readonly path: string };
+type SinglePathRoute = Omit<WantedAddress['routes'][number], 'paths'> & { readonly path: string };
 
 /**
  * Writes the suggested Compose lines that give one service a URL. Everswarm's labels allow only one port and one path,
@@ -35,24 +35,24 @@ type Single = Omit<WantedAddress['routes'][number], 'paths'> & { readonly path: 
  */
 function writeServiceLines(wanted: WantedAddress): readonly string[] {
   const { name, routes } = wanted;
-  const all = routes.flatMap(({ paths, ...route }) =>
-    (paths.length === 0 ? [''] : paths).map((path): Single => ({ ...route, path: path.replace(/\/$/, '') })),
+  const singleRoutes = routes.flatMap(({ paths, ...route }) =>
+    (paths.length === 0 ? [''] : paths).map((path): SinglePathRoute => ({ ...route, path: path.replace(/\/$/, '') })),
   );
-  const main = all.find(({ path }) => path === '') ?? all[0];
+  const main = singleRoutes.find(({ path }) => path === '') ?? singleRoutes[0];
   if (main === undefined) return [];
   if (!/^https?$/.test(main.protocol)) return [`# ${name} speaks no HTTP, so it needs a web server in front.`];
-  const hosts = all.flatMap((one) => (one.path === main.path && one.port === main.port ? one.hosts : []));
-  const isCovered = (one: Single): boolean =>
+  const hosts = singleRoutes.flatMap((one) => (one.path === main.path && one.port === main.port ? one.hosts : []));
+  const isCovered = (one: SinglePathRoute): boolean =>
     one.port === main.port &&
     `${one.path}/`.startsWith(`${main.path}/`) &&
     one.hosts.every((host) => hosts.includes(host));
-  const listOf = (texts: readonly string[], between = ', ') => [...new Set(texts)].join(between);
-  const missed = listOf(
-    all.flatMap((one) => (isCovered(one) ? [] : [JSON.stringify(`${one.hosts[0] ?? ''}${one.path}`)])),
+  const joinUnique = (texts: readonly string[], between = ', ') => [...new Set(texts)].join(between);
+  const missed = joinUnique(
+    singleRoutes.flatMap((one) => (isCovered(one) ? [] : [JSON.stringify(`${one.hosts[0] ?? ''}${one.path}`)])),
   );
   const pattern = PATH.test(main.path) ? [] : ['the limit to its paths'];
-  const guards = listOf([...all.flatMap((one) => one.guards), ...pattern], ', and ');
-  const rewrites = listOf(all.flatMap((one) => one.rewrites));
+  const guards = joinUnique([...singleRoutes.flatMap((one) => one.guards), ...pattern], ', and ');
+  const rewrites = joinUnique(singleRoutes.flatMap((one) => one.rewrites));
   const lines = writeServiceEntry(wanted, { ...main, hosts });
   return [
     ...(guards ? [`# These lines would open ${name} to everybody, without ${guards}:`] : []),
@@ -64,7 +64,7 @@ function writeServiceLines(wanted: WantedAddress): readonly string[] {
 
 function writeServiceEntry(
   { name, service, routes }: WantedAddress,
-  { hosts, path, port: declared, protocol }: Single,
+  { hosts, path, port: declared, protocol }: SinglePathRoute,
 ): string[] {
   const exposed = textsOf(fieldAt(service, 'expose')).flatMap((one) => portIn(one.replace('/tcp', '')) ?? []);
   const known = declared ?? [...exposed, ...publishedTargets(service)].toSorted((a, b) => a - b)[0];

@@ -41,19 +41,19 @@ export const proxies: Translation = {
     );
     const issuers = members.flatMap((one) => {
       const isDirect = !one.hasAddress && publishedTargets(one.service, ['host']).includes(443);
-      return certificateWarning(one, members).map((warning) => ({
+      return warnOfOwnCertificates(one, members).map((warning) => ({
         name: one.name,
         warning,
         isDirect,
-        note: sitesNote(one, members, proxyFiles.get(one.name)),
+        note: describeUnlabelledSites(one, members, proxyFiles.get(one.name)),
       }));
     });
     const warnings = [
-      ...[...new Set(kinds)].flatMap((kind) => unfoundWarning(kind, members, tree)),
+      ...[...new Set(kinds)].flatMap((kind) => warnOfUndiscoveredServices(kind, members, tree)),
       ...issuers.flatMap(({ warning, isDirect }) => (isDirect ? [] : warning)),
-      ...members.flatMap(lostGuardsWarning),
+      ...members.flatMap(warnOfBypassedProtection),
     ];
-    const notes = members.flatMap((one) => socketNote(one, members));
+    const notes = members.flatMap((one) => describeSocketMount(one, members));
     return { warnings, notes, ...(issuers.length > 0 && { results: { issuers } }) };
   },
 };
@@ -65,28 +65,28 @@ export const proxies: Translation = {
 export function listProxyMembers(tree: TreeFields, proxyFiles: ReadonlyMap<string, ProxyFiles>): readonly Member[] {
   const services = servicesOfTree(tree).map(([, service]) => service);
   const isForServices = services.some((one) => readProxyRoutes(one).some(({ isOnService }) => isOnService));
-  const around = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
+  const projectFacts = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
   const found = servicesOfTree(tree).map(([name, service]) => {
     const files = proxyFiles.get(name);
     const hasAddress = wantsAddress(service);
-    return { name, service, hasAddress, own: files && recogniseProxy(service, files, around) };
+    return { name, service, hasAddress, own: files && recogniseProxy(service, files, projectFacts) };
   });
-  const owns = found.flatMap(({ own }) => own ?? []);
-  const middlewares = new Map([...around.labels, ...owns.flatMap((own) => [...(own.middlewares ?? [])])]);
+  const ownProxies = found.flatMap(({ own }) => own ?? []);
+  const middlewares = new Map([...projectFacts.labels, ...ownProxies.flatMap((own) => [...(own.middlewares ?? [])])]);
   const guarded = (route: ProxyRoute): ProxyRoute => {
-    const before = owns.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
+    const before = ownProxies.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
     return { ...route, guards: [...new Set([...route.guards, ...before])] };
   };
   const all = found.map((one) => ({ ...one, routes: readProxyRoutes(one.service, middlewares).map(guarded) }));
   // VIRTUAL_HOST normally declares a route for nginx-proxy. But if the project has labels for another proxy and no
   // nginx-proxy, it is just a setting of the application.
   const isMeant = ({ proxy }: ProxyRoute): boolean =>
-    proxy !== 'nginx-proxy' || owns.some(({ finds }) => finds?.proxy === proxy);
+    proxy !== 'nginx-proxy' || ownProxies.some(({ finds }) => finds?.proxy === proxy);
   const hasOthers = all.some(({ routes }) => routes.some(isMeant));
   return hasOthers ? all.map((one) => ({ ...one, routes: one.routes.filter(isMeant) })) : all;
 }
 
-function sitesNote({ name, own }: Member, members: readonly Member[], files: ProxyFiles | undefined) {
+function describeUnlabelledSites({ name, own }: Member, members: readonly Member[], files: ProxyFiles | undefined) {
   if (members.some(({ hasAddress }) => hasAddress)) return undefined;
   const proxy = { name, hosts: own?.hosts ?? [], settings: [...(files?.texts.values() ?? [])] };
   return unlabelledSitesNote(
@@ -95,28 +95,31 @@ function sitesNote({ name, own }: Member, members: readonly Member[], files: Pro
   );
 }
 
-function isLocal({ own }: Member): boolean {
+function discoversOnlyOwnMachine({ own }: Member): boolean {
   return own?.finds?.where === 'machine';
 }
 
-function namesOf(members: readonly Member[]): string {
+function joinNames(members: readonly Member[]): string {
   return shortList(members.map(({ name }) => name));
 }
 
-/** Warns about the services that their proxy won't find in a Swarm. */
-function unfoundWarning(kind: ProxyName, members: readonly Member[], tree: TreeFields): readonly string[] {
+/**
+ * Warns about the services that a reverse proxy such as Traefik discovers by their labels on one computer, but won't
+ * discover in a Swarm, and suggests the labels that give them a URL instead.
+ */
+function warnOfUndiscoveredServices(kind: ProxyName, members: readonly Member[], tree: TreeFields): readonly string[] {
   const finders = members.filter(({ own }) => own?.finds?.proxy === kind);
-  const proxy = finders.find((one) => !isLocal(one)) ?? finders[0];
+  const proxy = finders.find((one) => !discoversOnlyOwnMachine(one)) ?? finders[0];
   const others = members
     .filter((one) => !finders.includes(one))
     .map((one) => ({ ...one, routes: one.routes.filter((route) => route.proxy === kind) }));
   const isFound = ({ service, routes }: Member): boolean =>
     routes.some(({ isOnService }) => isOnService) &&
-    (proxy === undefined ? joinsOtherStacks(service, tree) : !isLocal(proxy));
-  const unfound = others.filter((one) => one.routes.length > 0 && !one.hasAddress && !isFound(one));
-  const isLocalProxy = proxy !== undefined && isLocal(proxy);
+    (proxy === undefined ? joinsOtherStacks(service, tree) : !discoversOnlyOwnMachine(proxy));
+  const undiscovered = others.filter((one) => one.routes.length > 0 && !one.hasAddress && !isFound(one));
+  const isLocalProxy = proxy !== undefined && discoversOnlyOwnMachine(proxy);
   const local = `${proxy?.name} finds only the containers of its own machine, so requests for`;
-  if (unfound.length === 0) {
+  if (undiscovered.length === 0) {
     if (!isLocalProxy || others.some(({ hasAddress }) => hasAddress)) return [];
     return [
       `${local} other containers fail. Give their services the label ${ADDRESS_LABELS.host}, or use ${FOR_SWARM[kind]}`,
@@ -124,35 +127,38 @@ function unfoundWarning(kind: ProxyName, members: readonly Member[], tree: TreeF
   }
   if (proxy !== undefined && !isLocalProxy) {
     const remedy = `Move them to \`deploy.labels\`, and name the port in them ${DOCS}`;
-    return [`${proxy.name} asks the Swarm for services, so it misses the \`labels\` of ${namesOf(unfound)}. ${remedy}`];
+    return [
+      `${proxy.name} asks the Swarm for services, so it misses the \`labels\` of ${joinNames(undiscovered)}. ${remedy}`,
+    ];
   }
   const declared = kind === 'nginx-proxy' ? 'VIRTUAL_HOST gives' : `the labels for ${kind} give`;
   const issuers = members.filter(({ own }) => own?.certificates !== undefined);
-  const isGuarded = unfound.some(({ routes }) => routes.some(({ guards }) => guards.length > 0));
+  const isGuarded = undiscovered.some(({ routes }) => routes.some(({ guards }) => guards.length > 0));
   const first = [
     proxy === undefined
-      ? `${declared} ${namesOf(unfound)} no URL. ` +
+      ? `${declared} ${joinNames(undiscovered)} no URL. ` +
         `The files have no ${kind}, and one elsewhere may miss containers on other machines.`
-      : `${local} ${namesOf(unfound)} can fail.`,
+      : `${local} ${joinNames(undiscovered)} can fail.`,
     ...(issuers.length === 0
       ? []
-      : [`The load balancer has the certificates, so ${namesOf(issuers)} need not get any.`]),
+      : [`The load balancer has the certificates, so ${joinNames(issuers)} need not get any.`]),
     'For a public URL without the proxy, add:',
   ];
   const last = `To keep ${isGuarded ? 'passwords and IP lists' : 'a proxy'}, use ${FOR_SWARM[kind]}`;
-  return [[first.join(' '), ...writeHostLabelLines(unfound), last].join('\n')];
+  return [[first.join(' '), ...writeHostLabelLines(undiscovered), last].join('\n')];
 }
 
 function joinsOtherStacks(service: TreeFields, tree: TreeFields): boolean {
   return networkKeysOf(service).some((key) => ['external', 'name'].some((one) => fieldAt(tree, 'networks', key, one)));
 }
 
-function certificateWarning(issuer: Member, members: readonly Member[]): readonly string[] {
+function warnOfOwnCertificates(issuer: Member, members: readonly Member[]): readonly string[] {
   const { certificates } = issuer.own ?? {};
   const routed = members.filter(({ routes, own }) => routes.length > 0 && own?.finds === undefined);
-  // The proxy's own certificates need no warning if `unfoundWarning` already mentions them, or if all services behind
-  // the proxy have their own URL at the load balancer.
-  const isSettled = routed.length > 0 && (members.some(isLocal) || routed.every(({ hasAddress }) => hasAddress));
+  // A proxy that gets its own certificates needs no warning here in two cases: `warnOfUndiscoveredServices` already
+  // mentions the certificates, or all services behind the proxy have their own URL at the load balancer.
+  const isSettled =
+    routed.length > 0 && (members.some(discoversOnlyOwnMachine) || routed.every(({ hasAddress }) => hasAddress));
   if (certificates === undefined || isSettled || (certificates.isOptional && issuer.hasAddress)) return [];
   const { step, port, isHelper } = certificates;
   const serving = (wanted: number) =>
@@ -180,7 +186,7 @@ function listServedHosts({ own }: Member, routed: readonly Member[]): readonly s
 }
 
 /** Warns if the load balancer's URL for a service bypasses or breaks the passwords and IP lists of a proxy. */
-function lostGuardsWarning({ name, routes, hasAddress, own }: Member): readonly string[] {
+function warnOfBypassedProtection({ name, routes, hasAddress, own }: Member): readonly string[] {
   if (!hasAddress) return [];
   const lists = [...new Set(own?.ipLists)].map(
     (list) =>
@@ -195,15 +201,17 @@ function lostGuardsWarning({ name, routes, hasAddress, own }: Member): readonly 
   return [...lists, `the URL of ${name} is open to everybody, without ${guards.join(', and ')}. ${remedy}`];
 }
 
-function socketNote(member: Member, members: readonly Member[]): readonly string[] {
+function describeSocketMount(member: Member, members: readonly Member[]): readonly string[] {
   const { name, service, own } = member;
   const path = socketOf(service);
   if (path === undefined || own?.certificates?.isHelper) return [];
   // Finds the proxies that use this service's Docker socket: the service itself, or a proxy without a socket, which
   // reaches Docker through this service.
-  const askers = members.filter((one) => one.own?.finds !== undefined && (one === member || !socketOf(one.service)));
-  if (askers.some(isLocal)) return [];
-  if (askers.length > 0) {
+  const socketUsers = members.filter(
+    (one) => one.own?.finds !== undefined && (one === member || !socketOf(one.service)),
+  );
+  if (socketUsers.some(discoversOnlyOwnMachine)) return [];
+  if (socketUsers.length > 0) {
     return isOnManager(service) ? [] : [`${name} needs ${ON_MANAGER}: only a manager knows the Swarm's services`];
   }
   const hasLabels = members.some(({ routes }) => routes.some(({ isOnService }) => !isOnService));

@@ -7,7 +7,10 @@ import { CADDY_GUARDS, type labelsOfAll, settingsIn } from './routes.ts';
 import { clientCertificates, middlewaresIn } from './traefik-routes.ts';
 import { isTraefikSettingOn, traefikSettings } from './traefik-settings.ts';
 
-/** What the files show of a service that is a proxy, or gets certificates for one. */
+/**
+ * What the Compose files and mounted settings show about a service that is a reverse proxy, such as Traefik, Caddy or
+ * nginx, or that gets TLS certificates for one.
+ */
 export interface OwnProxy {
   /**
    * Set if the service is a proxy that discovers its routes from Docker labels: which proxy it is, and whether it reads
@@ -27,7 +30,10 @@ export interface OwnProxy {
 }
 
 export interface ProxyCertificates {
-  /** What the user must change in the proxy, besides adding the labels for a URL. */
+  /**
+   * The advice on what the user must change in the proxy so that it works behind the load balancer, such as `remove its
+   * certificate resolver`. It doesn't include adding the labels for a URL.
+   */
   readonly step: string;
   /** The proxy's port to which the load balancer should send requests. */
   readonly port: 80 | 443;
@@ -54,14 +60,18 @@ export function isOnManager(service: Tree): boolean {
 }
 
 /** Facts about all services of the project together. */
-interface Around {
+interface ProjectProxyFacts {
   readonly labels: ReturnType<typeof labelsOfAll>;
   readonly hasSocket: boolean;
   /** Whether any service declares a route under `deploy.labels`. */
   readonly isForServices: boolean;
 }
 
-export function recogniseProxy(service: Tree, { image, texts }: ProxyFiles, around: Around): OwnProxy | undefined {
+export function recogniseProxy(
+  service: Tree,
+  { image, texts }: ProxyFiles,
+  projectFacts: ProjectProxyFacts,
+): OwnProxy | undefined {
   const program = (image.split('@')[0]?.split('/').at(-1) ?? '').replace(/:.*/, '');
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
   const variables = settingsIn(fieldAt(service, 'environment'));
@@ -70,20 +80,23 @@ export function recogniseProxy(service: Tree, { image, texts }: ProxyFiles, arou
   // the whole project.
   const hasItsFile = /\/traefik\.(ya?ml|toml)\b/.test(paths) && !/nginx|openresty|caddy|frankenphp/.test(program);
   const isTraefik = /--providers\.(docker|swarm)\b/i.test(line) || hasItsFile;
-  if (program === 'traefik' || isTraefik) return traefik(service, traefikSettings(service, texts), around);
+  if (program === 'traefik' || isTraefik) return readTraefik(service, traefikSettings(service, texts), projectFacts);
   if (program === 'caddy-docker-proxy' || /(^|caddy )docker-proxy\b/.test(line)) {
-    return caddyDockerProxy(service, [...texts.values(), ...caddyfileFromLabels(around.labels)], variables);
+    return readCaddyDockerProxy(service, [...texts.values(), ...caddyfileFromLabels(projectFacts.labels)], variables);
   }
   if (/^(caddy|frankenphp)/.test(program) || /caddyfile/i.test(paths)) {
     const site = /--(?:from|domain)[= ](\S+)/.exec(line)?.[1] ?? variables.get('server_name');
     const all = texts.size > 0 || site === undefined ? [...texts.values()] : [site];
-    return caddy(all, variables, publishedTargets(service).includes(443));
+    return readCaddy(all, variables, publishedTargets(service).includes(443));
   }
   return recogniseNginxOrHelper(service, { program, variables }, texts);
 }
 
-/** Turns the labels for caddy-docker-proxy into the lines of a Caddyfile, as far as `caddy` needs them. */
-function caddyfileFromLabels(labels: Around['labels']): readonly string[] {
+/**
+ * Turns the labels for caddy-docker-proxy into rough lines of a Caddyfile. They are only exact enough for `readCaddy`
+ * to find the sites and the access restrictions.
+ */
+function caddyfileFromLabels(labels: ProjectProxyFacts['labels']): readonly string[] {
   return labels.flatMap(([name, value]) => {
     if (/^caddy(_\d+)?$/.test(name)) return [`${value} {\n}`];
     if (!/^caddy[._]/.test(name)) return [];
@@ -92,10 +105,10 @@ function caddyfileFromLabels(labels: Around['labels']): readonly string[] {
   });
 }
 
-function caddyDockerProxy(service: Tree, texts: readonly string[], variables: ProxySettings): OwnProxy {
+function readCaddyDockerProxy(service: Tree, texts: readonly string[], variables: ProxySettings): OwnProxy {
   // caddy-docker-proxy reads both services and containers, but only a manager tells it about services.
   const where = socketOf(service) === undefined || isOnManager(service) ? 'swarm' : 'machine';
-  return { ...caddy(texts, variables, false), finds: { proxy: 'caddy-docker-proxy', where } };
+  return { ...readCaddy(texts, variables, false), finds: { proxy: 'caddy-docker-proxy', where } };
 }
 
 /** Recognises nginx, the proxies that are built on it, and helpers such as certbot that get certificates for it. */
@@ -110,20 +123,24 @@ function recogniseNginxOrHelper(
   }
   if (/^(nginx-proxy-manager|npmplus|swag|letsencrypt|https-portal|nginx-certbot|nginx-auto-ssl)$/.test(program)) {
     const step = 'let it serve HTTP without a redirect to HTTPS. Its IP lists then see only private IP addresses';
-    return { ...nginx(texts), certificates: { step, port: 80, isOptional: true } };
+    return { ...readNginx(texts), certificates: { step, port: 80, isOptional: true } };
   }
   if (!/nginx|openresty|^docker-gen$/.test(program)) return undefined;
-  const own = nginx(texts);
+  const proxy = readNginx(texts);
   const hasDocker = socketOf(service) !== undefined || variables.has('docker_host');
-  if (!/^(nginx-proxy|docker-gen)$/.test(program) || !hasDocker) return own;
+  if (!/^(nginx-proxy|docker-gen)$/.test(program) || !hasDocker) return proxy;
   const mounts = ['volumes', 'configs', 'secrets'].flatMap((field) => itemsOf(fieldAt(service, field)));
   const hasPasswords = mounts.some((entry) => parseMountEntry(entry).target.includes('/htpasswd'));
-  const guards = [...(hasPasswords ? ['any password in /etc/nginx/htpasswd'] : []), ...own.guards];
-  return { ...own, guards, finds: { proxy: 'nginx-proxy', where: 'machine' } };
+  const guards = [...(hasPasswords ? ['any password in /etc/nginx/htpasswd'] : []), ...proxy.guards];
+  return { ...proxy, guards, finds: { proxy: 'nginx-proxy', where: 'machine' } };
 }
 
 /** Reads Traefik's settings. Traefik 1 has no `providers` before `docker`, and releases before 3 have `swarmMode`. */
-function traefik(service: Tree, settings: ProxySettings, { labels, hasSocket, isForServices }: Around): OwnProxy {
+function readTraefik(
+  service: Tree,
+  settings: ProxySettings,
+  { labels, hasSocket, isForServices }: ProjectProxyFacts,
+): OwnProxy {
   const docker = ['providers.docker', 'docker'].find((part) => isTraefikSettingOn(settings, part));
   // If Traefik's settings are not on this computer, only its placement and the labels show which provider it uses.
   const isUnknown = docker === undefined && !isTraefikSettingOn(settings, 'providers') && hasSocket;
@@ -137,26 +154,26 @@ function traefik(service: Tree, settings: ProxySettings, { labels, hasSocket, is
   else if (isForMachine) where = 'machine';
   const middlewares = new Map(
     [...settings].flatMap(([name, value]) => {
-      const [, own, rest] = /^((?:http\.middlewares|tls\.options)\.[^.]+)(\..*)/.exec(name) ?? [];
-      return own === undefined ? [] : [[`traefik.${own}@file${rest}`, value] as const];
+      const [, middleware, rest] = /^((?:http\.middlewares|tls\.options)\.[^.]+)(\..*)/.exec(name) ?? [];
+      return middleware === undefined ? [] : [[`traefik.${middleware}@file${rest}`, value] as const];
     }),
   );
   const names = [...middlewares.keys(), ...labels.map(([name]) => name)];
-  const valuesOf = (name: RegExp) => [...settings].flatMap(([key, value]) => (name.test(key) ? [value] : []));
-  const onEntry = valuesOf(/^entrypoints\.[^.]+\.http\.middlewares/).join(',');
+  const findValues = (name: RegExp) => [...settings].flatMap(([key, value]) => (name.test(key) ? [value] : []));
+  const onEntry = findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(',');
   const hasAcme = [...settings.keys()].some((name) => /^(certificatesresolvers\.[^.]+\.)?acme\b/.test(name));
   return {
     finds: where && { proxy: 'Traefik', where },
     certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
-    hosts: valuesOf(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
+    hosts: findValues(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
     guards: [
       ...middlewaresIn(onEntry, new Map([...middlewares, ...labels])).guards,
-      ...valuesOf(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) => clientCertificates(one, middlewares)),
+      ...findValues(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) => clientCertificates(one, middlewares)),
     ],
     ipLists: names.flatMap((name) => {
-      const [, list, own] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];
+      const [, list, middleware] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];
       const knowsBalancer = names.some((other) => other.startsWith(`${list}.ipstrategy`));
-      return own === undefined || knowsBalancer ? [] : [`the IP list of the middleware ${own}`];
+      return middleware === undefined || knowsBalancer ? [] : [`the IP list of the middleware ${middleware}`];
     }),
     middlewares,
   };
@@ -168,13 +185,13 @@ const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1
  * Caddy gets a certificate for each site with a name. Source: https://caddyserver.com/docs/automatic-https
  * @param hasTlsPort whether Caddy publishes port 443. Local names then count too, and so do sites in unknown files.
  */
-function caddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: boolean): OwnProxy {
+function readCaddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: boolean): OwnProxy {
   const text = texts
     .map(withoutComments)
     .join('\n')
     .replace(/\{\$(\w+)(?::([^{}]*))?\}/g, (_, name: string, or = '') => variables.get(name.toLowerCase()) || or);
   const words = splitProxyList(text);
-  const sites = sitesIn(text);
+  const sites = findCaddySites(text);
   const hostOf = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');
   const named = sites.flatMap((site) => (/^http:|:80$/.test(site) ? [] : hostOf(site) || []));
   const secure = hasTlsPort ? named : named.filter(isPublicHost);
@@ -182,10 +199,10 @@ function caddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: b
     hasTlsPort && sites.length === 0 ? { ...OF_CADDY, isOptional: true } : undefined;
   const isTrusting = words.some((word) => word === 'trusted_proxies');
   const isOff = /^[ \t]*(auto_https (off|disable_certs)|local_certs)/m.test(text);
-  const own = text.match(/^[ \t]*tls (internal|\S+\.(pem|crt) )/gm)?.length ?? 0;
+  const ownCertificateCount = text.match(/^[ \t]*tls (internal|\S+\.(pem|crt) )/gm)?.length ?? 0;
   const guards = Object.entries(CADDY_GUARDS).flatMap(([word, guard]) => (words.includes(word) ? [guard] : []));
   return {
-    certificates: secure.length > own && !isOff ? OF_CADDY : unknown,
+    certificates: secure.length > ownCertificateCount && !isOff ? OF_CADDY : unknown,
     hosts: sites.map(hostOf),
     guards: [],
     ipLists: guards.filter((guard) => guard.endsWith('remote_ip') || (guard.endsWith('client_ip') && !isTrusting)),
@@ -193,7 +210,7 @@ function caddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: b
 }
 
 /** Returns the site addresses of a Caddyfile, which stand before each block. A file with one site needs no braces. */
-function sitesIn(caddyfile: string): readonly string[] {
+function findCaddySites(caddyfile: string): readonly string[] {
   const sites: string[] = [];
   let depth = 0;
   let isBare = false;
@@ -208,7 +225,7 @@ function sitesIn(caddyfile: string): readonly string[] {
   return sites;
 }
 
-function nginx(texts: ReadonlyMap<string, string>): OwnProxy {
+function readNginx(texts: ReadonlyMap<string, string>): OwnProxy {
   const text = [...texts.values()].map(withoutComments).join('\n');
   const ipLists = /\ballow\s+(?!127\.)\d/.test(text) ? ["the IP list of nginx's allow"] : [];
   return {

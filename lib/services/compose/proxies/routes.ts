@@ -10,8 +10,11 @@ import { traefikRoutes } from './traefik-routes.ts';
  */
 export function readProxyRoutes(service: Tree, middlewares: ProxySettings = new Map()): readonly ProxyRoute[] {
   const everywhere = new Map([...middlewares, ...labelsOfAll([service])]);
-  const inLabels = (own: ProxySettings) => [...traefikRoutes(own, everywhere), ...caddyRoutes(own)];
-  const onContainers = [...inLabels(labelsOf(service)), ...nginxRoutes(settingsIn(fieldAt(service, 'environment')))];
+  const inLabels = (labels: ProxySettings) => [...traefikRoutes(labels, everywhere), ...readCaddyRoutes(labels)];
+  const onContainers = [
+    ...inLabels(labelsOf(service)),
+    ...readNginxRoutes(settingsIn(fieldAt(service, 'environment'))),
+  ];
   return [
     ...inLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
     ...onContainers.map((route) => ({ ...route, isOnService: false })),
@@ -33,7 +36,7 @@ function labelsOf(service: Tree, ...below: readonly string[]): ProxySettings {
 }
 
 /** Reads the variables for nginx-proxy. Source: github.com/nginx-proxy/nginx-proxy, docs/README.md */
-function nginxRoutes(variables: ProxySettings): readonly DeclaredRoute[] {
+function readNginxRoutes(variables: ProxySettings): readonly DeclaredRoute[] {
   const [hosts = '', path = '', protocol = ''] = ['host', 'path', 'proto'].map((one) =>
     variables.get(`virtual_${one}`),
   );
@@ -69,16 +72,16 @@ export const CADDY_GUARDS: Readonly<Record<string, string>> = {
  * Reads the labels for caddy-docker-proxy. Numbers around a name, as in `0_route_1`, only order and separate labels.
  * Source: github.com/lucaslorentz/caddy-docker-proxy, README.md
  */
-function caddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
+function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
   return [...labels].flatMap(([site, addresses]): DeclaredRoute[] => {
     if (!/^caddy(_\d+)?$/.test(site) || addresses.startsWith('(')) return [];
-    const own = [...labels]
+    const directives = [...labels]
       .filter(([name]) => name.startsWith(`${site}.`))
       .map(([name, value]) => ({ names: name.split('.').map((one) => one.replace(/^\d+_|_\d+$/g, '')), value }));
-    const named = (...names: string[]) => own.filter((one) => names.includes(one.names.at(-1) ?? ''));
+    const named = (...names: string[]) => directives.filter((one) => names.includes(one.names.at(-1) ?? ''));
     const [target] = named('reverse_proxy');
     if (target === undefined) return [];
-    const words = own.flatMap(({ names, value }) => [...names, ...splitProxyList(value)]);
+    const words = directives.flatMap(({ names, value }) => [...names, ...splitProxyList(value)]);
     return [
       {
         proxy: 'caddy-docker-proxy',

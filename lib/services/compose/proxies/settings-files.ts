@@ -24,8 +24,8 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
     const found = new Map<string, ProxyFiles>();
     for (const [name, { fields }] of servicesOfTree(tree)) {
       const evidence = built.get(name);
-      const own = evidence?.image;
-      const image = own?.base ?? textOf(fields.get('image')) ?? '';
+      const builtImage = evidence?.image;
+      const image = builtImage?.base ?? textOf(fields.get('image')) ?? '';
       const mounted = binds.filter(({ service }) => service === name);
       const configs = itemsOf(fields.get('configs')).map((one) => textOf(fieldAt(one, 'source') ?? one) ?? '');
       const typed = (field: string) => configs.flatMap((key) => textOf(fieldAt(tree, 'configs', key, field)) ?? []);
@@ -34,23 +34,32 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
         ...typed('file').map((path) => locateMountSource(path, origin).path),
         ...(evidence?.image?.copies.map(({ from }) => posix.join(evidence.context, from)) ?? []),
       ];
-      const targets = [...mounted.map(({ target }) => target), ...(own?.moves ?? []).flatMap(({ to }) => to ?? [])];
+      const targets = [
+        ...mounted.map(({ target }) => target),
+        ...(builtImage?.moves ?? []).flatMap(({ to }) => to ?? []),
+      ];
       const isProxy =
         MAY_BE_PROXY.test(image) ||
-        /^(\S*\/)?(traefik|caddy)( |$)/.test(own?.command ?? '') ||
+        /^(\S*\/)?(traefik|caddy)( |$)/.test(builtImage?.command ?? '') ||
         targets.some((target) => /^\/etc\/(traefik|caddy)\b/.test(target));
       const inline = typed('content').map((text, index) => [`config ${index}`, text] as const);
-      found.set(name, { image, texts: new Map(isProxy ? [...inline, ...(await textsBelow(paths, files))] : []) });
+      found.set(name, {
+        image,
+        texts: new Map(isProxy ? [...inline, ...(await readSettingsFiles(paths, files))] : []),
+      });
     }
     return found;
   },
   translate: (_tree, _project, proxyFiles) => ({ results: { proxyFiles } }),
 };
 
-async function textsBelow(given: readonly string[], { inspect, read }: LocalFiles): Promise<Map<string, string>> {
+async function readSettingsFiles(
+  startPaths: readonly string[],
+  { inspect, read }: LocalFiles,
+): Promise<Map<string, string>> {
   const texts = new Map<string, string>();
   // The loop below also visits the paths that it adds to this set, and so descends into folders.
-  const paths = new Set(given);
+  const paths = new Set(startPaths);
   for (const path of paths) {
     const entry = await inspect(path);
     if (entry?.kind === 'file' && entry.bytes <= SEARCH_LIMITS.bytes && SETTINGS.test(posix.basename(path))) {

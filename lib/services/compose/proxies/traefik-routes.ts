@@ -22,7 +22,7 @@ export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings):
   if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
   const routers = namesBelow(labels, 'traefik.http.routers.');
   const services = namesBelow(labels, 'traefik.http.services.');
-  const routeOf = (router: string): readonly DeclaredRoute[] => {
+  const readRouter = (router: string): readonly DeclaredRoute[] => {
     const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`);
     const service = field('service')?.toLowerCase() ?? services[0] ?? '';
     // A service with `@internal` is one of Traefik's own pages, such as its dashboard.
@@ -32,23 +32,23 @@ export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings):
     const { hosts, paths, guards } = readRule(field('rule') ?? '');
     const used = middlewaresIn(field('middlewares'), everywhere);
     const protocol = server('scheme') === 'https' ? 'https' : 'http';
-    const own = { hosts, paths, port: portIn(server('port')), protocol };
+    const destination = { hosts, paths, port: portIn(server('port')), protocol };
     return [
       {
         proxy: 'Traefik',
-        ...own,
+        ...destination,
         guards: [...guards, ...used.guards, ...clientCertificates(field('tls.options'), everywhere)],
         rewrites: used.rewrites,
       },
     ];
   };
-  if (routers.length > 0) return routers.flatMap(routeOf);
+  if (routers.length > 0) return routers.flatMap(readRouter);
   const old = [...labels.keys()].flatMap((name) => /^(traefik\.(?:[^.]+\.)?)frontend\.rule$/.exec(name)?.[1] ?? []);
-  if (old.length > 0) return old.map((prefix) => oldRoute(labels, prefix));
+  if (old.length > 0) return old.map((prefix) => readVersion1Route(labels, prefix));
   const isOther = [...labels.keys()].some((name) => /^traefik\.(tcp|udp|http\.middlewares)\./.test(name));
   // If the labels define no router, Traefik creates a default one.
   if (services.length > 0 || (labels.has('traefik.enable') && !isOther)) {
-    return labels.has('traefik.port') ? [oldRoute(labels, 'traefik.')] : routeOf('');
+    return labels.has('traefik.port') ? [readVersion1Route(labels, 'traefik.')] : readRouter('');
   }
   return [];
 }
@@ -117,7 +117,7 @@ function readRule(rule: string): Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards
 }
 
 /** Reads a route of Traefik 1, which has rules such as `Host:a.example.com,b.example.com;PathPrefixStrip:/api`. */
-function oldRoute(labels: ProxySettings, prefix: string): DeclaredRoute {
+function readVersion1Route(labels: ProxySettings, prefix: string): DeclaredRoute {
   const parts = (labels.get(`${prefix}frontend.rule`) ?? '').split(';').map((part) => part.trim().split(':'));
   const valuesOf = (name: RegExp) => parts.flatMap(([key = '', list]) => (name.test(key) ? splitProxyList(list) : []));
   const has = (name: string) => [...labels.keys()].some((label) => label.startsWith(`${prefix}frontend.${name}`));

@@ -19,19 +19,19 @@ export function traefikSettings(service: Tree, texts: ReadonlyMap<string, string
     name.startsWith('traefik_') ? [[name.split('_').slice(1).join('.'), value]] : [],
   );
   const inFiles = [...texts].flatMap(([path, text]) =>
-    /^\s*\[[\w.-]+\]/m.test(text) ? inToml(text) : inYaml(path, text),
+    /^\s*\[[\w.-]+\]/m.test(text) ? parseTomlSettings(text) : parseYamlSettings(path, text),
   );
   return new Map([...options, ...variables, ...inFiles].map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function inYaml(path: string, text: string): readonly Setting[] {
-  const flat = (tree: Tree, name: string): readonly Setting[] => {
+function parseYamlSettings(path: string, text: string): readonly Setting[] {
+  const flatten = (tree: Tree, name: string): readonly Setting[] => {
     if (tree.kind !== 'fields' || tree.fields.size === 0) return [[name.slice(1), textsOf(tree).join(',')]];
-    return [...tree.fields].flatMap(([key, value]) => flat(value, `${name}.${key}`));
+    return [...tree.fields].flatMap(([key, value]) => flatten(value, `${name}.${key}`));
   };
   try {
     // Traefik's `{{…}}` templates are not valid YAML, so they are removed first.
-    return flat(readCompose(text.replace(/\{\{[^{}\n]*\}\}/g, ''), path), '');
+    return flatten(readCompose(text.replace(/\{\{[^{}\n]*\}\}/g, ''), path), '');
   } catch (error) {
     if (error instanceof SpecError) return [];
     throw error;
@@ -39,10 +39,10 @@ function inYaml(path: string, text: string): readonly Setting[] {
 }
 
 /** Reads a part of TOML: only tables, and values that fit on one line. */
-function inToml(text: string): readonly Setting[] {
+function parseTomlSettings(text: string): readonly Setting[] {
   let table = '';
-  return text.split('\n').flatMap((whole): Setting[] => {
-    const line = whole.trim();
+  return text.split('\n').flatMap((rawLine): Setting[] => {
+    const line = rawLine.trim();
     const [, header] = /^\[+([^[\]]+)\]/.exec(line) ?? [];
     table = header === undefined ? table : `${header}.`;
     if (header !== undefined) return [[header, '']];

@@ -32,7 +32,10 @@ export const MAX_INCLUDE_DEPTH = 20;
  */
 const MAX_REFERENCES = 1000;
 
-/** Where the paths of a file start, and where its variables come from. */
+/**
+ * The surroundings in which one Compose file is loaded: the folder at which its relative paths start, and the variables
+ * for its `${…}`. An included file has its own.
+ */
 interface Scope {
   readonly folder: string;
   readonly variables: Variables;
@@ -41,7 +44,7 @@ interface Scope {
 }
 
 /** A value of a Compose file, with its path for error messages. */
-interface At {
+interface ValueAtPath {
   readonly value: Tree;
   readonly path: TreePath;
 }
@@ -73,7 +76,7 @@ class Loader {
   readonly #stack: string;
   readonly #files: LocalFiles;
   readonly #parsed = new Map<string, TreeFields>();
-  readonly #scale = createSizeCounter('makes the files too large');
+  readonly #countSize = createSizeCounter('makes the files too large');
   #references = 0;
 
   constructor(stack: string, files: LocalFiles) {
@@ -82,20 +85,20 @@ class Loader {
   }
 
   async project([first, ...others]: readonly [TreeFields, ...TreeFields[]], scope: Scope): Promise<TreeFields> {
-    const all: [TreeFields, ...TreeFields[]] = [await this.#file(first, scope)];
-    for (const file of others) all.push(await this.#file(file, scope));
+    const all: [TreeFields, ...TreeFields[]] = [await this.#loadFile(first, scope)];
+    for (const file of others) all.push(await this.#loadFile(file, scope));
     return withoutResets(mergeFiles(all));
   }
 
-  async #file(parsed: TreeFields, scope: Scope): Promise<TreeFields> {
+  async #loadFile(parsed: TreeFields, scope: Scope): Promise<TreeFields> {
     const file = this.#prepare(parsed, scope);
     const extended = new Map<string, TreeFields>();
-    for (const [name] of servicesOfTree(file)) extended.set(name, await this.#extended(file, name, scope, []));
+    for (const [name] of servicesOfTree(file)) extended.set(name, await this.#resolveExtends(file, name, scope, []));
     const own = mapServices(withFields(file, { include: undefined }), (service, name) => extended.get(name) ?? service);
     const include = file.fields.get('include');
     const included: TreeFields[] = [];
     for (const [index, value] of oneOrMany(include).entries()) {
-      included.push(await this.#included({ value, path: ['include', index] }, scope));
+      included.push(await this.#resolveInclude({ value, path: ['include', index] }, scope));
     }
     this.wasRefused ||= include !== undefined;
     const [first, ...others] = included;
@@ -104,30 +107,30 @@ class Loader {
 
   #prepare(parsed: TreeFields, { folder, variables }: Scope): TreeFields {
     const { problems, mask } = this.#files;
-    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#scale, mask };
+    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#countSize, mask };
     const interpolated = interpolate(withoutExtensions(parsed), known, problems);
     const { tree, isChanged } = withSinglePorts(interpolated.tree);
     this.wasRefused ||= interpolated.lacksValues || isChanged;
     const plain = mapServices(withTypes(tree, problems), (service, name) => {
-      const whole = withEnvironmentMapping(normalizeServiceFields(service), variables);
-      // A name without a value in `environment` has just got the value of that variable. Those added characters count
-      // towards the size limit of the Compose files.
-      const characters = Math.max(0, measureTree(whole).characters - measureTree(service).characters);
-      this.#scale({ characters }, service.place, ['services', name]);
-      return whole;
+      const expandedService = withEnvironmentMapping(normalizeServiceFields(service), variables);
+      // Counts the characters that were just added to `environment` towards the size limit of the Compose files. They
+      // come from names without a value, such as `- TOKEN`, which have got the value of that variable.
+      const characters = Math.max(0, measureTree(expandedService).characters - measureTree(service).characters);
+      this.#countSize({ characters }, service.place, ['services', name]);
+      return expandedService;
     });
     return mapServices(rebaseRelativePaths(plain, relative(this.#files.folder, folder) || '.'), withLayer);
   }
 
   /** Resolves a service's `extends`. @param chain the services that extend this one, each with its file */
-  async #extended(file: TreeFields, name: string, scope: Scope, chain: readonly string[]): Promise<TreeFields> {
+  async #resolveExtends(file: TreeFields, name: string, scope: Scope, chain: readonly string[]): Promise<TreeFields> {
     const service = fieldAt(file, 'services', name) as TreeFields;
     const value = service.fields.get('extends');
     const own = withFields(service, { extends: undefined });
     if (value === undefined || isNothing(value)) return own;
     const at = { value, path: ['services', name, 'extends'] };
     const link = `${name} (${file.place.file})`;
-    this.#count(at, { chain, link, what: 'extends' });
+    this.#countReference(at, { chain, link, what: 'extends' });
     const baseName = textOf(value) ?? textOf(fieldAt(value, 'service'));
     if (baseName === undefined) this.#fail(at, 'names no service', '`service`, and `file` if it is in another one');
     const named = fieldAt(value, 'file');
@@ -136,8 +139,8 @@ class Loader {
     if (named !== undefined && !isNothing(named)) {
       const path = this.#locate({ value: named, path: [...at.path, 'file'] }, scope);
       inner = { ...scope, folder: dirname(path) };
-      const whole = await this.#parse(path, { value: named, path: [...at.path, 'file'] });
-      other = this.#prepare(onlyServices(whole), inner);
+      const otherFile = await this.#parse(path, { value: named, path: [...at.path, 'file'] });
+      other = this.#prepare(onlyServices(otherFile), inner);
     }
     if (fieldAt(other, 'services', baseName)?.kind !== 'fields') {
       const names = servicesOfTree(other)
@@ -145,59 +148,66 @@ class Loader {
         .join(', ');
       this.#fail(at, `names ${baseName}, which is no service of ${other.place.file}`, `one of: ${names}`);
     }
-    const base = await this.#extended(other, baseName, inner, [...chain, link]);
-    this.#weigh(at, base);
+    const base = await this.#resolveExtends(other, baseName, inner, [...chain, link]);
+    this.#countTreeSize(at, base);
     return { ...extendService(base, own), place: own.place };
   }
 
-  async #included(at: At, scope: Scope): Promise<TreeFields> {
-    const listed = (field: string): readonly At[] =>
+  async #resolveInclude(at: ValueAtPath, scope: Scope): Promise<TreeFields> {
+    const listed = (field: string): readonly ValueAtPath[] =>
       oneOrMany(fieldAt(at.value, field)).map((value) => ({ value, path: [...at.path, field] }));
     const [main, ...overrides] = at.value.kind === 'text' ? [at] : listed('path');
     if (main === undefined) this.#fail(at, 'names no file', 'a path, or a mapping with `path`');
     const path = this.#locate(main, scope);
-    this.#count(at, { chain: scope.parents.map(shown), link: shown(path), what: 'include' });
+    this.#countReference(at, { chain: scope.parents.map(displayPath), link: displayPath(path), what: 'include' });
     const parsed: [TreeFields, ...TreeFields[]] = [await this.#parse(path, main)];
     for (const one of overrides) parsed.push(await this.#parse(this.#locate(one, scope), one));
     const [directory] = listed('project_directory');
     const folder = directory === undefined ? dirname(path) : this.#locate(directory, scope);
-    const own = await this.#variables(listed('env_file'), folder, scope);
-    const weigh = (size: Partial<TreeSize>) => this.#scale(size, at.value.place, at.path);
+    const own = await this.#readVariableFiles(listed('env_file'), folder, scope);
+    const weigh = (size: Partial<TreeSize>) => this.#countSize(size, at.value.place, at.path);
     const variables = withVariables(own, scope.variables, { ...this.#files, weigh });
     const project = await this.project(parsed, { folder, variables, parents: [...scope.parents, path] });
     const rebased = withContexts(project, relative(this.#files.folder, folder));
     return withFields(rebased, { name: undefined, version: undefined });
   }
 
-  async #variables(named: readonly At[], folder: string, scope: Scope): Promise<readonly VariablesFile[]> {
-    const read = (path: string) => readVariablesFile(path, shown(path), this.#files);
+  async #readVariableFiles(
+    named: readonly ValueAtPath[],
+    folder: string,
+    scope: Scope,
+  ): Promise<readonly VariablesFile[]> {
+    const read = (path: string) => readVariablesFile(path, displayPath(path), this.#files);
     if (named.length === 0) return [await read(join(folder, '.env'))].filter((file) => file !== undefined);
     const all: VariablesFile[] = [];
     for (const at of named) {
       const path = this.#locate(at, scope);
-      all.push((await read(path)) ?? this.#missing(at, path));
+      all.push((await read(path)) ?? this.#failMissing(at, path));
     }
     return all;
   }
 
-  #locate(at: At, { folder }: Scope): string {
+  #locate(at: ValueAtPath, { folder }: Scope): string {
     const text = textOf(at.value);
     if (text === undefined) this.#fail(at, 'is not a path', 'the path of a file');
     if (REMOTE.test(text)) this.#fail(at, 'is not on this computer', 'the path of a copy');
     return resolve(folder, text);
   }
 
-  async #parse(path: string, at: At): Promise<TreeFields> {
-    const name = shown(path);
+  async #parse(path: string, at: ValueAtPath): Promise<TreeFields> {
+    const name = displayPath(path);
     const tree =
       this.#parsed.get(path) ??
-      readCompose(decodeComposeText((await this.#files.read(path)) ?? this.#missing(at, path), name), name);
+      readCompose(decodeComposeText((await this.#files.read(path)) ?? this.#failMissing(at, path), name), name);
     this.#parsed.set(path, tree);
-    this.#weigh(at, tree);
+    this.#countTreeSize(at, tree);
     return tree;
   }
 
-  #count(at: At, { chain, link, what }: { chain: readonly string[]; link: string; what: string }): void {
+  #countReference(
+    at: ValueAtPath,
+    { chain, link, what }: { chain: readonly string[]; link: string; what: string },
+  ): void {
     this.wasRefused = true;
     this.#references += 1;
     if (chain.includes(link)) {
@@ -210,21 +220,24 @@ class Loader {
     }
   }
 
-  #weigh(at: At, tree: Tree): void {
-    this.#scale(measureTree(tree), at.value.place, at.path);
+  #countTreeSize(at: ValueAtPath, tree: Tree): void {
+    this.#countSize(measureTree(tree), at.value.place, at.path);
   }
 
-  #missing(at: At, path: string): never {
+  #failMissing(at: ValueAtPath, path: string): never {
     this.#fail(at, `does not exist (${path})`, 'a path relative to the folder of this project');
   }
 
-  /** Throws at once, because without the other file, most further problems would only follow from this one. */
-  #fail({ value, path }: At, found: string, remedy: string): never {
+  /**
+   * Throws the error about an `include` or `extends` at once, with the mistakes found so far. Without the other file,
+   * most further mistakes would only be consequences of this one.
+   */
+  #fail({ value, path }: ValueAtPath, found: string, remedy: string): never {
     throwProblems([...this.#files.problems.all, problemAt(value.place, path, textOf(value), found, remedy)]);
   }
 }
 
-function shown(path: string): string {
+function displayPath(path: string): string {
   return relative('.', path);
 }
 

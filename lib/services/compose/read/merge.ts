@@ -19,7 +19,10 @@ import {
 /** Merges the values that two files give to one field. Neither value is missing or null. */
 type Merge = (base: Tree, over: Tree) => Tree;
 interface Rules {
-  /** The rule for each field. `*` stands for every other name. */
+  /**
+   * How the values of each Compose field are merged when two files set it, by the field's name. `*` stands for every
+   * other name.
+   */
   readonly [name: string]: Merge | Rules;
 }
 
@@ -242,10 +245,13 @@ function asHosts(tree: Tree): Tree {
 /** Leaves out fields that a file removes with the tag `!reset`. */
 export function withoutResets(tree: TreeFields): TreeFields {
   const left = [...tree.fields].filter(([, { merging }]) => merging !== 'reset');
-  return { ...tree, fields: new Map(left.map(([name, value]) => [name, name === LAYERS ? value : inner(value)])) };
+  return {
+    ...tree,
+    fields: new Map(left.map(([name, value]) => [name, name === LAYERS ? value : withoutNestedResets(value)])),
+  };
 }
 
-function inner(tree: Tree): Tree {
+function withoutNestedResets(tree: Tree): Tree {
   if (tree.kind === 'fields') return withoutResets(tree);
-  return tree.kind === 'list' ? { ...tree, items: tree.items.map(inner) } : tree;
+  return tree.kind === 'list' ? { ...tree, items: tree.items.map(withoutNestedResets) } : tree;
 }

@@ -45,9 +45,9 @@ export function readMarks(text: string | undefined): OriginMarks | undefined {
  * Compares two projects. `other` means that they evidently differ. `moved` means that the folder differs, and without
  * Git they may be the same project or not.
  */
-export function compareMarks(former: OriginMarks, own: OriginMarks): 'same' | 'moved' | 'other' {
-  if (former.computer !== undefined || own.computer !== undefined) {
-    return former.computer === own.computer && former.path !== own.path ? 'moved' : 'same';
+export function compareMarks(former: OriginMarks, current: OriginMarks): 'same' | 'moved' | 'other' {
+  if (former.computer !== undefined || current.computer !== undefined) {
+    return former.computer === current.computer && former.path !== current.path ? 'moved' : 'same';
   }
   const overlap = (before: readonly string[] = [], now: readonly string[] = []): boolean | undefined =>
     before.length === 0 || now.length === 0 ? undefined : before.some((one) => now.includes(one));
@@ -55,16 +55,18 @@ export function compareMarks(former: OriginMarks, own: OriginMarks): 'same' | 'm
   // Two clones are the same project if they share a remote, or else a first commit. Without known commits, the
   // repository's name decides: a fork has the same name, but two teams can both call theirs `app`.
   const isSame =
-    overlap(former.names, own.names) || (overlap(former.roots, own.roots) ?? overlap(endings(former), endings(own)));
-  return isSame === false || former.path !== own.path ? 'other' : 'same';
+    overlap(former.names, current.names) ||
+    (overlap(former.roots, current.roots) ?? overlap(endings(former), endings(current)));
+  return isSame === false || former.path !== current.path ? 'other' : 'same';
 }
 
 /** Adds what an earlier deployment of the same project knew, such as the first commit that a shallow clone lacks. */
-export function mergeMarks(former: OriginMarks, own: OriginMarks): OriginMarks {
-  if (former.computer !== undefined) return own;
-  if (own.computer !== undefined) return former;
-  const both = (kind: 'names' | 'roots') => [...new Set([...(own[kind] ?? []), ...(former[kind] ?? [])])].slice(0, 5);
-  return { path: own.path, names: both('names'), roots: both('roots') };
+export function mergeMarks(former: OriginMarks, current: OriginMarks): OriginMarks {
+  if (former.computer !== undefined) return current;
+  if (current.computer !== undefined) return former;
+  const both = (kind: 'names' | 'roots') =>
+    [...new Set([...(current[kind] ?? []), ...(former[kind] ?? [])])].slice(0, 5);
+  return { path: current.path, names: both('names'), roots: both('roots') };
 }
 
 /** Describes a project for messages, e.g. `the folder docker of team/shop (first commit 4f2a9c1)`. */

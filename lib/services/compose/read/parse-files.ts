@@ -8,7 +8,10 @@ import { DotEnvError, parseDotEnv, TooLongError } from '../variables/dotenv.ts';
 import { mergeVariables, type Variables } from '../variables/use.ts';
 import { readCompose } from './read-compose.ts';
 
-/** The path that `read` gets for `-f -`. All other paths are absolute. */
+/**
+ * The path that stands for standard input, as in `-f -`. It is passed to the file reader unchanged, while all other
+ * paths are made absolute.
+ */
 export const STANDARD_INPUT = '-';
 
 /** Parses the files that the user named. @throws SpecError with the mistakes of all files that can't be read */
@@ -89,7 +92,7 @@ export async function readVariablesFile(
 ): Promise<VariablesFile | undefined> {
   onSecrets?.(path, 'variables');
   const content = await read(path).catch(async (error: unknown) => {
-    // Python's virtual environments are often called .env.
+    // A folder named `.env` counts as no file, because Python's virtual environments are often called that.
     if ((await inspect(path))?.kind !== 'folder') throw error;
     return undefined;
   });

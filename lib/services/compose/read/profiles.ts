@@ -31,9 +31,11 @@ export function withProfiles(
   const all = servicesOfTree(tree);
   const profilesOf = (service: TreeFields): readonly string[] => textsOf(service.fields.get('profiles'));
   const isActive = ([, service]: readonly [string, TreeFields]): boolean => {
-    const own = profilesOf(service);
+    const serviceProfiles = profilesOf(service);
     return (
-      own.length === 0 || chosen.includes('*') || own.some((one) => one === EVERSWARM_PROFILE || chosen.includes(one))
+      serviceProfiles.length === 0 ||
+      chosen.includes('*') ||
+      serviceProfiles.some((one) => one === EVERSWARM_PROFILE || chosen.includes(one))
     );
   };
   const active = all.filter(isActive);
@@ -53,18 +55,20 @@ export function withProfiles(
     const remedy = `--compose-profile or COMPOSE_PROFILES with one of: ${[...declared].join(', ')}`;
     problems.add(services.place, ['services'], undefined, 'has no service without a profile', remedy);
   }
-  let left = withFields(tree, { services: filterFields(services, (name) => !inactive.has(name)) });
+  let remaining = withFields(tree, { services: filterFields(services, (name) => !inactive.has(name)) });
   for (const section of SECTIONS) {
     const entries = tree.fields.get(section);
     if (entries?.kind !== 'fields') continue;
     const [needed, idle] = [active, [...inactive]].map(
-      (some) => new Set(some.flatMap(([, one]) => used(one, section))),
+      (some) => new Set(some.flatMap(([, one]) => listReferencedNames(one, section))),
     );
-    left = withFields(left, { [section]: filterFields(entries, (name) => needed?.has(name) || !idle?.has(name)) });
+    remaining = withFields(remaining, {
+      [section]: filterFields(entries, (name) => needed?.has(name) || !idle?.has(name)),
+    });
   }
-  return mapServices(left, (service, name) => {
-    const given = service.fields.get('depends_on');
-    const needs = given === undefined ? undefined : asFields(given);
+  return mapServices(remaining, (service, name) => {
+    const dependsOn = service.fields.get('depends_on');
+    const needs = dependsOn === undefined ? undefined : asFields(dependsOn);
     const absent = [...fieldsOf(needs)].filter(([other]) => inactive.has(other));
     for (const [other, need] of absent) {
       if (/^false$/i.test(textOf(fieldAt(need, 'required')) ?? '')) continue;
@@ -72,13 +76,13 @@ export function withProfiles(
       const found = 'is a service that its profile leaves out';
       problems.add(need.place, ['services', name, 'depends_on', other], undefined, found, remedy);
     }
-    const present = needs && absent.length > 0 ? filterFields(needs, (other) => !inactive.has(other)) : given;
+    const present = needs && absent.length > 0 ? filterFields(needs, (other) => !inactive.has(other)) : dependsOn;
     return withFields(service, { profiles: undefined, depends_on: present });
   });
 }
 
 /** The names in a top-level section that a service refers to. */
-function used(service: TreeFields, section: (typeof SECTIONS)[number]): readonly string[] {
+function listReferencedNames(service: TreeFields, section: (typeof SECTIONS)[number]): readonly string[] {
   const sourceOf = (entry: Tree): string => {
     if (entry.kind === 'fields') return textOf(entry.fields.get('source')) ?? '';
     return (section === 'volumes' ? splitMount(textOf(entry) ?? '').source : textOf(entry)) ?? '';

@@ -17,7 +17,10 @@ import {
 import { withProfiles } from './profiles.ts';
 import { findRivalName, isNamedByFolder, nameOfStack } from './stack-name.ts';
 
-/** What a caller knows about this computer and the Swarm. */
+/**
+ * The parts of `LocalFiles` that the caller of `readProject` provides: how to read this computer's files, and what
+ * already runs in the Swarm.
+ */
 type Access = Omit<LocalFiles, 'folder' | 'variables' | 'problems' | 'notes' | 'inspect' | 'isPiped' | 'variableFiles'>;
 
 export interface ProjectOptions extends Access {
@@ -29,8 +32,9 @@ export interface ProjectOptions extends Access {
   /** The files of `--env-file`. @default `.env` beside the first Compose file, if there is one */
   readonly envFiles?: readonly string[];
   /**
-   * Finds the facts that tell this project from others, such as its Git remotes and its folder. @default the project is
-   * not identified
+   * Reads what identifies the project in a folder, such as its Git remotes and first commits. With it, `deploy` notices
+   * when another project would overwrite a stack of the same name.
+   * @default the project is not identified
    */
   readonly marksOf?: ((folder: string) => Promise<OriginMarks>) | undefined;
   /** The chosen profiles. @default those in the variable COMPOSE_PROFILES */
@@ -52,7 +56,10 @@ export interface ReadProject {
    * versions read them.
    */
   readonly wasRefused: boolean;
-  /** Which project this is. @default unknown */
+  /**
+   * What identifies this project among others that may use the same stack name, such as its Git remotes.
+   * @default unknown
+   */
   readonly origin?: ProjectOrigin | undefined;
   /** COMPOSE_PROJECT_NAME, if it contradicts the name in the files and the command names no stack. */
   readonly rivalStackName?: string | undefined;
@@ -60,14 +67,14 @@ export interface ReadProject {
 
 /** Reads the Compose files, and all that they include or extend. @throws SpecError for files that can't be read at all */
 export async function readProject(options: ProjectOptions): Promise<ReadProject> {
-  const { paths, stack: given, environment, envFiles = [], profiles = [], marksOf, ...access } = options;
+  const { paths, stack: chosenStack, environment, envFiles = [], profiles = [], marksOf, ...access } = options;
   const folder = dirname(resolve(paths[0]));
   const parsed = await parseFiles(paths, access.read);
   const inspect = access.inspect ?? inspectByReading(access.read);
   const local = { ...access, inspect, folder, problems: createComposeProblems(), notes: [], variableFiles: new Map() };
   const variables = await readVariables(envFiles, environment, local);
   const files: LocalFiles = { ...local, variables, isPiped: paths.includes(STANDARD_INPUT) };
-  const stack = given ?? nameOfStack(parsed, files);
+  const stack = chosenStack ?? nameOfStack(parsed, files);
   const loaded = await loadFiles(parsed, stack, files);
   const { COMPOSE_PROFILES = '' } = variables;
   const chosen = (profiles.length > 0 ? profiles : COMPOSE_PROFILES.split(',')).map((one) => one.trim());
@@ -75,10 +82,10 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   const written = withFields(loaded.tree, { name: undefined, version: undefined });
   const tree = withProfiles(written, chosen.filter(Boolean), files);
   const marks = await marksOf?.(folder);
-  const origin = marks && { marks, isNamedByFolder: given === undefined && isNamedByFolder(parsed, variables) };
+  const origin = marks && { marks, isNamedByFolder: chosenStack === undefined && isNamedByFolder(parsed, variables) };
   const inactive = servicesOfTree(written).flatMap(([name]) => (fieldAt(tree, 'services', name) ? [] : [name]));
   const rivalStackName =
-    given === undefined ? findRivalName(parsed, await readOwnVariables(options, files)) : undefined;
+    chosenStack === undefined ? findRivalName(parsed, await readOwnVariables(options, files)) : undefined;
   const wasRefused = loaded.wasRefused || wasAnyRefused(written);
   return { stack, tree, files, origin, rivalStackName, inactive, wasRefused };
 }
@@ -93,8 +100,8 @@ async function readOwnVariables({ envFiles = [], environment }: ProjectOptions, 
   const present: string[] = [];
   for (const name of envFiles) if ((await disk.read(resolve(name))) !== undefined) present.push(name);
   if (present.length === 0 && envFiles.length > 0) return environment;
-  const unheard = { ...disk, folder: files.folder, problems: createComposeProblems(), notes: [] };
-  return await readVariables(present, environment, unheard);
+  const silentFiles = { ...disk, folder: files.folder, problems: createComposeProblems(), notes: [] };
+  return await readVariables(present, environment, silentFiles);
 }
 
 /**
@@ -114,6 +121,7 @@ export async function readVariables(
     files.variableFiles?.set(resolve(name), 'command');
     all.push(file);
   }
-  const usual = envFiles.length > 0 ? undefined : await readVariablesFile(join(files.folder, '.env'), '.env', files);
-  return withVariables(usual === undefined ? all : [usual], environment, files);
+  const defaultFile =
+    envFiles.length > 0 ? undefined : await readVariablesFile(join(files.folder, '.env'), '.env', files);
+  return withVariables(defaultFile === undefined ? all : [defaultFile], environment, files);
 }

@@ -28,7 +28,12 @@ const MAX_DEPTH = 100;
 export function readCompose(text: string, file: string): TreeFields {
   const start = { file, line: 1, column: 1 };
   if (text.length > MAX_CHARACTERS) {
-    throw failure(start, [], `has ${text.length} characters`, `a file with at most ${MAX_CHARACTERS} characters`);
+    throw createFileError(
+      start,
+      [],
+      `has ${text.length} characters`,
+      `a file with at most ${MAX_CHARACTERS} characters`,
+    );
   }
   const lines = new LineCounter();
   const placeOf = (offset: number): FilePlace => {
@@ -37,7 +42,7 @@ export function readCompose(text: string, file: string): TreeFields {
   };
   const [document, ...further] = parse(text, lines, start);
   const errors = document?.errors ?? [];
-  if (errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) throw tooDeep(start);
+  if (errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) throw createDepthError(start);
   if (errors.length > 0) {
     const problems = syntaxProblems(text, errors).map(({ offset, found, remedy }) =>
       problemAt(placeOf(offset), [], undefined, found, remedy),
@@ -45,13 +50,13 @@ export function readCompose(text: string, file: string): TreeFields {
     throw new SpecError(problems, file);
   }
   if (further.some(({ contents }) => contents !== null && !isEmpty(contents))) {
-    throw failure(start, [], 'has several YAML documents', 'one document in a file');
+    throw createFileError(start, [], 'has several YAML documents', 'one document in a file');
   }
   if (document === undefined || !isMap(document.contents)) {
-    throw failure(start, [], 'is not a Compose file', 'a mapping with `services`');
+    throw createFileError(start, [], 'is not a Compose file', 'a mapping with `services`');
   }
   const tree = createReader(placeOf).read(document.contents, start, []);
-  if (tree.kind !== 'fields') throw failure(start, [], 'is not a Compose file', 'a mapping with `services`');
+  if (tree.kind !== 'fields') throw createFileError(start, [], 'is not a Compose file', 'a mapping with `services`');
   return tree;
 }
 
@@ -61,17 +66,18 @@ function parse(text: string, lineCounter: LineCounter, start: FilePlace) {
     const options = { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
     return [...parseAllDocuments(text, { ...options, lineCounter })];
   } catch (error) {
-    // The parser is recursive: thousands of open brackets can overflow the stack.
+    // A `RangeError` means that the file is nested too deeply: the YAML parser is recursive, so thousands of open
+    // brackets overflow its stack.
     if (!(error instanceof RangeError)) throw error;
-    throw tooDeep(start);
+    throw createDepthError(start);
   }
 }
 
-function tooDeep(start: FilePlace): SpecError {
-  return failure(start, [], 'is nested too deeply', `at most ${MAX_DEPTH} levels`);
+function createDepthError(start: FilePlace): SpecError {
+  return createFileError(start, [], 'is nested too deeply', `at most ${MAX_DEPTH} levels`);
 }
 
-function failure(place: FilePlace, path: TreePath, found: string, remedy: string): SpecError {
+function createFileError(place: FilePlace, path: TreePath, found: string, remedy: string): SpecError {
   return new SpecError([problemAt(place, path, undefined, found, remedy)], place.file);
 }
 
@@ -86,19 +92,19 @@ const TEXT_TAG = 'tag:yaml.org,2002:str';
 
 function createReader(placeOf: (offset: number) => FilePlace) {
   const anchors = new Map<string, Tree>();
-  const weigh = createSizeCounter('is too large after its aliases are replaced');
+  const countSize = createSizeCounter('is too large after its aliases are replaced');
 
   function read(node: unknown, keyPlace: FilePlace, path: TreePath): Tree {
     const place = keyPlace;
-    weigh({ values: 1 }, place, path);
-    if (path.length > MAX_DEPTH) throw tooDeep(place);
+    countSize({ values: 1 }, place, path);
+    if (path.length > MAX_DEPTH) throw createDepthError(place);
     if (isAlias(node)) {
       const target = anchors.get(node.source);
       if (target === undefined) {
         const found = `refers to the anchor "${node.source}", which does not exist before it`;
-        throw failure(place, path, found, `\`&${node.source}\` at an earlier value`);
+        throw createFileError(place, path, found, `\`&${node.source}\` at an earlier value`);
       }
-      weigh(measureTree(target), place, path);
+      countSize(measureTree(target), place, path);
       return { ...target, place };
     }
     const tree = readNode(node, place, path);
@@ -122,7 +128,7 @@ function createReader(placeOf: (offset: number) => FilePlace) {
   }
 
   function readFields(node: YAMLMap<unknown, unknown>, place: FilePlace, path: TreePath): TreeFields {
-    const own = new Map<string, Tree>();
+    const ownFields = new Map<string, Tree>();
     const merged: Tree[] = [];
     for (const { key: keyNode, value } of node.items) {
       const keyPlace = startOf(keyNode) ?? place;
@@ -130,23 +136,23 @@ function createReader(placeOf: (offset: number) => FilePlace) {
       const tree = read(value, keyPlace, [...path, key]);
       if (key === '<<' && isScalar(keyNode) && keyNode.type === Scalar.PLAIN) {
         merged.push(...(tree.kind === 'list' ? tree.items : [tree]));
-      } else if (own.has(key)) {
-        throw failure(keyPlace, [...path, key], 'is there twice', 'each field once');
-      } else own.set(key, tree);
+      } else if (ownFields.has(key)) {
+        throw createFileError(keyPlace, [...path, key], 'is there twice', 'each field once');
+      } else ownFields.set(key, tree);
     }
-    return fieldsTree(withMerged(own, merged, path), place);
+    return fieldsTree(withMerged(ownFields, merged, path), place);
   }
 
   function readKey(keyNode: unknown, keyPlace: FilePlace, path: TreePath): string {
     const key = textOf(read(keyNode, keyPlace, path));
     if (key === undefined) {
       const remedy = 'text as the key, or quotes around a value that begins with { or [';
-      throw failure(keyPlace, path, 'has a key that is not text', remedy);
+      throw createFileError(keyPlace, path, 'has a key that is not text', remedy);
     }
     const invisible = invisibleIn(key);
     if (invisible !== -1) {
       const found = `contains ${characterName(key.charAt(invisible))}, perhaps copied from a web page`;
-      throw failure(keyPlace, [...path, key], found, 'a normal space, or delete it');
+      throw createFileError(keyPlace, [...path, key], found, 'a normal space, or delete it');
     }
     return key;
   }
@@ -158,14 +164,15 @@ function createReader(placeOf: (offset: number) => FilePlace) {
 }
 
 /** The fields of a mapping, with those of its merge key `<<`. */
-function withMerged(own: ReadonlyMap<string, Tree>, merged: readonly Tree[], path: TreePath): Map<string, Tree> {
+function withMerged(ownFields: ReadonlyMap<string, Tree>, merged: readonly Tree[], path: TreePath): Map<string, Tree> {
   const fields = new Map<string, Tree>();
   // The mapping's own fields override merged ones, and an earlier merged mapping overrides a later one.
   for (const one of merged.toReversed()) {
-    if (one.kind !== 'fields') throw failure(one.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
+    if (one.kind !== 'fields')
+      throw createFileError(one.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
     for (const [name, value] of one.fields) fields.set(name, value);
   }
-  for (const [name, value] of own) fields.set(name, value);
+  for (const [name, value] of ownFields) fields.set(name, value);
   return fields;
 }
 
@@ -181,5 +188,5 @@ function withTag(tree: Tree, tag: string | undefined, path: TreePath): Tree {
   const merging = Object.hasOwn(TAGS, tag) ? TAGS[tag] : undefined;
   if (merging !== undefined) return { ...tree, merging };
   const found = `begins with ${tag}, which YAML takes for a type`;
-  throw failure(tree.place, path, found, `quotes around ${formatPath(path) || 'the value'}`);
+  throw createFileError(tree.place, path, found, `quotes around ${formatPath(path) || 'the value'}`);
 }

@@ -33,32 +33,32 @@ const MOUNT = /^services\/[^/]+\/volumes\/\d+(\/source)?$/;
  */
 export function rebaseRelativePaths(file: TreeFields, folder: string): TreeFields {
   if (normalize(folder) === '.') return file;
-  const moved = (path: string): string => {
+  const rebasePath = (path: string): string => {
     if (isAbsolute(path) || path.startsWith('~') || REMOTE.test(path)) return path;
     const joined = join(folder, path).replaceAll(sep, '/');
     return /^\.\.?(\/|$)/.test(joined) || isAbsolute(joined) ? joined : `./${joined}`;
   };
   const moveMountSource = (text: string, path: TreePath): string => {
     const isLongForm = path.at(-1) === 'source';
-    if (isLongForm) return textOf(fieldAt(file, ...path.slice(0, -1), 'type')) === 'bind' ? moved(text) : text;
+    if (isLongForm) return textOf(fieldAt(file, ...path.slice(0, -1), 'type')) === 'bind' ? rebasePath(text) : text;
     const { source } = splitMount(text);
-    return source?.startsWith('.') ? moved(source) + text.slice(source.length) : text;
+    return source?.startsWith('.') ? rebasePath(source) + text.slice(source.length) : text;
   };
   const change = (value: TreeText, path: TreePath): string => {
     const text = textOf(value);
     const where = path.join('/');
     if (text === undefined) return value.text;
-    if (PATHS.some((pattern) => pattern.test(where))) return moved(text);
-    if (NAMED_PATHS.test(where)) return text.replace(/(?<==).+/s, moved);
-    if (DEVICE.test(where)) return boundFolder(fieldAt(file, ...path.slice(0, 2))) ? moved(text) : text;
+    if (PATHS.some((pattern) => pattern.test(where))) return rebasePath(text);
+    if (NAMED_PATHS.test(where)) return text.replace(/(?<==).+/s, rebasePath);
+    if (DEVICE.test(where)) return boundFolder(fieldAt(file, ...path.slice(0, 2))) ? rebasePath(text) : text;
     return MOUNT.test(where) ? moveMountSource(text, path) : text;
   };
-  const movedKey = (key: string): string =>
+  const rebaseKey = (key: string): string =>
     isAboutSource(key, file) && variableIn(key, file) === undefined
-      ? ANSWER_PREFIX + moved(key.slice(ANSWER_PREFIX.length).trim())
+      ? ANSWER_PREFIX + rebasePath(key.slice(ANSWER_PREFIX.length).trim())
       : key;
   const changed = mapTexts(file, (value, path) => ({ ...value, text: change(value, path) }));
-  return { ...changed, fields: new Map([...changed.fields].map(([key, value]) => [movedKey(key), value])) };
+  return { ...changed, fields: new Map([...changed.fields].map(([key, value]) => [rebaseKey(key), value])) };
 }
 
 /**

@@ -40,8 +40,8 @@ export function nameOfStack(
       notes.push(`${called}; COMPOSE_PROJECT_NAME counts only without a \`${field}\``);
     }
     if (setting !== undefined && setting !== written) notes.push(`${called}; \`${stackLine(setting)}\` has no effect`);
-    // If a variable is missing, the name stays unresolved and is refused later. Half a name could be that of another
-    // stack.
+    // If the stack's name uses a variable that has no value, the name keeps its `${…}` and is refused later. Leaving
+    // the variable out could give the name of another stack.
     return missing.length === 0 ? text : written;
   }
   if (variable !== '') return variable;
@@ -57,7 +57,10 @@ export function findRivalName(files: readonly TreeFields[], variables: Variables
   return name === '' || name === nameOfStack(files, { folder: '', variables, notes: [] }) ? undefined : name;
 }
 
-/** Whether nothing but its folder names the stack. */
+/**
+ * Whether the stack is named after the project's folder, because neither the Compose files nor COMPOSE_PROJECT_NAME
+ * give it a name.
+ */
 export function isNamedByFolder(files: readonly TreeFields[], { COMPOSE_PROJECT_NAME }: Variables): boolean {
   return !COMPOSE_PROJECT_NAME && files.every((file) => writtenName(file) === undefined);
 }

@@ -21,9 +21,9 @@ import { isBuiltIn } from './networks.ts';
 
 /** Lets services find each other under `container_name`, `hostname`, and the names in `links`. */
 export const aliases: Translation = {
-  translate(given, project) {
-    const services = new Map(servicesOfTree(given));
-    const wanted = [...services].flatMap(([service, { fields }]) => [
+  translate(original, project) {
+    const services = new Map(servicesOfTree(original));
+    const requestedAliases = [...services].flatMap(([service, { fields }]) => [
       ...['container_name', 'hostname'].map((field) => ({ service, field, name: textOf(fields.get(field)) ?? '' })),
       ...textsOf(fields.get('links')).map((link) => {
         const [other = '', name = ''] = link.split(':');
@@ -31,12 +31,13 @@ export const aliases: Translation = {
       }),
     ]);
     const additions: SpecAddition[] = [];
-    const tree = mapServices(given, (service, own) => {
+    const tree = mapServices(original, (service, serviceName) => {
       let changed = service;
-      for (const { field, name } of wanted.filter((one) => one.service === own)) {
-        // Swarm replaces {{…}} in a host name, but not in an alias.
-        const next = name === own || !/^[\w.-]+$/.test(name) ? changed : withAlias(changed, name, given);
-        if (next !== changed) additions.push({ service: own, field, kind: 'alias', name });
+      for (const { field, name } of requestedAliases.filter((one) => one.service === serviceName)) {
+        // No alias is added for the service's own name, or for a name with special characters, such as the template
+        // `{{.Node.Hostname}}`. Swarm fills in such a template in `hostname`, but not in an alias.
+        const next = name === serviceName || !/^[\w.-]+$/.test(name) ? changed : withAlias(changed, name, original);
+        if (next !== changed) additions.push({ service: serviceName, field, kind: 'alias', name });
         changed = next;
       }
       return withFields(changed, { container_name: undefined, links: undefined });

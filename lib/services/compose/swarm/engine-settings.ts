@@ -23,15 +23,15 @@ const LISTS = { group_add: ['Groups'], dns_opt: ['DNSConfig', 'Options'] } as co
  * so that `everswarm config` shows them.
  */
 export const engineSettings: Translation = {
-  translate(given, project) {
+  translate(original, project) {
     const notes: Note[] = [];
     const additions: SpecAddition[] = [];
-    const tree = mapServices(given, (own, service) => {
+    const tree = mapServices(original, (definition, service) => {
       for (const [field, path] of Object.entries(LISTS)) {
-        const value = textsOf(own.fields.get(field));
+        const value = textsOf(definition.fields.get(field));
         if (value.length > 0) additions.push({ service, field, kind: 'setting', path, value, since: 0 });
       }
-      const options = textsOf(own.fields.get('security_opt')).filter((option) => {
+      const options = textsOf(definition.fields.get('security_opt')).filter((option) => {
         const { pattern, ...setting } = SECURITY.find((one) => one.pattern.test(option)) ?? {};
         if ('path' in setting) additions.push({ service, field: 'security_opt', kind: 'setting', ...setting });
         else if (!/^no-new-privileges[:=]false$/.test(option)) {
@@ -41,11 +41,13 @@ export const engineSettings: Translation = {
         }
         return pattern !== undefined;
       });
-      if (itemsOf(own.fields.get('volumes')).some((mount) => fieldAt(mount, 'volume', 'subpath') !== undefined)) {
+      if (
+        itemsOf(definition.fields.get('volumes')).some((mount) => fieldAt(mount, 'volume', 'subpath') !== undefined)
+      ) {
         notes.push(`${service}: \`subpath\` needs Docker 28 on the machines; older ones mount the whole volume`);
       }
-      const kept = options.map((option) => textTree(option, own.place));
-      return withFields(own, { security_opt: kept.length === 0 ? undefined : listTree(kept, own.place) });
+      const kept = options.map((option) => textTree(option, definition.place));
+      return withFields(definition, { security_opt: kept.length === 0 ? undefined : listTree(kept, definition.place) });
     });
     return { tree, notes, ...withSpecAdditions(project, additions) };
   },

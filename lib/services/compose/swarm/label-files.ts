@@ -27,17 +27,17 @@ export const labelFiles: Translation<ReadonlyMap<string, string | undefined>> = 
     }
     return texts;
   },
-  translate(given, _, texts) {
+  translate(original, _, texts) {
     const problems: ComposeProblem[] = [];
-    const weigh = createSizeCounter('makes the services too large with its label_file');
-    const labelsOf = (entry: Tree): readonly (readonly [string, Tree])[] => {
+    const countSize = createSizeCounter('makes the services too large with its label_file');
+    const parseLabelFile = (entry: Tree): readonly (readonly [string, Tree])[] => {
       const file = textOf(entry) ?? '';
       try {
         const { variables } = parseDotEnv(texts.get(file) ?? '', {});
         const labels = Object.entries(variables).map(
           ([name, value = '']) => [name, textTree(value, entry.place)] as const,
         );
-        weigh(measureTree(fieldsTree(labels, entry.place)), entry.place, []);
+        countSize(measureTree(fieldsTree(labels, entry.place)), entry.place, []);
         return labels;
       } catch (error) {
         if (!(error instanceof DotEnvError)) throw error;
@@ -45,10 +45,10 @@ export const labelFiles: Translation<ReadonlyMap<string, string | undefined>> = 
         return [];
       }
     };
-    const tree = mapServices(given, (service) => {
+    const tree = mapServices(original, (service) => {
       const named = service.fields.get('label_file');
       if (named === undefined) return service;
-      const labels = [...oneOrMany(named).flatMap(labelsOf), ...labelsIn(service.fields.get('labels'))];
+      const labels = [...oneOrMany(named).flatMap(parseLabelFile), ...labelsIn(service.fields.get('labels'))];
       return withFields(service, { label_file: undefined, labels: fieldsTree(labels, named.place) });
     });
     return { tree, problems };

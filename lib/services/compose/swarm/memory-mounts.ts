@@ -20,18 +20,18 @@ import {
 } from '../values/tree.ts';
 
 /** The mount options that a `tmpfs` has anyway. */
-const USUAL = /^(rw|noexec|nosuid|nodev|relatime|noatime|defaults|)$/;
+const DEFAULT_OPTIONS = /^(rw|noexec|nosuid|nodev|relatime|noatime|defaults|)$/;
 const FOR_EVERYBODY = '1777';
 
 /** Turns the fields `tmpfs` and `shm_size` into entries of `volumes`. */
 export const memoryMounts: Translation = {
-  translate(given, project) {
+  translate(original, project) {
     const notes: Note[] = [];
     const additions: SpecAddition[] = [];
-    const tree = mapServices(given, (service, name) => {
+    const tree = mapServices(original, (service, name) => {
       const mounts = [...itemsOf(service.fields.get('volumes'))];
       const written = mounts.length;
-      for (const { field, text } of listWantedMounts(service)) {
+      for (const { field, text } of listTmpfsEntries(service)) {
         const [target = '', options = ''] = text.split(/:(.*)/s);
         if (mounts.some((one) => mountTarget(one) === target)) continue;
         const note = (what: string, follows: string) => notes.push(leftOutNote([name], [what], follows));
@@ -53,7 +53,7 @@ export const memoryMounts: Translation = {
 };
 
 /** Lists a service's `tmpfs` and `shm_size`, each in the form `target:options`. */
-function listWantedMounts({ fields }: TreeFields): readonly { readonly field: string; readonly text: string }[] {
+function listTmpfsEntries({ fields }: TreeFields): readonly { readonly field: string; readonly text: string }[] {
   const sizes = textsOf(fields.get('shm_size')).filter((size) => size !== '0');
   return [
     ...textsOf(fields.get('tmpfs')).map((text) => ({ field: 'tmpfs', text })),
@@ -103,9 +103,12 @@ function createMemoryMount(target: string, options: readonly string[], { place, 
 }
 
 /** Whether a mount option needs no setting of its own: `ro` becomes `read_only`, and the others are defaults. */
-const isFollowed = (option: string): boolean => option === 'ro' || USUAL.test(option);
+const isFollowed = (option: string): boolean => option === 'ro' || DEFAULT_OPTIONS.test(option);
 
-/** Reads `size` and `mode`, and notes the options that a Swarm can't follow. */
+/**
+ * Reads `size` and `mode` from the options of a `tmpfs` entry, and adds a note for each option that Swarm doesn't
+ * support.
+ */
 function readTmpfsSettings(target: string, options: readonly string[], { place, note }: Context): Map<string, Tree> {
   const text = (value: string): Tree => textTree(value, place, true);
   const settings = new Map<string, Tree>();

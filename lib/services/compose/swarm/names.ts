@@ -28,36 +28,37 @@ const REFERENCES: readonly (readonly [RegExp, RegExp])[] = [
 
 /** Changes names that Swarm refuses, such as `laravel.test`. A renamed service keeps its original name as an alias. */
 export const names: Translation = {
-  translate(given, { stack }) {
-    const renamed = newNames(given.fields.get('services'), stack);
-    const networks = newNames(given.fields.get('networks'), stack);
+  translate(original, { stack }) {
+    const renamed = chooseValidNames(original.fields.get('services'), stack);
+    const networks = chooseValidNames(original.fields.get('networks'), stack);
     const nameOf = (name: string): string => renamed.get(name) ?? name;
     const rekeyed = (tree: Tree | undefined): Tree | undefined =>
       tree?.kind === 'fields'
         ? { ...tree, fields: new Map([...tree.fields].map(([key, one]) => [nameOf(key), one])) }
         : tree;
     if (renamed.size + networks.size === 0) return {};
-    const referring = mapTexts(given, (value, path) => {
+    const referring = mapTexts(original, (value, path) => {
       const [, part] = REFERENCES.find(([where]) => where.test(path.join('/'))) ?? [];
       return part === undefined ? value : { ...value, text: value.text.replace(part, nameOf) };
     });
     const aliased = mapServices(referring, (service, name) => {
-      const own = withFields(service, { depends_on: rekeyed(service.fields.get('depends_on')) });
-      return renamed.has(name) && !['host', 'none'].includes(textOf(own.fields.get('network_mode')) ?? '')
-        ? withAlias(own, name, given)
-        : own;
+      const withNewDependencies = withFields(service, { depends_on: rekeyed(service.fields.get('depends_on')) });
+      return renamed.has(name) &&
+        !['host', 'none'].includes(textOf(withNewDependencies.fields.get('network_mode')) ?? '')
+        ? withAlias(withNewDependencies, name, original)
+        : withNewDependencies;
     });
-    const all = given.fields.get('networks');
+    const all = original.fields.get('networks');
     const named = (network: Tree, key: string): Tree => {
       const name = networks.get(key);
       if (name === undefined) return network;
       return fieldsTree([...fieldsOf(network), ['name', textTree(`${stack}_${name}`, network.place)]], network.place);
     };
-    const lineOf = (key: string): string => {
-      const path = pathInService(key, given);
+    const renamePathLine = (key: string): string => {
+      const path = pathInService(key, original);
       return path && renamed.has(path.service) ? `${ANSWER_PREFIX}${nameOf(path.service)}:${path.target}` : key;
     };
-    const fields = new Map([...aliased.fields].map(([key, one]) => [lineOf(key), one]));
+    const fields = new Map([...aliased.fields].map(([key, one]) => [renamePathLine(key), one]));
     const withLines: TreeFields = { ...aliased, fields };
     const tree: TreeFields = withFields(withLines, {
       services: rekeyed(aliased.fields.get('services')),
@@ -70,7 +71,7 @@ export const names: Translation = {
   },
 };
 
-function newNames(section: Tree | undefined, stack: string): ReadonlyMap<string, string> {
+function chooseValidNames(section: Tree | undefined, stack: string): ReadonlyMap<string, string> {
   const taken = new Set(fieldsOf(section).keys());
   const room = DNS_NAME.most - stack.length - 1;
   const fits = (name: string): boolean => name.length <= room && DNS_NAME.pattern.test(`${stack}_${name}`);

@@ -29,13 +29,13 @@ const NONE = 'none';
  * service without networks Docker's bridge. So a service with `network_mode: none` is alone in an internal network.
  */
 export const networkMode: Translation = {
-  translate(given, project) {
+  translate(original, project) {
     const notes: Note[] = [];
     const warnings: string[] = [];
     const additions: SpecAddition[] = [];
-    const isFree = !given.fields.has('networks') || !hasOwnNetworkNamedHost(given);
+    const isFree = !original.fields.has('networks') || !hasOwnNetworkNamedHost(original);
     const added = new Map<string, 'external' | 'internal'>();
-    const changed = mapServices(given, (service, name) => {
+    const changed = mapServices(original, (service, name) => {
       const mode = textOf(service.fields.get('network_mode')) ?? '';
       const plain = withFields(service, { network_mode: undefined });
       if (['', 'bridge', 'default'].includes(mode)) return plain;
@@ -47,7 +47,7 @@ export const networkMode: Translation = {
         return plain;
       }
       const isHost = mode === HOST;
-      const key = isHost ? HOST : ownNetwork(name, given, project.stack);
+      const key = isHost ? HOST : nameIsolatedNetwork(name, original, project.stack);
       added.set(key, isHost ? 'external' : 'internal');
       additions.push({ service: name, field: 'network_mode', kind: isHost ? 'host network' : 'no network' });
       const { place } = service;
@@ -55,16 +55,21 @@ export const networkMode: Translation = {
       // way out of the internal network.
       return withFields(plain, { networks: listTree([textTree(key, place)], place), ports: undefined });
     });
-    const yes = textTree('true', given.place, true);
+    const yes = textTree('true', original.place, true);
     const tree = [...added].reduce(
-      (all, [key, field]) => withPath(all, ['networks', key], fieldsTree([[field, yes]], given.place)),
+      (all, [key, field]) => withPath(all, ['networks', key], fieldsTree([[field, yes]], original.place)),
       changed,
     );
-    return { tree, notes, warnings: [...warnings, ...leakWarnings(tree)], ...withSpecAdditions(project, additions) };
+    return {
+      tree,
+      notes,
+      warnings: [...warnings, ...warnOfInternetAccess(tree)],
+      ...withSpecAdditions(project, additions),
+    };
   },
 };
 
-function ownNetwork(service: string, tree: TreeFields, stack: string): string {
+function nameIsolatedNetwork(service: string, tree: TreeFields, stack: string): string {
   const key = `${service}-${NONE}`;
   const isFree = fieldAt(tree, 'networks', key) === undefined && `${stack}_${key}`.length <= DNS_NAME.most;
   return isFree ? key : shortHash(key);
@@ -74,7 +79,7 @@ function ownNetwork(service: string, tree: TreeFields, stack: string): string {
  * Warns about services that have only internal networks but publish ports. They join Swarm's `ingress` network, which
  * has a gateway.
  */
-function leakWarnings(tree: TreeFields): readonly string[] {
+function warnOfInternetAccess(tree: TreeFields): readonly string[] {
   const isInternal = (key: string): boolean => /^true$/i.test(textOf(fieldAt(tree, 'networks', key, 'internal')) ?? '');
   return servicesOfTree(tree).flatMap(([name, service]) => {
     if (!networkKeysOf(service).every(isInternal)) return [];

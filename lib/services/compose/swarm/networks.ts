@@ -21,7 +21,7 @@ const LOCAL_DRIVERS: ReadonlySet<string> = new Set(['host', 'none', 'null', 'mac
 /**
  * The subnets that machines often need: Docker's own bridges, the default VPC of AWS, and the Swarm's first network.
  */
-const TAKEN = ['172.17.0.0/16', '172.18.0.0/16', '172.31.0.0/16', '10.0.0.0/24'];
+const RESERVED_SUBNETS = ['172.17.0.0/16', '172.18.0.0/16', '172.31.0.0/16', '10.0.0.0/24'];
 
 /**
  * Whether a network of the files stands for `host`, `bridge` or `none`, which each engine has. Those have no DNS names.
@@ -61,8 +61,8 @@ export const networks: Translation = {
 
 /** The keys of the networks that a service joins. */
 export function networkKeysOf(service: Tree): readonly string[] {
-  const own = fieldAt(service, 'networks');
-  const keys = [...fieldsOf(own).keys(), ...itemsOf(own).map((item) => textOf(item) ?? '')];
+  const declared = fieldAt(service, 'networks');
+  const keys = [...fieldsOf(declared).keys(), ...itemsOf(declared).map((item) => textOf(item) ?? '')];
   return keys.length === 0 ? ['default'] : keys;
 }
 
@@ -79,7 +79,7 @@ function asOverlay(network: TreeFields, note: (name: string, follows: string) =>
   const usable = (config: Tree): boolean => {
     const subnet = textOf(fieldAt(config, 'subnet')) ?? '';
     const block = parseCidr(subnet);
-    const taken = TAKEN.find((one) => block !== undefined && overlaps(block, parseCidr(one) ?? block));
+    const taken = RESERVED_SUBNETS.find((one) => block !== undefined && overlaps(block, parseCidr(one) ?? block));
     if (taken !== undefined) note(`subnet: ${subnet}`, `Swarm chooses one; machines often need ${taken} themselves`);
     if (subnet.includes(':')) note(`subnet: ${subnet}`, 'the network has only IPv4');
     return subnet !== '' && taken === undefined && !subnet.includes(':');

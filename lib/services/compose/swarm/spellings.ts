@@ -14,13 +14,16 @@ import {
   withFields,
 } from '../values/tree.ts';
 
-/** Rewrites values that Compose understands, but Docker refuses or takes for nothing. */
+/**
+ * Rewrites values that Compose understands, but that `docker stack deploy` refuses or ignores, such as `entrypoint: []`
+ * and `extra_hosts: [name=address]`.
+ */
 export const spellings: Translation = {
-  translate(given, project) {
+  translate(original, project) {
     const additions: SpecAddition[] = [];
     let wasRefused = false;
-    const tree = mapServices(given, (written, service) => {
-      const rewritten = refusedForms(written);
+    const tree = mapServices(original, (written, service) => {
+      const rewritten = rewriteRefusedForms(written);
       const accepted = withFields(written, rewritten);
       wasRefused ||= Object.keys(rewritten).length > 0;
       const entrypoint = accepted.fields.get('entrypoint');
@@ -30,7 +33,8 @@ export const spellings: Translation = {
         entrypoint !== undefined &&
         (entrypoint.kind === 'list' ? entrypoint.items.length === 0 : textOf(entrypoint) === '')
       ) {
-        // The engine drops the image's entrypoint only for `[""]`, and not for an empty list.
+        // An empty `entrypoint` is written as `[""]`, because the Docker Engine drops the image's entrypoint only for
+        // that form, and not for an empty list.
         changes['entrypoint'] = listTree([textTree('', entrypoint.place)], entrypoint.place);
         additions.push({ service, field: 'entrypoint', kind: 'no entrypoint' });
       }
@@ -52,7 +56,7 @@ export const spellings: Translation = {
 };
 
 /** Returns the fields whose form Docker refuses, each rewritten into a form that it accepts. */
-function refusedForms({ fields }: TreeFields): Readonly<Record<string, Tree>> {
+function rewriteRefusedForms({ fields }: TreeFields): Readonly<Record<string, Tree>> {
   const changes: Record<string, Tree> = {};
   const [hosts, health, ports] = ['extra_hosts', 'healthcheck', 'ports'].map((name) => fields.get(name));
   if (hosts !== undefined && [...fieldsOf(hosts).values()].some(({ kind }) => kind === 'list')) {

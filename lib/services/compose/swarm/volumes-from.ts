@@ -18,21 +18,21 @@ const NAMED = 'a named volume that both services mount';
 
 /** Gives a service the mounts of the services in its `volumes_from`. */
 export const volumesFrom: Translation = {
-  translate(given) {
+  translate(original) {
     const problems: ComposeProblem[] = [];
     const known = new Map<string, readonly Tree[]>();
-    const mountsOf = (name: string): readonly Tree[] => {
-      const service = fieldAt(given, 'services', name);
-      const own = itemsOf(fieldAt(service, 'volumes'));
+    const collectMounts = (name: string): readonly Tree[] => {
+      const service = fieldAt(original, 'services', name);
+      const ownMounts = itemsOf(fieldAt(service, 'volumes'));
       if (known.has(name)) return known.get(name) ?? [];
-      // Caching the service's own mounts before following `volumes_from` ends the recursion if services refer to each
-      // other.
-      known.set(name, own);
+      // Stores the service's own mounts before `volumes_from` is followed, so that the recursion ends if two services
+      // refer to each other.
+      known.set(name, ownMounts);
       const shared = oneOrMany(fieldAt(service, 'volumes_from')).flatMap((entry, index) => {
         const value = textOf(entry) ?? '';
         const [other = '', mode] = value.split(':');
-        const mounts = mountsOf(other).filter((mount) => textOf(fieldAt(mount, 'type')) !== 'tmpfs');
-        const found = whyNotShareable(given, other, mounts);
+        const mounts = collectMounts(other).filter((mount) => textOf(fieldAt(mount, 'type')) !== 'tmpfs');
+        const found = whyNotShareable(original, other, mounts);
         if (found === undefined) return mode === 'ro' ? mounts.map(readOnly) : mounts;
         problems.push({
           place: entry.place,
@@ -43,13 +43,13 @@ export const volumesFrom: Translation = {
         });
         return [];
       });
-      const all = [...new Map([...shared, ...own].map((mount) => [mountTarget(mount), mount])).values()];
+      const all = [...new Map([...shared, ...ownMounts].map((mount) => [mountTarget(mount), mount])).values()];
       known.set(name, all);
       return all;
     };
-    const tree = mapServices(given, (service, name) =>
+    const tree = mapServices(original, (service, name) =>
       service.fields.has('volumes_from')
-        ? withFields(service, { volumes: listTree(mountsOf(name), service.place) })
+        ? withFields(service, { volumes: listTree(collectMounts(name), service.place) })
         : service,
     );
     return { tree, problems };

@@ -3,7 +3,10 @@ export type CommandWords = { readonly words: readonly string[] } | { readonly fo
 
 const WORD = /(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+/sy;
 const QUOTED = /\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/gs;
-/** Outside quotes, only a shell understands these: `&&`, `|`, `> file`, `$NAME`, or a semicolon at the end of a word. */
+/**
+ * Matches the parts of a command that only a shell understands, if they stand outside quotes: `&&`, `|`, `> file`,
+ * `$NAME`, or a semicolon at the end of a word.
+ */
 const FOR_SHELLS = /^(?:&&?|\|\|?|\d?[<>].*)$|;$|\$[\w{(].*/;
 
 /** Splits a command line into words as a shell does, and refuses what needs a real shell. */
@@ -20,7 +23,7 @@ export function commandWords(line: string): CommandWords {
     if (special !== undefined) {
       return { found: `contains ${special}, which only a shell understands`, remedy: "a shell: sh -c '…'" };
     }
-    words.push(unquoted(raw));
+    words.push(removeQuotes(raw));
     rest = rest.trimStart();
   }
   return (words[0] ?? '') === '' ? { found: 'has no command', remedy: 'a command such as ./migrate' } : { words };
@@ -28,14 +31,17 @@ export function commandWords(line: string): CommandWords {
 
 /** Splits a command line that is only shown, and never run. It may have references to variables. */
 export function splitShownCommand(line: string): readonly string[] {
-  return (line.match(new RegExp(WORD, 'gs')) ?? []).map(unquoted);
+  return (line.match(new RegExp(WORD, 'gs')) ?? []).map(removeQuotes);
 }
 
-function unquoted(word: string): string {
-  return word.replace(QUOTED, (_, one, single, double) => one ?? single ?? unescaped(double));
+function removeQuotes(word: string): string {
+  return word.replace(QUOTED, (_, one, single, double) => one ?? single ?? removeEscapes(double));
 }
 
-/** Within double quotes, a backslash protects only these characters. */
-function unescaped(text: string): string {
+/**
+ * Removes the backslashes from a text that stood in double quotes. As in a shell, a backslash only escapes a quote, a
+ * backslash, a dollar sign or a backtick there.
+ */
+function removeEscapes(text: string): string {
   return text.replace(/\\(["\\$`])/g, '$1');
 }

@@ -10,7 +10,10 @@ import { isNothing, mapTexts, type TreeFields, type TreePath, type TreeText, uns
  */
 type Type = 'text' | 'integer' | 'number' | 'boolean' | 'bytes' | 'scalar';
 interface Types {
-  /** The type of each field. `*` stands for every other name or item. */
+  /**
+   * The type that Docker requires for each Compose field, or the types of the fields below it, by the field's name. `*`
+   * stands for every other name or item.
+   */
   readonly [name: string]: Type | Types;
 }
 
@@ -65,10 +68,10 @@ const TYPES: Types = {
 export function withTypes(tree: TreeFields, problems: ComposeProblems): TreeFields {
   return mapTexts(tree, (value, path) => {
     if (isNothing(value)) return value;
-    const type = typeAt(path);
+    const type = findType(path);
     if (type === 'text' || type === 'scalar') return asText(value, type);
     // A value that still contains `$` is not checked for its type, because its unresolved variable was reported before.
-    return value.text.includes('$') ? value : asValue(value, type, path, problems);
+    return value.text.includes('$') ? value : convertToType(value, type, path, problems);
   });
 }
 
@@ -76,7 +79,7 @@ export function withTypes(tree: TreeFields, problems: ComposeProblems): TreeFiel
  * Finds the type of a field. Values below a number are numbers too, as `soft` and `hard` of `ulimits` are. Values below
  * a boolean are text, as the `name` of `external` is.
  */
-function typeAt(path: TreePath): Type {
+function findType(path: TreePath): Type {
   let found: Type | Types = TYPES;
   for (const part of path) {
     if (typeof found === 'string') return found === 'boolean' ? 'text' : found;
@@ -110,8 +113,11 @@ export function bytesOf(text: string): number | undefined {
   return Math.trunc(Number(amount) * 1024 ** ['', 'k', 'm', 'g', 't', 'p'].indexOf(unit.toLowerCase()));
 }
 
-/** Writes a value without quotes, so that Docker reads its type. */
-function asValue(
+/**
+ * Converts the text of a Compose value into a number or boolean, and removes its quotes, so that Docker reads it as
+ * that type. It reports a text that can't be converted.
+ */
+function convertToType(
   value: TreeText,
   type: 'integer' | 'number' | 'boolean' | 'bytes',
   path: TreePath,
@@ -134,7 +140,7 @@ function asValue(
     return bytes === undefined ? refuse('a size such as 64m') : { ...value, text: `${bytes}`, plain: true };
   }
   if (type === 'integer' && !INTEGER.test(text)) return refuse('a whole number');
-  // Old releases of Docker don't know 0o440.
+  // An octal number such as `0o440` is written as `0440`, because old releases of Docker don't know the prefix `0o`.
   if (type === 'integer') return { ...value, text: text.replace(/^0o/i, '0'), plain: true };
   if (type === 'number' && (text === '' || !Number.isFinite(Number(text)))) return refuse('a number');
   return { ...value, text, plain: true };

@@ -3,7 +3,7 @@ const BOOLEAN = /^(true|True|TRUE|false|False|FALSE)$/;
 const NOTHING = /^(~|null|Null|NULL|)$/;
 const NUMBER = /^[-+]?(0b[01_]+|0o?[0-7_]+|0x[\da-f_]+|(\d[\d_]*\.?[\d_]*|\.\d[\d_]*)(e[-+]?\d+)?)$/i;
 const DATE = /^\d{4}-\d{1,2}-\d{1,2}([Tt ].*)?$/;
-/** Plain texts that some version of YAML reads as something else. */
+/** Matches the texts that need quotes, because without them some version of YAML reads a number, a boolean or null. */
 const AMBIGUOUS = /^([-+.\d].*|~|null|true|false|yes|no|on|off|y|n|=|<<|)$/i;
 
 export function isBoolean(text: string): boolean {

@@ -98,7 +98,10 @@ export function textsIn(tree: Tree): readonly TreeText[] {
   return (tree.kind === 'list' ? tree.items : [...tree.fields.values()]).flatMap(textsIn);
 }
 
-/** The variables without a value that a scalar referred to. */
+/**
+ * Returns the names of the unset variables that were replaced by an empty text in this value, such as `TAG` in
+ * `app:${TAG}`.
+ */
 export function unsetIn(tree: Tree): readonly string[] {
   const uses = (tree.kind === 'text' && tree.uses) || [];
   return uses.flatMap(({ name, gives, isBare }) => (gives === 'unset' && !isBare ? [name] : []));

@@ -79,10 +79,10 @@ const ESCAPED: Readonly<Record<string, string>> = {
  * @param earlier the variables of earlier files, for references
  * @throws DotEnvError
  */
-export function parseDotEnv(given: string, environment: Variables, earlier: Variables = {}): DotEnv {
-  const text = given.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+export function parseDotEnv(source: string, environment: Variables, earlier: Variables = {}): DotEnv {
+  const text = source.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
   const uses = new Map<string, readonly VariableUse[]>();
-  const own: Record<string, string> = withUses(Object.create(null), uses);
+  const fileVariables: Record<string, string> = withUses(Object.create(null), uses);
   let characters = text.length;
   const empty: { readonly line: number; readonly name: string }[] = [];
   let at = 0;
@@ -96,7 +96,13 @@ export function parseDotEnv(given: string, environment: Variables, earlier: Vari
     return found;
   };
   const expand = (value: string, start: number): Value => {
-    const { text: expanded, uses: used, missing, invalid, isTooLong } = substitute(value, environment, own, earlier);
+    const {
+      text: expanded,
+      uses: used,
+      missing,
+      invalid,
+      isTooLong,
+    } = substitute(value, environment, fileVariables, earlier);
     if (isTooLong)
       throw new TooLongError(start, 'has a value that is too long after its variables are replaced', TOO_LONG.remedy);
     characters += Math.max(0, expanded.length - value.length);
@@ -139,11 +145,11 @@ export function parseDotEnv(given: string, environment: Variables, earlier: Vari
     if (value === undefined) return;
     if (value.length > MAX_COMPOSE_VALUE_LENGTH)
       throw new TooLongError(start, 'has a value that is too long', TOO_LONG.remedy);
-    own[name] = value;
+    fileVariables[name] = value;
   };
   const inherit = (name: string): string | undefined => {
     const value = environment[name];
-    if (value !== undefined || own[name] === undefined) uses.set(name, bareUses(environment, name));
+    if (value !== undefined || fileVariables[name] === undefined) uses.set(name, bareUses(environment, name));
     return value;
   };
   const takeAssignment = (name: string): string => {
@@ -155,5 +161,5 @@ export function parseDotEnv(given: string, environment: Variables, earlier: Vari
   while (at < text.length) {
     if (take(BLANK) === undefined) takeEntry();
   }
-  return { variables: withUses({ ...own }, uses), uses, empty, characters };
+  return { variables: withUses({ ...fileVariables }, uses), uses, empty, characters };
 }

@@ -23,7 +23,7 @@ export interface EnvFile {
  * A comment that Everswarm appends to a value that it has quoted in an `env_file`. `docker stack deploy`'s syntax would
  * keep the quotes, so our parser for it treats a line with this marker as Compose does.
  */
-const QUOTED = ' # quoted by everswarm';
+const QUOTED_MARKER = ' # quoted by everswarm';
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r' };
 
 /**
@@ -32,12 +32,14 @@ const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r' };
  */
 export function formatEnvFileLine(name: string, value: string): string {
   if (!/[\s$]|^["']/.test(value)) return `${name}=${value}`;
-  return `${name}="${value.replace(/[\\"$\n\r]/g, (one) => ESCAPES[one] ?? `\\${one}`)}"${QUOTED}`;
+  return `${name}="${value.replace(/[\\"$\n\r]/g, (one) => ESCAPES[one] ?? `\\${one}`)}"${QUOTED_MARKER}`;
 }
 
-function unquoted(typed: string): string {
+function removeOwnQuotes(typed: string): string {
   const quoted =
-    typed.endsWith(QUOTED) && typed.length <= MAX_COMPOSE_VALUE_LENGTH ? typed.slice(0, -QUOTED.length) : '';
+    typed.endsWith(QUOTED_MARKER) && typed.length <= MAX_COMPOSE_VALUE_LENGTH
+      ? typed.slice(0, -QUOTED_MARKER.length)
+      : '';
   return /^"[^"$\\]*"$/.test(quoted.replace(/\\./g, ''))
     ? (parseDotEnv(`A=${quoted}`, {}).variables['A'] ?? '')
     : typed;
@@ -59,7 +61,7 @@ export function parseEnvFile(text: string, environment: Variables): EnvFile {
       return;
     }
     const isNameAlone = name === entry;
-    const value = isNameAlone ? environment[name] : unquoted(entry.slice(name.length + 1));
+    const value = isNameAlone ? environment[name] : removeOwnQuotes(entry.slice(name.length + 1));
     if (!isNameAlone) uses.set(name, usesOfText(name, /^(""|'')?$/.test(value ?? '')));
     else if (value !== undefined || !values.has(name)) uses.set(name, bareUses(environment, name));
     if (value === undefined) return;
@@ -67,8 +69,8 @@ export function parseEnvFile(text: string, environment: Variables): EnvFile {
     else mistakes.push({ line, found: 'has a value that is too long', remedy: TOO_LONG.remedy });
   };
   const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
-  for (const [index, whole] of lines.entries()) {
-    const entry = whole.trimStart();
+  for (const [index, rawLine] of lines.entries()) {
+    const entry = rawLine.trimStart();
     if (entry !== '' && !entry.startsWith('#')) readEntry(entry, index + 1);
   }
   return { values, uses, mistakes: mistakes.slice(0, MAX_REPORTS_PER_ENV_FILE) };

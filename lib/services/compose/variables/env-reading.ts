@@ -32,7 +32,7 @@ import {
 import { usesAt } from './service-uses.ts';
 
 const SETTING = ['x-everswarm', 'env_file'] as const;
-const settingFor = (reading: EnvFileReading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;
+const formatSetting = (reading: EnvFileReading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;
 
 const TOO_LARGE = 'makes the services too large with its env_file';
 
@@ -49,14 +49,14 @@ interface ReadingEvidence {
  * existing or removed stack keeps its syntax, unless the user's setting changes it.
  */
 export function chooseEnvFileReading(
-  wish: ReadingWish,
+  readingFacts: ReadingWish,
   { running = [], previousReading }: ReadingEvidence,
 ): EnvFileReading {
-  if (wish.chosen !== undefined) return wish.chosen;
+  if (readingFacts.chosen !== undefined) return readingFacts.chosen;
   if (running.length > 0) return readingOfServices(running);
   // A removed stack gets its previous `env_file` syntax again, unless only Compose's syntax can parse the files, which
   // then can't be the ones that it had.
-  return wish.needsCompose ? 'compose' : (previousReading ?? wish.atFirst);
+  return readingFacts.needsCompose ? 'compose' : (previousReading ?? readingFacts.atFirst);
 }
 
 export function readingOfServices(services: LabelledServices): EnvFileReading {
@@ -84,18 +84,24 @@ export const environments: Translation<Facts> = {
         { service, literal: literalEnvironment(service, literally), compose: composeEnvironment(service, asCompose) },
       ]),
     );
-    const both = [...all.values()];
-    const failsLiterally = both.some(({ literal }) => literal.problems.length > 0);
-    const hasBraces = both.some(({ literal }) => [...fieldsOf(literal.values).values()].some(hasForeignBraces));
-    // Checks whether `${…}` references in an `env_file` expand to a huge value, on which earlier versions crashed. A
-    // new stack then gets Compose's syntax and its error, instead of the references as literal values.
-    const isTooLong = both.some(({ compose }) => compose.isTooLong);
+    const serviceReadings = [...all.values()];
+    const failsLiterally = serviceReadings.some(({ literal }) => literal.problems.length > 0);
+    const hasBraces = serviceReadings.some(({ literal }) =>
+      [...fieldsOf(literal.values).values()].some(hasForeignBraces),
+    );
+    // Checks whether the `${…}` references in an `env_file` expand to a value that is too long, on which earlier
+    // versions of Everswarm crashed. A new stack's files are then parsed as by Compose, so that the user gets that
+    // error, and the service doesn't get the references as literal text.
+    const isTooLong = serviceReadings.some(({ compose }) => compose.isTooLong);
     const { chosen, problems } = readSetting(tree);
-    const differences = findDifferences(both, texts);
-    const isReadableBothWays = !failsLiterally && both.every(({ compose }) => compose.problems.length === 0);
-    const wish: ReadingWish = {
+    const differences = findDifferences(serviceReadings, texts);
+    const isReadableBothWays = !failsLiterally && serviceReadings.every(({ compose }) => compose.problems.length === 0);
+    const readingFacts: ReadingWish = {
       chosen,
-      atFirst: wasRefused || failsLiterally || hasBraces || isTooLong || needsReferences(both) ? 'compose' : 'literal',
+      atFirst:
+        wasRefused || failsLiterally || hasBraces || isTooLong || needsReferences(serviceReadings)
+          ? 'compose'
+          : 'literal',
       previous: evidence.previousReading,
       needsCompose: failsLiterally,
       ambiguous: isReadableBothWays
@@ -103,8 +109,8 @@ export const environments: Translation<Facts> = {
         : [],
       hasSettings: tree.fields.has(SETTING[0]),
     };
-    const reading = chooseEnvFileReading(wish, evidence);
-    const read = both.map((one) => one[reading]);
+    const reading = chooseEnvFileReading(readingFacts, evidence);
+    const read = serviceReadings.map((one) => one[reading]);
     return {
       tree: mapServices(withFields(tree, { [SETTING[0]]: undefined }), (service, name) =>
         withFields(service, {
@@ -117,8 +123,11 @@ export const environments: Translation<Facts> = {
       notes: read.flatMap((one) => one.notes),
       warnings: reading === 'literal' && chosen === undefined ? warnOfDifferences(differences, tree) : [],
       results: {
-        reading: wish,
-        uses: [...(results.uses ?? []), ...[...all].flatMap(([name, one]) => usesOf(name, one.service, one[reading]))],
+        reading: readingFacts,
+        uses: [
+          ...(results.uses ?? []),
+          ...[...all].flatMap(([name, one]) => listEnvironmentUses(name, one.service, one[reading])),
+        ],
         ...(chosen === undefined && (differences.size > 0 || failsLiterally) && { needsSwarm: true }),
       },
     };
@@ -143,10 +152,15 @@ export async function chooseReadingOfNewProject(
 }
 
 /**
- * Lists the variables that a service's environment uses. A whole `env_file` counts as a variable too, because an
- * optional file can be missing, and a script can leave a file empty.
+ * Lists the variables that a service's `environment` and `env_file`s use, and whether each has a value. Each `env_file`
+ * is also listed as if it were a variable, because an optional file can be missing, and a script can leave a file
+ * empty.
  */
-function usesOf(service: string, fields: TreeFields, { values, files }: ServiceEnvironment): readonly ServiceUse[] {
+function listEnvironmentUses(
+  service: string,
+  fields: TreeFields,
+  { values, files }: ServiceEnvironment,
+): readonly ServiceUse[] {
   const texts = new Map<string, Tree>([...files.flatMap(({ unset }) => [...unset]), ...fieldsOf(values)]);
   const ofFiles = itemsOf(fields.fields.get('env_file')).map((entry): ServiceUse => {
     const name = textOf(fieldAt(entry, 'path')) ?? '';
@@ -187,23 +201,23 @@ function readSetting(tree: TreeFields): {
   readonly chosen: EnvFileReading | undefined;
   readonly problems: readonly ComposeProblem[];
 } {
-  const given = fieldAt(tree, ...SETTING);
-  const all = tree.fields.get(SETTING[0]);
-  if (all !== undefined && all.kind !== 'fields') {
+  const setting = fieldAt(tree, ...SETTING);
+  const settings = tree.fields.get(SETTING[0]);
+  if (settings !== undefined && settings.kind !== 'fields') {
     const problem = {
       path: [SETTING[0]],
-      value: textOf(all),
+      value: textOf(settings),
       found: 'names no setting',
-      remedy: settingFor('compose'),
+      remedy: formatSetting('compose'),
     };
-    return { chosen: undefined, problems: [{ ...problem, place: all.place }] };
+    return { chosen: undefined, problems: [{ ...problem, place: settings.place }] };
   }
   const stack = fieldAt(tree, ...STACK_SETTING);
   if (stack !== undefined && textOf(stack) === undefined) {
     const problem = { place: stack.place, path: STACK_SETTING, found: 'is not a name', remedy: 'a name such as shop' };
     return { chosen: undefined, problems: [problem] };
   }
-  const [other] = [...fieldsOf(all)].filter(([name]) => name !== SETTING[1] && name !== STACK_SETTING[1]);
+  const [other] = [...fieldsOf(settings)].filter(([name]) => name !== SETTING[1] && name !== STACK_SETTING[1]);
   if (other !== undefined) {
     const [name, { place }] = other;
     const problem = {
@@ -214,7 +228,7 @@ function readSetting(tree: TreeFields): {
     };
     return { chosen: undefined, problems: [problem] };
   }
-  const value = textOf(given);
+  const value = textOf(setting);
   if (value === 'literal' || value === 'compose') return { chosen: value, problems: [] };
   const mistake = {
     path: SETTING,
@@ -222,7 +236,7 @@ function readSetting(tree: TreeFields): {
     found: 'is not a way to read an env_file',
     remedy: 'compose or literal',
   };
-  return { chosen: undefined, problems: given === undefined ? [] : [{ ...mistake, place: given.place }] };
+  return { chosen: undefined, problems: setting === undefined ? [] : [{ ...mistake, place: setting.place }] };
 }
 
 interface Readings {
@@ -262,18 +276,22 @@ function findDifferences(
   for (const { service, literal, compose } of all) {
     for (const { place } of compose.problems) byFile.set(place.file, new Set());
     if (compose.problems.length > 0) continue;
-    const ours = textsByName(fieldsOf(literal.values));
-    const theirs = textsByName(fieldsOf(compose.values));
+    const literalValues = textsByName(fieldsOf(literal.values));
+    const composeValues = textsByName(fieldsOf(compose.values));
     const files = itemsOf(service.fields.get(LAYERS))
       .flatMap((layer) => itemsOf(fieldAt(layer, 'env_file')))
       .map((entry) => textOf(fieldAt(entry, 'path')) ?? '');
     // Finds the variables that differ between the two parsers. Names that only `docker stack deploy`'s parser finds are
     // never printed, because they may be further lines of a quoted private key.
-    const names = new Set([...Object.keys(theirs), ...Object.keys(ours)].filter((name) => ours[name] !== theirs[name]));
+    const names = new Set(
+      [...Object.keys(composeValues), ...Object.keys(literalValues)].filter(
+        (name) => literalValues[name] !== composeValues[name],
+      ),
+    );
     for (const name of names) {
       const file = files.findLast((one) => words.get(one)?.has(name)) ?? 'env_file';
       const named = byFile.get(file) ?? new Set();
-      byFile.set(file, Object.hasOwn(theirs, name) ? named.add(name) : named);
+      byFile.set(file, Object.hasOwn(composeValues, name) ? named.add(name) : named);
     }
   }
   return byFile;
@@ -285,7 +303,7 @@ function findDifferences(
  */
 export function describeReadingChoice(hasSettings: boolean) {
   return {
-    line: (reading: EnvFileReading) => (hasSettings ? `\`${SETTING[1]}: ${reading}\`` : settingFor(reading)),
+    line: (reading: EnvFileReading) => (hasSettings ? `\`${SETTING[1]}: ${reading}\`` : formatSetting(reading)),
     place: hasSettings ? `\`${SETTING[0]}\` in the Compose file` : 'the Compose file',
   };
 }

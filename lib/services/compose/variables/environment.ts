@@ -24,7 +24,7 @@ import { bareUses, mergeVariables, type Variables, type VariableUse, valueIn } f
 export function withEnvironmentMapping(service: TreeFields, variables: Variables): TreeFields {
   const environment = service.fields.get('environment');
   if (environment === undefined) return service;
-  const values = givenValues(environment).map(([name, value]) => {
+  const values = listEnvironmentEntries(environment).map(([name, value]) => {
     if (value.kind !== 'text' || !isNothing(value)) return [name, value] as const;
     const inherited = valueIn(variables, name);
     const text = inherited === undefined ? value : textTree(inherited, value.place);
@@ -35,7 +35,7 @@ export function withEnvironmentMapping(service: TreeFields, variables: Variables
 }
 
 /** The entries of `environment`, also of its form as a list: `[NAME=value, NAME]`. */
-function givenValues(environment: Tree): readonly (readonly [string, Tree])[] {
+function listEnvironmentEntries(environment: Tree): readonly (readonly [string, Tree])[] {
   if (environment.kind === 'fields') return [...environment.fields];
   return itemsOf(environment).flatMap((item) => {
     if (item.kind !== 'text' || isNothing(item)) return [];
@@ -61,7 +61,9 @@ export interface EnvironmentSources {
   /** The text of each `env_file`, by its path in the Compose file. */
   readonly texts: ReadonlyMap<string, string>;
   readonly variables: Variables;
-  /** Adds the size of an `env_file` to the stack's size limit, every time that the file is read. */
+  /**
+   * Counts the size of an `env_file` towards the maximum size of the stack, every time that a service reads the file.
+   */
   readonly weigh: CountSize;
 }
 
@@ -71,11 +73,11 @@ export interface ServiceEnvironment {
   readonly problems: readonly ComposeProblem[];
   readonly notes: readonly string[];
   readonly files: readonly ReadFile[];
-  /** Whether a file has a problem because it is too long. */
+  /** Whether one of the `problems` is that an `env_file`, or a value in it, is too long. */
   readonly isTooLong?: boolean;
 }
 
-/** What an `env_file` says. */
+/** The variables that one parsed `env_file` sets. */
 export interface ReadFile {
   readonly name: string;
   readonly values: ReadonlyMap<string, TreeText>;
@@ -83,7 +85,7 @@ export interface ReadFile {
   readonly unset: ReadonlyMap<string, TreeText>;
 }
 
-function readFileOf(
+function toReadFile(
   { name: file, entry }: EnvFile,
   values: ReadonlyMap<string, string | undefined>,
   uses: ReadonlyMap<string, readonly VariableUse[]>,
@@ -91,8 +93,11 @@ function readFileOf(
   const lines = (names: readonly string[]) =>
     new Map(
       names.map((name) => {
-        const own = (uses.get(name) ?? []).map((use) => ({ ...use, file }));
-        return [name, { ...textTree(values.get(name) ?? '', entry.place), ...(own.length > 0 && { uses: own }) }];
+        const lineUses = (uses.get(name) ?? []).map((use) => ({ ...use, file }));
+        return [
+          name,
+          { ...textTree(values.get(name) ?? '', entry.place), ...(lineUses.length > 0 && { uses: lineUses }) },
+        ];
       }),
     );
   const unset = [...uses.keys()].filter((name) => !values.has(name));
@@ -106,7 +111,7 @@ interface EnvFile {
   readonly entry: Tree;
 }
 
-function envFilesOf(service: Tree, { texts }: EnvironmentSources): readonly EnvFile[] {
+function findExistingEnvFiles(service: Tree, { texts }: EnvironmentSources): readonly EnvFile[] {
   return itemsOf(fieldAt(service, 'env_file')).flatMap((entry) => {
     const name = textOf(fieldAt(entry, 'path')) ?? '';
     const text = texts.get(name);
@@ -121,7 +126,7 @@ function readLiterally(file: EnvFile, { variables, weigh }: EnvironmentSources, 
   weigh({ values: uses.size + mistakes.length, characters: Math.max(text.length, characters) }, entry.place, []);
   for (const { line, found, remedy = 'NAME=value, or # before a comment' } of mistakes)
     problems.push({ place: { file: name, line, column: 1 }, path: [], found, remedy });
-  return readFileOf(file, values, uses);
+  return toReadFile(file, values, uses);
 }
 
 /**
@@ -132,9 +137,9 @@ export function literalEnvironment(service: TreeFields, sources: EnvironmentSour
   const problems: ComposeProblem[] = [];
   const files: ReadFile[] = [];
   const layers = itemsOf(service.fields.get(LAYERS)).map((layer) => {
-    const own = envFilesOf(layer, sources).map((file) => readLiterally(file, sources, problems));
-    files.push(...own);
-    const read = own.flatMap(({ values }) => [...values]);
+    const layerFiles = findExistingEnvFiles(layer, sources).map((file) => readLiterally(file, sources, problems));
+    files.push(...layerFiles);
+    const read = layerFiles.flatMap(({ values }) => [...values]);
     const written = fieldAt(layer, 'environment');
     const { place, merging } = written ?? { place: layer.place };
     const values = { ...fieldsTree([...read, ...fieldsOf(written)], place), ...(merging && { merging }) };
@@ -152,7 +157,7 @@ export function literalEnvironment(service: TreeFields, sources: EnvironmentSour
 export function composeEnvironment(service: TreeFields, sources: EnvironmentSources): ServiceEnvironment {
   const written = service.fields.get('environment');
   const envFile = service.fields.get('env_file');
-  const files = envFilesOf(service, sources);
+  const files = findExistingEnvFiles(service, sources);
   const known = files.length === 0 ? {} : mergeVariables(textsByName(fieldsOf(written)), sources.variables);
   const values = new Map<string, Tree>();
   const earlier: Record<string, string | undefined> = Object.create(null);
@@ -176,7 +181,7 @@ export function composeEnvironment(service: TreeFields, sources: EnvironmentSour
     try {
       const { variables, uses, empty, characters } = parseDotEnv(text, known, earlier);
       sources.weigh({ values: uses.size + empty.length, characters }, entry.place, []);
-      add(readFileOf(file, new Map(Object.entries(variables)), uses));
+      add(toReadFile(file, new Map(Object.entries(variables)), uses));
       // The note names the line and not the reference, because the reference may be the end of a password.
       const lines = [...new Set(empty.map(({ line }) => line))];
       notes.push(...lines.map((line) => `${name}:${line}: ${EMPTY_REFERENCE}`));

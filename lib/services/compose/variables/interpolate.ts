@@ -6,11 +6,14 @@ import { type FilePlace, mapTexts, type TreeFields, type TreePath, type TreeText
 import type { Variables } from './use.ts';
 import { type Substitution, substitute } from './variables.ts';
 
-interface Known {
+interface InterpolationContext {
   readonly variables: Variables;
-  /** Further values, which are used only if a reference has neither a value nor a default. */
+  /**
+   * Values that Everswarm supplies, such as COMPOSE_PROJECT_NAME. They are used only if a `${…}` reference has neither
+   * a value nor a default.
+   */
   readonly fallbacks: Variables;
-  /** Adds the characters that replacing the variables produces to the stack's size limit. */
+  /** Counts the characters that replacing the variables adds towards the maximum size of the stack. */
   readonly weigh: CountSize;
   readonly mask?: Mask | undefined;
 }
@@ -22,7 +25,7 @@ interface Known {
  */
 export function interpolate(
   file: TreeFields,
-  { variables, fallbacks, weigh, mask }: Known,
+  { variables, fallbacks, weigh, mask }: InterpolationContext,
   problems: ComposeProblems,
 ): { readonly tree: TreeFields; readonly lacksValues: boolean } {
   let lacksValues = false;
@@ -48,15 +51,15 @@ export function interpolate(
     if (mistake === undefined) return { ...value, text, plain: false, ...(uses.length > 0 && { uses }) };
     if (isBuild) return { ...value, plain: false, mistake };
     reportMistakes(mistakes, { place: value.place, path }, problems);
-    // After a mistake, the text keeps its `${…}` references, so that it causes no further errors, such as an image
-    // without a name.
+    // If replacing the variables has revealed a mistake, the text keeps its `${…}` references. The incomplete result
+    // would cause further errors, such as an image without a name.
     return { ...value, plain: false };
   });
   return { tree, lacksValues };
 }
 
 interface Mistake {
-  /** The text that the error quotes. */
+  /** The part of the Compose value that the error message quotes. */
   readonly shown: string;
   readonly found: string;
   readonly remedy: string;
@@ -64,7 +67,7 @@ interface Mistake {
 
 /** Finds invalid references, and missing variables that are required or that would leave an unusable value. */
 function findMistakes({ text, missing, invalid }: Substitution, typed: string, path: TreePath): readonly Mistake[] {
-  const isBroken = BROKEN.some(([where, what]) => where.test(path.join('/')) && what.test(text));
+  const isBroken = INVALID_RESULTS.some(([where, what]) => where.test(path.join('/')) && what.test(text));
   const mistakes = missing
     .filter(({ isRequired }) => isRequired || isBroken)
     .map(({ name, message }) => ({ shown: typed, ...describeMissingVariable(name, message) }));
@@ -84,10 +87,11 @@ function reportMistakes(
 }
 
 /**
- * Pairs of a field's path and a value that is invalid there, such as the image `app:`. The missing variable explains
- * such a mistake better than the text that is left.
+ * Recognises values that a missing variable has made invalid, such as the image `app:` from `app:${TAG}`. Each pair has
+ * a pattern for the field's path, and one for the invalid value. The error then names the missing variable, which
+ * explains the mistake better than the text that is left.
  */
-const BROKEN: readonly (readonly [RegExp, RegExp])[] = [
+const INVALID_RESULTS: readonly (readonly [RegExp, RegExp])[] = [
   [/^services\/[^/]+\/image$/, /^[/:@]|[/:@]$|\/[/:]/],
   [/^services\/[^/]+\/volumes\/\d+$/, /^:|::|:$/],
 ];

@@ -19,26 +19,26 @@ import { bareUses, type Variables } from './use.ts';
 
 /** A marker for the beginning and the end of a text, in `ServiceUse.around`. */
 export const EDGE = '\0';
-const AROUND = 12;
+const CONTEXT_LENGTH = 12;
 
 /** Removes the spaces, quotes and backslashes that Docker drops when it splits a command into words. */
 export const withoutQuoting = (text: string): string => text.replace(/[\s"'\\]+/g, '');
 
 /** Lists the variables in texts that a service gets as one value, such as the words of a command. */
 export function usesAt(service: string, path: TreePath, texts: readonly TreeText[]): readonly ServiceUse[] {
-  let whole = '';
+  let joinedText = '';
   const found = texts.flatMap(({ text, place, uses = [] }) => {
-    whole += text;
+    joinedText += text;
     return uses.map((use) => ({
       use: { ...use, service, path, place },
-      at: whole.length - Math.min(use.rest, text.length),
+      at: joinedText.length - Math.min(use.rest, text.length),
     }));
   });
   const gaps = found.filter(({ use }) => use.gives !== 'value').sort((a, b) => a.at - b.at);
   const values = found.flatMap(({ use }) => (use.gives === 'value' ? [use] : []));
   if (gaps.length === 0) return values;
-  const pieces = [...gaps, { at: whole.length }].map(({ at }, index) =>
-    withoutQuoting(whole.slice(gaps[index - 1]?.at, at)),
+  const pieces = [...gaps, { at: joinedText.length }].map(({ at }, index) =>
+    withoutQuoting(joinedText.slice(gaps[index - 1]?.at, at)),
   );
   const sides = (all: readonly string[], cut: (text: string, edge: string) => string): readonly string[] => {
     let last = '';
@@ -47,8 +47,8 @@ export function usesAt(service: string, path: TreePath, texts: readonly TreeText
       return last;
     });
   };
-  const before = sides(pieces, (text, edge) => `${edge}${text}`.slice(-AROUND));
-  const after = sides(pieces.toReversed(), (text, edge) => `${text}${edge}`.slice(0, AROUND)).toReversed();
+  const before = sides(pieces, (text, edge) => `${edge}${text}`.slice(-CONTEXT_LENGTH));
+  const after = sides(pieces.toReversed(), (text, edge) => `${text}${edge}`.slice(0, CONTEXT_LENGTH)).toReversed();
   return [
     ...values,
     ...gaps.map(({ use }, at) => ({ ...use, around: [before[at] ?? '', after[at + 1] ?? ''] as const })),
@@ -96,6 +96,6 @@ export function usesOfService(service: string, tree: TreeFields, variables: Vari
       const at = [...below, ...path];
       return [...usesAt(service, at, textsIn(entry)), ...(variable === undefined ? [] : named(variable, entry, at))];
     });
-  const own = fieldAt(tree, 'services', service);
-  return own === undefined ? [] : [...visit(own, []), ...ofObjects(), ...ofObjects('build')];
+  const definition = fieldAt(tree, 'services', service);
+  return definition === undefined ? [] : [...visit(definition, []), ...ofObjects(), ...ofObjects('build')];
 }

@@ -2,10 +2,12 @@
 export interface VariableUse {
   readonly name: string;
   /**
-   * - `value`: its value.
-   * - `unset`, `empty`: nothing, and no `${NAME:-}` says that this is meant.
-   * - `part`: a value with a gap, because its own line refers to such a variable.
-   * - `default`: it has no value, and the reference says what happens then.
+   * What the use of the variable has put into the text.
+   * - `value`: the variable's value.
+   * - `unset`, `empty`: nothing, and no `${NAME:-}` says that this is intended.
+   * - `part`: an incomplete value, because the variable's own line in a `.env` file refers to an unset or empty
+   * variable.
+   * - `default`: the variable has no value, and the reference says what happens then, as `${NAME:-word}` does.
    */
   readonly gives: 'value' | 'unset' | 'empty' | 'part' | 'default';
   /** The variable's value, which may be a secret. */
@@ -24,14 +26,22 @@ export interface VariableUse {
   readonly file?: string;
 }
 
-/** The maximum number of missing values that one text records. A few lines of variables could expand to billions. */
+/**
+ * The maximum number of references to variables without a value that are recorded for one text. A few lines of
+ * variables that refer to each other could otherwise expand to billions.
+ */
 export const MAX_GAPS_PER_TEXT = 100;
 
-/** For each set of variables from files: a lookup of the references without a value inside each variable's value. */
+/**
+ * Remembers which variables from a file such as `.env` have an incomplete value, as `URL=http://${HOST}` has if `HOST`
+ * is unset. For each set of variables, it has a function that returns the references without a value in a variable's
+ * line.
+ */
 const GAPS = new WeakMap<Variables, (name: string) => readonly VariableUse[]>();
 
 /**
- * Remembers, for the variables of a file such as `.env`, which of their values refer to variables that have no value.
+ * Records which variables of a file such as `.env` refer to other variables that have no value, so that a service that
+ * uses them can be warned. It returns `variables` unchanged.
  */
 export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<string, readonly VariableUse[]>): T {
   GAPS.set(variables, (name) => (uses.get(name) ?? []).filter(({ gives }) => gives !== 'value'));
@@ -40,11 +50,11 @@ export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<st
 
 /** Merges two sets of variables, so that `over` overrides `under`. */
 export function mergeVariables(under: Variables, over: Variables): Variables {
-  const both = { ...under, ...over };
+  const merged = { ...under, ...over };
   const below = GAPS.get(under);
   const above = GAPS.get(over);
-  GAPS.set(both, (name) => (Object.hasOwn(over, name) ? above : below)?.(name) ?? []);
-  return both;
+  GAPS.set(merged, (name) => (Object.hasOwn(over, name) ? above : below)?.(name) ?? []);
+  return merged;
 }
 
 export function valueIn(variables: Variables, name: string): string | undefined {
@@ -52,7 +62,8 @@ export function valueIn(variables: Variables, name: string): string | undefined 
 }
 
 /**
- * Describes what a reference to this variable gives: its value or nothing, and any unset variables inside that value.
+ * Describes a reference such as `${NAME}`: whether the variable has a value, is empty or is unset, and which references
+ * in its own line of a `.env` file had no value.
  */
 export function usesOf(variables: Variables, name: string): readonly VariableUse[] {
   const value = valueIn(variables, name);
@@ -60,7 +71,10 @@ export function usesOf(variables: Variables, name: string): readonly VariableUse
   return [{ name, gives: 'value', value, rest: 0 }, ...(GAPS.get(variables)?.(name) ?? [])];
 }
 
-/** Describes what a variable gives where a file names it without `=value`, as in `environment: [TOKEN]`. */
+/**
+ * Describes the use of a variable that a file names without `=value`, as in `environment: [TOKEN]`: whether it has a
+ * value, is empty or is unset.
+ */
 export function bareUses(variables: Variables, name: string): readonly VariableUse[] {
   return usesOf(variables, name).map((use) => ({ ...use, isBare: true }));
 }

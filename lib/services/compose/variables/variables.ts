@@ -48,13 +48,13 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   if (typeof parsed === 'string') return { text, missing: [], uses: [], invalid: parsed };
   const missing: MissingVariable[] = [];
   const found = new Map<string, { readonly use: VariableUse; readonly at: number }>();
-  let whole = '';
+  let output = '';
   let added = 0;
   let gaps = 0;
-  const note = (uses: readonly VariableUse[]): void => {
+  const recordUses = (uses: readonly VariableUse[]): void => {
     for (const use of uses) {
       if (use.gives !== 'value' && ++gaps > MAX_GAPS_PER_TEXT) return;
-      const at = whole.length - use.rest;
+      const at = output.length - use.rest;
       found.set(use.gives === 'value' ? use.name : `${use.name} ${use.gives} ${at}`, { use, at });
     }
   };
@@ -67,15 +67,18 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
       return;
     }
     writeValue(source, name);
-    if (!isSet) missing.push({ name, message: messageOf(word), isRequired: operator !== '' });
+    if (!isSet) missing.push({ name, message: expandMessage(word), isRequired: operator !== '' });
   };
-  /** Writes a reference with a default (`-`) or a replacement (`+`). */
+  /**
+   * Appends to the output what a reference with a default (`${NAME:-word}`) or a replacement (`${NAME:+word}`) stands
+   * for.
+   */
   const writeOptional = ({ name, operator, word }: Reference, source: Variables, isSet: boolean): void => {
     const value = valueIn(source, name);
     if (word.length === 0 && !value) return;
     const hasDefault = operator.endsWith('-');
     if (!isSet) {
-      note([{ name, gives: 'default', rest: 0 }]);
+      recordUses([{ name, gives: 'default', rest: 0 }]);
       if (hasDefault) write(word);
       return;
     }
@@ -85,35 +88,35 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
     }
     // With `${NAME:+word}`, the variable is recorded as used but without its value, because the text gets the word
     // instead.
-    if (value && !found.has(name)) note([{ name, gives: 'value', rest: 0 }]);
+    if (value && !found.has(name)) recordUses([{ name, gives: 'value', rest: 0 }]);
     write(word);
   };
   const writeValue = (source: Variables, name: string): void => {
     const value = valueIn(source, name) ?? '';
     added += value.length;
     if (added > MAX_COMPOSE_VALUE_LENGTH) return;
-    whole += value;
-    note(usesOf(source, name));
+    output += value;
+    recordUses(usesOf(source, name));
   };
   const write = (parts: readonly Part[]): void => {
     for (const part of parts) {
-      if (typeof part === 'string') whole += part;
+      if (typeof part === 'string') output += part;
       else lookUp(part);
     }
   };
-  const messageOf = (word: readonly Part[]): string | undefined => {
-    const before = whole;
-    whole = '';
+  const expandMessage = (word: readonly Part[]): string | undefined => {
+    const before = output;
+    output = '';
     write(word);
-    const message = whole;
-    whole = before;
+    const message = output;
+    output = before;
     return message || undefined;
   };
   write(parsed);
-  if (added > MAX_COMPOSE_VALUE_LENGTH || whole.length > MAX_COMPOSE_VALUE_LENGTH)
+  if (added > MAX_COMPOSE_VALUE_LENGTH || output.length > MAX_COMPOSE_VALUE_LENGTH)
     return { text: '', missing, uses: [], invalid: undefined, isTooLong: true };
-  const uses = [...found.values()].map(({ use, at }) => ({ ...use, rest: whole.length - at }));
-  return { text: whole, missing, uses, invalid: undefined };
+  const uses = [...found.values()].map(({ use, at }) => ({ ...use, rest: output.length - at }));
+  return { text: output, missing, uses, invalid: undefined };
 }
 
 /**
@@ -128,7 +131,10 @@ function parseTemplate(text: string): readonly Part[] | string {
     return found;
   };
 
-  /** Reads up to the end, or, inside of a reference, up to its closing brace. */
+  /**
+   * Parses literal text and references from the current position to the end of the text. Inside a reference (`level`
+   * above 0), it stops at that reference's closing brace.
+   */
   function read(level: number): readonly Part[] | undefined {
     const parts: Part[] = [];
     let braces = 0;

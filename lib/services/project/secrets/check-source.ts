@@ -8,7 +8,7 @@ import type { SwarmInventory } from '../../swarm/answers.ts';
 import { RecordedUseError, recordedUse, recordUse, type StoredSecretsUse } from './swarm-record.ts';
 import { valuesIn } from './variables.ts';
 
-function useOf({ stack, results }: Bundle): StoredSecretsUse | undefined {
+function findSecretsUse({ stack, results }: Bundle): StoredSecretsUse | undefined {
   const stored = results.secrets?.stored;
   return stored && (stored.of === stack ? 'own' : 'borrowed');
 }
@@ -19,7 +19,7 @@ function useOf({ stack, results }: Bundle): StoredSecretsUse | undefined {
  */
 export function checkSecretSource(bundle: Bundle, known: SwarmInventory): void {
   const recorded = recordedUse(known, bundle.stack);
-  const use = useOf(bundle);
+  const use = findSecretsUse(bundle);
   if (bundle.results.secrets === undefined || recorded === undefined || recorded === use || use === 'own') return;
   throw new RecordedUseError(bundle.stack, recorded);
 }
@@ -45,7 +45,7 @@ export async function recordSecretSource(
   { session, secrets }: DeployContext,
   { bundle, known }: PlannedDeployment,
 ): Promise<void> {
-  const use = useOf(bundle);
+  const use = findSecretsUse(bundle);
   if (use === undefined || (known !== undefined && recordedUse(known, bundle.stack) === use)) return;
   await recordUse(session, bundle.stack, use);
   const stored = bundle.results.secrets?.stored;
@@ -64,7 +64,7 @@ export async function recordSecretSource(
 export function buildsWithLocalValues({ results: { secrets, builds } }: Bundle): boolean {
   if (secrets === undefined || secrets.stored !== undefined) return false;
   const values = secrets.local.flatMap(({ file }) => (file?.hasVariables ? [...valuesIn(file.content).values()] : []));
-  const takesOne = ({ args, secrets: own }: BuildRecipe): boolean =>
-    own.length > 0 || args.some(([, arg]) => values.some((value) => value !== '' && arg.includes(value)));
-  return [...(builds?.values() ?? [])].some(({ recipe }) => takesOne(recipe));
+  const usesLocalValue = ({ args, secrets: buildSecrets }: BuildRecipe): boolean =>
+    buildSecrets.length > 0 || args.some(([, arg]) => values.some((value) => value !== '' && arg.includes(value)));
+  return [...(builds?.values() ?? [])].some(({ recipe }) => usesLocalValue(recipe));
 }

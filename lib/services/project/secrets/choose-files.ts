@@ -56,7 +56,7 @@ export async function readSecretsProject(files: ComposeFiles, disk: LocalFileRea
   };
 }
 
-const USUAL = '.env';
+const DEFAULT_ENV_FILE = '.env';
 
 /** Whether a file consists of `NAME=value` lines, like `.env`. `key` is the file's path relative to the project. */
 export function hasVariables({ used }: SecretsProject, key: string): boolean {
@@ -100,13 +100,14 @@ export async function chooseFiles(
   const keys = paths.map((path) => storedFileKeyOf(folder, path));
   const chosen = new Map<string, StoredFile>();
   for (const path of paths) {
-    const own = path === STANDARD_INPUT ? undefined : storedFileKeyOf(folder, path);
-    const key = as === undefined ? own && chooseKey(own, project, { keys, stored }) : storedFileKeyOf(folder, as);
+    const localKey = path === STANDARD_INPUT ? undefined : storedFileKeyOf(folder, path);
+    const key =
+      as === undefined ? localKey && chooseKey(localKey, project, { keys, stored }) : storedFileKeyOf(folder, as);
     if (!key) throw createSecretsRefusal('the file has no name in the project', 'Add e.g. `--as .env`.');
     checkPlace(key, project, as);
     const file = await readChosen(project, path, hasVariables(project, key));
-    const isMoved = own !== undefined && own !== key && !isAbsolute(own) && !own.startsWith('../');
-    chosen.set(key, isMoved ? { ...file, from: own } : file);
+    const isMoved = localKey !== undefined && localKey !== key && !isAbsolute(localKey) && !localKey.startsWith('../');
+    chosen.set(key, isMoved ? { ...file, from: localKey } : file);
   }
   return chosen;
 }
@@ -116,18 +117,19 @@ export async function chooseFiles(
  * `.env.staging`, is stored as `.env`, because the stack would otherwise get this computer's `.env`.
  */
 function chooseKey(
-  own: string,
+  localKey: string,
   project: SecretsProject,
   others: { readonly keys: readonly string[]; readonly stored: StoredFiles },
 ): string {
   const { keys, stored } = others;
-  const [former] = [...stored].find(([, { from }]) => from === own) ?? [];
-  if (stored.has(own) || project.touched.has(resolve(project.folder, own))) return own;
+  const [former] = [...stored].find(([, { from }]) => from === localKey) ?? [];
+  if (stored.has(localKey) || project.touched.has(resolve(project.folder, localKey))) return localKey;
   if (former !== undefined) return former;
-  const usual = project.used.find(({ key }) => key === USUAL);
-  const isFree = !stored.has(USUAL) && (usual?.file === undefined || project.untracked.includes(usual));
-  const isOnly = keys.filter((key) => hasVariables(project, key)).join() === own;
-  return isFree && isOnly && project.composeFiles.length > 0 ? USUAL : own;
+  const defaultFile = project.used.find(({ key }) => key === DEFAULT_ENV_FILE);
+  const isFree =
+    !stored.has(DEFAULT_ENV_FILE) && (defaultFile?.file === undefined || project.untracked.includes(defaultFile));
+  const isOnly = keys.filter((key) => hasVariables(project, key)).join() === localKey;
+  return isFree && isOnly && project.composeFiles.length > 0 ? DEFAULT_ENV_FILE : localKey;
 }
 
 function checkPlace(key: string, { folder, composeFiles }: SecretsProject, as: string | undefined): void {

@@ -86,7 +86,7 @@ export async function missingVersions(store: CopiedStore): Promise<readonly numb
  * nothing, so a slow colleague can't make an older version the current one.
  * @returns whether a version was missing
  */
-async function addMissing(store: CopiedStore): Promise<boolean> {
+async function copyMissingVersions(store: CopiedStore): Promise<boolean> {
   const { stack, secrets, copyTo } = store;
   const copies = secrets.copiesIn(copyTo);
   const missing = await missingVersions(store);
@@ -114,14 +114,14 @@ const RULE: HeldRule = 'secrets-copy';
 export async function copyStack(store: CopiedStore): Promise<SecretsCopied> {
   const { stack, operator, copyTo } = store;
   const { clock } = operator;
-  const result = await resultOrError(clock, () => addMissing(store), SIDE_WORK_MS);
+  const result = await resultOrError(clock, () => copyMissingVersions(store), SIDE_WORK_MS);
   if (!(result instanceof Error)) {
     return { said: result ? [`Copied the secrets of ${stack} to ${copyTo}.`] : [], warnings: [] };
   }
   const cause = errorMessage(result).replace(/\.$/, '');
   const reason = `can't copy the secrets of ${stack} to ${copyTo}: ${cause}. ${copyRemedy(result)}`;
-  // The team is notified of a failed copy at most once an hour: this id changes each hour, and events with the same id
-  // send only one message.
+  // The ID of the notification about the failed copy. It changes each hour, and notifications with the same ID are sent
+  // only once, so the team gets at most one message an hour.
   const id = `action-held/${RULE}/${stack}/${Math.floor(clock.now() / HOUR)}`;
   const notice = { type: SWARM_EVENT.actionHeld, id, rule: RULE };
   const log = () => logDecision(operator, { kind: 'warning', name: RULE, subject: stack, reason, notice });

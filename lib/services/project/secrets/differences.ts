@@ -14,8 +14,8 @@ export interface SecretFileChange {
 }
 
 export function changesBetween(before: StoredFiles, after: StoredFiles): readonly SecretFileChange[] {
-  return verbsOf(before, after, isSame).map(({ name: file, verb }) => {
-    const variables = verbsOf(
+  return diffMaps(before, after, isSame).map(({ name: file, verb }) => {
+    const variables = diffMaps(
       variablesOfStoredFile(before.get(file)),
       variablesOfStoredFile(after.get(file)),
       (a, b) => a === b,
@@ -30,7 +30,7 @@ export function variablesOfStoredFile(file: StoredFile | undefined): ReadonlyMap
 
 const isSame = (a: StoredFile, b: StoredFile): boolean => Buffer.compare(a.content, b.content) === 0;
 
-function verbsOf<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>, same: (a: T, b: T) => boolean) {
+function diffMaps<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>, same: (a: T, b: T) => boolean) {
   const names = [...new Set([...before.keys(), ...after.keys()])].toSorted(compareText);
   return names.flatMap((name): SecretFileChange['variables'] => {
     const old = before.get(name);
@@ -46,10 +46,13 @@ function verbsOf<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T
  * touches.
  */
 export function secretChangesOverlap(ours: readonly SecretFileChange[], theirs: readonly SecretFileChange[]): boolean {
-  const isWhole = ({ verb, variables }: SecretFileChange): boolean => verb === 'removed' || variables.length === 0;
-  const meet = (a: SecretFileChange, b: SecretFileChange): boolean =>
-    isWhole(a) || isWhole(b) || a.variables.some(({ name }) => b.variables.some((other) => other.name === name));
-  return ours.some((one) => theirs.some((other) => other.file === one.file && meet(one, other)));
+  const affectsWholeFile = ({ verb, variables }: SecretFileChange): boolean =>
+    verb === 'removed' || variables.length === 0;
+  const conflict = (a: SecretFileChange, b: SecretFileChange): boolean =>
+    affectsWholeFile(a) ||
+    affectsWholeFile(b) ||
+    a.variables.some(({ name }) => b.variables.some((other) => other.name === name));
+  return ours.some((one) => theirs.some((other) => other.file === one.file && conflict(one, other)));
 }
 
 /** Whether these changes to stored secrets replace or remove an existing value, and don't only add new ones. */

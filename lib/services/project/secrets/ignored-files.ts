@@ -1,4 +1,7 @@
-/** Files that services get, and that a fresh clone lacks because Git ignores them. */
+/**
+ * Finds the files that services get from this computer, and that a fresh clone lacks because Git ignores them. It also
+ * keeps a deployment from such a clone from removing them.
+ */
 
 import { join, posix, resolve } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
@@ -52,21 +55,22 @@ export async function keepIgnoredFiles(
   const skipped = skip.map((one) => storedFileKeyOf(folder, one.replaceAll('\\', '/')));
   const removed = writtenServices(plan)
     .flatMap(({ spec = {} }) =>
-      removedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
+      findRemovedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
     )
     .filter(({ key }) => !isLeftover(key) && skipped.every((one) => pathBelow(one, key) === undefined));
   const { lost, doubtful } = await findLostFiles(removed, { folder, inspect });
-  const store = (keys: Iterable<string>) =>
+  const formatImportCommand = (keys: Iterable<string>) =>
     `\`everswarm secrets import ${plan.stack} ${[...keys].map(shellWord).join(' ')}\``;
   if (lost.size === 0)
     return [...doubtful].map(
-      (key) => `this computer lacks ${key}, so its services lose it. To keep it, run ${store([key])} where it is`,
+      (key) =>
+        `this computer lacks ${key}, so its services lose it. To keep it, run ${formatImportCommand([key])} where it is`,
     );
   const it = lost.size === 1 ? 'it' : 'them';
   throw new OperateError(
     'SecretsRefused',
     `${plan.stack} would lose ${shortList([...lost])}, which Git ignores and this computer lacks`,
-    `No service has changed. To keep ${it}, run ${store(lost)} on a computer that has ${it}. ` +
+    `No service has changed. To keep ${it}, run ${formatImportCommand(lost)} on a computer that has ${it}. ` +
       `To remove ${it} on purpose, add \`${[...lost].map((key) => `--skip ${shellWord(key)}`).join(' ')}\`.`,
   );
 }
@@ -75,7 +79,7 @@ export async function keepIgnoredFiles(
  * Among the files that a deployment would remove from services, finds those that this computer lacks: `lost` if Git
  * ignores the file, and `doubtful` if it is a secret in a folder outside Git.
  */
-async function findLostFiles(removed: ReturnType<typeof removedFiles>, { folder, inspect }: Folder) {
+async function findLostFiles(removed: ReturnType<typeof findRemovedFiles>, { folder, inspect }: Folder) {
   const lost = new Set<string>();
   const doubtful = new Set<string>();
   for (const [source, files] of Map.groupBy(removed, (one) => resolve(folder, one.source))) {
@@ -84,8 +88,8 @@ async function findLostFiles(removed: ReturnType<typeof removedFiles>, { folder,
     const absent = await findAbsent(files, { folder: source, inspect });
     // Build tools give their output new file names each time. So a missing file that Git ignores counts as replaced,
     // not lost, if a new ignored file has the same extension.
-    const added = [...((await git?.ignored(files[0]?.added ?? [])) ?? [])].map(kindOf);
-    const isReplaced = (path: string): boolean => !isKey(path) && added.includes(kindOf(path));
+    const added = [...((await git?.ignored(files[0]?.added ?? [])) ?? [])].map(extensionOf);
+    const isReplaced = (path: string): boolean => !isKey(path) && added.includes(extensionOf(path));
     for (const { path, key, isSecret } of absent) {
       if (ignored?.has(path) && !isReplaced(path)) lost.add(key);
       else if (git === undefined && isSecret) doubtful.add(key);
@@ -102,23 +106,26 @@ async function findAbsent<T extends { readonly path: string }>(files: readonly T
   return absent;
 }
 
-const kindOf = (path: string): string => posix.extname(path);
+const extensionOf = (path: string): string => posix.extname(path);
 const isKey = (path: string): boolean => looksSecret(path, new Uint8Array());
 
-/** Lists the files that a new spec removes from a folder that the service still mounts. */
-function removedFiles(current: ServiceSpec, spec: ServiceSpec) {
-  const had = splitFiles(current).files;
-  const gets = splitFiles(spec).files;
+/**
+ * Compares a service's running Docker spec with its new one, and lists the uploaded files that the new one drops from a
+ * folder that the service still mounts.
+ */
+function findRemovedFiles(current: ServiceSpec, spec: ServiceSpec) {
+  const currentFiles = splitFiles(current).files;
+  const newFiles = splitFiles(spec).files;
   const secrets = (containerOf(current).Secrets ?? []).map(fileOf);
   const mounts = readDeployedMounts(current.Labels).toSorted((a, b) => b.target.length - a.target.length);
   const staying = readDeployedMounts(spec.Labels).filter(({ kind }) => kind === 'files' || kind === 'empty');
-  const fresh = [...gets.keys()].filter((file) => !had.has(file));
-  return [...had.keys()].flatMap((file) => {
+  const fresh = [...newFiles.keys()].filter((file) => !currentFiles.has(file));
+  return [...currentFiles.keys()].flatMap((file) => {
     const former = mounts.find(({ target }) => pathBelow(target, file) !== undefined);
     const path = former && pathBelow(former.target, file);
     const same = staying.filter(({ name }) => name === former?.name);
     if (!former || !path || same.length === 0) return [];
-    const stays = gets.has(file) || same.some(({ target }) => gets.has(`${target}/${path}`));
+    const stays = newFiles.has(file) || same.some(({ target }) => newFiles.has(`${target}/${path}`));
     if (stays) return [];
     const added = fresh.flatMap((one) => pathBelow(former.target, one) || []);
     return [{ source: former.name, path, key: posix.join(former.name, path), added, isSecret: secrets.includes(file) }];

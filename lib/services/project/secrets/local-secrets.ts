@@ -35,7 +35,12 @@ export class SecretFiles {
     this.#uses.set(path, (this.#uses.get(path) ?? new Set<SecretUse>()).add(use));
   };
 
-  /** Lists the files of secrets that were noted. @param bundle adds the secrets of builds, which Docker itself reads */
+  /**
+   * Lists the files of secrets, such as `.env`, that the Compose files have used so far, each with its content if this
+   * computer has it.
+   * @param bundle the translated Compose files. With them, the list also has the secrets of builds, which only Docker
+   * reads.
+   */
   async list(bundle?: Bundle): Promise<readonly LocalSecrets[]> {
     for (const { recipe } of bundle?.results.builds?.values() ?? []) {
       for (const secret of recipe.secrets) if ('file' in secret) this.onSecrets(secret.file, 'secret');

@@ -1,4 +1,7 @@
-/** What a name means to `secrets set`, and whether a service gets its new value. */
+/**
+ * Finds out which stored variable or file the name in `everswarm secrets set NAME` stands for, and whether any service
+ * gets its new value.
+ */
 
 import { posix } from 'node:path';
 import { sourceOfObjectEntry } from '../../compose/build/read-recipe.ts';
@@ -44,7 +47,7 @@ export async function findNamedSecret(
     const remedy = 'Give it `file` or `environment` in the Compose file, or change it where it comes from.';
     throw createSecretsRefusal(`the secret ${name} doesn't come from the store`, remedy);
   }
-  const file = bundle === undefined ? await runningFile(name, store, existing.length > 0) : undefined;
+  const file = bundle === undefined ? await findFileOfRunningSecret(name, store, existing.length > 0) : undefined;
   return { variables: file === undefined ? [name] : existing, file };
 }
 
@@ -52,21 +55,23 @@ export async function findNamedSecret(
  * Finds which stored file a secret comes from when no Compose file is at hand. It asks the Swarm, where each secret's
  * name contains a hash of its content.
  */
-async function runningFile(
+async function findFileOfRunningSecret(
   name: string,
   { files, operator, stack }: StackStore & { readonly files: StoredFiles },
   isVariable: boolean,
 ): Promise<string | undefined> {
-  const whole = [...files].filter(([, { hasVariables }]) => !hasVariables);
-  const isAlike = whole.some(([key]) => posix.parse(key).name === name);
-  if (whole.length === 0 || (isVariable && !isAlike)) return undefined;
+  const wholeFileSecrets = [...files].filter(([, { hasVariables }]) => !hasVariables);
+  const isAlike = wholeFileSecrets.some(([key]) => posix.parse(key).name === name);
+  if (wholeFileSecrets.length === 0 || (isVariable && !isAlike)) return undefined;
   const { secrets } = await withSession(operator, readSwarmInventory);
-  const found = whole.filter(([, { content }]) => secrets.includes(versionedName(stack, name, 'secrets', content)));
+  const found = wholeFileSecrets.filter(([, { content }]) =>
+    secrets.includes(versionedName(stack, name, 'secrets', content)),
+  );
   if (found.length === 1) return found[0]?.[0];
   if (!isAlike && !secrets.some((one) => one.replace(/_[\da-f]{8}$/, '') === `${stack}_${name}`)) return undefined;
   throw createSecretsRefusal(
     `without the Compose file, it is unknown which file the secret ${name} is`,
-    `Add -f, or name one of ${whole.map(([key]) => key).join(', ')}. For a variable, add \`--in .env\`.`,
+    `Add -f, or name one of ${wholeFileSecrets.map(([key]) => key).join(', ')}. For a variable, add \`--in .env\`.`,
   );
 }
 

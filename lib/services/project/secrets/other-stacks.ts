@@ -24,7 +24,7 @@ import { valuesIn } from './variables.ts';
  * The minimum length from which equal values suggest a shared secret. Shorter ones, such as `true` or a port, are equal
  * by chance.
  */
-const MIN_TELLING_LENGTH = 12;
+const MIN_SECRET_LENGTH = 12;
 
 interface Planned {
   readonly bundle: Bundle;
@@ -45,15 +45,15 @@ export async function sharedSecretWarnings(session: ManagerSession, planned: Pla
   const { services } = await readState(session, others.length === 1 ? others[0] : undefined);
   const earlier = others
     .map((stack) => ({ stack, services: services.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] === stack) }))
-    .filter((other) => createdAtOf(other.services) < createdAtOf(plan.before.services))
-    .toSorted((a, b) => createdAtOf(a.services) - createdAtOf(b.services));
+    .filter((other) => findCreationTime(other.services) < findCreationTime(plan.before.services))
+    .toSorted((a, b) => findCreationTime(a.services) - findCreationTime(b.services));
   const untracked = earlier.length === 0 ? [] : await selectUntrackedSecrets(unnamed);
   return unnamed.flatMap((one) => {
     const { key, file } = one;
     const isTracked = !untracked.includes(one);
     const shared = earlier.map((other) => ({
       ...other,
-      names: file ? sharedWith(other, planned, { key, file, isTracked }) : [],
+      names: file ? findSharedSecrets(other, planned, { key, file, isTracked }) : [],
     }));
     const first = shared.find(({ names }) => names.length > 0);
     if (first === undefined) return [];
@@ -66,22 +66,22 @@ export async function sharedSecretWarnings(session: ManagerSession, planned: Pla
 }
 
 function findSiblingStacks({ bundle: { stack, tree, results }, known }: Planned): readonly string[] {
-  const own = servicesOfTree(tree).map(([name]) => name);
+  const serviceNames = servicesOfTree(tree).map(([name]) => name);
   const stacks = known.services.flatMap(({ name, labels }) => {
     const [other = stack, marks] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL])];
     const isSame = marks && results.origin && compareMarks(marks, results.origin.marks) === 'same';
-    return other !== stack && (isSame || own.includes(name.slice(other.length + 1))) ? [other] : [];
+    return other !== stack && (isSame || serviceNames.includes(name.slice(other.length + 1))) ? [other] : [];
   });
   return [...new Set(stacks)];
 }
 
 /** Returns when a stack's oldest service was created, or infinity if the stack doesn't run. */
-function createdAtOf(services: readonly Service[]): Timestamp {
+function findCreationTime(services: readonly Service[]): Timestamp {
   return Math.min(...services.map(({ CreatedAt }) => Date.parse(CreatedAt)));
 }
 
 /** The names of the secrets in a file that the stack being deployed and the other stack both get. */
-function sharedWith(
+function findSharedSecrets(
   other: { readonly stack: string; readonly services: readonly Service[] },
   { bundle, plan }: Planned,
   { key, file, isTracked }: { readonly key: string; readonly file: StoredFile; readonly isTracked: boolean },
@@ -93,16 +93,17 @@ function sharedWith(
   const mounted = theirs.flatMap((spec) => containerOf(spec).Secrets ?? []).map(({ SecretName }) => SecretName);
   const isMounted = (content: Uint8Array): boolean =>
     [...bundle.cargo].some(
-      ([name, own]) =>
+      ([name, sentContent]) =>
         name.startsWith('secrets-') &&
-        Buffer.compare(own, content) === 0 &&
+        Buffer.compare(sentContent, content) === 0 &&
         mounted.includes(versionedName(other.stack, name.slice('secrets-'.length), 'secrets', content)),
     );
   if (!file.hasVariables) return isMounted(file.content) ? [key] : [];
   return [...valuesIn(file.content)].flatMap(([name, value]) => {
-    const isNamedSo = looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
-    // A file that Git tracks is meant for all stacks, so only its variables with secret names count.
-    const isSecret = isNamedSo || (!isTracked && value.length >= MIN_TELLING_LENGTH);
+    const hasSecretName = looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
+    // A variable counts as a secret if its name says so, or if its value is long and its file isn't in Git. A long
+    // value alone isn't enough in a file that Git tracks, because such a file is meant for all stacks.
+    const isSecret = hasSecretName || (!isTracked && value.length >= MIN_SECRET_LENGTH);
     const isShared = () =>
       (hasValue(theirs, name, value) && hasValue(ours, name, value)) || isMounted(Buffer.from(value));
     return value !== '' && isSecret && isShared() ? [name] : [];
@@ -115,6 +116,6 @@ function hasValue(specs: readonly ServiceSpec[], name: string, value: string): b
     .flatMap(({ Env, Args, Command }) => [Env, Args, Command].flatMap((one) => one ?? []));
   const isIn = (text: string): boolean =>
     text.includes(value) &&
-    (value.length >= MIN_TELLING_LENGTH || text.startsWith(`${name}=`) || text.endsWith(`=${value}`));
+    (value.length >= MIN_SECRET_LENGTH || text.startsWith(`${name}=`) || text.endsWith(`=${value}`));
   return texts.some(isIn);
 }

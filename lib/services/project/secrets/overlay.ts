@@ -29,7 +29,8 @@ export async function overlayStoredSecrets(
   const places = new Map<string, { readonly key: string; readonly file: StoredFile; readonly realPath: string }>();
   const folders = new Map<string, { readonly names: Set<string>; readonly realPath: string }>();
   for (const root of [folder, real]) {
-    // `--env-file .env.staging` still means the file that was imported as `.env`.
+    // A file that was stored under another name also appears at its original path, so that `--env-file .env.staging`
+    // still finds the file that was imported as `.env`.
     for (const [key, file] of files)
       places.set(resolve(root, file.from ?? key), { key, file, realPath: resolve(real, key) });
     for (const [key, file] of files) {
@@ -53,15 +54,15 @@ export async function overlayStoredSecrets(
     paths: [...places.keys()],
     keyAt: (path) => places.get(path)?.key,
     read: async (path) => places.get(path)?.file.content ?? (await disk.read(path)),
-    async inspect(given): Promise<LocalEntry | undefined> {
-      const path = resolve(given);
+    async inspect(requestedPath): Promise<LocalEntry | undefined> {
+      const path = resolve(requestedPath);
       const place = places.get(path);
       const inner = folders.get(path);
       if (place !== undefined) {
         const { file, realPath } = place;
         return { kind: 'file', mode: file.mode, bytes: file.content.length, realPath, names: [], git: gitAt(path) };
       }
-      const entry = await disk.inspect(given);
+      const entry = await disk.inspect(requestedPath);
       if (inner === undefined) return entry;
       const names = [...new Set([...(entry?.names ?? []), ...inner.names])].sort(compareText);
       if (entry?.kind === 'folder') return { ...entry, names };

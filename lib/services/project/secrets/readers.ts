@@ -19,12 +19,12 @@ export interface ReadSecrets {
  * Lists the variables of a file that reach no service. That includes a line which `environment` or a later `env_file`
  * overrides.
  */
-export function unreadVariables({ path, uses: ways, file }: LocalSecrets, read: ReadSecrets): readonly string[] {
+export function unreadVariables({ path, uses: fileUses, file }: LocalSecrets, read: ReadSecrets): readonly string[] {
   const { tree, cargo, results } = read.bundle;
   const uses = results.uses ?? [];
-  const isWhole =
+  const isSentWhole =
     file !== undefined && [...cargo.values()].some((content) => Buffer.compare(content, file.content) === 0);
-  if (isWhole || ways.has('secret')) return [];
+  if (isSentWhole || fileUses.has('secret')) return [];
   const references = [...uses, ...textsIn(tree).flatMap((text) => text.uses ?? [])].filter(
     (use) => !use.file || use.isBare,
   );
@@ -41,7 +41,7 @@ export function unreadVariables({ path, uses: ways, file }: LocalSecrets, read: 
       ),
     );
   const reached = new Set([
-    ...(ways.has('variables') ? references.map(({ name }) => name) : []),
+    ...(fileUses.has('variables') ? references.map(({ name }) => name) : []),
     ...ofLines,
     ...passed.map(([name]) => name),
   ]);
@@ -60,8 +60,9 @@ export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): 
   const environments = servicesOfTree(read.bundle.tree).map(([, service]) => fieldAt(service, 'environment'));
   const isSet = (name: string): boolean => environments.some((all) => textOf(fieldAt(all, name)) !== undefined);
   return files.flatMap((one) => {
-    // A variable that `environment` sets needs no note: an app that reads `.env` itself prefers the value from its
-    // environment, as it does under Compose.
+    // Lists the file's variables that no service gets, except those that a service's `environment` sets anyway. Those
+    // need no note, because an app that reads `.env` itself prefers the value from its environment, as it does under
+    // Compose.
     const names = unreadVariables(one, read).filter((name) => one.uses.has('env_file') || !isSet(name));
     return names.length === 0 ? [] : [unreadInWords(one, names)];
   });

@@ -31,10 +31,10 @@ import { RecordedUseError, recordedUse, type StoredSecretsUse } from './swarm-re
 import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
 
 /**
- * Reads the Compose files with the stack's stored or local secrets, and runs the steps. A stack without stored secrets
- * costs a call to Secrets Manager only at its first deployment.
- * @param steps run again if they find in the Swarm that the stack has stored secrets, which the DynamoDB table has
- * forgotten
+ * Reads the Compose files with the stack's secrets from Secrets Manager, or else from local files, and passes the
+ * result to `steps`. For a stack without stored secrets, Secrets Manager is called only at the first deployment.
+ * @param steps the rest of the command. It runs a second time if it finds a record in the Swarm that the stack has
+ * stored secrets, which the DynamoDB table has lost.
  * @throws OperateError `SecretsUnread`, `SecretsRefused`; the errors of `read`
  */
 export async function withSecrets<T>(
@@ -43,9 +43,9 @@ export async function withSecrets<T>(
   steps: (files: ReadFiles) => Promise<T>,
 ): Promise<T> {
   const stack = await findStackName(files);
-  const seen = new SecretFiles(files);
-  const local = withLocalSecrets(files, seen);
-  const lacksFiles = async () => (await seen.needed()).some(({ file }) => file === undefined);
+  const secretFiles = new SecretFiles(files);
+  const local = withLocalSecrets(files, secretFiles);
+  const lacksFiles = async () => (await secretFiles.needed()).some(({ file }) => file === undefined);
   const found = await findStore(tools, stack).catch(async (error: unknown) => {
     // The lookup of stored secrets has failed. Mistakes in the Compose files help the user more, so they are thrown
     // instead. But a file that seems missing may be a stored secret, so that case also gets a warning.
@@ -63,17 +63,17 @@ export async function withSecrets<T>(
   const { store, record } = found;
   const withStored = async (owner: StackStore & StoredSecrets): Promise<T> => {
     try {
-      return await steps(await readWith(files, stack, owner));
+      return await steps(await readWithStoredSecrets(files, stack, owner));
     } catch (error) {
       // A mistake in the files ends the command before its plan says where the secrets come from. So say it here, or
       // the user would edit local files that are not used.
       const source = `the store of ${owner.stack} (\`everswarm secrets list ${owner.stack}\`)`;
       if (error instanceof SpecError) tools.person.tell(`info: secrets come from ${source}`);
-      throw error instanceof RecordedUseError ? hasOwnSecrets(stack) : error;
+      throw error instanceof RecordedUseError ? createOwnSecretsError(stack) : error;
     }
   };
   if (secretsOf !== undefined && secretsOf !== stack) {
-    if (record?.isUsed) throw hasOwnSecrets(stack);
+    if (record?.isUsed) throw createOwnSecretsError(stack);
     const owner = { ...store, stack: secretsOf };
     return await withStored({ ...owner, ...(await readStoredSecrets(owner, await readSecretsRecord(owner))) });
   }
@@ -93,8 +93,8 @@ export async function withSecrets<T>(
 }
 
 /**
- * Handles an error of an attempt with local files. It returns only if the Swarm has recorded that the stack has stored
- * secrets of its own, so that a second attempt with those makes sense.
+ * Throws the error of a deployment that used local files for its secrets, unless the Swarm has recorded that the stack
+ * has its own secrets in Secrets Manager. The caller then tries again with those.
  */
 async function rethrowUnlessStored(
   error: unknown,
@@ -105,7 +105,7 @@ async function rethrowUnlessStored(
   if (error instanceof RecordedUseError) use = error.use;
   else if (error instanceof SpecError && (await lacksFiles())) use = await askSwarm(store);
   if (use === undefined) throw error;
-  if (use === 'borrowed') throw hasBorrowed(store.stack);
+  if (use === 'borrowed') throw createBorrowedSecretsError(store.stack);
 }
 
 async function findStore({ connect, person }: DeployTools, stack: string) {
@@ -130,13 +130,20 @@ function askSwarm({ operator, stack }: StackStore): Promise<StoredSecretsUse | u
 async function findStackName(files: ComposeFiles): Promise<string> {
   const parsed = await parseFiles(files.paths, files.read);
   if (files.stack !== undefined) return files.stack;
-  const unheard = { ...diskOf(files), folder: folderOf(files), problems: createComposeProblems(), notes: [] };
+  const silentFiles = { ...diskOf(files), folder: folderOf(files), problems: createComposeProblems(), notes: [] };
   const envFiles: string[] = [];
   for (const name of files.envFiles ?? []) if ((await files.read(resolve(name))) !== undefined) envFiles.push(name);
-  return nameOfStack(parsed, { ...unheard, variables: await readVariables(envFiles, files.environment, unheard) });
+  return nameOfStack(parsed, {
+    ...silentFiles,
+    variables: await readVariables(envFiles, files.environment, silentFiles),
+  });
 }
 
-async function readWith(files: ComposeFiles, stack: string, owner: StackStore & StoredSecrets): Promise<ReadFiles> {
+async function readWithStoredSecrets(
+  files: ComposeFiles,
+  stack: string,
+  owner: StackStore & StoredSecrets,
+): Promise<ReadFiles> {
   const { newest, operator } = owner;
   if (newest === undefined || newest.hasLeft) {
     const reason = newest
@@ -154,12 +161,12 @@ async function readWith(files: ComposeFiles, stack: string, owner: StackStore & 
   throw new OperateError('StackName', found, `Name it: \`everswarm deploy ${stack}\`.`);
 }
 
-function hasOwnSecrets(stack: string): OperateError {
+function createOwnSecretsError(stack: string): OperateError {
   const remedy = `Leave out --secrets-of, or first run \`everswarm secrets remove ${stack} --all\`.`;
   return new OperateError('SecretsRefused', `${stack} has stored secrets of its own`, remedy);
 }
 
-function hasBorrowed(stack: string): OperateError {
+function createBorrowedSecretsError(stack: string): OperateError {
   const remedy = `Add --secrets-of again. For the files of this computer, first run \`everswarm secrets remove ${stack} --all\`.`;
   return new OperateError('SecretsRefused', `${stack} runs with the stored secrets of another stack`, remedy);
 }

@@ -43,14 +43,14 @@ export async function findSecretsRecord(store: StackStore, person: Dialogue): Pr
   if (record !== undefined || (await isKnownToTable(store))) return record;
   const text = await secrets.read(stack).catch((error: unknown) => {
     if (isSecretDeleted(error)) return undefined;
-    if (!isUnauthorized(error)) throw whyUnread(store, error);
+    if (!isUnauthorized(error)) throw explainReadError(store, error);
     // A denial is only a warning, so that a custom IAM role can deploy a stack without stored secrets even if it may
     // not read Secrets Manager.
     const found = `you may not check whether ${stack} has stored secrets, so it gets the files of this computer`;
     person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs team\``] });
     return undefined;
   });
-  const newest = versionIn(text, store);
+  const newest = parseVersion(text, store);
   return newest && { isUsed: !newest.hasLeft, version: newest.version };
 }
 
@@ -58,15 +58,17 @@ async function isKnownToTable({ operator, stack }: StackStore): Promise<boolean>
   const events = await readStackEvents(operator, stack).catch((error) =>
     isAwsError(error) ? [] : Promise.reject(error),
   );
-  // An earlier deployment in the DynamoDB table's events proves nothing after the Swarm was restored from a backup
-  // (`setback`), because the restore may have removed the only record of stored secrets.
+  // The DynamoDB table knows the stack if its events include a deployment. That doesn't count after the Swarm was
+  // restored from a backup (`setback`), because the restore may have removed the only record that the stack has stored
+  // secrets.
   return events.some(({ name }) => name === 'deploy') && !events.some(({ setback }) => setback);
 }
 
 /** Reads the newest version of a stack's secrets. @throws OperateError `SecretsUnread`; AWS's errors */
 export async function readStoredSecrets(store: StackStore, record: SecretsRecord | undefined): Promise<StoredSecrets> {
   const current = await readVersion(store);
-  // Secrets Manager may need a moment until a new version is the current one.
+  // If the DynamoDB table knows a newer version than the one that Secrets Manager calls current, that version is read
+  // by its number. Secrets Manager may need a moment until a new version becomes the current one.
   if (current === undefined || record === undefined || current.version >= record.version)
     return { record, newest: current };
   return { record, newest: await readVersion(store, record.version) };
@@ -78,9 +80,9 @@ export async function readStoredSecrets(store: StackStore, record: SecretsRecord
  */
 export async function readVersion(store: StackStore, version?: number): Promise<SecretsVersion | undefined> {
   const text = await store.secrets.read(store.stack, version).catch((error: unknown) => {
-    throw whyUnread(store, error);
+    throw explainReadError(store, error);
   });
-  return versionIn(text, store);
+  return parseVersion(text, store);
 }
 
 /**
@@ -89,21 +91,21 @@ export async function readVersion(store: StackStore, version?: number): Promise<
  */
 export const isSecretDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';
 
-const secretOf = ({ operator, stack }: StackStore): string => stackSecretName(operator.cluster, stack);
+const secretNameOf = ({ operator, stack }: StackStore): string => stackSecretName(operator.cluster, stack);
 
-function whyUnread(store: StackStore, error: unknown): unknown {
-  const restore = `aws secretsmanager restore-secret --secret-id ${secretOf(store)}`;
+function explainReadError(store: StackStore, error: unknown): unknown {
+  const restore = `aws secretsmanager restore-secret --secret-id ${secretNameOf(store)}`;
   if (isSecretDeleted(error))
     return createSecretsUnreadError(store, errorMessage(error), `Bring it back: \`${restore}\`.`);
   if (!isAwsError(error) || isUnauthorized(error)) return error;
   return createSecretsUnreadError(store, `${errorCode(error)}: ${errorMessage(error)}`, 'Try again in a minute.');
 }
 
-function versionIn(text: string | undefined, store: StackStore): SecretsVersion | undefined {
+function parseVersion(text: string | undefined, store: StackStore): SecretsVersion | undefined {
   const found = text === undefined ? undefined : unpackSecretsVersion(text);
   if (text === undefined || found !== undefined) return found;
   const remedy = "In the AWS console, move the label AWSCURRENT to the secret's previous version.";
-  throw createSecretsUnreadError(store, `somebody has changed ${secretOf(store)} without Everswarm`, remedy);
+  throw createSecretsUnreadError(store, `somebody has changed ${secretNameOf(store)} without Everswarm`, remedy);
 }
 
 export function createSecretsUnreadError({ stack }: StackStore, reason: string, remedy: string): OperateError {
@@ -180,7 +182,11 @@ interface ChangeBasis {
   readonly changes: readonly SecretFileChange[];
 }
 
-/** Writes the change as the next free version, and returns the version's number. */
+/**
+ * Writes the changed secrets to Secrets Manager under the next free version number, and returns that number. If a
+ * colleague has just taken the number, it applies the change to their version and tries the next one, unless the two
+ * changes conflict.
+ */
 async function writeNextVersion(
   store: StackStore,
   { apply, leaves }: Required<SecretsChange>,
@@ -190,26 +196,28 @@ async function writeNextVersion(
   let base = seen;
   for (let attempt = 1; ; attempt += 1) {
     const version = latest + attempt;
-    const about = { version, by: operator.by, at: operator.clock.now(), hasLeft: leaves || undefined };
-    if (await secrets.write(stack, version, packSecretsVersion({ ...about, files: apply(base) }))) return version;
+    const metadata = { version, by: operator.by, at: operator.clock.now(), hasLeft: leaves || undefined };
+    if (await secrets.write(stack, version, packSecretsVersion({ ...metadata, files: apply(base) }))) return version;
 
-    const faster = await readVersion(store, version);
-    base = filesOfSecretsVersion(faster);
+    const colleagueVersion = await readVersion(store, version);
+    base = filesOfSecretsVersion(colleagueVersion);
     const theirs = changesBetween(seen, base);
-    const isApart = faster !== undefined && !faster.hasLeft && !leaves && !secretChangesOverlap(changes, theirs);
-    const isSameChange = () => isDeepStrictEqual(variablesOf(changesBetween(base, apply(base))), variablesOf(changes));
-    const canRetry = attempt < MAX_ATTEMPTS && isApart && isSameChange();
-    if (!canRetry) throw createConflictError(stack, faster, theirs);
+    const isIndependent =
+      colleagueVersion !== undefined && !colleagueVersion.hasLeft && !leaves && !secretChangesOverlap(changes, theirs);
+    const isSameChange = () =>
+      isDeepStrictEqual(withoutFileVerbs(changesBetween(base, apply(base))), withoutFileVerbs(changes));
+    const canRetry = attempt < MAX_ATTEMPTS && isIndependent && isSameChange();
+    if (!canRetry) throw createConflictError(stack, colleagueVersion, theirs);
   }
 }
 
 function createConflictError(
   stack: string,
-  faster: SecretsVersion | undefined,
+  colleagueVersion: SecretsVersion | undefined,
   theirs: readonly SecretFileChange[],
 ): OperateError {
   const what = theirs.length === 0 ? '' : ` (${changesInWords(theirs)})`;
-  const found = `${faster?.by ?? 'somebody'} has changed the secrets of ${stack} meanwhile${what}`;
+  const found = `${colleagueVersion?.by ?? 'somebody'} has changed the secrets of ${stack} meanwhile${what}`;
   return new OperateError('SecretsChanged', found, 'Your change is not stored. Run the command again.');
 }
 
@@ -217,5 +225,5 @@ function createConflictError(
  * Keeps only the file names and variables of changes, to compare them. Whether the file itself was added or changed is
  * left out, because two people may both add the same file, each for their own variable.
  */
-const variablesOf = (changes: readonly SecretFileChange[]) =>
+const withoutFileVerbs = (changes: readonly SecretFileChange[]) =>
   changes.map(({ file, variables }) => ({ file, variables }));

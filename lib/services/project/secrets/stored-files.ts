@@ -1,6 +1,7 @@
 /**
- * Secrets Manager keeps a stack's files of secrets whole, not as parsed variables, so they give the same values as the
- * local files did. Read on in `source.ts` for how `deploy` uses them, and in `store.ts` for how they are changed.
+ * The format in which Secrets Manager keeps a stack's files of secrets, such as `.env`. The files are stored whole, and
+ * not as parsed variables, so that they give the same values as the local files did. `source.ts` has how `deploy` uses
+ * them, and `store.ts` how they are changed.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -46,13 +47,13 @@ export function fileOfVariables(text: string): StoredFile {
 }
 
 /** Serialises a version for Secrets Manager. @throws OperateError `SecretsRefused` if the text is too long */
-export function packSecretsVersion({ files, ...about }: SecretsVersion): string {
+export function packSecretsVersion({ files, ...metadata }: SecretsVersion): string {
   const packed = [...files].map(([key, { content, ...file }]) => {
     const bytes = Buffer.from(content);
     const isText = isUtf8(bytes) && !bytes.includes(0);
     return { path: key, ...file, ...(isText ? { text: bytes.toString() } : { base64: bytes.toString('base64') }) };
   });
-  const text = JSON.stringify({ ...about, files: packed });
+  const text = JSON.stringify({ ...metadata, files: packed });
   const size = Buffer.byteLength(text);
   if (size <= MAX_STORED_SECRETS_BYTES) return text;
   const [largest] = [...files].toSorted(([, a], [, b]) => b.content.length - a.content.length);

@@ -12,15 +12,18 @@ import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readSwarmInventory, runDocker } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 
-/** `own`: the stack has stored secrets. `borrowed`: it was deployed with those of another stack. */
+/**
+ * Whose secrets in Secrets Manager a stack is deployed with: its `own`, or those of another stack (`borrowed`, with
+ * `--secrets-of`).
+ */
 export type StoredSecretsUse = 'own' | 'borrowed';
 
-function nameOf(stack: string, use: StoredSecretsUse): string {
+function recordConfigName(stack: string, use: StoredSecretsUse): string {
   return `everswarm-${use}-secrets-${createHash('sha256').update(stack).digest('hex').slice(0, 16)}`;
 }
 
 export function recordedUse({ configs }: Pick<SwarmInventory, 'configs'>, stack: string): StoredSecretsUse | undefined {
-  return (['own', 'borrowed'] as const).find((use) => configs.includes(nameOf(stack, use)));
+  return (['own', 'borrowed'] as const).find((use) => configs.includes(recordConfigName(stack, use)));
 }
 
 /**
@@ -38,8 +41,8 @@ export async function recordUse(
   const labels = use === 'borrowed' ? ['--label', `${STACK_LABEL}=${stack}`] : [];
   const words =
     use === undefined
-      ? ['config', 'rm', nameOf(stack, 'own'), nameOf(stack, 'borrowed')]
-      : ['config', 'create', ...labels, nameOf(stack, use), '-'];
+      ? ['config', 'rm', recordConfigName(stack, 'own'), recordConfigName(stack, 'borrowed')]
+      : ['config', 'create', ...labels, recordConfigName(stack, use), '-'];
   const { exitCode, stderr } = await runDocker(session, words, { input: Buffer.from(stack), seconds: 30 });
   // Docker also fails if the config to create already exists, or the config to remove is already gone. So a failure
   // counts only if the Swarm's configs are not as intended afterwards.

@@ -34,7 +34,7 @@ export function entriesIn(content: Uint8Array): ReadonlyMap<string, string> {
 
 /** Reads the values of a file as `docker compose` does. If Compose can't read the file, the values stay as typed. */
 export function valuesIn(content: Uint8Array): ReadonlyMap<string, string> {
-  const values = asCompose(textIn(content) ?? '');
+  const values = parseAsCompose(textIn(content) ?? '');
   return new Map([...entriesIn(content)].map(([name, typed]) => [name, values?.[name] ?? typed]));
 }
 
@@ -46,10 +46,12 @@ export function mistakeIn(content: Uint8Array): string | undefined {
   const text = textIn(content);
   if (text === undefined) return 'it is no text in UTF-8';
   const [mistake] = parseEnvFile(text, {}).mistakes;
-  return mistake === undefined || asCompose(text) !== undefined ? undefined : `line ${mistake.line} ${mistake.found}`;
+  return mistake === undefined || parseAsCompose(text) !== undefined
+    ? undefined
+    : `line ${mistake.line} ${mistake.found}`;
 }
 
-function asCompose(text: string) {
+function parseAsCompose(text: string) {
   try {
     return parseDotEnv(text, {}).variables;
   } catch (error) {
@@ -68,16 +70,16 @@ export function withVariable(content: Uint8Array, name: string, value: string | 
   const line = value === undefined ? '' : `${formatEnvFileLine(name, value)}\n`;
   let isThere = false;
   // The variable keeps its position in the file, because later lines may refer to it.
-  const replaced = (before ?? '').replace(ENTRY, (entry: string, _lead: string, own: string) => {
-    isThere ||= own === name;
-    return own === name ? line : entry;
+  const replaced = (before ?? '').replace(ENTRY, (entry: string, _lead: string, entryName: string) => {
+    isThere ||= entryName === name;
+    return entryName === name ? line : entry;
   });
   const text = isThere || replaced === '' || replaced.endsWith('\n') ? replaced : `${replaced}\n`;
   const after = isThere ? text : text + line;
-  const composed = asCompose(after);
+  const composed = parseAsCompose(after);
   const isComposed =
     composed === undefined
-      ? asCompose(before ?? '') === undefined
+      ? parseAsCompose(before ?? '') === undefined
       : new Map(Object.entries(composed)).get(name) === value;
   if (before !== undefined && isComposed && parseEnvFile(after, {}).values.get(name) === value)
     return Buffer.from(after);

@@ -20,14 +20,18 @@ import { unreadNotes } from './readers.ts';
 import type { SecretsVersion } from './stored-files.ts';
 import { valuesIn } from './variables.ts';
 
-export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): ComposeFiles {
+export function withLocalSecrets(files: ComposeFiles, secretFiles: SecretFiles): ComposeFiles {
   return {
     ...files,
-    onSecrets: seen.onSecrets,
+    onSecrets: secretFiles.onSecrets,
     async withSource(bundle) {
-      const local = (await seen.list(bundle)).filter(({ file }) => file !== undefined);
-      const unread = unreadNotes(await missedByApp(local, bundle), { bundle, folder: folderOf(files), used: local });
-      const notes = [...bundle.notes, ...unnamedNotes(files, local), ...unread];
+      const local = (await secretFiles.list(bundle)).filter(({ file }) => file !== undefined);
+      const unread = unreadNotes(await findEnvFileMissingInImage(local, bundle), {
+        bundle,
+        folder: folderOf(files),
+        used: local,
+      });
+      const notes = [...bundle.notes, ...describeEnvFileOptionLimit(files, local), ...unread];
       return { ...bundle, notes, results: { ...bundle.results, secrets: { stored: undefined, local } } };
     },
   };
@@ -37,12 +41,18 @@ export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): Compos
  * Selects the untracked `.env` that an app may read itself. Under Compose the app finds that file beside its sources,
  * but the image that `deploy` builds must not contain it.
  */
-async function missedByApp(local: readonly LocalSecrets[], { results }: Bundle): Promise<readonly LocalSecrets[]> {
+async function findEnvFileMissingInImage(
+  local: readonly LocalSecrets[],
+  { results }: Bundle,
+): Promise<readonly LocalSecrets[]> {
   if (!results.builds?.size || results.allowed?.includes('./.env')) return [];
   return await selectUntrackedSecrets(local.filter(({ key, uses }) => key === '.env' && !uses.has('env_file')));
 }
 
-function unnamedNotes({ envFiles = [] }: ComposeFiles, local: readonly LocalSecrets[]): readonly string[] {
+function describeEnvFileOptionLimit(
+  { envFiles = [] }: ComposeFiles,
+  local: readonly LocalSecrets[],
+): readonly string[] {
   const isRead = local.some(({ key, uses, isNamed }) => key === '.env' && uses.has('env_file') && !isNamed);
   return envFiles.length > 0 && isRead
     ? [`--env-file only gives values to \${…} in the Compose files; \`env_file\` still reads .env`]
@@ -60,27 +70,27 @@ export async function withStoredSecrets(
 ): Promise<ComposeFiles> {
   const disk = diskOf(files);
   const folder = folderOf(files);
-  const seen = new SecretFiles(files);
-  const laid = await overlayStoredSecrets(disk, folder, newest.files);
+  const secretFiles = new SecretFiles(files);
+  const overlay = await overlayStoredSecrets(disk, folder, newest.files);
   const touched = new Set<string | undefined>();
   const read = (path: string) => {
-    touched.add(laid.keyAt(path));
-    return laid.read(path);
+    touched.add(overlay.keyAt(path));
+    return overlay.read(path);
   };
   const storedAt = (path: string): StoredFile | undefined => {
-    const key = laid.keyAt(path);
+    const key = overlay.keyAt(path);
     touched.add(key);
     return key === undefined ? undefined : newest.files.get(key);
   };
   return {
     ...files,
     read,
-    inspect: laid.inspect,
-    stored: { paths: laid.paths, disk },
-    onSecrets: seen.onSecrets,
+    inspect: overlay.inspect,
+    stored: { paths: overlay.paths, disk },
+    onSecrets: secretFiles.onSecrets,
     async withSource(bundle) {
-      const all = (await seen.list(bundle)).map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
-      const local = all.filter(({ path, file }) => file !== undefined && laid.keyAt(path) === undefined);
+      const all = (await secretFiles.list(bundle)).map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
+      const local = all.filter(({ path, file }) => file !== undefined && overlay.keyAt(path) === undefined);
       const builds =
         bundle.results.builds &&
         new Map([...bundle.results.builds].map(([name, build]) => [name, withContents(build, storedAt, bundle)]));
@@ -91,10 +101,10 @@ export async function withStoredSecrets(
       const origin = `secrets come from ${source}: ${used.map(([key]) => key).join(', ') || 'no file'}`;
       const notes = [
         origin,
-        ...(await Promise.all(used.map(([key, file]) => differenceNotes(disk, folder, [key, file])))).flat(),
-        ...overriddenNotes(ofVariables, files.environment),
+        ...(await Promise.all(used.map(([key, file]) => describeLocalDifferences(disk, folder, [key, file])))).flat(),
+        ...describeOverriddenVariables(ofVariables, files.environment),
         ...unreadNotes(
-          all.filter(({ path }) => laid.keyAt(path) !== undefined),
+          all.filter(({ path }) => overlay.keyAt(path) !== undefined),
           { bundle, folder, used: all },
         ),
         ...(unused.length === 0 ? [] : [`the store has ${shortList(unused)}, which the Compose files don't use`]),
@@ -108,7 +118,10 @@ export async function withStoredSecrets(
           `\`everswarm secrets import ${of} ${key}\``,
       );
       const secrets = { stored: { of, version: newest.version }, local };
-      const leaks = [...(bundle.results.leaks ?? []), ...argumentLeaks(bundle, ofVariables, files.environment)];
+      const leaks = [
+        ...(bundle.results.leaks ?? []),
+        ...findSecretsInBuildArguments(bundle, ofVariables, files.environment),
+      ];
       return {
         ...bundle,
         notes: [...notes, ...bundle.notes],
@@ -121,7 +134,11 @@ export async function withStoredSecrets(
 }
 
 /** Finds stored values that become build arguments. They only get warnings, because many stored values are public. */
-function argumentLeaks({ results }: Bundle, files: readonly StoredFile[], shell: Variables): readonly JudgedLeak[] {
+function findSecretsInBuildArguments(
+  { results }: Bundle,
+  files: readonly StoredFile[],
+  shell: Variables,
+): readonly JudgedLeak[] {
   const stored = new Map(files.flatMap(({ content }) => [...valuesIn(content)]));
   return (results.uses ?? [])
     .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
@@ -158,9 +175,13 @@ function withContents(
   return { ...build, recipe: { ...build.recipe, secrets } };
 }
 
-const HERE = { changed: 'with another value', added: 'only here', removed: 'only in the store' } as const;
+const LOCAL_DIFFERENCE_WORDS = {
+  changed: 'with another value',
+  added: 'only here',
+  removed: 'only in the store',
+} as const;
 
-async function differenceNotes(
+async function describeLocalDifferences(
   disk: LocalFileReader,
   folder: string,
   [key, stored]: readonly [string, StoredFile],
@@ -169,11 +190,11 @@ async function differenceNotes(
   const local = await readLocal(disk, { folder, path: resolve(folder, name), hasVariables: stored.hasVariables });
   const [change] = local === undefined ? [] : changesBetween(new Map([[key, stored]]), new Map([[key, local]]));
   if (change === undefined || (stored.hasVariables && change.variables.length === 0)) return [];
-  const names = change.variables.length === 0 ? '' : `: ${variablesInWords(change, HERE)}`;
+  const names = change.variables.length === 0 ? '' : `: ${variablesInWords(change, LOCAL_DIFFERENCE_WORDS)}`;
   return [`${name} on this computer is ignored, and differs from the stored file${names}`];
 }
 
-function overriddenNotes(files: readonly StoredFile[], environment: Variables): readonly string[] {
+function describeOverriddenVariables(files: readonly StoredFile[], environment: Variables): readonly string[] {
   const values = files.flatMap(({ content }) => [...valuesIn(content)]);
   const names = values
     .filter(([name, value]) => Object.hasOwn(environment, name) && (environment[name] ?? value) !== value)

@@ -2,7 +2,10 @@ import type { ComposeProblem } from '../../problems.ts';
 import { type FilePlace, fieldAt, type TreeFields, textOf } from '../../values/tree.ts';
 import { locateMountSource, normalizeMountPath, type PathOrigin } from '../paths.ts';
 
-/** A top-level key with this prefix says what a path is. `docker compose` ignores each key that begins with `x-`. */
+/**
+ * The start of the top-level Compose keys with which the user tells `deploy` what to do with a path, as in `x-everswarm
+ * ./data: volume`. `docker compose` ignores each key that begins with `x-`.
+ */
 export const ANSWER_PREFIX = 'x-everswarm ';
 
 const MEANINGS = {
@@ -48,7 +51,10 @@ export function pathInService(key: string, tree: TreeFields): { service: string;
   return isDrive ? undefined : { service, target: normalizeMountPath(target) };
 }
 
-/** Whether a top-level key is a line about a path of this computer or of the machines. */
+/**
+ * Whether a top-level key is an `x-everswarm` line about the source of a mount, such as `x-everswarm ./data`, and not
+ * about a path in a container, such as `x-everswarm db:/data`.
+ */
 export function isAboutSource(key: string, tree: TreeFields): boolean {
   return key.startsWith(ANSWER_PREFIX) && pathInService(key, tree) === undefined;
 }

@@ -56,7 +56,10 @@ export function mountsContext({ source, target }: BindMount, { context, image }:
   return copiesSources(copies) && hint !== 'data' && (hint === undefined || source.name === '.');
 }
 
-/** Whether a mount is a folder of the context with sources, which the image has at the same path. */
+/**
+ * Whether a bind mount puts a folder of source code over the copy that the Dockerfile has already made at the same
+ * path, as `./src:/app/src` does for development.
+ */
 export function mountsSources(
   bind: BindMount,
   { context, image }: BuildEvidence,

@@ -32,7 +32,7 @@ export interface StageCopy extends Pick<CopySource, 'context' | 'from'> {
    * come from a build context.
    */
   readonly stage: readonly StageCopy[] | undefined;
-  /** The target path, or `undefined` if the Dockerfile doesn't say. */
+  /** The path in the stage to which the files are copied, or `undefined` if the Dockerfile doesn't say. */
   readonly to: string | undefined;
 }
 
@@ -40,9 +40,12 @@ export interface StageCopy extends Pick<CopySource, 'context' | 'from'> {
 export interface DockerfileImage {
   /** The files that the image gets from its build context. */
   readonly copies: readonly DockerfileCopy[];
-  /** The sources that the image copies, and those of the stages that it needs. */
+  /**
+   * The sources of all `COPY` and `ADD` instructions in the image's own stage, and in the earlier stages on which it
+   * depends.
+   */
   readonly taken: readonly CopySource[];
-  /** How files get into the image's last stage. */
+  /** The `FROM`, `COPY` and `ADD` instructions that bring files into the stage that becomes the image. */
   readonly moves: readonly StageCopy[];
   /** The base image, which `FROM` names. */
   readonly base: string;
@@ -95,35 +98,35 @@ export function readDockerfile(
   const stages: Stage[] = [];
   // Each `FROM` sees only the `ARG`s above the first `FROM`.
   const global = new Map<string, string>();
-  for (const line of instructionsIn(dockerfile)) {
+  for (const line of splitInstructions(dockerfile)) {
     const [first = '', ...typed] = line.trim().split(/\s+/);
     const keyword = first.toUpperCase();
     const stage = stages.at(-1);
     const variables = keyword === 'FROM' ? global : (stage?.variables ?? global);
-    const words = wordsOf(keyword, typed).map((word) => expanded(word, variables));
+    const words = parseArguments(keyword, typed).map((word) => expandWord(word, variables));
     if (keyword === 'ARG') declareArguments(words, stage, { args, global });
-    if (keyword === 'FROM') stages.push(newStage(words, stages));
+    if (keyword === 'FROM') stages.push(createStage(words, stages));
     if (stage === undefined) continue;
     const instruction = { line, keyword, typed, words };
     noteSources(stage, instruction, stages);
     noteEffect(stage, instruction, stages);
   }
-  const last = stageNamed(target, stages) ?? stages.at(-1);
+  const last = findStage(target, stages) ?? stages.at(-1);
   return { ...(last ?? EMPTY), taken: [...(last?.taken ?? [])] };
 }
 
 interface Instruction {
   readonly line: string;
-  /** In upper case, such as `COPY`. */
+  /** The Dockerfile instruction's first word in upper case, such as `COPY`. */
   readonly keyword: string;
   /** The words after the keyword, as they are typed. */
   readonly typed: readonly string[];
-  /** The words without the options, and with the values of their variables. */
+  /** The instruction's arguments, without options such as `--from`, and with variables replaced by their values. */
   readonly words: readonly string[];
 }
 
 /** Finds a stage by its name or by its number. */
-function stageNamed(name: string | undefined, stages: readonly Stage[]): Stage | undefined {
+function findStage(name: string | undefined, stages: readonly Stage[]): Stage | undefined {
   return stages.find((one, index) => one.name === (name ?? '').toLowerCase() || `${index}` === name);
 }
 
@@ -133,16 +136,16 @@ function declareArguments(
   { args, global }: { readonly args: Values; readonly global: Map<string, string> },
 ): void {
   const variables = stage?.variables ?? global;
-  for (const [name = '', usual] of words.map((word) => word.split('='))) {
+  for (const [name = '', defaultValue] of words.map((word) => word.split('='))) {
     const inherited = stage ? global.get(name) : '';
-    const value = args.get(name) ?? usual ?? variables.get(name) ?? inherited;
+    const value = args.get(name) ?? defaultValue ?? variables.get(name) ?? inherited;
     if (value !== undefined) variables.set(name, value);
   }
 }
 
 /** Creates the stage that `FROM image AS name` begins. */
-function newStage([image = '', , name]: readonly string[], stages: readonly Stage[]): Stage {
-  const parent = stageNamed(image, stages);
+function createStage([image = '', , name]: readonly string[], stages: readonly Stage[]): Stage {
+  const parent = findStage(image, stages);
   const base = parent ?? { ...EMPTY, base: image, folder: undefined };
   return {
     ...base,
@@ -158,20 +161,20 @@ function newStage([image = '', , name]: readonly string[], stages: readonly Stag
 /** Notes which files an instruction takes from a context or from another stage. */
 function noteSources(stage: Stage, { line, keyword, typed, words }: Instruction, stages: readonly Stage[]): void {
   for (const [, name] of line.matchAll(/(?:--|,|=)from=["']?([\w.-]+)/g)) {
-    for (const one of [...(stageNamed(name, stages)?.taken ?? [])]) stage.taken.add(one);
+    for (const one of [...(findStage(name, stages)?.taken ?? [])]) stage.taken.add(one);
   }
   const isTargetUnknown = keyword === 'ONBUILD' || line.includes('--parents');
-  for (const one of takenBy(keyword, typed, stage.variables)) {
-    const source = stageNamed(one.context, stages);
-    const to = isTargetUnknown ? undefined : pathIn(stage, words.at(-1));
+  for (const one of findCopySources(keyword, typed, stage.variables)) {
+    const source = findStage(one.context, stages);
+    const to = isTargetUnknown ? undefined : resolveInStage(stage, words.at(-1));
     if (source === undefined) stage.taken.add(one);
     if (source !== stage) stage.moves.push({ ...one, stage: source?.moves, to });
   }
 }
 
 /**
- * Notes what an instruction does to the image. An instruction with `--from` may bring all that the other stage has
- * copied.
+ * Records in a stage what a Dockerfile instruction changes, such as the working directory, the command or the copied
+ * files. An instruction with `--from` counts as bringing every file that the other stage has copied.
  */
 function noteEffect(stage: Stage, { line, keyword, words }: Instruction, stages: readonly Stage[]): void {
   const from = /(?:--|,)from=([\w.-]+)/.exec(line)?.[1];
@@ -179,30 +182,37 @@ function noteEffect(stage: Stage, { line, keyword, words }: Instruction, stages:
     applyInstruction(stage, keyword, words, line);
     return;
   }
-  const earlier = new Set(stageNamed(from, stages)?.copies.map((copy) => copy.from));
+  const earlier = new Set(findStage(from, stages)?.copies.map((copy) => copy.from));
   stage.copies.push(...[...earlier].map((path) => ({ from: path, to: undefined })));
 }
 
-/** The words of an instruction, without its options. The JSON form of a copy needs no spaces, and may contain some. */
-function wordsOf(instruction: string, all: readonly string[]): readonly string[] {
-  const words = all.filter((word) => !word.startsWith('--'));
+/**
+ * Returns the arguments of a Dockerfile instruction, without its options. The JSON form of `COPY` and `ADD` is split at
+ * its quotes, because it needs no spaces between its paths, and a path may contain spaces.
+ */
+function parseArguments(instruction: string, typedWords: readonly string[]): readonly string[] {
+  const words = typedWords.filter((word) => !word.startsWith('--'));
   if (!COPIES.test(instruction) || !words[0]?.startsWith('[')) return words;
   return words.join(' ').match(/"(\\.|[^"\\])*"/g) ?? words;
 }
 
 const COPIES = /^(COPY|ADD)$/;
 
-/** Returns the sources of a `COPY` or `ADD`. `ONBUILD` counts at once, because a later stage may build on this one. */
-function takenBy(instruction: string, all: readonly string[], variables: Values): readonly CopySource[] {
-  if (instruction === 'ONBUILD') return takenBy(all[0]?.toUpperCase() ?? '', all.slice(1), variables);
+/**
+ * Returns the source paths of a `COPY` or `ADD`. `ONBUILD COPY` is treated like a plain `COPY`, because it runs as soon
+ * as a later stage builds on this one.
+ */
+function findCopySources(instruction: string, typedWords: readonly string[], variables: Values): readonly CopySource[] {
+  if (instruction === 'ONBUILD')
+    return findCopySources(typedWords[0]?.toUpperCase() ?? '', typedWords.slice(1), variables);
   if (!COPIES.test(instruction)) return [];
   const option = (name: string): string[] =>
-    all.flatMap((word) => (word.startsWith(name) ? [expanded(word.slice(name.length), variables)] : []));
+    typedWords.flatMap((word) => (word.startsWith(name) ? [expandWord(word.slice(name.length), variables)] : []));
   const [context] = option('--from=');
   const excluded = option('--exclude=');
-  return wordsOf(instruction, all)
+  return parseArguments(instruction, typedWords)
     .slice(0, -1)
-    .map((word) => expanded(word, variables).replace(/\$(\w+|\{[^}]*\})/g, '**'))
+    .map((word) => expandWord(word, variables).replace(/\$(\w+|\{[^}]*\})/g, '**'))
     .filter((word) => word !== '' && !/^<<|:\/\//.test(word))
     .map((word) => ({ context, from: normalizeMountPath(`/${word}`).slice(1), excluded }));
 }
@@ -215,7 +225,7 @@ const TAKES_HEREDOCS = /^\s*(onbuild\s+)?(run|copy|add)\s/i;
 const HEREDOC = /\s\d*<<(-?)\s*["']?([^\s<"']+)/g;
 
 /** Yields each instruction as one line, without comments and the contents of heredocs. */
-function* instructionsIn(dockerfile: string): Generator<string> {
+function* splitInstructions(dockerfile: string): Generator<string> {
   const text = dockerfile.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
   const hasBacktick = /^(#.*\n)*#\s*escape\s*=\s*`/i.test(text);
   const lines = text
@@ -225,23 +235,27 @@ function* instructionsIn(dockerfile: string): Generator<string> {
   for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
     yield line;
     for (const [, dash, name] of TAKES_HEREDOCS.test(line) ? line.matchAll(HEREDOC) : []) {
-      // A `<<` without a closing line is no heredoc, but something like `$((1 << 2))`, and removes no lines.
+      // Skips the contents of a heredoc, up to its closing line. If there is no such line, nothing is skipped, because
+      // the `<<` is then something else, as in `$((1 << 2))`.
       lines.splice(0, 1 + lines.findIndex((one) => (dash ? one.replace(/^\t+/, '') : one) === name));
     }
   }
 }
 
 /** A word without quotes, and with the values of `$A`, `${A}` and `${A:-default}`. An unknown variable stays. */
-function expanded(word: string, variables: Values): string {
+function expandWord(word: string, variables: Values): string {
   return word
     .replace(/^\[|[,\]]$|["']/g, '')
-    .replace(/\$(\w+)|\$\{(\w+)(?::-([^${}]*))?\}/g, (whole, bare?: string, braced?: string, usual?: string) => {
-      const value = variables.get(bare ?? braced ?? '')?.slice(0, 4096);
-      return (value || usual) ?? value ?? whole;
-    });
+    .replace(
+      /\$(\w+)|\$\{(\w+)(?::-([^${}]*))?\}/g,
+      (reference, bare?: string, braced?: string, defaultValue?: string) => {
+        const value = variables.get(bare ?? braced ?? '')?.slice(0, 4096);
+        return (value || defaultValue) ?? value ?? reference;
+      },
+    );
 }
 
-function pathIn({ folder }: Stage, path = ''): string | undefined {
+function resolveInStage({ folder }: Stage, path = ''): string | undefined {
   if (path.includes('$')) return undefined;
   return path.startsWith('/') ? normalizeMountPath(path) : folder && normalizeMountPath(`${folder}/${path}`);
 }
@@ -249,11 +263,11 @@ function pathIn({ folder }: Stage, path = ''): string | undefined {
 function applyInstruction(stage: Stage, instruction: string, words: readonly string[], line: string): void {
   switch (instruction) {
     case 'WORKDIR':
-      stage.folder = pathIn(stage, words[0]);
+      stage.folder = resolveInStage(stage, words[0]);
       break;
     case 'VOLUME': {
       const paths = words.flatMap((word) => word.split(',')).filter((word) => word.startsWith('/'));
-      stage.volumes.push(...paths.flatMap((path) => pathIn(stage, path) ?? []));
+      stage.volumes.push(...paths.flatMap((path) => resolveInStage(stage, path) ?? []));
       break;
     }
     case 'CMD':
@@ -273,7 +287,7 @@ function applyInstruction(stage: Stage, instruction: string, words: readonly str
     case 'COPY':
     case 'ADD': {
       const sources = words.slice(0, -1).filter((word) => word !== '' && !/^<<|:\/\//.test(word));
-      const to = pathIn(stage, words.at(-1));
+      const to = resolveInStage(stage, words.at(-1));
       stage.copies.push(...sources.map((word) => ({ from: normalizeMountPath(`/${word}`).slice(1), to })));
       break;
     }
@@ -291,7 +305,10 @@ function findBindMountedSources(line: string): readonly DockerfileCopy[] {
   });
 }
 
-/** Whether the image has this folder of the context at that path. */
+/**
+ * Whether one of a Dockerfile's `copies` puts `folder`, a path below the build context, at the path `target` in the
+ * image.
+ */
 export function hasCopy(copies: readonly DockerfileCopy[], folder: string, target: string): boolean {
   return copies.some(({ from, to }) => {
     const rest = pathBelow(`/${from}`, `/${folder}`);
@@ -299,7 +316,10 @@ export function hasCopy(copies: readonly DockerfileCopy[], folder: string, targe
   });
 }
 
-/** Matches the files that a development image copies, although it expects its sources from a mount. */
+/**
+ * Matches files that are no source code, such as `package.json`, lock files and entrypoint scripts. An image for
+ * development copies only such files, and expects its source code from a bind mount.
+ */
 const NO_SOURCE =
   /^(package|requirements|gemfile|pipfile|pyproject|composer|go\.(mod|sum)|cargo|\.)|lock|entrypoint|\.(ini|conf)$/i;
 

@@ -1,7 +1,9 @@
 import dockerignore from '@balena/dockerignore';
 import type { LocalFiles } from '../../local-files.ts';
 
-/** The package's types describe an ES module, but it exports only its function. */
+/**
+ * The `dockerignore` package needs a cast, because its types describe an ES module, but it exports only its function.
+ */
 const ignoring = dockerignore as unknown as typeof dockerignore.default;
 
 /**
@@ -43,10 +45,10 @@ export async function readIgnoreFile(
   { context, dockerfile }: { readonly context: string; readonly dockerfile?: string },
   { read, inspect }: Pick<LocalFiles, 'read' | 'inspect'>,
 ): Promise<IgnoreFile> {
-  const usual = `${context}/.dockerignore`;
-  for (const path of dockerfile === undefined ? [usual] : [`${dockerfile}.dockerignore`, usual]) {
+  const defaultPath = `${context}/.dockerignore`;
+  for (const path of dockerfile === undefined ? [defaultPath] : [`${dockerfile}.dockerignore`, defaultPath]) {
     const content = (await inspect(path))?.kind === 'file' ? await read(path) : undefined;
     if (content) return { path, ignores: createIgnoreMatcher(new TextDecoder().decode(content).split(/\r?\n/)) };
   }
-  return { path: usual, ignores: () => false };
+  return { path: defaultPath, ignores: () => false };
 }

@@ -6,10 +6,13 @@ import { isCode } from './signs.ts';
 /** A path that a machine reports. It is made printable, because a worker can answer with any text. */
 export const SEEN_PATH = z.string().max(4096).transform(printableLine);
 
-/** A duration in nanoseconds; 0 means Docker's default. */
+/** A duration in the image's healthcheck, in nanoseconds. 0 means Docker's default. */
 const TIME = z.number().optional();
 
-/** What an engine says about an image that it has: `templates/everswarm/session/look.py`. */
+/**
+ * The schema of what a machine reports about a Docker image that it has. The report is written by
+ * `templates/everswarm/session/look.py`.
+ */
 export const IMAGE_SEEN = z.object({
   /** The image's `VOLUME` paths, including those of its base images. */
   volumes: z.array(SEEN_PATH).max(50),
@@ -17,7 +20,7 @@ export const IMAGE_SEEN = z.object({
   command: z.array(z.string()),
   /** The image's `ENTRYPOINT`. A cluster of an earlier version doesn't report it. */
   entrypoint: z.array(z.string().transform(printableLine)).optional(),
-  /** The image's variables that name a path for data. */
+  /** The image's environment variables that say where data is stored, such as `PGDATA`, by name. */
   paths: z.record(z.string(), SEEN_PATH),
   /** The image's variables with versions, such as `PG_MAJOR`. A cluster of an earlier version doesn't report them. */
   versions: z.record(z.string(), z.string()).optional(),

@@ -8,7 +8,10 @@ import { readIgnoreFile } from './ignore-file.ts';
 import { evidentData, isScratch } from './signs.ts';
 import { surveyLocalPath } from './survey.ts';
 
-/** The mount of a volume. */
+/**
+ * The container path at which a service mounts a volume. Docker fills a new volume with what the image has at that
+ * path.
+ */
 export interface VolumeTarget {
   readonly target: string;
   /**
@@ -27,19 +30,21 @@ export async function findLocalDataInImage(
   const found: LocalDataFile[] = [];
   const ignored = await readIgnoreFile(built, files);
   for (const { target, isFolder } of volumes.filter((one) => !isScratch(one.target))) {
-    for (const { from, to, isCertain } of copiesInto(target, built)) {
-      const own = (await surveyLocalPath(posix.join(built.context, from), files)).files;
-      const others = own.filter(({ path, git, bytes }) => {
+    for (const { from, to, isCertain } of findCopiesInto(target, built)) {
+      const localFiles = (await surveyLocalPath(posix.join(built.context, from), files)).files;
+      const dataFiles = localFiles.filter(({ path, git, bytes }) => {
         const file = posix.join(from, path);
-        const there = posix.join(to, path === '' ? posix.basename(from) : path);
+        const pathInImage = posix.join(to, path === '' ? posix.basename(from) : path);
         if (git === 'tracked' || bytes === 0 || isPlaceholder(file) || ignored.ignores(file)) return false;
-        const kind = evidentData(there);
-        // Counts databases, and other untracked files in data folders. Hand-written files such as settings don't count,
-        // because in a project without Git they are untracked as well.
-        return kind === 'database' || ((kind === 'file' || isFolder) && !isHandWritten(file) && !isScratch(there));
+        const kind = evidentData(pathInImage);
+        // A file that isn't in Git counts as data if it is a database, or if it lies in a folder for data. Hand-written
+        // files such as settings don't count, because in a project without Git they are untracked as well.
+        return (
+          kind === 'database' || ((kind === 'file' || isFolder) && !isHandWritten(file) && !isScratch(pathInImage))
+        );
       });
-      const isAllData = from !== '' && !own.some(({ path, git }) => git === 'tracked' && !isPlaceholder(path));
-      for (const { path } of others) {
+      const isAllData = from !== '' && !localFiles.some(({ path, git }) => git === 'tracked' && !isPlaceholder(path));
+      for (const { path } of dataFiles) {
         const file = posix.join(from, path);
         found.push({ target, file, line: isAllData ? from : file, isCertain });
       }
@@ -48,8 +53,11 @@ export async function findLocalDataInImage(
   return found;
 }
 
-/** The parts of the context that get into this folder of the image. */
-function copiesInto(target: string, { image }: BuildEvidence) {
+/**
+ * Finds the paths of the build context that the Dockerfile copies into the image's folder `target`. Where the
+ * Dockerfile doesn't say where a copy ends up, the path is a guess, and `isCertain` is false.
+ */
+function findCopiesInto(target: string, { image }: BuildEvidence) {
   return (image?.copies ?? []).flatMap(({ from, to }) => {
     if (to === undefined) {
       const guess = posix.basename(from) === posix.basename(target) ? from : posix.join(from, posix.basename(target));
@@ -64,7 +72,7 @@ function copiesInto(target: string, { image }: BuildEvidence) {
 /** The maximum number of folders that are searched for databases. A project has its database near the top. */
 const MAX_FOLDERS = 100;
 
-/** The files of databases in a folder, and in the folders directly inside it. */
+/** Finds the database files, such as `app.sqlite`, in a local folder and in the folders directly inside it. */
 export async function databasesIn(folder: string, { inspect }: Pick<LocalFiles, 'inspect'>): Promise<string[]> {
   const top = (await inspect(folder))?.names ?? [];
   const folders = top.filter((name) => !/.\.\w+$/.test(name) && !/^(tests?|spec|fixtures)$/.test(name));

@@ -17,7 +17,10 @@ const ASSETS = 'static|staticfiles|assets';
 
 const SCRATCH = new RegExp(`/[._]*(${REMADE}|${ASSETS})_*(/|$)|${OF_THE_SYSTEM}`);
 
-/** Whether a folder of a container has only what may be lost, or only keeps a mount from hiding a part of the image. */
+/**
+ * Guesses from its path whether a folder in a container has no data worth keeping. That is true of caches and logs, and
+ * of folders such as `node_modules`, whose volume only keeps a bind mount from hiding a part of the image.
+ */
 export function isScratch(path: string): boolean {
   return SCRATCH.test(path);
 }
@@ -66,9 +69,10 @@ const UPLOADED_FILE = [
 const CRASH_DUMP = '/(erl_crash\\.dump|core\\.\\d+|report\\.\\d{8}\\.\\d{6}\\.[\\d.]+json)$|\\.(heapsnapshot|hprof)$';
 
 /**
- * Patterns that guess from its path whether a file that a container wrote is data. They must work in Python too
- * (`templates/everswarm/session/look.py`). Below a mount or a `VOLUME`, all is data that `excused` doesn't match.
- * Elsewhere, the first match of `scratch`, `database`, `noise` and `folder` decides.
+ * Regular expressions that guess from a file's path whether a container has written data that must not be lost. They
+ * must work in Python too (`templates/everswarm/session/look.py`).
+ * Below a mount or a `VOLUME`, each file is data unless the pattern `excused` matches it. Elsewhere, the first match
+ * among the patterns `scratch`, `database`, `noise` and `folder` decides.
  */
 export const SIGNS = {
   /**
@@ -81,7 +85,7 @@ export const SIGNS = {
    * for data, where files that look like compiled code count as data.
    */
   litter: LITTER,
-  /** A crash dump is no data, unless it is among `uploads`. */
+  /** Matches crash dumps. They don't count as data, unless they are in a folder that the pattern `uploads` matches. */
   dump: CRASH_DUMP,
   uploads: `/(${UPLOADS})/`,
   /**
@@ -89,7 +93,10 @@ export const SIGNS = {
    * compiled code. It is tested against the whole path.
    */
   uploaded: UPLOADED_FILE,
-  /** Where a machine doesn't search for databases and uploads, because packages and tools bring their own. */
+  /**
+   * Matches the paths that a machine skips when it searches a container for databases and uploads, such as
+   * `node_modules`. Packages and tools bring such files of their own, which aren't the user's data.
+   */
   unsearched: `/[._]*(${PACKAGES}|git)/|/(celerybeat-schedule|\\.coverage)[^/]*$`,
   /**
    * Matches the anonymous volumes that are not searched for data, such as `node_modules`, because packages bring
@@ -99,8 +106,8 @@ export const SIGNS = {
   /** Matches the files in which databases note the version of their data. */
   version: `/(${DATA_FORMATS.map(({ file }) => file).join('|')})$`,
   /**
-   * Matches folders and files that never count as data, such as caches. `.tmp` is not among them, because Strapi keeps
-   * its database there. Redis's `dump.rdb` is only a cache.
+   * Matches folders and files that never count as data, such as caches and system folders. A folder named `.tmp` is not
+   * matched, because Strapi keeps its database there. Redis's `dump.rdb` is matched, because it is taken for a cache.
    */
   scratch: [
     `/(?!\\.tmp(/|$))[._]*(${REMADE})_*(/|$)`,
@@ -121,13 +128,13 @@ export const SIGNS = {
   folder: FOR_DATA,
 } as const;
 
-const has = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);
+const matchesPattern = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);
 
 /** Whether the path of a file says that it is a database, or else that it lies in a folder for data. */
 export function evidentData(path: string): 'database' | 'file' | undefined {
-  if (has('scratch', path) || isPlaceholder(path)) return undefined;
-  if (has('database', path)) return 'database';
-  return !has('noise', path) && has('folder', path) ? 'file' : undefined;
+  if (matchesPattern('scratch', path) || isPlaceholder(path)) return undefined;
+  if (matchesPattern('database', path)) return 'database';
+  return !matchesPattern('noise', path) && matchesPattern('folder', path) ? 'file' : undefined;
 }
 
 /**
@@ -142,7 +149,7 @@ export function isDataInAnyFolder({
   readonly file: string;
   readonly isDatabase: boolean;
 }): boolean {
-  return isDatabase || has('uploaded', file);
+  return isDatabase || matchesPattern('uploaded', file);
 }
 
 /**

@@ -2,7 +2,7 @@ import type { GitFacts, LocalEntry, LocalFiles } from '../../local-files.ts';
 import { isLeftover, isOfProgram } from '../hints.ts';
 import { normalizeMountPath, pathBelow } from '../paths.ts';
 
-/** A file that a mount would show. */
+/** A file on this computer that a bind mount would show in the container. */
 export interface SurveyedFile {
   /** The path below the mounted folder. It is empty if the file itself is mounted. */
   readonly path: string;
@@ -14,7 +14,10 @@ export interface SurveyedFile {
   readonly isScript: boolean;
 }
 
-/** The list of what this computer has at the source of a mount, without the contents of the files. */
+/**
+ * The listing of the local file or folder that is the source of a bind mount. It has names, sizes and Git states, but
+ * not the contents of the files.
+ */
 export interface SourceSurvey {
   readonly kind: 'missing' | 'file' | 'folder' | 'other';
   /** The source's path without symbolic links. */
@@ -48,17 +51,17 @@ export async function surveyLocalPath(
   const git = await top.git?.(files.folder);
   const { entries, ...rest } = await walk(top, git, files.inspect);
   // Git refuses a path behind a symbolic link, so it is asked about the real paths.
-  const realOf = ({ realPath }: LocalEntry): string =>
+  const realRelativePath = ({ realPath }: LocalEntry): string =>
     pathBelow(normalizeMountPath(top.realPath), normalizeMountPath(realPath)) ?? '';
-  const ignored = await git?.ignored([...entries.values()].map(realOf));
+  const ignored = await git?.ignored([...entries.values()].map(realRelativePath));
   const gitStateOf = (path: string): SurveyedFile['git'] => {
     if (git?.tracked.has(path)) return 'tracked';
     return ignored?.has(path) ? 'ignored' : 'new';
   };
   const found = [...entries].map(([path, entry]): SurveyedFile => {
-    const own = realOf(entry);
+    const pathForGit = realRelativePath(entry);
     const { mode, bytes } = entry;
-    return { path, mode, bytes, git: gitStateOf(own), isScript: git?.tracked.get(own) === 'executable' };
+    return { path, mode, bytes, git: gitStateOf(pathForGit), isScript: git?.tracked.get(pathForGit) === 'executable' };
   });
   return { kind: top.kind, realPath: normalizeMountPath(top.realPath), files: found, ...rest };
 }
@@ -97,13 +100,13 @@ function withParents(path: string): readonly string[] {
 }
 
 /** Returns the listing of a mounted folder without the entries in these subfolders. */
-export function withoutSubfolders(all: SourceSurvey, folders: readonly string[]): SourceSurvey {
+export function withoutSubfolders(survey: SourceSurvey, folders: readonly string[]): SourceSurvey {
   const isOutside = (path: string): boolean => folders.every((folder) => pathBelow(folder, path) === undefined);
   return {
-    ...all,
-    files: all.files.filter(({ path }) => isOutside(path)),
-    leftOut: all.leftOut.filter(({ path }) => isOutside(path)),
-    closed: all.closed.filter(isOutside),
+    ...survey,
+    files: survey.files.filter(({ path }) => isOutside(path)),
+    leftOut: survey.leftOut.filter(({ path }) => isOutside(path)),
+    closed: survey.closed.filter(isOutside),
   };
 }
 
@@ -111,16 +114,19 @@ export function withoutSubfolders(all: SourceSurvey, folders: readonly string[])
  * Returns the listing of a mounted folder without the editor backups that Git ignores, so that this computer uploads
  * what a fresh clone would.
  */
-export function withoutLeftovers(all: SourceSurvey, stays: (path: string) => boolean): SourceSurvey {
-  const leftovers = all.files.filter(({ path, git }) => git === 'ignored' && isLeftover(path) && !stays(path));
+export function withoutLeftovers(survey: SourceSurvey, stays: (path: string) => boolean): SourceSurvey {
+  const leftovers = survey.files.filter(({ path, git }) => git === 'ignored' && isLeftover(path) && !stays(path));
   return {
-    ...all,
-    files: all.files.filter((one) => !leftovers.includes(one)),
-    leftOut: [...all.leftOut, ...leftovers.map(({ path }) => ({ path, why: 'a leftover that Git ignores' }))],
+    ...survey,
+    files: survey.files.filter((one) => !leftovers.includes(one)),
+    leftOut: [...survey.leftOut, ...leftovers.map(({ path }) => ({ path, why: 'a leftover that Git ignores' }))],
   };
 }
 
-/** Whether a folder contains code. Files that Git ignores don't count, so that each clone gets the same answer. */
+/**
+ * Whether a mounted local folder contains source code or scripts. Files that Git ignores don't count, so that each
+ * clone of the project gets the same answer.
+ */
 export function holdsCode({ files }: SourceSurvey): boolean {
   const isProgram = ({ path, mode, isScript }: SurveyedFile): boolean =>
     isOfProgram(path) || (!path.includes('.') && (isScript || (mode !== 0o777 && (mode & 0o111) !== 0)));

@@ -9,11 +9,12 @@ import { normalizeMountPath, pathBelow } from '../paths.ts';
 import { recogniseKnownImage } from './known-images.ts';
 
 /**
- * A path that `docker compose` hands from one container to the next, in a volume without a name.
- * - `data`: it deserves a disk.
+ * A container path in an anonymous volume. `docker compose` hands such a volume from one container to the next, but
+ * Swarm starts each task with a new one.
+ * - `data`: the path has data, and should get a disk.
  * - `unclear`: a disk would be a guess.
- * - `release`: the path depends on the image's release, and the tag names none.
- * - `cache`: such a server often holds only what may be lost.
+ * - `release`: the data's path depends on the image's release, and the tag names none.
+ * - `cache`: the server, such as Redis, often holds only what may be lost.
  */
 export interface UnnamedPath {
   readonly target: string;
@@ -35,8 +36,8 @@ export interface DataEvidence {
   readonly image?: InspectedImage | undefined;
 }
 
-/** Options with which the known servers keep their data elsewhere. */
-const MOVED = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
+/** Matches the command-line options that move the data folder of a well-known server, such as `--datadir=/path`. */
+const DATA_FOLDER_OPTION = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
 
 export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] {
   const { service, nameless, others, built, image } = evidence;
@@ -47,15 +48,16 @@ export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] 
   const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
   const hasEntrypoint = !isNothing(service.fields.get('entrypoint')) || (built?.hasEntrypoint && image === undefined);
   const isServer = known !== undefined && !hasEntrypoint && (command === '' || known.server.test(command));
-  const ofServer = isServer ? serverData(known, command, evidence) : undefined;
-  const isOpen = (path: string): boolean => !others.some(({ target }) => target === path);
-  const written = [...nameless, ...(built?.volumes ?? []).filter(isOpen)];
-  const declared = (image?.volumes ?? []).filter(isOpen);
+  const ofServer = isServer ? findServerData(known, command, evidence) : undefined;
+  const isUnmounted = (path: string): boolean => !others.some(({ target }) => target === path);
+  const written = [...nameless, ...(built?.volumes ?? []).filter(isUnmounted)];
+  const declared = (image?.volumes ?? []).filter(isUnmounted);
   const hidesVolume = (path: string): boolean =>
     declared.includes(path) &&
     others.some((one) => one.source !== '' && !one.isReadOnly && pathBelow(one.target, path));
-  // Whether a `VOLUME` of the image may hold data. A well-known image has its data in one known place. And if the user
-  // mounts something inside a `VOLUME`, the rest of it rarely matters.
+  // Whether a `VOLUME` path of the image may hold data that needs a disk. In a well-known image it usually doesn't,
+  // because the one folder with its data is known and handled above. In another image it does, unless the user mounts
+  // something inside that `VOLUME`, because the rest then rarely matters.
   const mayHaveData = (path: string): boolean =>
     known === undefined
       ? hidesVolume(path) || !others.some((one) => one.source !== '' && pathBelow(path, one.target))
@@ -74,11 +76,11 @@ export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] 
   return [hidesVolume(ofServer.target) ? { ...ofServer, kind: 'data' } : ofServer, ...rest];
 }
 
-function serverData(known: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {
+function findServerData(known: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {
   const { service, nameless, others, built, image } = evidence;
   const { folder, variable = '' } = known;
   const typed =
-    MOVED.exec(command)?.[1] ??
+    DATA_FOLDER_OPTION.exec(command)?.[1] ??
     textOf(fieldAt(service, 'environment', variable)) ??
     image?.paths[variable] ??
     built?.variables.get(variable);
@@ -92,15 +94,18 @@ function serverData(known: KnownImage, command: string, evidence: DataEvidence):
     return pathBelow(target, path) !== undefined || (path === folder && known.inner?.test(rest ?? '') === true);
   };
   if (others.some(({ target }) => holdsData(target))) return undefined;
-  const [own] = nameless.filter(holdsData).toSorted((a, b) => b.length - a.length);
-  // If the server's data folder is in no volume at all, even Compose loses it with the container, so it is not certain
-  // that it needs a disk.
-  if (own === undefined && !isInside) return { target: path, kind: known.isCache ? 'cache' : 'unclear' };
-  const isCertain = own !== undefined && own !== folder;
-  return { target: own ?? folder, kind: isCertain ? 'data' : kindOf(known, { command, built }) };
+  const [anonymousVolume] = nameless.filter(holdsData).toSorted((a, b) => b.length - a.length);
+  // A server whose data folder is in no volume at all is only reported, and gets no disk by itself. Even Compose loses
+  // that data with the container, so the user may not need it.
+  if (anonymousVolume === undefined && !isInside) return { target: path, kind: known.isCache ? 'cache' : 'unclear' };
+  const isCertain = anonymousVolume !== undefined && anonymousVolume !== folder;
+  return {
+    target: anonymousVolume ?? folder,
+    kind: isCertain ? 'data' : classifyServerData(known, { command, built }),
+  };
 }
 
-function kindOf(
+function classifyServerData(
   known: KnownImage,
   { command, built }: { command: string; built: DockerfileImage | undefined },
 ): UnnamedPath['kind'] {

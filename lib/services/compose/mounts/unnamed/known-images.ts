@@ -19,7 +19,7 @@ export function knownImage(image: string): KnownImage | undefined {
  * All well-known images. An image whose data folder depends on its tag appears once for each version that matters
  * (InfluxDB 1 and 2, PostgreSQL 18).
  */
-const ROWS = Object.values(IMAGES).flatMap((row) =>
+const KNOWN_IMAGES = Object.values(IMAGES).flatMap((row) =>
   typeof row === 'function' ? ['1', '2', '18'].flatMap((tag) => row(tag) ?? []) : [row],
 );
 
@@ -32,7 +32,7 @@ export function recogniseKnownImage(name: string, image: InspectedImage | undefi
   if (image === undefined || image.volumes.length === 0) return named;
   if (named !== undefined && !named.isUnsure && image.volumes.includes(named.folder)) return named;
   const command = image.command.join(' ');
-  return ROWS.find(
+  return KNOWN_IMAGES.find(
     ({ folder, server }) =>
       image.volumes.includes(folder) &&
       (server.source === named?.server.source || (!command.startsWith('-') && server.test(command))),

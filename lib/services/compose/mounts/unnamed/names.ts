@@ -41,14 +41,14 @@ const MAX_UNUSUAL_SEPARATORS = 2;
  */
 export function pathOfKey(service: string, key: string, known: readonly string[]): string | undefined {
   const words = key.replace(HASH, '').split('.').slice(2);
-  const spelled = spellings(words, isHashed(key) ? MAX_UNUSUAL_SEPARATORS : 0);
+  const spelled = listPossiblePaths(words, isHashed(key) ? MAX_UNUSUAL_SEPARATORS : 0);
   return [...known, ...spelled].find((path) => unnamedKey(service, path) === key);
 }
 
-function spellings([word, ...rest]: readonly string[], unusual: number): readonly string[] {
+function listPossiblePaths([word, ...rest]: readonly string[], unusual: number): readonly string[] {
   if (word === undefined) return [''];
   return (unusual === 0 ? ['/'] : SEPARATORS).flatMap((separator) =>
-    spellings(rest, unusual - Number(separator !== '/')).map((end) => separator + word + end),
+    listPossiblePaths(rest, unusual - Number(separator !== '/')).map((end) => separator + word + end),
   );
 }
 

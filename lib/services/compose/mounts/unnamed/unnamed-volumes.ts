@@ -29,7 +29,7 @@ import { unnamedKey } from './names.ts';
 
 type Gathered = ReadonlyMap<string, BuildEvidence & Pick<StorageEvidence, 'localData'>>;
 
-interface Line {
+interface ContainerPathLine {
   readonly key: string;
   readonly service: string;
   readonly target: string;
@@ -43,34 +43,35 @@ interface Line {
  */
 export const unnamedVolumes: Translation<Gathered> = {
   gather,
-  translate(given, project, built) {
-    const lines = linesOf(given);
+  translate(original, project, built) {
+    const lines = readPathLines(original);
     const unused = lines.filter(
-      (line) => fieldAt(given, 'services', line.service) === undefined || isMounted(given, line),
+      (line) => fieldAt(original, 'services', line.service) === undefined || isMounted(original, line),
     );
-    const saying = (answer: string) => lines.filter((line) => textOf(line.value) === answer && !unused.includes(line));
-    const tree = saying('volume').reduce(withVolume, given);
+    const linesWithAnswer = (answer: string) =>
+      lines.filter((line) => textOf(line.value) === answer && !unused.includes(line));
+    const tree = linesWithAnswer('volume').reduce(withVolume, original);
     const storage = servicesOfTree(tree).map(([name, service]): [string, StorageEvidence] => {
-      const skipped = saying('skip').flatMap((line) => (line.service === name ? [line.target] : []));
+      const skipped = linesWithAnswer('skip').flatMap((line) => (line.service === name ? [line.target] : []));
       const { image, localData = [] } = built.get(name) ?? {};
-      const evidence = { service, ...mountsOf(name, service, project.results), built: image };
+      const evidence = { service, ...splitAnonymousMounts(name, service, project.results), built: image };
       return [name, { evidence, skipped, localData }];
     });
     const unnamed = storage.map(([name, own]) => [name, findUnnamedPaths(tree, name, own)] as const);
     return {
       tree: withFields(tree, Object.fromEntries(lines.map(({ key }) => [key, undefined]))),
-      lines: saying('volume').map(({ service, target }) => {
+      lines: linesWithAnswer('volume').map(({ service, target }) => {
         const key = unnamedKey(service, target);
         const volume = textOf(fieldAt(tree, 'volumes', key, 'name')) ?? `${project.stack}_${key}`;
         return { service, line: `${target} is the volume ${volume}` };
       }),
       notes: unused.map(({ key, service, target }) => {
-        const why = fieldAt(given, 'services', service)
+        const why = fieldAt(original, 'services', service)
           ? `${service} mounts ${target}`
           : `no service is named ${service}`;
         return `the line \`${key}\` has no effect, because ${why}`;
       }),
-      problems: lines.flatMap(mistakesIn),
+      problems: lines.flatMap(checkPathLine),
       results: {
         storage: new Map(storage),
         unnamed: new Map(unnamed.filter(([, { paths, skipped }]) => paths.length + skipped.length > 0)),
@@ -79,8 +80,8 @@ export const unnamedVolumes: Translation<Gathered> = {
   },
 };
 
-function linesOf(tree: TreeFields): readonly Line[] {
-  return [...tree.fields].flatMap(([key, value]): Line[] => {
+function readPathLines(tree: TreeFields): readonly ContainerPathLine[] {
+  return [...tree.fields].flatMap(([key, value]): ContainerPathLine[] => {
     const path = pathInService(key, tree);
     return path === undefined ? [] : [{ key, ...path, value }];
   });
@@ -91,22 +92,23 @@ async function gather(tree: TreeFields, files: LocalFiles, results: TranslationR
   const gathered = servicesOfTree(tree).map(async ([name, service]) => {
     const built = all.get(name);
     if (built === undefined) return [];
-    const { nameless, others } = mountsOf(name, service, results);
+    const { nameless, others } = splitAnonymousMounts(name, service, results);
     const targets = new Set([
       ...others.flatMap(({ type, source, target }) => (type === 'volume' && source !== '' ? [target] : [])),
-      ...linesOf(tree).flatMap((line) => (line.service === name ? [line.target] : [])),
+      ...readPathLines(tree).flatMap((line) => (line.service === name ? [line.target] : [])),
       ...nameless,
       ...(built.image?.volumes ?? []),
     ]);
-    const volumes = [...targets].map((target) => ({ target, isFolder: hasFiles(service, target) }));
+    const volumes = [...targets].map((target) => ({ target, isFolder: isLocalBindMount(service, target) }));
     return [[name, { ...built, localData: await findLocalDataInImage(built, volumes, files) }] as const];
   });
   return new Map((await Promise.all(gathered)).flat());
 }
 
 /**
- * Finds the paths at which a service has data without a named volume.
- * @param storage has `image` if an engine has described the service's image
+ * Finds the container paths at which a service has data in an anonymous volume, or in no volume, except those whose
+ * loss the user has allowed.
+ * @param storage includes `image` once a machine's Docker has inspected the service's image
  */
 export function findUnnamedPaths(
   tree: Tree,
@@ -135,7 +137,7 @@ export function mayBeLost(
   );
 }
 
-function mistakesIn({ key, value }: Line): readonly ComposeProblem[] {
+function checkPathLine({ key, value }: ContainerPathLine): readonly ComposeProblem[] {
   if (['volume', 'skip'].includes(textOf(value) ?? '')) return [];
   const remedy = 'volume for a lasting volume, or skip if the data may be lost';
   return [
@@ -143,7 +145,7 @@ function mistakesIn({ key, value }: Line): readonly ComposeProblem[] {
   ];
 }
 
-function isNameless({ type, source, isReadOnly }: ComposeMount): boolean {
+function isAnonymousVolume({ type, source, isReadOnly }: ComposeMount): boolean {
   return type === 'volume' && source === '' && !isReadOnly;
 }
 
@@ -151,32 +153,32 @@ function isNameless({ type, source, isReadOnly }: ComposeMount): boolean {
  * Whether a container path is a bind mount from this computer. The anonymous volume that Everswarm puts below such
  * uploaded files is not meant for data.
  */
-function hasFiles(service: Tree | undefined, target: string): boolean {
+function isLocalBindMount(service: Tree | undefined, target: string): boolean {
   return labelsIn(fieldAt(service, 'deploy', 'labels')).has(`${MOUNT_LABEL_PREFIX}${target}`);
 }
 
-function isMounted(tree: TreeFields, { service, target, value }: Line): boolean {
-  const own = fieldAt(tree, 'services', service);
-  const mounts = itemsOf(fieldAt(own, 'volumes')).map(parseMountEntry);
-  // If the path is an uploaded copy of a folder, an `x-everswarm …: skip` line still has an effect: it allows losing
-  // the files that a task adds there.
-  if (hasFiles(own, target))
+function isMounted(tree: TreeFields, { service, target, value }: ContainerPathLine): boolean {
+  const declaredService = fieldAt(tree, 'services', service);
+  const mounts = itemsOf(fieldAt(declaredService, 'volumes')).map(parseMountEntry);
+  // Checks the `x-everswarm SERVICE:PATH` line for a path that is a bind mount from this computer. If the path is only
+  // an uploaded copy, a line with `skip` does have an effect: it allows losing the files that a task adds there.
+  if (isLocalBindMount(declaredService, target))
     return textOf(value) !== 'skip' || mounts.some((one) => one.target === target && one.source);
-  return mounts.some((one) => one.target === target && !isNameless(one));
+  return mounts.some((one) => one.target === target && !isAnonymousVolume(one));
 }
 
-function mountsOf(name: string, service: TreeFields, { additions = [] }: TranslationResults) {
+function splitAnonymousMounts(name: string, service: TreeFields, { additions = [] }: TranslationResults) {
   // A `tmpfs` with `exec` was translated into an anonymous volume. Its paths are collected here so that they aren't
   // mistaken for data to keep.
   const inMemory = additions.flatMap((one) => (one.service === name && one.kind === 'mount' ? [one.target] : []));
   const mounts = itemsOf(service.fields.get('volumes')).map(parseMountEntry);
-  const own = mounts.filter(
-    (one) => isNameless(one) && !hasFiles(service, one.target) && !inMemory.includes(one.target),
+  const anonymous = mounts.filter(
+    (one) => isAnonymousVolume(one) && !isLocalBindMount(service, one.target) && !inMemory.includes(one.target),
   );
-  return { nameless: own.map(({ target }) => target), others: mounts.filter((one) => !own.includes(one)) };
+  return { nameless: anonymous.map(({ target }) => target), others: mounts.filter((one) => !anonymous.includes(one)) };
 }
 
-function withVolume(tree: TreeFields, { service, target, value }: Line): TreeFields {
+function withVolume(tree: TreeFields, { service, target, value }: ContainerPathLine): TreeFields {
   const place: FilePlace = value.place;
   const key = unnamedKey(service, target);
   const others = itemsOf(fieldAt(tree, 'services', service, 'volumes')).filter(

@@ -5,7 +5,10 @@ import type { LeftOut } from '../../results.ts';
 import type { UnnamedPath } from './find-data.ts';
 import { unnamedLine } from './names.ts';
 
-/** Why a path gets no disk, and what would give it one. Both are parts of a sentence. */
+/**
+ * Two parts of the warning about a container path that gets no disk: `found` follows "because", and `remedy` follows
+ * "To keep it,".
+ */
 export interface NoDisk {
   readonly found: string;
   readonly remedy: string;
@@ -50,7 +53,7 @@ export function describeDisklessPaths(
 
 /** Predicts what happens to data in volumes without a name, for `everswarm config`, which doesn't know what runs. */
 export function forecastUnnamedData(all: ReadonlyMap<string, { readonly paths: readonly UnnamedPath[] }> = new Map()) {
-  const each = [...all].map(([service, { paths }]) => {
+  const messagesByService = [...all].map(([service, { paths }]) => {
     const { notes, warnings } = describeDisklessPaths(service, paths);
     const disks = paths
       .filter(({ kind }) => kind === 'data')
@@ -62,7 +65,10 @@ export function forecastUnnamedData(all: ReadonlyMap<string, { readonly paths: r
       );
     return { notes: [...disks, ...notes], warnings };
   });
-  return { notes: each.flatMap(({ notes }) => notes), warnings: each.flatMap(({ warnings }) => warnings) };
+  return {
+    notes: messagesByService.flatMap(({ notes }) => notes),
+    warnings: messagesByService.flatMap(({ warnings }) => warnings),
+  };
 }
 
 /** Warns that a service loses a database which lies among its sources, because the mount of the sources is left out. */

@@ -5,7 +5,7 @@ import type { DeployedMount } from '../labels.ts';
 import { pathBelow } from '../paths.ts';
 
 /** Matches the errors that programs print when they write to a mounted config, rename over it, or unpack over it. */
-const REFUSED = /read-only file ?system|resource busy|\bE(ROFS|BUSY)\b|is not writable|Cannot open: File exists/i;
+const WRITE_ERROR = /read-only file ?system|resource busy|\bE(ROFS|BUSY)\b|is not writable|Cannot open: File exists/i;
 
 /**
  * Names the mount that a task has failed to write to, and the remedy.
@@ -13,17 +13,18 @@ const REFUSED = /read-only file ?system|resource busy|\bE(ROFS|BUSY)\b|is not wr
  * @param lines the task's last lines of output
  */
 export function whyReadOnly(mounts: readonly DeployedMount[], lines: readonly string[]): string | undefined {
-  const errors = lines.filter((line) => REFUSED.test(line));
+  const errors = lines.filter((line) => WRITE_ERROR.test(line));
   const copies = mounts.filter(({ kind }) => kind === 'files' || kind === 'both');
   const longestFirst = copies.toSorted((a, b) => b.target.length - a.target.length);
   const paths = errors.flatMap((line) => line.match(/[\w.-]*\/[\w./-]*/g) ?? []);
-  const named = (part: (target: string) => string) =>
+  const findMentionedMount = (part: (target: string) => string) =>
     longestFirst.find(({ target }) => paths.some((path) => pathBelow(part(target), path) !== undefined));
-  // An error of `chown` in the working directory has no absolute path, so the mount must be guessed.
+  // Checks whether an error names no absolute path, as that of `chown` in the working directory doesn't. The mount that
+  // the task failed to write to must then be guessed.
   const isVague = errors.some((line) => !/(^|[\s'"‘])\/\w/.test(line));
   const mount =
-    named((target) => target) ??
-    named((target) => `./${posix.basename(target)}`) ??
+    findMentionedMount((target) => target) ??
+    findMentionedMount((target) => `./${posix.basename(target)}`) ??
     (isVague ? (copies.find(({ kind }) => kind === 'both') ?? copies[0]) : undefined);
   if (mount === undefined) return undefined;
   const { name, target } = mount;

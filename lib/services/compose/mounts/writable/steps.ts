@@ -33,24 +33,24 @@ const IMAGE = 'busybox';
  * The owner of copied files if the services name none. It is the first user of a Linux computer, who owns the project
  * there, and many images choose this number for that reason.
  */
-const USUAL_OWNER = '1000:1000';
+const DEFAULT_OWNER = '1000:1000';
 
 /**
  * Adds a one-off service (copy step) for each mounted folder that becomes a `writable` volume. It copies the folder's
  * files into the volume before the services start.
  */
-export function withCopySteps(given: TreeFields, fated: readonly BindWithFate[], facts: GatheredMounts) {
+export function withCopySteps(original: TreeFields, fated: readonly BindWithFate[], facts: GatheredMounts) {
   const writable = fated.filter(({ fate }) => fate.kind === 'writable');
   const lines: ServiceLine[] = [];
-  let tree = given;
+  let tree = original;
   for (const mounts of Map.groupBy(writable, ({ source }) => source.path).values()) {
     const [first] = mounts;
     if (first === undefined) continue;
-    const name = stepName(first.source, tree, facts.stack);
+    const name = nameCopyService(first.source, tree, facts.stack);
     const files = listMountedFiles({ ...first, target: STEP_FOLDERS.project }, [], facts);
-    tree = withStep(tree, name, { mount: first, files, user: onlyWriter(mounts, tree) });
+    tree = withCopyService(tree, name, { mount: first, files, user: findOnlyWriter(mounts, tree) });
     const version = hashFiles(files, `${facts.stack} ${first.source.name}`);
-    tree = mounts.reduce((result, mount) => withWaiting(result, mount, { name, version }), tree);
+    tree = mounts.reduce((result, mount) => withDependencyOnCopy(result, mount, { name, version }), tree);
     const line = `copies ${counted(files.length, 'file')} from ${first.source.name} into its volume`;
     lines.push({ service: name, line: `${line}, except those that a service has changed` });
   }
@@ -58,7 +58,7 @@ export function withCopySteps(given: TreeFields, fated: readonly BindWithFate[],
 }
 
 /** Names the one-off service that copies a folder's files into its volume, e.g. `copy-wp-content`. */
-function stepName({ name }: MountSource, tree: TreeFields, stack: string): string {
+function nameCopyService({ name }: MountSource, tree: TreeFields, stack: string): string {
   const plain = ['copy', ...(name.match(/[A-Za-z0-9]+/g) ?? ['project'])].join('-');
   const room = DNS_NAME.most - stack.length - 1;
   if (plain.length <= room && fieldAt(tree, 'services', plain) === undefined) return plain;
@@ -66,9 +66,10 @@ function stepName({ name }: MountSource, tree: TreeFields, stack: string): strin
 }
 
 /**
- * Returns the numeric `user` that all writing services share. Root doesn't count, because it can switch to any user.
+ * Returns the numeric `user` of the services that write to a volume, if they all have the same one, so that it can own
+ * the copied files. Root doesn't count, because a container that starts as root can switch to any user.
  */
-function onlyWriter(mounts: readonly BindWithFate[], tree: TreeFields): string | undefined {
+function findOnlyWriter(mounts: readonly BindWithFate[], tree: TreeFields): string | undefined {
   const writers = mounts.filter(({ isReadOnly }) => !isReadOnly);
   const [user = '', ...others] = new Set(
     writers.map(({ service }) => textOf(fieldAt(tree, 'services', service, 'user'))),
@@ -83,15 +84,15 @@ interface Copy {
   readonly user: string | undefined;
 }
 
-function withStep(tree: TreeFields, name: string, { mount: { source, entry }, files, user }: Copy): TreeFields {
+function withCopyService(tree: TreeFields, name: string, { mount: { source, entry }, files, user }: Copy): TreeFields {
   const { place } = entry;
-  const owner = user ?? USUAL_OWNER;
+  const owner = user ?? DEFAULT_OWNER;
   // Decides which copied files become writable for all users. `.cnf` files don't, because MySQL ignores settings that
   // everybody may write.
-  const isOpen = (file: MountedLocalFile): boolean =>
+  const isWritableByAll = (file: MountedLocalFile): boolean =>
     user === undefined && !isPrivateFile(file) && !file.name.endsWith('.cnf');
   const carriers = files.flatMap((file) =>
-    createFileCarriers({ ...file, mode: file.mode | (isOpen(file) ? 0o666 : 0o200) }, owner),
+    createFileCarriers({ ...file, mode: file.mode | (isWritableByAll(file) ? 0o666 : 0o200) }, owner),
   );
   const { project, volume } = STEP_FOLDERS;
   const words = ['sh', '-c', COPY_SCRIPT, 'copy', project, volume, owner, user === undefined ? '777' : '755'];
@@ -124,7 +125,7 @@ function hashFiles(files: readonly MountedLocalFile[], salt: string): string {
  * Makes a service wait for the one-off service that copies the project's files into its volume. A label with the files'
  * hash restarts the service when a file changes, because most programs read their files only at the start.
  */
-function withWaiting(
+function withDependencyOnCopy(
   tree: TreeFields,
   mount: BindWithFate,
   step: { readonly name: string; readonly version: string },
@@ -135,10 +136,14 @@ function withWaiting(
   const until = (name: string, condition: string): [string, Tree] => [name, toMapping({ condition }, place)];
   const needs = service.fields.get('depends_on');
   const labels = service.fields.get('labels');
-  const own = needs?.kind === 'fields' ? fieldsOf(needs) : textsOf(needs).map((one) => until(one, 'service_started'));
+  const dependencies =
+    needs?.kind === 'fields' ? fieldsOf(needs) : textsOf(needs).map((one) => until(one, 'service_started'));
   const label = [`${COPIED_LABEL_PREFIX}${mount.target}`, textTree(step.version, place)] as const;
   const waiting = withFields(service, {
-    depends_on: fieldsTree([...own, until(step.name, 'service_completed_successfully')], needs?.place ?? place),
+    depends_on: fieldsTree(
+      [...dependencies, until(step.name, 'service_completed_successfully')],
+      needs?.place ?? place,
+    ),
     labels: fieldsTree([...labelsIn(labels), label], labels?.place ?? place),
   });
   return withPath(tree, ['services', mount.service], waiting);
