@@ -216,8 +216,8 @@ export function createEventMethods(
 }
 
 /** The warning that the log shows for an unreadable event. */
-function warnAboutUnreadable({ key: { sk }, found: results }: GarbledItemError): EventRecord {
-  const reason = describeUnreadable({ key: sk, found: results });
+function warnAboutUnreadable({ key: { sk }, found }: GarbledItemError): EventRecord {
+  const reason = describeUnreadable({ key: sk, found });
   return {
     at: timeOfEventKey(sk),
     kind: 'warning',
