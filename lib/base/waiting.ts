@@ -1,5 +1,5 @@
 /**
- * The two ways to repeat something until it works. Libraries such as p-retry wait on the computer's own timers, so they
+ * The ways to repeat something until it works. Libraries such as p-retry wait on the computer's own timers, so they
  * can't run in the virtual time of the tests and the simulation.
  */
 import { type Clock, sleepUntilAborted } from './clock.ts';
@@ -51,6 +51,23 @@ export async function pollUntil<T>(
     if (pause === undefined) return undefined;
     await (signal === undefined ? clock.sleep(pause) : sleepUntilAborted(clock, pause, signal));
     if (signal?.aborted) return undefined;
+  }
+}
+
+/**
+ * Calls `check` until it returns a result or throws, for a wait with several endings that only `check` can tell apart.
+ * There is no deadline here, and the signal only ends a pause early, so `check` must decide when to give up.
+ */
+export async function pollUntilDecided<T>(
+  check: (attempt: number) => Promise<T | undefined>,
+  { clock, interval, signal }: Pick<Pacing, 'clock' | 'interval' | 'signal'>,
+): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    const result = await check(attempt);
+    if (result !== undefined) return result;
+
+    const pause = typeof interval === 'number' ? interval : interval(attempt);
+    await (signal === undefined ? clock.sleep(pause) : sleepUntilAborted(clock, pause, signal));
   }
 }
 

@@ -1,5 +1,6 @@
 import { awaitAtMost } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
+import { pollUntilDecided } from '../../base/waiting.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isLive } from '../../cluster/groups/groups.ts';
 import { LIMITS } from '../../cluster/limits.ts';
@@ -45,18 +46,18 @@ export async function awaitAgents(
 ): Promise<Partial<Observation>> {
   const { clock } = deps;
   const deadline = clock.monotonic() + AGENT_POLLING.timeout;
-  while (!signal.aborted && clock.monotonic() < deadline) {
+  const readAgents = async (): Promise<Partial<Observation> | undefined> => {
+    if (signal.aborted || clock.monotonic() >= deadline) return {};
     // A failed read of AWS is ignored here, because the next round of the repair loop reads again and reports the
     // failure.
     const reading = deps.observe().catch(() => undefined);
     const seen = await awaitAtMost(reading, { clock, timeout: deadline - clock.monotonic(), signal });
-    if (seen?.agentsOnline.seen !== true) break;
+    if (seen?.agentsOnline.seen !== true) return {};
     const agents = seen.agentsOnline.value;
     const online = booting.filter((id) => agents.has(id));
-    if (online.length > 0) return mergeWorkerUpdates(cluster, seen, online);
-    await clock.sleep(AGENT_POLLING.interval);
-  }
-  return {};
+    return online.length > 0 ? mergeWorkerUpdates(cluster, seen, online) : undefined;
+  };
+  return await pollUntilDecided(readAgents, { clock, interval: AGENT_POLLING.interval });
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
+import { pollUntilDecided } from '../../base/waiting.ts';
 import { ChannelError } from './channel.ts';
 import { discordPayload, slackPayload } from './chat-payload.ts';
 import type { NotifyMessage } from './message.ts';
@@ -51,13 +52,15 @@ export const NEW_WEBHOOK = 'Put the URL of a working webhook into the secret: `e
 export async function postMessage(webhook: Webhook, message: NotifyMessage, clock: Clock): Promise<void> {
   const body = JSON.stringify(webhook.isDiscord ? discordPayload(message) : slackPayload(message));
   const giveUpAt = clock.monotonic() + RATE_LIMIT_TIMEOUT;
-  for (;;) {
+  let pause = SECOND;
+  const tryToPost = async () => {
     const { status, retryAfter, text } = await post(webhook.url, body);
-    if (status >= 200 && status < 300) return;
-    const wait = SECOND * Math.max(1, retryAfter || 1);
-    if (status !== 429 || clock.monotonic() + wait > giveUpAt) throw createRefusalError(status, text);
-    await clock.sleep(wait);
-  }
+    if (status >= 200 && status < 300) return 'posted';
+    pause = SECOND * Math.max(1, retryAfter || 1);
+    if (status !== 429 || clock.monotonic() + pause > giveUpAt) throw createRefusalError(status, text);
+    return undefined;
+  };
+  await pollUntilDecided(tryToPost, { clock, interval: () => pause });
 }
 
 async function post(url: URL, body: string) {

@@ -1,6 +1,6 @@
 import { denialIn } from '../../aws/errors.ts';
-import { sleepUntilAborted } from '../../base/clock.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
+import { pollUntilDecided } from '../../base/waiting.ts';
 import { findLeakingRules } from '../../cluster/addresses/guards.ts';
 import { lastRuleOf } from '../../cluster/addresses/last-address.ts';
 import { OperateError } from '../../operate/errors.ts';
@@ -182,18 +182,19 @@ export class AddressCloser {
     const { plan, signal } = this.#options;
     const deadline = clock.monotonic() + TIMEOUT_MS;
     let lastReason: string | undefined;
-    for (let why = await whyNot(); why !== undefined; why = await whyNot()) {
+    const checkObstacle = async () => {
+      if (lastReason !== undefined && (signal.aborted || clock.monotonic() >= deadline)) {
+        const code = signal.aborted ? 'Interrupted' : 'StackUnfinished';
+        const remedy = 'See `everswarm status`, then run the command again.';
+        throw new OperateError(code, `${plan.stack} is not private yet: ${lastReason}`, remedy);
+      }
+      const why = await whyNot();
+      if (why === undefined) return 'clear';
       if (lastReason === undefined) await startPass(operator);
       if (why !== lastReason) person.tell({ kind: 'progress', text: `waiting: ${why}` });
       lastReason = why;
-      await sleepUntilAborted(clock, POLL_MS, signal);
-      if (!signal.aborted && clock.monotonic() < deadline) continue;
-      const remedy = 'See `everswarm status`, then run the command again.';
-      throw new OperateError(
-        signal.aborted ? 'Interrupted' : 'StackUnfinished',
-        `${plan.stack} is not private yet: ${why}`,
-        remedy,
-      );
-    }
+      return undefined;
+    };
+    await pollUntilDecided(checkObstacle, { clock, interval: POLL_MS, signal });
   }
 }

@@ -5,6 +5,7 @@
 
 import { formatAge } from '../../base/text/words.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
+import { pollUntilDecided } from '../../base/waiting.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { hasServed, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
@@ -50,7 +51,7 @@ export async function awaitTurn(
   const { clock, person } = deployment;
   const began = clock.monotonic();
   let lastAwaited: string | undefined;
-  for (;;) {
+  const checkTurn = async (): Promise<{ readonly waited?: Milliseconds } | undefined> => {
     const waited = clock.monotonic() - began;
     // At the timeout, the tasks are read in any case, so that the error can also name a migration that has begun since
     // the plan was made.
@@ -61,9 +62,9 @@ export async function awaitTurn(
       // the plan was made has ended since.
       const wasInTheWay =
         lastAwaited !== undefined || findBlockingMigration(request, findRunningMigrations(request.plan.before));
-      if (!wasInTheWay) return undefined;
+      if (!wasInTheWay) return {};
       person.tell(`${request.plan.stack} is no longer blocked. Planning again.`);
-      return waited;
+      return { waited };
     }
     const { who: blocker, detail, remedy } = obstacle;
     if (waited >= timeout) {
@@ -71,8 +72,9 @@ export async function awaitTurn(
     }
     if (blocker !== lastAwaited) person.tell(`Waiting until ${blocker} has ended.${detail}`);
     lastAwaited = blocker;
-    await clock.sleep(POLL_MS);
-  }
+    return undefined;
+  };
+  return (await pollUntilDecided(checkTurn, { clock, interval: POLL_MS })).waited;
 }
 
 async function readObstacle({ session, clock }: DeployContext, request: TurnRequest, readsTasks: boolean) {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { SESSION_FACTS } from '../../aws/ssm/documents/session-document.ts';
 import { SECOND } from '../../base/time.ts';
+import { pollUntilDecided } from '../../base/waiting.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { ManagerTimeouts } from '../../operate/manager-timeouts.ts';
@@ -63,8 +64,8 @@ export async function connectToManager(
   since = operator.clock.monotonic(),
 ): Promise<SessionConnection> {
   const { clock, timeouts } = operator;
-  for (let attempt = 0; ; attempt++) {
-    const managers = runningManagers(attempt === 0 ? known : await readMachines(operator));
+  const tryToConnect = async (attempt: number): Promise<SessionConnection | undefined> => {
+    const managers = runningManagers(attempt === 1 ? known : await readMachines(operator));
     timeouts.noteManagers(managers);
     const began = clock.monotonic();
     const opened = await openFirstSession(operator, managers);
@@ -76,8 +77,9 @@ export async function connectToManager(
     if (timeouts.left === 0 && clock.monotonic() > since + ELECTION_MS) throw noManager(reason);
     timeouts.tell(reason);
     timeouts.noteLate();
-    await clock.sleep(MANAGER_RETRY_MS);
-  }
+    return undefined;
+  };
+  return await pollUntilDecided(tryToConnect, { clock, interval: MANAGER_RETRY_MS });
 }
 
 /**

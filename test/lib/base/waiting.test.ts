@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Clock } from '../../../lib/base/clock.ts';
-import { backoff, type Pacing, pollUntil, retry } from '../../../lib/base/waiting.ts';
+import { backoff, type Pacing, pollUntil, pollUntilDecided, retry } from '../../../lib/base/waiting.ts';
 
 /** A clock on which each pause passes at once. */
 function instantClock(): Clock {
@@ -42,6 +42,20 @@ describe('pollUntil', () => {
 
   it('makes no further attempt after an abort', async () => {
     assert.deepEqual(await attemptTimes({ interval: 10, signal: AbortSignal.abort() }), [0]);
+  });
+});
+
+describe('pollUntilDecided', () => {
+  it('pauses between the checks until one has a result', async () => {
+    const clock = instantClock();
+    const check = async (attempt: number) => (attempt === 4 ? clock.monotonic() : undefined);
+    assert.equal(await pollUntilDecided(check, { clock, interval: (attempt) => attempt * 10 }), 60);
+  });
+
+  it('checks again without a pause after an abort, so that the check can report it', async () => {
+    const clock = instantClock();
+    const check = async (attempt: number) => (attempt === 2 ? clock.monotonic() : undefined);
+    assert.equal(await pollUntilDecided(check, { clock, interval: 10, signal: AbortSignal.abort() }), 0);
   });
 });
 

@@ -1,6 +1,7 @@
 import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
-import { type Clock, sleepUntilAborted } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import { AWAITS_CONSENT } from '../../../cluster/held-rules.ts';
 import { createNewEventReader } from '../../../operate/new-events.ts';
 import type { Operator } from '../../../operate/operator.ts';
@@ -32,7 +33,7 @@ export async function waitUntilWhole(
   const { clock, timeout, onEvent, signal } = options;
   const began = clock.monotonic();
   const readNewEvents = createNewEventReader(store, committed.committedAt);
-  for (;;) {
+  const readResult = async (): Promise<WaitResult | undefined> => {
     const status = await store.status();
     for (const event of await readNewEvents()) onEvent(event);
     const milliseconds = clock.monotonic() - began;
@@ -41,8 +42,9 @@ export async function waitUntilWhole(
     const whole = isCurrent && status.whole;
     if (isCurrent && awaitedConsent(status) !== undefined) return { whole, status, milliseconds };
     if (whole || signal.aborted || milliseconds + POLL_INTERVAL_MS > timeout) return { whole, status, milliseconds };
-    await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
-  }
+    return undefined;
+  };
+  return await pollUntilDecided(readResult, { clock, interval: POLL_INTERVAL_MS, signal });
 }
 
 /**

@@ -1,5 +1,5 @@
-import { sleepUntilAborted } from '../../../base/clock.ts';
 import { MINUTE, type Milliseconds, SECOND } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { type OrderedOutage, readOutageProgress } from '../../../operate/outage-progress.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -23,7 +23,11 @@ export async function followOutage(
   const signal = context.world.interruption();
   const began = clock.monotonic();
   const printedSteps = new Set<string>();
-  while (!signal.aborted && clock.monotonic() - began < TIMEOUT_MS) {
+  const showProgress = async (): Promise<ExitCode | undefined> => {
+    if (signal.aborted || clock.monotonic() - began >= TIMEOUT_MS) {
+      note(context, 'Stopped waiting. The controller continues; see `everswarm status`.');
+      return signal.aborted ? EXIT.interrupted : EXIT.notWhole;
+    }
     const progress = await readOutageProgress(operator, ordered);
     if (progress.kind === 'stuck') {
       note(context, `Not done: ${progress.why}. See \`everswarm status\`.`);
@@ -33,10 +37,9 @@ export async function followOutage(
     if (context.live.isOn) context.live.step(progress.step);
     else if (!printedSteps.has(progress.step)) note(context, progress.step);
     printedSteps.add(progress.step);
-    await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
-  }
-  note(context, 'Stopped waiting. The controller continues; see `everswarm status`.');
-  return signal.aborted ? EXIT.interrupted : EXIT.notWhole;
+    return undefined;
+  };
+  return await pollUntilDecided(showProgress, { clock, interval: POLL_INTERVAL_MS, signal });
 }
 
 type ServicesBack = Extract<Awaited<ReturnType<typeof readOutageProgress>>, { readonly kind: 'back' }>;

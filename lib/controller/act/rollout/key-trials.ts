@@ -4,6 +4,7 @@ import { keyTrialToken } from '../../../base/launch-token.ts';
 import { TAG } from '../../../base/names.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { MINUTE, SECOND } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import { fallbackTypesOf } from '../../../spec/groups/fallback-types.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
@@ -63,8 +64,9 @@ function chooseInTurn(choices: readonly string[], turn: number): string {
  * Waits briefly until EC2 lists the new instance, because until then the controller would keep repeating the launch.
  */
 async function waitUntilListed(instanceIds: readonly string[], { ec2, clock, signal }: ActContext): Promise<void> {
-  for (let second = 0; second < LISTED_WITHIN_SECONDS && !signal.aborted; second += 1) {
-    if ((await describeInstances(ec2, instanceIds)).length > 0) return;
-    await clock.sleep(SECOND);
-  }
+  const checkListing = async (attempt: number) => {
+    if (attempt > LISTED_WITHIN_SECONDS || signal.aborted) return 'given up';
+    return (await describeInstances(ec2, instanceIds)).length > 0 ? 'listed' : undefined;
+  };
+  await pollUntilDecided(checkListing, { clock, interval: SECOND });
 }

@@ -3,6 +3,7 @@ import { type CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/clien
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { SECOND, type Timestamp } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { type DeploymentRequest, physicalIdPrefix } from '../cloudformation/request.ts';
 import { createCloudFormationClient, readResources } from '../cloudformation/stack-resources.ts';
@@ -80,7 +81,7 @@ export async function verifyRequest(
     throw createForgedRequestError(`it names the stack ${request.StackId}, but this function belongs to ${stack.id}`);
   }
   const giveUpAt = Math.min(limit.giveUpAt, clock.monotonic() + MAX_STATE_DELAY);
-  for (;;) {
+  const askCloudFormation = async (): Promise<VerifiedRequest | undefined> => {
     limit.signal.throwIfAborted();
     const stackState = await ifAvailable(() => readStack(stack));
     const ownResource = stackState?.resources.find(({ LogicalResourceId }) => LogicalResourceId === logicalId);
@@ -104,8 +105,9 @@ export async function verifyRequest(
       }
       throw createForgedRequestError(`resource ${logicalId} is ${ownResource?.ResourceStatus ?? 'not in the stack'}`);
     }
-    await clock.sleep(POLL_INTERVAL, limit.signal);
-  }
+    return undefined;
+  };
+  return await pollUntilDecided(askCloudFormation, { clock, interval: POLL_INTERVAL, signal: limit.signal });
 }
 
 async function readStack(stack: OwnStack) {

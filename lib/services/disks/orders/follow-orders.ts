@@ -2,6 +2,7 @@ import type { ClusterStatus } from '../../../aws/store/store.ts';
 import { sleepUntilAborted } from '../../../base/clock.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import { MINUTE, type Milliseconds, SECOND } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import type { Records } from '../../../cluster/records.ts';
@@ -63,7 +64,7 @@ export async function followOrders(
   const report = createProgressReporter(tools, operator, orders);
   let lastUnblockedAt = began;
   let busyAt = began;
-  for (;;) {
+  const checkOrders = async () => {
     const { records } = await loadSpecAndRecords(operator);
     const { isHeld, isBusy, isWhole } = await report(records);
     const outcomes = orders.map((order) => judgeOrderOutcome(records, order));
@@ -78,14 +79,13 @@ export async function followOrders(
       ['timeout', now - began + POLL_INTERVAL_MS > timeout],
     ];
     const [end] = ends.find(([, isReached]) => isReached) ?? [];
-    if (end !== undefined) {
-      const followed = { end, milliseconds: now - began };
-      const open = orders.find((_, index) => outcomes[index] === 'open');
-      if (end !== 'done') person.tell(paragraph(explainUnfinishedOrders(followed, open)));
-      return followed;
-    }
-    await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
-  }
+    if (end === undefined) return undefined;
+    const followed = { end, milliseconds: now - began };
+    const open = orders.find((_, index) => outcomes[index] === 'open');
+    if (end !== 'done') person.tell(paragraph(explainUnfinishedOrders(followed, open)));
+    return followed;
+  };
+  return await pollUntilDecided(checkOrders, { clock, interval: POLL_INTERVAL_MS, signal });
 }
 
 /**

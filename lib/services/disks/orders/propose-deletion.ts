@@ -1,6 +1,7 @@
 import { type DiskSnapshot, isCurrentBackup } from '../../../aws/ec2/disk-snapshots.ts';
 import { counted, formatAge } from '../../../base/text/words.ts';
 import { SECOND } from '../../../base/time.ts';
+import { pollUntilDecided } from '../../../base/waiting.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { disksNamed } from '../../../cluster/disks/disks.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
@@ -68,7 +69,7 @@ export async function planDeletion(
 ): Promise<{ readonly situation: DiskSituation; readonly deletion: VolumeDeletion | undefined }> {
   const { clock } = operator;
   const deadline = clock.monotonic() + Math.max(ELECTION_MS, operator.timeouts?.left ?? 0);
-  for (let isFirst = true; ; isFirst = false) {
+  const tryToPlan = async (attempt: number) => {
     const situation = await readDiskSituation(operator);
     refuseUnknownVolume(situation, request.volume);
     try {
@@ -77,9 +78,10 @@ export async function planDeletion(
       const isTransient = error instanceof OperateError && error.code === 'NoWorkingManager';
       if (!isTransient || clock.monotonic() > deadline) throw error;
     }
-    if (isFirst) tell('Waiting for the managers to list the services.');
-    await clock.sleep(PAUSE_MS);
-  }
+    if (attempt === 1) tell('Waiting for the managers to list the services.');
+    return undefined;
+  };
+  return await pollUntilDecided(tryToPlan, { clock, interval: PAUSE_MS });
 }
 
 /**

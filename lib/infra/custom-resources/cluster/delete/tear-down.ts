@@ -2,6 +2,7 @@ import { type EC2Client, paginateDescribeNetworkInterfaces } from '@aws-sdk/clie
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { type Lease, LeaseLostError } from '../../../../aws/store/store.ts';
 import { SECOND } from '../../../../base/time.ts';
+import { pollUntilDecided } from '../../../../base/waiting.ts';
 import type { InstanceSeen } from '../../../../cluster/seen/observation.ts';
 import { filterUnreadable } from '../../../../cluster/unreadable.ts';
 import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.ts';
@@ -77,7 +78,7 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
   const { records } = await loadStored(store);
   const listedIds = new Set<string>();
   let emptyChecks = 0;
-  for (;;) {
+  const terminateRemaining = async () => {
     limit.signal.throwIfAborted();
     await store.renew(lease);
     const instances = (await ifAvailable(() => readInstances(tools.ec2, cluster)))?.instances;
@@ -86,12 +87,13 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
     const gone = instances !== undefined && notTerminated(instances).length === 0 && unlistedLaunches.length === 0;
     const attached = gone ? await ifAvailable(() => listAttachments(tools.ec2, cluster, [...listedIds])) : undefined;
     emptyChecks = attached?.length === 0 ? emptyChecks + 1 : 0;
-    if (emptyChecks === EMPTY_CHECKS) break;
+    if (emptyChecks === EMPTY_CHECKS) return 'all gone';
     if (instances !== undefined) await requestTermination(tools.ec2, notTerminated(instances));
     if (clock.monotonic() + POLL_INTERVAL > limit.giveUpAt)
       throw createInstancesLeftError(cluster, instances, unlistedLaunches, attached);
-    await clock.sleep(POLL_INTERVAL, limit.signal);
-  }
+    return undefined;
+  };
+  await pollUntilDecided(terminateRemaining, { clock, interval: POLL_INTERVAL, signal: limit.signal });
   return await logKeptVolumes(lease, tools);
 }
 

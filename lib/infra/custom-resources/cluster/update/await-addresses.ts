@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { shortList } from '../../../../base/text/few.ts';
 import { MINUTE, SECOND } from '../../../../base/time.ts';
+import { pollUntilDecided } from '../../../../base/waiting.ts';
 import { haveSameConditions } from '../../../../cluster/addresses/conditions.ts';
 import { listRules, type OwnRule, separateOwnRules } from '../../../../controller/observe/balancer/rules.ts';
 import { servicesByArn } from '../../../../controller/observe/balancer/tags.ts';
@@ -49,19 +50,21 @@ export async function awaitAddresses(update: Update, tools: Tools, limit: TimeLi
   if (after === undefined || before === undefined || before.listenerArn === after) return;
   let left: readonly OwnRule[] | undefined;
   let movedAt = clock.monotonic();
-  while (clock.monotonic() + POLL_INTERVAL <= Math.min(movedAt + RULE_TIMEOUT, limit.giveUpAt)) {
+  const checkRules = async () => {
     limit.signal.throwIfAborted();
+    if (clock.monotonic() + POLL_INTERVAL > Math.min(movedAt + RULE_TIMEOUT, limit.giveUpAt)) return 'timeout';
     // The rules are checked only once the controller has run with the new `swarm.yaml`. Until then, it may still delete
     // rules from the listener that stays.
     const isKnown = ((await ifAvailable(() => store.status()))?.specVersion ?? 0) >= version;
     const unmoved = isKnown ? await ifAvailable(() => findUnmovedRules(before.listenerArn, after, tools)) : undefined;
-    if (unmoved?.length === 0) return;
+    if (unmoved?.length === 0) return 'moved';
     if (unmoved !== undefined && unmoved.length < (left?.length ?? Number.POSITIVE_INFINITY))
       movedAt = clock.monotonic();
     left = unmoved ?? left;
-    await clock.sleep(POLL_INTERVAL, limit.signal);
-  }
-  if (before.redirectListenerArn !== after || update.isRollback) return;
+    return undefined;
+  };
+  const outcome = await pollUntilDecided(checkRules, { clock, interval: POLL_INTERVAL, signal: limit.signal });
+  if (outcome === 'moved' || before.redirectListenerArn !== after || update.isRollback) return;
   throw createNotMovedError(left);
 }
 
