@@ -55,8 +55,11 @@ export const rollback: CommandDefinition = {
   changes: true,
   examples: [
     { line: 'rollback', what: "return your project's stack to its previous deployment" },
-    { line: 'rollback shop --to 7', what: 'return the stack shop to its release 7' },
-    { line: 'rollback shop --restore shop_data', what: 'return its code and the data of shop_data together' },
+    { line: 'rollback guestbook --to 7', what: 'return the stack guestbook to its release 7' },
+    {
+      line: 'rollback guestbook --restore guestbook_data',
+      what: 'return its code and the data of guestbook_data together',
+    },
   ],
   async run(context, args) {
     const options = parseOptions(args, OPTIONS);
@@ -123,7 +126,7 @@ function refuseStackOptions({ earlier, makePublic, to, skip, restore }: Rollback
   const refuse = (flag: string, remedy: string) => new CliError(EXIT.usage, `${flag} is only for a stack`, remedy);
   if (earlier) throw refuse('--earlier', 'Name the version that you want.');
   if (makePublic.length > 0) throw refuse('--make-public', 'Leave it out.');
-  if (to !== undefined) throw refuse('--to', 'Name the stack: `rollback shop --to 4`.');
+  if (to !== undefined) throw refuse('--to', 'Name the stack: `rollback guestbook --to 4`.');
   if (skip.length > 0) throw refuse('--skip', 'Leave it out.');
   if (restore.length > 0) throw refuse('--restore', 'Name the stack.');
 }

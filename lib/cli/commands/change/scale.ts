@@ -31,7 +31,7 @@ export const scale: CommandDefinition = {
   changes: true,
   examples: [
     { line: 'scale web=3', what: "run three replicas of the service web of this directory's project" },
-    { line: 'scale shop_worker=0 -y', what: 'stop a service, without a question' },
+    { line: 'scale guestbook_worker=0 -y', what: 'stop a service, without a question' },
   ],
   async run(context, args) {
     const numbers = parseSizes(args);

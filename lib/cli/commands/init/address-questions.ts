@@ -39,7 +39,7 @@ export function askDomain(
     flagValue: options.domain,
     label: 'Domain',
     text: 'Which domain will people open?',
-    hint: "For example shop.example.com. With none, they use the load balancer's own name, over HTTP.",
+    hint: "For example guestbook.example.com. With none, they use the load balancer's own name, over HTTP.",
     fallback: (isEnough ? first : first?.replace(/^[^.]+\./, '')) ?? NONE,
     read: (answer) => (answer === NONE ? undefined : parseDomain(answer)),
   });
@@ -67,7 +67,7 @@ export async function askZoneOrCertificate(
   const typed = options.zone ?? options.certificate;
   if (domain === undefined) {
     if (typed === undefined) return undefined;
-    throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain shop.example.com.');
+    throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain guestbook.example.com.');
   }
   const zoneInAccount = typed === undefined ? await zoneOf(domain) : undefined;
   const caddyObstacle = (options.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';

@@ -52,10 +52,10 @@ export const init: CommandDefinition = {
     { line: 'init', what: 'answer the questions' },
     { line: 'init --yes --machines 1', what: 'the cheapest cluster, without a domain' },
     {
-      line: 'init --domain shop.example.com --certificate caddy',
+      line: 'init --domain guestbook.example.com --certificate caddy',
       what: 'HTTPS on one machine, without a load balancer',
     },
-    { line: 'init --domain shop.example.com --zone Z0123456789ABC', what: 'answer two of the questions' },
+    { line: 'init --domain guestbook.example.com --zone Z0123456789ABC', what: 'answer two of the questions' },
   ],
   async run(context, typed) {
     try {

@@ -36,7 +36,7 @@ export const SPEC_OPTIONS = ['name', 'domain', 'zone', 'certificate', 'email', '
 
 export const INIT_OPTIONS: readonly OptionDefinition[] = [
   { flags: '--name <name>', what: "the cluster's name [from the Compose file, or the folder]" },
-  { flags: '--domain <name>', what: 'the domain, such as shop.example.com [none: HTTP only]' },
+  { flags: '--domain <name>', what: 'the domain, such as guestbook.example.com [none: HTTP only]' },
   {
     flags: '--zone <id>',
     what: "the domain's zone, if its DNS is in Route 53 [the one in your account, or later: HTTP only]",

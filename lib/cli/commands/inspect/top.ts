@@ -22,8 +22,8 @@ export const top: CommandDefinition = {
   options: [{ flags: '-w, --watch', what: 'keep refreshing until interrupted' }],
   examples: [
     { line: 'top', what: 'show all services and machines' },
-    { line: 'top shop --watch', what: 'watch the services of a stack, and their machines' },
-    { line: 'top shop_web', what: 'show each task of a service' },
+    { line: 'top guestbook --watch', what: 'watch the services of a stack, and their machines' },
+    { line: 'top guestbook_web', what: 'show each task of a service' },
     { line: 'top -o json', what: 'print the figures for a program' },
   ],
   async run(context, args) {

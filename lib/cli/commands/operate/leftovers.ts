@@ -31,8 +31,8 @@ export const leftovers: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'cluster leftovers --cluster shop', what: 'list what the removed cluster shop has left' },
-    { line: 'cluster leftovers --cluster shop --delete', what: 'delete it' },
+    { line: 'cluster leftovers --cluster demo', what: 'list what the removed cluster demo has left' },
+    { line: 'cluster leftovers --cluster demo --delete', what: 'delete it' },
     { line: 'cluster leftovers --images --delete', what: 'delete the unused images of a cluster that runs' },
   ],
   run: listOrDelete,

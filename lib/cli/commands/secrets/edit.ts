@@ -14,7 +14,7 @@ export const edit: CommandDefinition = {
   operands: [STACK, { syntax: '[file]', what: 'a stored file, or a new one [.env]' }],
   options: [COMPOSE_OPTIONS[0]],
   changes: true,
-  examples: [{ line: 'secrets edit shop', what: 'change several variables at once' }],
+  examples: [{ line: 'secrets edit guestbook', what: 'change several variables at once' }],
   async run(context, typed) {
     const args = await withStack(context, typed);
     const { live, world, terminal } = context;

@@ -25,7 +25,7 @@ export const importCommand: CommandDefinition = {
   options: [{ flags: '--as <path>', what: 'the name by which the Compose files know the file' }, ...COMPOSE_OPTIONS],
   changes: true,
   examples: [
-    { line: 'secrets import shop .env db_password.txt', what: 'store two files' },
+    { line: 'secrets import guestbook .env db_password.txt', what: 'store two files' },
     { line: 'secrets import staging .env.staging --as .env', what: 'give staging a .env of its own' },
   ],
   async run(context, typed) {

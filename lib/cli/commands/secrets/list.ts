@@ -12,7 +12,7 @@ import { openSecretStore, STACK, withStack } from './shared.ts';
 export const list: CommandDefinition = {
   detail: ['It shows the names of files and variables, and never a value.'],
   operands: [STACK],
-  examples: [{ line: 'secrets list shop', what: 'see what is stored, and who changed it' }],
+  examples: [{ line: 'secrets list guestbook', what: 'see what is stored, and who changed it' }],
   async run(context, args) {
     const store = await openSecretStore(context, await withStack(context, args, { onlyReads: true }));
     const { stack, record, newest } = store;
@@ -57,7 +57,9 @@ export const list: CommandDefinition = {
 export const exportCommand: CommandDefinition = {
   detail: ['It writes to a file or a pipe, and never to a terminal.'],
   operands: [STACK, { syntax: '[file]', what: 'a stored file [.env]' }],
-  examples: [{ line: 'secrets export shop .env', what: 'with `> .env`: get the file back before you leave the store' }],
+  examples: [
+    { line: 'secrets export guestbook .env', what: 'with `> .env`: get the file back before you leave the store' },
+  ],
   async run(context, typed) {
     if (context.terminal.columns !== undefined) {
       throw new CliError(EXIT.usage, 'this would show secrets on your screen', 'Add `> FILE`, or a pipe.');

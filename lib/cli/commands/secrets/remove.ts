@@ -17,8 +17,8 @@ export const remove: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'secrets remove shop OLD_KEY', what: 'remove one variable' },
-    { line: 'secrets remove shop --all', what: 'return to the files of your computer' },
+    { line: 'secrets remove guestbook OLD_KEY', what: 'remove one variable' },
+    { line: 'secrets remove guestbook --all', what: 'return to the files of your computer' },
   ],
   async run(context, typed) {
     const { all, in: chosen } = parseOptions(typed, OPTIONS);
@@ -28,7 +28,7 @@ export const remove: CommandDefinition = {
       throw new CliError(
         EXIT.usage,
         'the command needs either names or --all, to know what to remove',
-        'Name variables or files, as in `everswarm secrets remove shop password`, or add only --all.',
+        'Name variables or files, as in `everswarm secrets remove guestbook password`, or add only --all.',
       );
     const store = await openSecretStore(context, args);
     return printChange(context, await (all ? leaveStore(store) : removeSecrets(store, names, chosen)));
@@ -48,7 +48,7 @@ export const rollback: CommandDefinition = {
   operands: [STACK],
   options: [{ flags: '--to <version>', what: 'a number from `everswarm secrets list` [the one before the newest]' }],
   changes: true,
-  examples: [{ line: 'secrets rollback shop', what: 'undo the last change' }],
+  examples: [{ line: 'secrets rollback guestbook', what: 'undo the last change' }],
   async run(context, args) {
     const { to } = parseOptions(args, TO);
     const store = await openSecretStore(context, await withStack(context, args));

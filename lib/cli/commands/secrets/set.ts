@@ -28,7 +28,7 @@ export const set: CommandDefinition = {
   changes: true,
   examples: [
     { line: 'secrets set STRIPE_KEY', what: "type or paste a new key for your project's stack" },
-    { line: 'secrets set shop db_password', what: 'change /run/secrets/db_password' },
+    { line: 'secrets set guestbook db_password', what: 'change /run/secrets/db_password' },
   ],
   async run(context, typed) {
     const { operands } = typed;
@@ -36,7 +36,7 @@ export const set: CommandDefinition = {
     const args = await withStack(context, typed, { needsName: true });
     const [stack, name] = args.operands;
     if (name === undefined) {
-      const remedy = 'Name both, as in `everswarm secrets set shop password`.';
+      const remedy = 'Name both, as in `everswarm secrets set guestbook password`.';
       throw new CliError(EXIT.usage, `it is unclear whether ${stack} is the name of a stack or of a variable`, remedy);
     }
     const store = await openSecretStore(context, args);

@@ -12,7 +12,7 @@ import { composeFiles, localDisk } from '../stacks/compose-files.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { NoComposeFileError } from '../stacks/find-compose-files.ts';
 
-export const STACK = { syntax: '[stack]', what: 'e.g. shop [that of your project]' } as const;
+export const STACK = { syntax: '[stack]', what: 'e.g. guestbook [that of your project]' } as const;
 
 /**
  * Prepends the project's stack to the operands, unless the user has typed a stack. The first operand counts as a stack

@@ -14,7 +14,7 @@ export const docker: CommandDefinition = {
   operands: [{ syntax: '<words...>', what: 'what you would type after `docker`', isCommand: true }],
   examples: [
     { line: 'docker service ls', what: 'list the services' },
-    { line: 'docker service inspect shop_web', what: 'show all settings of a service' },
+    { line: 'docker service inspect guestbook_web', what: 'show all settings of a service' },
     { line: 'docker secret create token - < token.txt', what: 'the secret travels encrypted' },
   ],
   async run(context, args) {

@@ -25,10 +25,10 @@ export const exec: CommandDefinition = {
     ...CONTAINER_OPTIONS,
   ],
   examples: [
-    { line: 'exec shop_web sh', what: 'open a shell' },
-    { line: 'exec --task 2 shop_web cat /etc/hosts', what: 'choose a task' },
-    { line: 'exec shop_db pg_dump -U shop shop > shop.sql', what: 'save the output here' },
-    { line: 'exec shop_db psql -U shop shop < shop.sql', what: 'send a file' },
+    { line: 'exec guestbook_web sh', what: 'open a shell' },
+    { line: 'exec --task 2 guestbook_web cat /etc/hosts', what: 'choose a task' },
+    { line: 'exec guestbook_db pg_dump -U guestbook guestbook > guestbook.sql', what: 'save the output here' },
+    { line: 'exec guestbook_db psql -U guestbook guestbook < guestbook.sql', what: 'send a file' },
   ],
   failure: OWN_FAILURE,
   async run(context, args) {

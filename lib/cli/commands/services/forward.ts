@@ -22,9 +22,9 @@ export const forward: CommandDefinition = {
   operands: [SERVICE_OPERAND, { syntax: '<port...>', what: "the container's port, or LOCAL:CONTAINER" }],
   options: [TASK_OPTION],
   examples: [
-    { line: 'forward shop_db 5432', what: 'then: psql -h localhost' },
-    { line: 'forward shop_db 15432:5432', what: 'use another port on this computer' },
-    { line: 'forward shop_mail :8025 :1025', what: 'use any free ports' },
+    { line: 'forward guestbook_db 5432', what: 'then: psql -h localhost' },
+    { line: 'forward guestbook_db 15432:5432', what: 'use another port on this computer' },
+    { line: 'forward guestbook_mail :8025 :1025', what: 'use any free ports' },
   ],
   async run(context, args) {
     const { task } = parseOptions(args, OPTIONS);

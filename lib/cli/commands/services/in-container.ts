@@ -16,7 +16,7 @@ export const OWN_FAILURE = 125;
 
 export const SERVICE_OPERAND: Operand = {
   syntax: '<service>',
-  what: "e.g. shop_web, or web in its project's folder",
+  what: "e.g. guestbook_web, or web in its project's folder",
 };
 
 export const TASK_OPTION: OptionDefinition = {

@@ -23,7 +23,7 @@ export const jobs: CommandDefinition = {
   operands: [{ syntax: '[name]', what: 'a stack or a job' }],
   examples: [
     { line: 'jobs', what: 'show all jobs, each with its last three runs' },
-    { line: 'jobs shop_report', what: 'show the last ten runs of a job, and why they went wrong' },
+    { line: 'jobs guestbook_report', what: 'show the last ten runs of a job, and why they went wrong' },
   ],
   async run(context, args) {
     const [name] = args.operands;

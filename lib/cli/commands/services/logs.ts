@@ -54,7 +54,7 @@ export const logs: CommandDefinition = {
     { flags: '-t, --timestamps', what: 'has no effect: each line has its time', isHabit: true },
   ],
   examples: [
-    { line: 'logs shop_web', what: 'show the newest lines' },
+    { line: 'logs guestbook_web', what: 'show the newest lines' },
     { line: 'logs --follow', what: "watch all services of this directory's project" },
     { line: 'logs web --since 2d', what: 'include machines that are gone' },
     { line: 'logs web --follow', what: 'print lines as they come' },

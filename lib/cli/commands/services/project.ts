@@ -15,7 +15,7 @@ import { localDisk } from '../stacks/compose-files.ts';
 import { findComposeFiles } from '../stacks/find-compose-files.ts';
 
 /**
- * This file expands short names: in a project's folder, `web` is enough for `shop_web`. A full name is never changed.
+ * This file expands short names: in a project's folder, `web` is enough for `guestbook_web`. A full name is never changed.
  */
 
 /**
@@ -106,7 +106,7 @@ export async function stackToChange(
 ): Promise<string> {
   const project = await identifyCurrentProject(world, files);
   if (project === undefined || !STACK_NAME.test(project.stack)) {
-    throw new CliError(EXIT.usage, 'no Compose file here says which stack you mean', 'Name the stack, e.g. shop.');
+    throw new CliError(EXIT.usage, 'no Compose file here says which stack you mean', 'Name the stack, e.g. guestbook.');
   }
   if (!onlyReads) refuseConflictingStackName(project);
   const read = await withSession((await connect()).operator, readServices);
@@ -123,7 +123,7 @@ export async function stackToChange(
   throw new CliError(EXIT.usage, `the stack ${only} came from another project`, 'Name the stack that you mean.');
 }
 
-/** Expands a short name such as `web` to this project's `shop_web`, if several stacks have such a service. */
+/** Expands a short name such as `web` to this project's `guestbook_web`, if several stacks have such a service. */
 export async function expandServiceName(world: CliWorld, read: ServicesRead, name: string): Promise<string> {
   if (read.projects.has(name) || read.services.some((service) => service.name === name)) return name;
   const short = read.services.filter((service) => service.name === `${service.stack}_${name}`);
@@ -140,7 +140,7 @@ export async function resolveServiceName({ world, connect }: CommandContext, nam
 
 /**
  * Turns a short name that the user has typed into its full name by prepending the stack of this directory's project.
- * For example, the volume `data` becomes `shop_data`, and the folder `web:/uploads` becomes `shop_web:/uploads`.
+ * For example, the volume `data` becomes `guestbook_data`, and the folder `web:/uploads` becomes `guestbook_web:/uploads`.
  * @throws OperateError `UnknownVolume` if several stacks of the project have that name
  */
 export async function resolveVolumeName({ world, connect, terminal }: CommandContext, name: string): Promise<string> {

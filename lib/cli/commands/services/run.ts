@@ -26,10 +26,10 @@ export const run: CommandDefinition = {
   ],
   options: [...CONTAINER_OPTIONS, { flags: '--rm', what: 'has no effect: the task is always removed', isHabit: true }],
   examples: [
-    { line: 'run shop_web ./migrate', what: 'change the database' },
-    { line: 'run shop_web sh', what: 'try something without disturbing a running task' },
-    { line: 'run shop_db psql -h db -U shop < shop.sql', what: 'send a file' },
-    { line: 'run shop_report', what: 'try a job now' },
+    { line: 'run guestbook_web ./migrate', what: 'change the database' },
+    { line: 'run guestbook_web sh', what: 'try something without disturbing a running task' },
+    { line: 'run guestbook_db psql -h db -U guestbook < guestbook.sql', what: 'send a file' },
+    { line: 'run guestbook_report', what: 'try a job now' },
   ],
   failure: OWN_FAILURE,
   async run(context, args) {

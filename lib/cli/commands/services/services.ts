@@ -41,8 +41,8 @@ export const services: CommandDefinition = {
   operands: [{ syntax: '[name]', what: 'a stack or a service' }],
   examples: [
     { line: 'services', what: 'show all services' },
-    { line: 'services shop', what: 'show those of a stack' },
-    { line: 'services shop_web', what: 'show the tasks of a service, and why tasks failed' },
+    { line: 'services guestbook', what: 'show those of a stack' },
+    { line: 'services guestbook_web', what: 'show the tasks of a service, and why tasks failed' },
   ],
   run: (context, { operands: [name] }) => showServices(context, name, false),
 };

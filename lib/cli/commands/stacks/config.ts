@@ -17,8 +17,8 @@ export const config: CommandDefinition = {
   operands: [STACK_OPERAND],
   options: COMPOSE_OPTIONS,
   examples: [
-    { line: 'config shop', what: 'print what `everswarm deploy shop` would deploy' },
-    { line: 'config shop -f compose.yaml -f compose.prod.yaml', what: 'print two files as one' },
+    { line: 'config guestbook', what: 'print what `everswarm deploy guestbook` would deploy' },
+    { line: 'config guestbook -f compose.yaml -f compose.prod.yaml', what: 'print two files as one' },
   ],
   async run(context, args) {
     const files = await composeFiles(context.world, args);

@@ -63,11 +63,11 @@ export const deploy: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'deploy shop', what: 'deploy compose.yaml from this directory' },
-    { line: 'deploy shop -f compose.yaml -f compose.prod.yaml', what: 'the second file overrides the first' },
+    { line: 'deploy guestbook', what: 'deploy compose.yaml from this directory' },
+    { line: 'deploy guestbook -f compose.yaml -f compose.prod.yaml', what: 'the second file overrides the first' },
     { line: 'deploy --dry-run', what: 'show what would change' },
-    { line: 'deploy shop --yes', what: 'deploy without a question' },
-    { line: 'deploy shop --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
+    { line: 'deploy guestbook --yes', what: 'deploy without a question' },
+    { line: 'deploy guestbook --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
   ],
   async run(context, args) {
     const { dryRun, prune, skip, makePublic, rerun, build, wait, timeout, rollback, secretsOf } = parseOptions(

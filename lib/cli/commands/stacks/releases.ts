@@ -11,8 +11,8 @@ export const releases: CommandDefinition = {
     'A release is a `deploy`, `rollback`, `restart` or `scale` that has begun to change the stack.',
     'A + after the commit says that files had changed since it.',
   ],
-  operands: [{ syntax: '[stack]', what: 'e.g. shop [all stacks]' }],
-  examples: [{ line: 'releases shop', what: 'find the number for `everswarm rollback shop --to`' }],
+  operands: [{ syntax: '[stack]', what: 'e.g. guestbook [all stacks]' }],
+  examples: [{ line: 'releases guestbook', what: 'find the number for `everswarm rollback guestbook --to`' }],
   async run(context, args) {
     const [stack] = args.operands;
     const { operator } = await context.connect();

@@ -19,7 +19,7 @@ export const remove: CommandDefinition = {
     'Its question names the data without a disk, which is lost.',
     'Its releases are removed, too. So are the runs of its jobs, also those that are under way.',
   ],
-  operands: [{ syntax: '[stack]', what: 'e.g. shop; --yes needs it [that of your project]' }],
+  operands: [{ syntax: '[stack]', what: 'e.g. guestbook; --yes needs it [that of your project]' }],
   options: [
     {
       flags: '--delete-disposable',
@@ -29,10 +29,14 @@ export const remove: CommandDefinition = {
     { flags: '--if-running', what: 'do nothing if the controller is paused and no machine runs' },
   ],
   changes: true,
-  examples: [{ line: 'remove shop', what: 'stop all services of this stack' }],
+  examples: [{ line: 'remove guestbook', what: 'stop all services of this stack' }],
   async run(context, args) {
     if (context.yes && args.operands.length === 0) {
-      throw new CliError(EXIT.usage, '--yes needs the name of the stack', 'Name it: `everswarm remove shop --yes`.');
+      throw new CliError(
+        EXIT.usage,
+        '--yes needs the name of the stack',
+        'Name it: `everswarm remove guestbook --yes`.',
+      );
     }
     const stack = args.operands[0] ?? (await stackToChange(context));
     const { ifRunning, deleteDisposable } = parseOptions(args, OPTIONS);

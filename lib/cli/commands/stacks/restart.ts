@@ -38,7 +38,7 @@ export const restart: CommandDefinition = {
   changes: true,
   examples: [
     { line: 'restart web', what: "restart the service web of this directory's project" },
-    { line: 'restart shop --yes', what: 'restart all services of a stack, without a question' },
+    { line: 'restart guestbook --yes', what: 'restart all services of a stack, without a question' },
   ],
   run: (context, args) => changeServices(context, args, new Map(args.operands.map((name) => [name, 'restart']))),
 };

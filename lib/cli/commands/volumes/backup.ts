@@ -18,7 +18,7 @@ export const backupCommand: CommandDefinition = {
   operands: [VOLUME_OPERAND],
   options: [{ flags: '--no-wait', what: "don't wait until the backup is complete" }, TIMEOUT_OPTION],
   changes: true,
-  examples: [{ line: 'volumes backup shop_data', what: 'take a backup before a risky change' }],
+  examples: [{ line: 'volumes backup guestbook_data', what: 'take a backup before a risky change' }],
   async run(context, args) {
     const volume = await resolveVolumeName(context, requiredOperand(args));
     const options = parseOptions(args, FOLLOW);

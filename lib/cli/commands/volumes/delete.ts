@@ -25,8 +25,8 @@ export const deleteCommand: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'volumes delete shop_data', what: 'delete the volume' },
-    { line: 'volumes delete shop_data --disk vol-0a1b2c3d4e5f60718', what: 'delete the disk that a restore left' },
+    { line: 'volumes delete guestbook_data', what: 'delete the volume' },
+    { line: 'volumes delete guestbook_data --disk vol-0a1b2c3d4e5f60718', what: 'delete the disk that a restore left' },
   ],
   async run(context, args) {
     const volume = await resolveVolumeName(context, requiredOperand(args));

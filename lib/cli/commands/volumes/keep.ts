@@ -32,7 +32,9 @@ export const keepCommand: CommandDefinition = {
     'For a folder of a container, it makes and compares a copy before the container ends.',
     'If you interrupt it, run it again to continue.',
   ],
-  operands: [{ syntax: '<volume...>', what: 'its name, or folders of one service, such as shop_web:/app/uploads' }],
+  operands: [
+    { syntax: '<volume...>', what: 'its name, or folders of one service, such as guestbook_web:/app/uploads' },
+  ],
   options: [
     { flags: '--from <machine>', what: 'the address or instance id of the machine that has the data [the only one]' },
     { flags: '--empty', what: 'begin without data', destroys: true },
@@ -43,9 +45,9 @@ export const keepCommand: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'volumes keep shop_data', what: 'move the data of this volume to a disk' },
-    { line: 'volumes keep shop_data --from 10.42.0.10 --size 50G', what: 'choose one of several copies' },
-    { line: 'volumes keep shop_web:/app/uploads', what: 'move this folder of the running task to a disk' },
+    { line: 'volumes keep guestbook_data', what: 'move the data of this volume to a disk' },
+    { line: 'volumes keep guestbook_data --from 10.42.0.10 --size 50G', what: 'choose one of several copies' },
+    { line: 'volumes keep guestbook_web:/app/uploads', what: 'move this folder of the running task to a disk' },
   ],
   async run(context, args) {
     const { size, undo, wait, timeout, ...chosen } = parseOptions(args, OPTIONS);

@@ -20,7 +20,7 @@ export const listCommand: CommandDefinition = {
   options: [{ flags: '--all', what: 'list every hourly backup of that volume' }],
   examples: [
     { line: 'volumes', what: 'list all volumes' },
-    { line: 'volumes shop_data', what: 'show the volume data of the stack shop' },
+    { line: 'volumes guestbook_data', what: 'show the volume data of the stack guestbook' },
   ],
   async run(context, args) {
     const { all } = parseOptions(args, OPTIONS);

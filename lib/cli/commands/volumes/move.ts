@@ -27,8 +27,8 @@ export const moveCommand: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'volumes move shop_data 10.42.1.10', what: 'move it with all its data' },
-    { line: 'volumes move shop_data 10.42.1.10 --from-backup', what: 'run it elsewhere while its zone is down' },
+    { line: 'volumes move guestbook_data 10.42.1.10', what: 'move it with all its data' },
+    { line: 'volumes move guestbook_data 10.42.1.10 --from-backup', what: 'run it elsewhere while its zone is down' },
   ],
   async run(context, args) {
     const [typed = '', to] = args.operands;

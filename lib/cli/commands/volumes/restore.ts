@@ -27,10 +27,16 @@ export const restoreCommand: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'volumes restore shop_data', what: 'return to the newest backup' },
-    { line: 'volumes restore shop_data --disk vol-0a1b2c3d4e5f60718', what: 'return to the disk that it had before' },
-    { line: 'volumes restore shop-staging_data --from shop_data', what: "give staging a copy of production's data" },
-    { line: 'volumes restore shop_data --from demo/shop_data', what: 'take the newest backup of the cluster demo' },
+    { line: 'volumes restore guestbook_data', what: 'return to the newest backup' },
+    {
+      line: 'volumes restore guestbook_data --disk vol-0a1b2c3d4e5f60718',
+      what: 'return to the disk that it had before',
+    },
+    { line: 'volumes restore staging_data --from guestbook_data', what: "give staging a copy of production's data" },
+    {
+      line: 'volumes restore guestbook_data --from demo/guestbook_data',
+      what: 'take the newest backup of the cluster demo',
+    },
   ],
   async run(context, args) {
     const volume = await resolveVolumeName(context, requiredOperand(args));

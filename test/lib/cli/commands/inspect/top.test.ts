@@ -23,18 +23,21 @@ const service = (name: string, running: Record<string, number>, more: object = {
   ...more,
 });
 
-/** A shop with a busy web server on both workers, and a database that is near its memory limit. */
-async function shop(options: { columns?: number; rows?: number; color?: boolean; workers?: number } = {}) {
+/** A guestbook with a busy web server on both workers, and a database that is near its memory limit. */
+async function guestbook(options: { columns?: number; rows?: number; color?: boolean; workers?: number } = {}) {
   const services = [
-    service('shop_db', { [IP2]: 1 }, { reserved: [0, 256 * MIB], limit: [0, 512 * MIB] }),
-    service('shop_web', { [IP1]: 1, [IP2]: 1 }, { reserved: [250, 64 * MIB], limit: [2_000, 0] }),
+    service('guestbook_db', { [IP2]: 1 }, { reserved: [0, 256 * MIB], limit: [0, 512 * MIB] }),
+    service('guestbook_web', { [IP1]: 1, [IP2]: 1 }, { reserved: [250, 64 * MIB], limit: [2_000, 0] }),
     service('tools_report', {}),
     // No view shows the ended run of a job.
     service('tools_report-202601020130', {}, { stack: '' }),
   ];
   const usage = new Map<string, unknown[]>([
-    [W1, [{ ...IDLE_MACHINE, cpus: 1_900, memory: 1_100 * MIB }, ['shop_web', 2, 1_700, 50 * MIB]]],
-    [W2, [{ ...IDLE_MACHINE, memory: 850 * MIB }, ['shop_web', 1, 20, 40 * MIB], ['shop_db', 1, 10, 490 * MIB]]],
+    [W1, [{ ...IDLE_MACHINE, cpus: 1_900, memory: 1_100 * MIB }, ['guestbook_web', 2, 1_700, 50 * MIB]]],
+    [
+      W2,
+      [{ ...IDLE_MACHINE, memory: 850 * MIB }, ['guestbook_web', 1, 20, 40 * MIB], ['guestbook_db', 1, 10, 490 * MIB]],
+    ],
   ]);
   const outcomes = new Map<string, CommandOutcome>();
   const sent: string[] = [];
@@ -62,19 +65,19 @@ const rowOf = (out: readonly string[], name: string) => out.find((line) => line.
 
 describe('everswarm top', () => {
   it('shows what services and machines use beside what they reserve, as the manual does', async () => {
-    const { exit, out } = await (await shop({ columns: 80 })).run('top');
+    const { exit, out } = await (await guestbook({ columns: 80 })).run('top');
     assert.equal(exit, 0);
     const page = await readFile(new URL('../../../../../docs/apps/top.md', import.meta.url), 'utf8');
     assert.equal(out.join('\n'), /^\$ everswarm top\n(.*?)\n```/ms.exec(page)?.[1]);
   });
 
   it('says "no answer" for a silent machine, and never 0', async () => {
-    const it = await shop();
+    const it = await guestbook();
     it.outcomes.set(W2, OFFLINE);
     const { out } = await it.run('top');
     assert.deepEqual(rowOf(out, IP2), [IP2, 'workers', 't4g.small', 'no answer']);
-    assert.deepEqual(rowOf(out, 'shop_db'), ['shop_db', '1', 'no answer']);
-    assert.deepEqual(rowOf(out, 'shop_web')?.slice(2, 4), ['≥1.70', '0.50']);
+    assert.deepEqual(rowOf(out, 'guestbook_db'), ['guestbook_db', '1', 'no answer']);
+    assert.deepEqual(rowOf(out, 'guestbook_web')?.slice(2, 4), ['≥1.70', '0.50']);
     assert.ok(out.includes(`! No answer from ${IP2}: its SSM agent is not online`));
     const { services, machines } = JSON.parse((await it.run('top', '-o', 'json')).out.join('\n'));
     assert.deepEqual(Object.keys(services[1]), ['name', 'stack', 'reserved', 'limit', 'tasks']);
@@ -82,43 +85,43 @@ describe('everswarm top', () => {
   });
 
   it('hears a worker only about the tasks that a manager sees on it, and prints its text as text', async () => {
-    const it = await shop();
+    const it = await guestbook();
     const claim = (name: string) => [name, 1, 1_000, MIB];
-    it.usage.set(W1, [IDLE_MACHINE, ...['shop_web', 'shop_web', 'shop_db', 'invented'].map(claim)]);
+    it.usage.set(W1, [IDLE_MACHINE, ...['guestbook_web', 'guestbook_web', 'guestbook_db', 'invented'].map(claim)]);
     it.outcomes.set(M2, { kind: 'finished', exitCode: 1, stdout: '', stderr: `\u001b[2J\u202e${'x'.repeat(9_000)}` });
     const { out } = await it.run('top');
-    assert.deepEqual([rowOf(out, 'shop_web')?.[2], rowOf(out, 'shop_db')?.[2]], ['1.02', '0.01']);
+    assert.deepEqual([rowOf(out, 'guestbook_web')?.[2], rowOf(out, 'guestbook_db')?.[2]], ['1.02', '0.01']);
     assert.equal(rowOf(out, 'invented'), undefined);
     assert.match(out.at(-1) ?? '', /^! No answer from 10\.42\.1\.10: \ufffdx{100,200}$/);
   });
 
   it('asks only the machines of a chosen service, and shows its tasks', async () => {
-    const it = await shop();
+    const it = await guestbook();
     const { out } = await it.run('top', 'db');
     assert.deepEqual(it.sent, [`reservations ${M1}`, `usage ${W2}`]);
     assert.deepEqual(rowOf(out, '  1 on'), ['', `1 on ${IP2}`, '0.01', '-', '-', '490M', '256M', '512M']);
-    assert.equal(rowOf((await it.run('top', 'shop')).out, '  1 on'), undefined);
-    const unknown = await it.run('top', 'shop_webb');
+    assert.equal(rowOf((await it.run('top', 'guestbook')).out, '  1 on'), undefined);
+    const unknown = await it.run('top', 'guestbook_webb');
     assert.equal(unknown.exit, 1);
-    assert.match(unknown.notes.join('\n'), /Did you mean shop_web\?/);
+    assert.match(unknown.notes.join('\n'), /Did you mean guestbook_web\?/);
   });
 
   it('asks the next manager, and shows the machines alone if none lists the services', async () => {
-    const it = await shop();
+    const it = await guestbook();
     it.outcomes.set(M1, OFFLINE);
-    assert.ok(rowOf((await it.run('top')).out, 'shop_web'));
+    assert.ok(rowOf((await it.run('top')).out, 'guestbook_web'));
     it.outcomes.set('reservations', { kind: 'finished', exitCode: 1, stdout: '', stderr: 'everswarm: 1 no leader\n' });
     const { out } = await it.run('top');
     assert.equal(out[1], 'No manager lists the services: no leader');
     assert.deepEqual(rowOf(out, IP1)?.slice(3, 6), ['1.90', '-', '2.00']);
-    assert.match((await it.run('top', 'shop')).notes.join('\n'), /no manager lists the services: no leader/);
+    assert.match((await it.run('top', 'guestbook')).notes.join('\n'), /no manager lists the services: no leader/);
   });
 
   for (const code of ['DocumentMissing', 'AccessDeniedException']) {
     it(`asks for a deployment if an older cluster answers ${code}`, async () => {
-      const it = await shop();
+      const it = await guestbook();
       for (const key of ['usage', 'reservations']) it.outcomes.set(key, { kind: 'failed', code, reason: 'no' });
-      for (const words of [['top'], ['top', 'shop']]) {
+      for (const words of [['top'], ['top', 'guestbook']]) {
         const { exit, out, notes } = await it.run(...words);
         assert.deepEqual([exit, out], [code === 'DocumentMissing' ? 1 : 4, []]);
         assert.match(notes.join('\n'), /`npx cdk deploy`/);
@@ -132,7 +135,7 @@ describe('everswarm top', () => {
     [70, 16],
   ] as const) {
     it(`fits 200 services and 60 machines into a watched screen of ${columns} × ${rows}`, async () => {
-      const it = await shop({ columns, rows, color: true, workers: 57 });
+      const it = await guestbook({ columns, rows, color: true, workers: 57 });
       for (let n = 0; n < 197; n += 1) it.services.push(service(`preview_${'long-'.repeat(9)}${n}`, { [IP1]: 1 }));
       assert.equal((await it.runFor(6_000, 'top', '--watch')).exit, 0);
       const pictures = it.written().split('\u001b[H').slice(1);
@@ -141,7 +144,7 @@ describe('everswarm top', () => {
       assert.ok(lines.length <= rows && lines.every((line) => widthOf(line) <= columns && !line.endsWith('…')));
       assert.match(
         lines.join('\n'),
-        /\nshop_web .*… and \d+ more\n.*\nMACHINE[^\n]*\n10\.\S+ .*1\.90.*Ctrl-C to stop$/s,
+        /\nguestbook_web .*… and \d+ more\n.*\nMACHINE[^\n]*\n10\.\S+ .*1\.90.*Ctrl-C to stop$/s,
       );
     });
   }
