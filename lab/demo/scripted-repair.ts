@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AttachVolumeCommand, DescribeNetworkInterfacesCommand, RunInstancesCommand } from '@aws-sdk/client-ec2';
-import { onlineAgents } from '../../lib/aws/ssm/online-agents.ts';
+import { readOnlineAgents } from '../../lib/aws/ssm/online-agents.ts';
 import { createCommandRunner } from '../../lib/aws/ssm/run-command.ts';
 import { launchToken, readLaunchToken } from '../../lib/base/launch-token.ts';
 import type { DocumentKey } from '../../lib/base/names.ts';
 import { systemClock } from '../../lib/base/system-clock.ts';
 import type { LaunchRecord, LaunchRequest } from '../../lib/cluster/records.ts';
-import { runInstancesInput } from '../../lib/controller/act/machines/launch-request.ts';
+import { toRunInstancesInput } from '../../lib/controller/act/machines/launch-request.ts';
 import { STATE_DEVICE } from '../../lib/controller/plan/launch/logical-ids.ts';
 import { type Fault, type Victim, victimsOf } from './faults.ts';
 import { waitUntilWhole } from './heal.ts';
@@ -72,7 +72,7 @@ async function replaceWorker(stage: Stage, victim: Victim, request: LaunchReques
   ]);
   if (manager === undefined) throw new Error('The Swarm has no leader that could remove the dead node.');
   await waitUntil(`the agent of ${launched} is online`, async () =>
-    (await onlineAgents(stage.clients.ssm, [launched])).has(launched),
+    (await readOnlineAgents(stage.clients.ssm, [launched])).has(launched),
   );
   const join = async (): Promise<void> => {
     const role = 'worker';
@@ -106,7 +106,7 @@ export async function waitUntil(what: string, isTrue: () => Promise<boolean>): P
 
 /** Launches one machine and waits until it runs. */
 async function launch(stage: Stage, request: LaunchRequest): Promise<string> {
-  const { Instances = [] } = await stage.clients.ec2.send(new RunInstancesCommand(runInstancesInput(request)));
+  const { Instances = [] } = await stage.clients.ec2.send(new RunInstancesCommand(toRunInstancesInput(request)));
   const id = Instances[0]?.InstanceId;
   if (id === undefined) throw new Error('RunInstances returned no instance.');
   await waitUntil(`${id} runs`, async () =>

@@ -6,10 +6,10 @@ import { createEventBridgeClient } from '../../lib/aws/event-bus.ts';
 import { readSecretText } from '../../lib/aws/secret-text.ts';
 import { mailTopicName } from '../../lib/base/notify-names.ts';
 import { systemClock as clock } from '../../lib/base/system-clock.ts';
-import { chatChannel } from '../../lib/controller/notify/chat-channel.ts';
+import { createChatChannel } from '../../lib/controller/notify/chat-channel.ts';
 import { createDeliveries, createDeliveriesClient } from '../../lib/controller/notify/deliveries.ts';
 import { handleNotifyEvent, type NotifyTools } from '../../lib/controller/notify/handle.ts';
-import { mailChannel } from '../../lib/controller/notify/mail-channel.ts';
+import { createMailChannel } from '../../lib/controller/notify/mail-channel.ts';
 import { createMailTopics } from '../../lib/controller/notify/mail-topics.ts';
 import { readStoredFindings } from '../../lib/controller/notify/stored-findings.ts';
 import { putTestEvent } from '../../lib/controller/notify/test-event.ts';
@@ -24,8 +24,10 @@ const bus = createEventBridgeClient();
 const tools: NotifyTools = {
   place: { cluster, region },
   channels: [
-    ...email.map((to) => mailChannel(to, { topics, topic: topicPrefix + mailTopicName(cluster, to), alarmTopic })),
-    ...(chat === undefined ? [] : [chatChannel(chat, { readSecret: readSecretText, clock, isLab })]),
+    ...email.map((to) =>
+      createMailChannel(to, { topics, topic: topicPrefix + mailTopicName(cluster, to), alarmTopic }),
+    ),
+    ...(chat === undefined ? [] : [createChatChannel(chat, { readSecret: readSecretText, clock, isLab })]),
   ],
   deliveries: createDeliveries(place),
   readFindings: () => readStoredFindings(place),

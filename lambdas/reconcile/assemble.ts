@@ -9,7 +9,7 @@ import type { Clock } from '../../lib/base/clock.ts';
 import type { Measurement } from '../../lib/base/metrics.ts';
 import { CommandSlots } from '../../lib/controller/act/command-slots.ts';
 import { performAction } from '../../lib/controller/act/perform.ts';
-import { JobChore, type JobChoreOptions, jobChoreOptions } from '../../lib/controller/jobs/chore.ts';
+import { createJobChoreOptions, JobChore, type JobChoreOptions } from '../../lib/controller/jobs/chore.ts';
 import { BalancerAccess } from '../../lib/controller/loop/balancer-access.ts';
 import { EventSender } from '../../lib/controller/loop/events/event-sender.ts';
 import { gatherImpact } from '../../lib/controller/loop/impact-question.ts';
@@ -25,9 +25,13 @@ import { probeMachines } from '../../lib/controller/observe/probe.ts';
 import { listServices } from '../../lib/controller/observe/services.ts';
 import { tryStarts } from '../../lib/controller/observe/start-trial.ts';
 import { observeTrial } from '../../lib/controller/observe/trial.ts';
-import { ReplicaChore, type ReplicaChoreOptions, replicaChoreOptions } from '../../lib/controller/replicas/chore.ts';
+import {
+  createReplicaChoreOptions,
+  ReplicaChore,
+  type ReplicaChoreOptions,
+} from '../../lib/controller/replicas/chore.ts';
 import { measureFailedPass, measurePass } from '../../lib/controller/telemetry/measure-pass.ts';
-import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
+import { buildPassLine } from '../../lib/controller/telemetry/pass-line.ts';
 import { ProblemLog } from '../../lib/controller/telemetry/problem-log.ts';
 
 /**
@@ -102,8 +106,8 @@ export function assembleReconciler(
         askMonitors: (seen, signal) => askMonitors(runner, seen, signal),
         refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
         chores: [
-          create.jobs(jobChoreOptions({ ...parts, onEvents: () => sender.start() })),
-          create.replicas(replicaChoreOptions(parts)),
+          create.jobs(createJobChoreOptions({ ...parts, onEvents: () => sender.start() })),
+          create.replicas(createReplicaChoreOptions(parts)),
         ],
         onEvents: () => sender.start(),
         onError: (error) =>
@@ -123,7 +127,7 @@ export function assembleReconciler(
           performAction(action, { ...context, store, ec2, ec2In, ssm, balancer, runner, clock, pace, slots }),
         ),
       onPass(report) {
-        logger.info('pass', { ...passLine(report) });
+        logger.info('pass', { ...buildPassLine(report) });
         for (const line of problems.linesOf(report)) logger.warn(line, {});
         measure(measurePass(report, throttles.take()));
       },

@@ -187,7 +187,7 @@ export function isUnauthorized(error: unknown): boolean {
  * …` or `DescribeRules failed (AccessDenied): …`.
  * @returns `undefined` unless the reason says that AWS denied the call
  */
-export function denialIn(reason: string): Error | undefined {
+export function parseDenialFromReason(reason: string): Error | undefined {
   const [, name = '', message] = /^(?:\w+ failed \()?(\w+)\)?: (.*)/.exec(reason) ?? [];
   return UNAUTHORIZED.has(name) ? Object.assign(new Error(message), { name, $metadata: {} }) : undefined;
 }
@@ -207,7 +207,7 @@ export function isForbiddenByOrganisation(error: unknown): boolean {
  * A Region that the account has not enabled answers `AuthFailure` or `OptInRequired`. Source:
  * github.com/rackerlabs/ebs_snapper/pull/91.
  */
-export function deniedInRegion(error: unknown): 'account' | 'caller' | undefined {
+export function classifyRegionDenial(error: unknown): 'account' | 'caller' | undefined {
   const code = errorCode(error);
   if (isForbiddenByOrganisation(error) || code === 'AuthFailure' || code === 'OptInRequired') return 'account';
   return ['UnauthorizedOperation', 'AccessDenied', 'AccessDeniedException'].includes(code) ? 'caller' : undefined;

@@ -5,7 +5,7 @@ import {
   paginateDescribeLogStreams,
 } from '@aws-sdk/client-cloudwatch-logs';
 import { HOUR, type Timestamp } from '../base/time.ts';
-import { dueOfRun, runPrefix } from '../spec/jobs/run-name.ts';
+import { parseRunDueTime, runPrefix } from '../spec/jobs/run-name.ts';
 import { type AwsOptions, clientOptions } from './clients.ts';
 
 export interface ServiceLogLine {
@@ -122,7 +122,7 @@ async function listJobRunStreams(
   const request = { logGroupName, logStreamNamePrefix: `${runPrefix(service)}2`, descending: true };
   for await (const page of paginateDescribeLogStreams({ client }, request)) {
     for (const { logStreamName: name = '', lastEventTimestamp: last = Number.MAX_VALUE } of page.logStreams ?? []) {
-      if (dueOfRun(service, name.replace(/\..*/s, '')) === undefined || except.has(name)) continue;
+      if (parseRunDueTime(service, name.replace(/\..*/s, '')) === undefined || except.has(name)) continue;
       // Stop at the first log stream that is too old, or when there are enough. A job's runs don't overlap, so all
       // further streams are even older.
       if (last < from - LAST_EVENT_LAG || names.push(name) === most) return names;

@@ -148,7 +148,7 @@ export const REPLICA_LABELS = {
  * if several tasks may use those disks at once. The label's name begins like `REPLICA_LABELS.range`, so that a manager
  * reports it together with that label.
  */
-export const SCALES_AT_HOME_LABEL = 'everswarm.replicas.at-home';
+export const SCALES_ON_DISK_MACHINE_LABEL = 'everswarm.replicas.at-home';
 
 /** The prefix of the disk labels on services and nodes. The volume's name follows (`lib/cluster/disks/labels.ts`). */
 export const DISK_LABEL_PREFIX = 'everswarm.disk.';
@@ -187,7 +187,7 @@ export function stackSecretName(cluster: string, stack: string): string {
 export const PROJECT_LABEL = 'everswarm.project';
 
 /** The label, with the value `compose`, on the services of a stack that reads `env_file` as `docker compose` does. */
-export const READING_LABEL = 'everswarm.env-file';
+export const ENV_FILE_LABEL = 'everswarm.env-file';
 
 /**
  * The label that says which variables of a service had values (`rules/settings/keep-variable-values.ts`). A change of

@@ -18,7 +18,7 @@ import { EXIT, type ExitCode } from './exit-codes.ts';
  * The advice that follows the error if the environment variable AWS_ENDPOINT_URL, which redirects all calls to AWS, is
  * not a URL or can't be reached.
  */
-export const OTHER_ENDPOINT =
+export const ENDPOINT_URL_REMEDY =
   'To use AWS, unset AWS_ENDPOINT_URL. For the lab, run `eval "$(npm run -s lab -- env)"` again.';
 
 /** An error message for people, with what to do about it. */
@@ -110,7 +110,7 @@ function explainAws(error: unknown, endpoint: string | undefined): ErrorExplanat
   }
   if (UNREACHABLE.has(code)) {
     if (endpoint !== undefined)
-      return awsExplanation(`can't reach AWS_ENDPOINT_URL, ${endpoint} (${code})`, OTHER_ENDPOINT);
+      return awsExplanation(`can't reach AWS_ENDPOINT_URL, ${endpoint} (${code})`, ENDPOINT_URL_REMEDY);
     return awsExplanation(`can't reach AWS (${code})`, 'Check the network connection and the name of the Region.');
   }
   if (isForbiddenByOrganisation(error)) {

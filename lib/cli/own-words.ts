@@ -3,7 +3,7 @@ import type { KnownCommand, OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf } from './commands.ts';
 
 /** The arguments that the user has typed, prepared for the parser, and the Everswarm command that they name. */
-export interface OwnWords {
+export interface SeparatedArguments {
   readonly definition: KnownCommand | undefined;
   /**
    * The typed arguments. If they include another program's command line, as with `exec`, `--` is inserted before it, so
@@ -43,7 +43,7 @@ export function separateWords(
   words: readonly string[],
   definitions: readonly KnownCommand[],
   globalOptions: readonly OptionDefinition[],
-): OwnWords {
+): SeparatedArguments {
   const { name, last } = findTypedCommand(words, globalOptions);
   const definition = definitions.find((candidate) => candidate.name === name);
   const before = definition?.operands?.findIndex(({ isCommand = false }) => isCommand) ?? -1;

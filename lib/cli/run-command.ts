@@ -9,7 +9,7 @@ import { type CommandDefinition, type CommandTitle, parseOptions, type TypedArgu
 import type { CliWorld, ClusterConnection, ClusterLocation, CommandContext } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explainError } from './explain.ts';
-import { projectCluster } from './init/cdk-settings.ts';
+import { readProjectClusterName } from './init/cdk-settings.ts';
 import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
@@ -105,7 +105,7 @@ async function locateCluster(
   { cluster, region, profile }: Omit<z.output<typeof GLOBALS>, 'output' | 'yes' | 'verbose'>,
 ): Promise<ClusterLocation> {
   const isNamed = cluster !== undefined || (world.variables['EVERSWARM_CLUSTER'] ?? '') !== '';
-  return { cluster: isNamed ? cluster : await projectCluster(world.readFile), region, profile };
+  return { cluster: isNamed ? cluster : await readProjectClusterName(world.readFile), region, profile };
 }
 
 /**

@@ -5,7 +5,7 @@ import { DEFAULT_RELEASE_DAYS, diskBackupOf, releaseSnapshotDays } from '../spec
 import type { BackupSpec, ClusterSpec, DiskBackupSpec } from '../spec/spec.ts';
 import type { Cluster } from './cluster.ts';
 import type { CheckedBackups } from './disks/backup-records.ts';
-import { nextScheduledRun } from './disks/backups.ts';
+import { computeNextBackupTime } from './disks/backups.ts';
 import { sortedLogicalIdsOf } from './groups/groups.ts';
 import { LIMITS } from './limits.ts';
 import type { Records } from './records.ts';
@@ -118,7 +118,10 @@ function* findLateLocks(
   if (declared.lock === undefined || watched === undefined) return;
   if (unlocked !== undefined && watched.until - unlocked.since >= LIMITS.lockLate) {
     yield ['lock', `has a backup in ${unlocked.region} that the controller fails to lock (${unlocked.why})`];
-  } else if (now - Math.max(watched.until, nextScheduledRun(daily ?? watched.since, declared)) > LIMITS.backupLate) {
+  } else if (
+    now - Math.max(watched.until, computeNextBackupTime(daily ?? watched.since, declared)) >
+    LIMITS.backupLate
+  ) {
     yield ['lock', `gets no new locks: the controller last checked its backups ${formatAge(now - watched.until)} ago`];
   }
 }
@@ -136,7 +139,7 @@ function* findLateSchedules(
   if (watched?.schedules !== fingerprintSchedules(declared)) return;
   const { every } = declared;
   const measureDelay = (last: number | undefined, interval: BackupSpec['every']) =>
-    watched.until - nextScheduledRun(Math.max(last ?? 0, watched.since), { every: interval });
+    watched.until - computeNextBackupTime(Math.max(last ?? 0, watched.since), { every: interval });
   const describeNewest = (last: number | undefined) =>
     last === undefined ? 'there is none' : `the newest is ${formatAge(now - last)} old`;
   if (declared.hourly !== undefined && measureDelay(newest, '1h') > LIMITS.scheduleLate) {

@@ -21,7 +21,7 @@ import {
   type SizedGroup,
   type SurplusMachine,
 } from './groups/sized-groups.ts';
-import { type Health, unknownHealth } from './health/health.ts';
+import { type Health, judgeMachineInZoneOutage } from './health/health.ts';
 import { judgeManagerHealth } from './health/manager-health.ts';
 import { withStatusChecks } from './health/status-checks.ts';
 import { judgeVanillaHealth } from './health/vanilla-health.ts';
@@ -259,7 +259,7 @@ export class Cluster implements PlanInput {
   }
 
   healthOf({ group, instance, logicalId = '' }: Pick<Machine, 'group' | 'instance' | 'logicalId'>): Health {
-    if (instance.state === 'unknown') return unknownHealth(instance);
+    if (instance.state === 'unknown') return judgeMachineInZoneOutage(instance);
     switch (group.spec.flavor) {
       case 'swarm-manager': {
         const member = this.allManagers.find(({ machine }) => machine?.instance.id === instance.id);

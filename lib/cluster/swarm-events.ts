@@ -136,7 +136,7 @@ type PausedRollout = { readonly group: string; readonly pause?: { readonly at: n
 /**
  * Builds the notice for `Rollout Paused`. It is defined here because both the controller and operators pause rollouts.
  */
-export function rolloutPausedNotice({ group, pause }: PausedRollout): EventNotice {
+export function buildRolloutPausedNotice({ group, pause }: PausedRollout): EventNotice {
   return { type: SWARM_EVENT.rolloutPaused, id: `rollout-paused/${group}/${pause?.at ?? 0}`, group };
 }
 

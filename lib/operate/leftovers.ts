@@ -6,7 +6,12 @@ import {
   findLeftoverRepository,
   findLeftoverSecrets,
 } from '../aws/leftovers/elsewhere.ts';
-import { copyRegionsOf, listRemovedClusters, readStackHistory, type StackHistory } from '../aws/leftovers/history.ts';
+import {
+  listPastCopyRegions,
+  listRemovedClusters,
+  readStackHistory,
+  type StackHistory,
+} from '../aws/leftovers/history.ts';
 import { findLeftoverTables } from '../aws/leftovers/in-dynamodb.ts';
 import { findLeftoverElasticIps, findLeftoverSnapshots, findLeftoverVolumes } from '../aws/leftovers/in-ec2.ts';
 import { findLeftoverBuckets } from '../aws/leftovers/in-s3.ts';
@@ -45,7 +50,7 @@ const FINDERS: Readonly<Record<string, Finder>> = {
  * cluster.
  * @throws OperateError `WhichCluster` unless there is exactly one; AWS's errors
  */
-export async function onlyRemovedCluster(aws: RegionAccess): Promise<string> {
+export async function findOnlyRemovedCluster(aws: RegionAccess): Promise<string> {
   const all = await listRemovedClusters(aws);
   const [only, ...others] = all;
   if (only !== undefined && others.length === 0) return only;
@@ -82,7 +87,7 @@ export async function findClusterLeftovers(aws: RegionAccess, cluster: string): 
   if (history.standing !== undefined) refuse(`: its stack ${history.standing.name} is ${history.standing.status}`);
   const others = Object.entries(FINDERS).map(([kind, find]) => orUnread(kind, find(aws, cluster, history)));
   const found = await protectLiveCopies(aws, cluster, [...(await Promise.all(others)).flat(), ...logGroups]);
-  return { found, unread: unread.sort(), copiedTo: copyRegionsOf(history) };
+  return { found, unread: unread.sort(), copiedTo: listPastCopyRegions(history) };
 }
 
 /**

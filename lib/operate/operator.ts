@@ -10,7 +10,7 @@ import { BalancerPace } from '../aws/calls/balancer-pace.ts';
 import type { AwsClients } from '../aws/clients.ts';
 import type { ClusterEntry } from '../aws/cluster-directory.ts';
 import type { CommandRunner } from '../aws/ssm/run-command.ts';
-import { runnerForEitherVersion } from '../aws/ssm/run-either-version.ts';
+import { createVersionTolerantRunner } from '../aws/ssm/run-either-version.ts';
 import { createDynamoStore } from '../aws/store/dynamo/dynamo.ts';
 import type { EventRecord, Store } from '../aws/store/store.ts';
 import type { Clock } from '../base/clock.ts';
@@ -67,7 +67,7 @@ export function createOperator(options: {
   const { entry, by, aws, clock } = options;
   const { cluster, table, reconcileFunction } = entry;
   const { ec2, ssm, dynamo } = aws;
-  const runner = runnerForEitherVersion({ ssm, clock, cluster });
+  const runner = createVersionTolerantRunner({ ssm, clock, cluster });
   return {
     cluster,
     by,

@@ -12,7 +12,7 @@ import { observeImpact } from '../controller/observe/impact.ts';
 import { Draft } from '../controller/plan/draft.ts';
 import type { ChangeProposal } from './change/proposal.ts';
 import type { Operator } from './operator.ts';
-import { homePauses, machinesToDrain } from './preview/data-warnings.ts';
+import { findDiskServicePauses, machinesToDrain } from './preview/data-warnings.ts';
 
 type PlannedOrder = Pick<MachineOrder, 'instanceId' | 'what' | 'isForced'>;
 
@@ -33,7 +33,7 @@ export async function describeOrderImpact(
   const impact = assessImpact(cluster, { instance, kind: order.what });
   // The services that pause with this machine's disks, and the local volumes in use, are left out here, because other
   // warnings about the same request already name them.
-  const namedServices = homePauses(cluster, [instance]).flatMap(({ services }) => services);
+  const namedServices = findDiskServicePauses(cluster, [instance]).flatMap(({ services }) => services);
   const namedVolumes = findLocalDataOn(cluster, [instance]).map(({ volume }) => volume);
   const losses = impact.losses.filter((loss) => loss.kind !== 'local-data' || !namedVolumes.includes(loss.volume));
   return [...describePauses(impact, namedServices), ...losses.map((loss) => describeOrderedLoss(loss, order))];

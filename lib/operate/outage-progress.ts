@@ -37,7 +37,10 @@ const isNotWorking = ({ condition }: ServiceOverview) => ['down', 'failing', 'st
  * Lists the services that don't work before the only manager is replaced. Returns none if the manager can't list them,
  * because that manager may be their only problem.
  */
-export async function brokenServices(operator: Operator, situation: ClusterSituation): Promise<readonly string[]> {
+export async function listServicesBrokenBeforeOutage(
+  operator: Operator,
+  situation: ClusterSituation,
+): Promise<readonly string[]> {
   const { total, list } = await readServicesOverview(operator, situation);
   return total === undefined ? [] : list.filter(isNotWorking).map(({ name }) => name);
 }

@@ -4,7 +4,7 @@ import { findExpiredCertificates, findExpiredManagers } from '../cluster/diagnos
 import { isLive } from '../cluster/groups/groups.ts';
 import type { Recovery } from '../cluster/records.ts';
 import type { RaftAge } from '../cluster/seen/observation.ts';
-import { majorityOf } from '../cluster/swarm/swarm-view.ts';
+import { computeMajority } from '../cluster/swarm/swarm-view.ts';
 import { RECOVERY_RECORD_KINDS } from '../cluster/unreadable.ts';
 import { wakeController } from './change/proposal.ts';
 import { OperateError, refuseUnreadable, refuseWithoutSwarm } from './errors.ts';
@@ -207,7 +207,7 @@ function collectWarnings(
   const [newest] = candidates;
   const managers = cluster.managerIds.declared.size;
   const expired = findExpiredManagers(cluster);
-  if (expired.length === 0 && candidates.length >= majorityOf(managers)) {
+  if (expired.length === 0 && candidates.length >= computeMajority(managers)) {
     const found = `${candidates.length} of ${managers} managers run and have their state`;
     warnings.push(`${found}, so they may elect a leader within 20 s. Check \`everswarm status\` first.`);
   }

@@ -1,4 +1,4 @@
-import { denialIn } from '../aws/errors.ts';
+import { parseDenialFromReason } from '../aws/errors.ts';
 import type { ClusterStatus, EventRecord } from '../aws/store/store.ts';
 import { SECOND } from '../base/time.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -7,13 +7,13 @@ import type { Records } from '../cluster/records.ts';
 import type { Observation, ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
 import type { ServiceList } from '../cluster/seen/service-list.ts';
 import { readConfigurations } from '../controller/loop/configurations.ts';
-import { waitsOf } from '../controller/loop/status.ts';
+import { listStoredWaits } from '../controller/loop/status.ts';
 import { askMachines } from '../controller/observe/addresses.ts';
 import type { Plan } from '../controller/plan/action.ts';
 import { isBookkeeping } from '../controller/plan/action-table.ts';
-import { certificateHolds } from '../controller/plan/addresses/certificates.ts';
+import { findCertificateHolds } from '../controller/plan/addresses/certificates.ts';
 import { plan } from '../controller/plan/plan.ts';
-import { failedAmiHolds } from '../controller/plan/rollout/failed-amis.ts';
+import { findFailedAmiHolds } from '../controller/plan/rollout/failed-amis.ts';
 import type { CommittedSpec } from '../spec/spec.ts';
 import { OperateError } from './errors.ts';
 import { withImpactHolds } from './impact-holds.ts';
@@ -65,7 +65,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
   const memory = {
     committed,
     ...configurations,
-    lastWaits: waitsOf(status),
+    lastWaits: listStoredWaits(status),
     lastLoads: status?.loads,
     lastKnown: status?.known,
     lastFailures: status?.failures,
@@ -92,8 +92,8 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
   const held = [
     ...currentPlan.held,
     ...findControllerOnlyHolds(cluster, currentPlan, status),
-    ...certificateHolds(cluster),
-    ...failedAmiHolds(cluster),
+    ...findCertificateHolds(cluster),
+    ...findFailedAmiHolds(cluster),
   ];
   return { cluster, plan: { ...currentPlan, held }, asked: cluster.observation.probes !== undefined, status };
 }
@@ -106,7 +106,7 @@ function refuseDeniedCaller({ probes }: Observation): void {
   const outcomes = [...(probes?.values() ?? [])];
   const silent = outcomes.filter((outcome) => outcome.kind === 'silent');
   const failed = silent.length === outcomes.length ? silent.filter(({ why }) => why === 'failed') : [];
-  const [denial] = failed.flatMap(({ reason }) => denialIn(reason) ?? []);
+  const [denial] = failed.flatMap(({ reason }) => parseDenialFromReason(reason) ?? []);
   if (denial !== undefined) throw denial;
 }
 

@@ -17,7 +17,7 @@ import { copyDeployedSecrets } from './project/secrets/copy-source.ts';
 import { withProject } from './project/with-project.ts';
 import { admitRangesOnSuccess } from './release/admit-ranges.ts';
 import { endCommand, tellIfUnchanged } from './release/ending/end-command.ts';
-import { stepsAfterDeploy } from './release/ending/next-steps.ts';
+import { adviseAfterDeploy } from './release/ending/next-steps.ts';
 import { planAskAndLock, withReleaseLock } from './release/lock.ts';
 import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
@@ -63,7 +63,7 @@ async function deployFiles(
     undo: undoes ? prepareUndo(deployment, planned, options) : undefined,
     async advise(failure, writes) {
       const wayBack = await readWayBack(deployment, planned, failure);
-      return stepsAfterDeploy(failure, { stack: planned.plan.stack, writes }, wayBack);
+      return adviseAfterDeploy(failure, { stack: planned.plan.stack, writes }, wayBack);
     },
   });
   return await withLateWarnings(deployment, planned, outcome);

@@ -11,7 +11,7 @@ import { awaitCopy, type CopyOut, parseFolderOperands, planCopyOut, withFolders 
 import { refuseOtherData } from './disks/keep/other-data.ts';
 import { type KeepPlan, type KeepRequest, planKeep } from './disks/keep/plan-keep.ts';
 import { needsDiskRewrite, rewriteServices } from './disks/keep/rewrite.ts';
-import { keepPlanInWords } from './disks/keep/words.ts';
+import { describeKeepPlan } from './disks/keep/words.ts';
 import type { OrderWaiting } from './disks/orders/carry-out-orders.ts';
 import { followOrders, type OrdersEnd } from './disks/orders/follow-orders.ts';
 import { confirmPlan } from './disks/orders/proposal.ts';
@@ -20,7 +20,7 @@ import { followStack } from './follow/follow-stack.ts';
 import { createRoomFinder } from './follow/room.ts';
 import { paragraph } from './model/dialogue.ts';
 import type { CommandTools } from './model/tools.ts';
-import { warnOfCutMigrations } from './plan/record/migrations.ts';
+import { warnOfInterruptedMigrations } from './plan/record/migrations.ts';
 import { orUnfinished } from './swarm/connection.ts';
 import { createEngineAsker, inspectTasks } from './swarm/look.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
@@ -94,8 +94,8 @@ async function askAndBegin(keeper: KeepTools, session: ManagerSession, options: 
   refuseOtherData(plan, options.skip);
   const stacks = plan.users.flatMap(({ labels }) => labels[STACK_LABEL] ?? []);
   const stoppedServices = plan.users.map(({ name }) => name);
-  person.tell({ kind: 'warnings', warnings: await warnOfCutMigrations(session, stacks, stoppedServices) });
-  await confirmPlan(person, keepPlanInWords(plan, facts));
+  person.tell({ kind: 'warnings', warnings: await warnOfInterruptedMigrations(session, stacks, stoppedServices) });
+  await confirmPlan(person, describeKeepPlan(plan, facts));
   const began = clock.monotonic();
   if (copy !== undefined) await copyFoldersOut(keeper, copy);
   // The requests (orders) that the controller copy the data to disks are stored before the services change. Otherwise a

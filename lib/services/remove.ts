@@ -6,10 +6,10 @@ import { deleteLocalVolumes, listDisposableVolumes } from './commands/disposable
 import { isRunUnderWay, removeWithRuns, runsOfStack } from './commands/jobs/runs.ts';
 import { readStayingDisks, readVolumeFacts } from './disks/read-facts.ts';
 import type { ClusterAccess, CommandTools } from './model/tools.ts';
-import { startsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
-import { describeCutMigration, readRunningMigrations } from './plan/record/migrations.ts';
+import { readStartsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
+import { describeInterruptedMigration, readRunningMigrations } from './plan/record/migrations.ts';
 import { rememberServices } from './release/remember-stack.ts';
-import { marksBeforeRemoval } from './rules/access/private-marks.ts';
+import { listPrivateMarksBeforeRemoval } from './rules/access/private-marks.ts';
 import { isOfStack } from './rules/disks/services.ts';
 import { findDeployLeftovers, removeLocalNetworks } from './swarm/leftovers.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
@@ -60,7 +60,7 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
   const disks = await readStayingDisks(operator, session, { stack, prices: removal.prices() });
   // Safety 33: finds the services whose first start the removal interrupts, which may leave half-initialised data. That
   // is recorded in the Swarm, so that it is still known after the stack is gone.
-  const starts = await startsBeforeRemoval(removal, stack);
+  const starts = await readStartsBeforeRemoval(removal, stack);
   person.tell({ kind: 'warnings', warnings: starts.warnings });
   const users = await readVolumeUsers(session);
   const deletedVolumes = await askAboutData(removal, users);
@@ -69,7 +69,10 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
     stack,
     users.filter((user) => isOfStack(user, stack)),
   );
-  await writeMarks(session, new Map([...starts.marks, ...marksBeforeRemoval(found.services, found.read.addressed)]));
+  await writeMarks(
+    session,
+    new Map([...starts.marks, ...listPrivateMarksBeforeRemoval(found.services, found.read.addressed)]),
+  );
   const runs = await removeAll(removal, found);
   return { services: found.services.map(({ name }) => name), runs, disks, deletedVolumes };
 }
@@ -89,7 +92,7 @@ async function findStack({ person, operator, session, stack }: Removal) {
     person.tell(`A run of ${runOf} is under way, and will be stopped.`);
   }
   const migrations = await readRunningMigrations(session, stack);
-  person.tell({ kind: 'warnings', warnings: migrations.map(describeCutMigration) });
+  person.tell({ kind: 'warnings', warnings: migrations.map(describeInterruptedMigration) });
   const others = services.filter(({ name }) => migrations.every((migration) => migration.name !== name));
   for (const { name } of others.filter((one) => one.runsOnce && describeRunProgress(one) === 'running')) {
     person.tell(`${name} still runs, and will be stopped. If it is a migration, half of it can harm the data.`);

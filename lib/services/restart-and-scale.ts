@@ -5,7 +5,7 @@
 
 import { type Note, remark, splitNotes } from '../base/text/remarks.ts';
 import { OperateError } from '../operate/errors.ts';
-import { reachedFrom } from './compose/order/needs.ts';
+import { findTransitiveDependencies } from './compose/order/needs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, REPLICAS, replicasOf, serviceModeOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
@@ -21,9 +21,9 @@ import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
 import { findUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { endCommand } from './release/ending/end-command.ts';
-import { stepsAfterRestartOrScale } from './release/ending/next-steps.ts';
+import { adviseAfterRestartOrScale } from './release/ending/next-steps.ts';
 import { planAskAndLock, withReleaseLock } from './release/lock.ts';
-import { releaseFormer } from './release/release.ts';
+import { releaseWithoutFiles } from './release/release.ts';
 import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { type DockerWrite, networkNames } from './swarm/answers.ts';
@@ -69,7 +69,7 @@ export async function restartOrScale(connected: DeployContext, change: RunningCh
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
   return await endCommand(connected, planned, {
     running: carryOut(withReleaseLock(connected, planned), planned),
-    advise: (failure) => stepsAfterRestartOrScale(failure, change.stack, listServiceChanges(connected.writes.entries)),
+    advise: (failure) => adviseAfterRestartOrScale(failure, change.stack, listServiceChanges(connected.writes.entries)),
   });
 }
 
@@ -92,7 +92,7 @@ async function carryOut(
     ingress: input.cluster.ingress,
     reason,
   };
-  const released = await releaseFormer(deployment, steps, change);
+  const released = await releaseWithoutFiles(deployment, steps, change);
   const affected = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
   const except = [...approved.before.conditions.keys()].filter((name) => !affected.has(name));
   return await judgeRelease(deployment, { ...released, except });
@@ -157,7 +157,9 @@ function addDependents({ stack, wishes }: RunningChange, specs: readonly Service
     .filter((spec) => staysUp(spec) && replicasOf(spec) !== 0)
     .map((Spec) => nameOf({ Spec }))
     .filter((name) =>
-      [...reachedFrom(needs, [shortName(name, stack)])].some((one) => wishes.get(`${stack}_${one}`) === 'restart'),
+      [...findTransitiveDependencies(needs, [shortName(name, stack)])].some(
+        (one) => wishes.get(`${stack}_${one}`) === 'restart',
+      ),
     );
   return new Map<string, RestartOrReplicas>([...dependents.map((name) => [name, 'restart'] as const), ...wishes]);
 }
@@ -218,7 +220,7 @@ async function planRestartsAndScalings(
 
 /**
  * Applies a restart or a new number of replicas to a service's Docker spec. When the rest of a confirmed plan is
- * planned again, no restart is forced here, because `tryAgain` knows which services still need one.
+ * planned again, no restart is forced here, because the confirmed plan already lists the restarts.
  */
 function applyRestartOrReplicas(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanIntent): ServiceSpec {
   if (wish !== 'restart') return withValue(spec, REPLICAS, wish);

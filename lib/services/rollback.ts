@@ -9,8 +9,8 @@ import { type DeployContext, type DeployTools, openDeployment } from './model/to
 import { createNextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
-import { readRestoreOffers, servicesWithDisks } from './plan/rollback/offers.ts';
-import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
+import { listTargetServicesWithDisks, readRestoreOffers } from './plan/rollback/offers.ts';
+import { collectReplacedDiskIds, planRestore } from './plan/rollback/plan-restore.ts';
 import { planReturn, type ReturnPlan } from './plan/rollback/plan-return.ts';
 import { readSparedServices } from './plan/rollback/spared.ts';
 import {
@@ -23,18 +23,18 @@ import {
 } from './plan/rollback/target.ts';
 import { type FailedWrites, findUndoScope } from './plan/rollback/undo-scope.ts';
 import { warnOfUnknownVersions } from './plan/rollback/unknown-versions.ts';
-import { listServicesToStop, olderDataWarnings, refuseDuringRestore } from './plan/stopped-for-restore.ts';
+import { listServicesToStop, refuseDuringRestore, warnOfOtherUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { admitRangesOnSuccess } from './release/admit-ranges.ts';
 import { describeLockHolder } from './release/await-turn.ts';
 import { endCommand, type RunningCommand, tellIfUnchanged } from './release/ending/end-command.ts';
 import {
+  adviseAfterRollback,
+  adviseAfterUndo,
   type CommandFailure,
-  stepsAfterRollback,
-  stepsAfterUndo,
   type UndoResult,
 } from './release/ending/next-steps.ts';
 import { planAskAndLock, withReleaseLock } from './release/lock.ts';
-import { releaseFormer } from './release/release.ts';
+import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
 import { finishAfterRestore, restoreData } from './release/restore/restore-data.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
@@ -66,7 +66,7 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
   const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), { ...options, question });
-  const advise = (failure: CommandFailure) => stepsAfterRollback(failure, planned.commands);
+  const advise = (failure: CommandFailure) => adviseAfterRollback(failure, planned.commands);
   return await returnAndUnlock(connected, planned, { ...options, advise });
 }
 
@@ -116,7 +116,7 @@ async function undo(
       timeout,
     });
     nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };
-    const advise = (failure: CommandFailure) => stepsAfterUndo({ ...failure, ...nextStepFacts }, stack, false);
+    const advise = (failure: CommandFailure) => adviseAfterUndo({ ...failure, ...nextStepFacts }, stack, false);
     const outcome = await returnAndUnlock(connected, planned, { ...options, advise });
     return { outcome, error: outcome.kind === 'stopped' ? outcome.error : undefined, ...nextStepFacts };
   } catch (error) {
@@ -169,7 +169,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const unknownVersionWarnings = isUndo
     ? []
     : warnOfUnknownVersions({ ...target, history: numberReleases(history, late) }, options);
-  const olderData = olderDataWarnings(planWithHistory.before, target, restored);
+  const olderData = warnOfOtherUnfinishedRestore(planWithHistory.before, target, restored);
   const plan = {
     ...planWithHistory,
     warnings: [...unknownVersionWarnings, ...olderData, ...planWithHistory.warnings, ...past.warnings],
@@ -187,7 +187,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     from: holder.number,
     changes: plan.changes,
     migrations: [],
-    replacedDisks: replacedDisks(volumes),
+    replacedDisks: collectReplacedDiskIds(volumes),
     order: order ?? { needs: {}, unchecked: [] },
     asked: lastGood.services.map(({ spec }) => spec),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
@@ -286,9 +286,9 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   if (data !== undefined && isRestoreDue(data)) await restoreData(deployment, data, times.timeout);
   const returnCode = async (): Promise<DeployOutcome> => {
     if (isRestoreDue(data)) plan = await withAnyManager(deployment, planRest);
-    const first = new Set(data === undefined ? [] : servicesWithDisks(target, plan));
+    const first = new Set(data === undefined ? [] : listTargetServicesWithDisks(target, plan));
     const former = { command: 'rollback', plan, planRest, first, order, ingress: given.input.cluster.ingress } as const;
-    const released = await releaseFormer(deployment, former, times);
+    const released = await releaseWithoutFiles(deployment, former, times);
     const except = [...plan.untouched, ...held];
     return await admitRangesOnSuccess(deployment, released, () => judgeRelease(deployment, { ...released, except }));
   };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openProjectFolder } from '../../lib/cli/init/folder.ts';
-import { cdkFiles, detectProjectLayout } from '../../lib/cli/init/project-files.ts';
+import { detectProjectLayout, planCdkFiles } from '../../lib/cli/init/project-files.ts';
 import { run } from '../support/command.ts';
 
 for (const hasPackages of [true, false]) {
@@ -23,7 +23,7 @@ for (const hasPackages of [true, false]) {
       const layout = detectProjectLayout(project.read);
       const copy = `.everswarm/everswarm-${version}.tgz`;
       const source = `file:${copy.slice(layout.home.length)}`;
-      for (const { path, after } of cdkFiles(project.read, layout, { source, versions: {} })) {
+      for (const { path, after } of planCdkFiles(project.read, layout, { source, versions: {} })) {
         project.write(path, after.replace(/"aws-cdk": "",?/, ''));
       }
       work.write('package/package.json', '{ "name": "everswarm", "version": "0.1.0" }');
@@ -59,7 +59,7 @@ test('an update gives the cdk.json of 0.2.0 the launcher, and leaves a command o
       '.everswarm/run.mjs': 'await import(program);',
     };
     const read = (path: string) => files[path];
-    const [settings] = cdkFiles(read, detectProjectLayout(read), { source, versions: {} });
+    const [settings] = planCdkFiles(read, detectProjectLayout(read), { source, versions: {} });
     return JSON.parse(settings?.after ?? '').app;
   };
   const installed = 'node_modules/everswarm/dist/bin/installed-app.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canRunRealMachines } from '../../lab/state.ts';
-import type { jobData } from '../../lib/services/commands/jobs/job-overview.ts';
+import type { formatJobAsJson } from '../../lib/services/commands/jobs/job-overview.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 import { waitForController } from './wait-for-controller.ts';
@@ -41,7 +41,7 @@ secrets:
   password: { file: ./password.txt }
 `;
 
-type Job = ReturnType<typeof jobData>;
+type Job = ReturnType<typeof formatJobAsJson>;
 
 /** Each test continues from the last one. */
 describe('jobs on a schedule', { skip: !canRunRealMachines() && 'simulated machines have no Docker' }, () => {

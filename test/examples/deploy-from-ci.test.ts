@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 import { parse } from 'yaml';
 import { inspectLocal } from '../../lib/cli/system/inspect-local.ts';
-import { missingSources } from '../../lib/services/build/check-sources.ts';
+import { findMissingBuildSources } from '../../lib/services/build/check-sources.ts';
 import { addressLabelsOf } from '../../lib/services/compose/checks/address-labels.ts';
 import { fieldAt } from '../../lib/services/compose/values/tree.ts';
 import { bundleStack } from '../../lib/services/project/read-stack.ts';
@@ -54,7 +54,7 @@ test('the Compose file of the example can be deployed with the variables of its 
   });
   assert.equal(stack, 'shop');
   assert.deepEqual(problems.all, []);
-  assert.deepEqual(await missingSources(results.builds?.get('web') ?? assert.fail(), inspectLocal), []);
+  assert.deepEqual(await findMissingBuildSources(results.builds?.get('web') ?? assert.fail(), inspectLocal), []);
   assert.deepEqual([...cargo.values()].map(String), ['secret']);
 });
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { readIfPresent } from '../../lib/base/read-if-present.ts';
-import { projectCluster } from '../../lib/cli/init/cdk-settings.ts';
+import { readProjectClusterName } from '../../lib/cli/init/cdk-settings.ts';
 import { openProjectFolder } from '../../lib/cli/init/folder.ts';
-import { cdkFiles, detectProjectLayout } from '../../lib/cli/init/project-files.ts';
+import { detectProjectLayout, planCdkFiles } from '../../lib/cli/init/project-files.ts';
 import { specFile } from '../../lib/cli/init/spec-file.ts';
 import { run } from '../support/command.ts';
 
@@ -25,7 +25,7 @@ describe('a reader of "Add RDS or a queue"', () => {
     if (hasPackages) folder.write('package.json', '{ "name": "shop" }');
     folder.write('swarm.yaml', `${specFile({ name: 'shop', processor: 'arm64', machines: 3 })}${blocks('yaml')}`);
     const packages = { source: 'file:everswarm.tgz', versions: {} };
-    for (const file of cdkFiles(folder.read, detectProjectLayout(folder.read), packages))
+    for (const file of planCdkFiles(folder.read, detectProjectLayout(folder.read), packages))
       folder.write(file.path, file.after);
     const layout = detectProjectLayout(folder.read);
     const settings = { ...JSON.parse(folder.read('cdk.json') ?? ''), ...JSON.parse(`{${blocks('json')}}`) };
@@ -40,7 +40,7 @@ describe('a reader of "Add RDS or a queue"', () => {
   it('keeps a project that `init` and the other commands know', async () => {
     for (const { folder, layout } of [true, false].map(follow)) {
       assert.deepEqual(detectProjectLayout(folder.read), layout);
-      assert.equal(await projectCluster((path) => readIfPresent(join(folder.path, path))), 'shop');
+      assert.equal(await readProjectClusterName((path) => readIfPresent(join(folder.path, path))), 'shop');
     }
   });
 

@@ -5,7 +5,7 @@ import type { Region } from '../../lab/region/region.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
 import { TAG } from '../../lib/base/names.ts';
 import { ANY_SWARM } from '../../lib/cluster/records.ts';
-import { majorityOf } from '../../lib/cluster/swarm/swarm-view.ts';
+import { computeMajority } from '../../lib/cluster/swarm/swarm-view.ts';
 import type { Dice } from './dice.ts';
 import { callDirectly } from './direct.ts';
 import type { Truth } from './truth.ts';
@@ -118,7 +118,7 @@ export interface Backup {
 export async function backUp(world: World, dice: Dice, of: 'one' | 'majority'): Promise<Backup | undefined> {
   const { clock, region, truth, timeline } = world;
   const managers = truth.managerIds();
-  const majority = majorityOf(managers.length);
+  const majority = computeMajority(managers.length);
   const wanted = of === 'one' ? 1 : majority;
   const chosen = region.internals.ec2.volumes.filter(
     ({ id, tags, attachment }) =>

@@ -50,7 +50,7 @@ export function findBootProblem(
 }
 
 /** The groups that may launch a machine. */
-export function launchingGroups({ groups }: ClusterSpec): readonly string[] {
+export function listLaunchingGroups({ groups }: ClusterSpec): readonly string[] {
   return Object.entries(groups).flatMap(([name, group]) => (maxMachineCount(group) > 0 ? [name] : []));
 }
 
@@ -58,11 +58,12 @@ export function launchingGroups({ groups }: ClusterSpec): readonly string[] {
  * Finds the boot scripts that a change of `swarm.yaml` would break. A problem that existed before is left out, because
  * it must not block changes to other groups.
  */
-export function newBootProblems(after: BootableSpec, before?: BootableSpec): readonly string[] {
-  return launchingGroups(after.spec).flatMap((group) => {
+export function findNewBootProblems(after: BootableSpec, before?: BootableSpec): readonly string[] {
+  return listLaunchingGroups(after.spec).flatMap((group) => {
     const problem = findBootProblem(after, group);
     if (problem === undefined) return [];
-    const isOld = before && launchingGroups(before.spec).includes(group) && findBootProblem(before, group) === problem;
+    const isOld =
+      before && listLaunchingGroups(before.spec).includes(group) && findBootProblem(before, group) === problem;
     return isOld ? [] : [problem];
   });
 }
@@ -72,6 +73,6 @@ export function newBootProblems(after: BootableSpec, before?: BootableSpec): rea
  * @throws BootScriptError
  */
 export function checkBootScripts(spec: ClusterSpec): void {
-  const problems = newBootProblems({ spec, deployment: { logGroup: '-' } });
+  const problems = findNewBootProblems({ spec, deployment: { logGroup: '-' } });
   if (problems.length > 0) throw new BootScriptError(problems.join('\n'));
 }

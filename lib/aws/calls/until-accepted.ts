@@ -14,7 +14,7 @@ const TIMEOUT = MINUTE;
  * Retries a change of a table while DynamoDB refuses it with `code`, as it does for some seconds after another change.
  * @throws AWS's errors
  */
-export async function untilAccepted(clock: Clock, code: string, send: () => Promise<unknown>): Promise<void> {
+export async function retryTableChange(clock: Clock, code: string, send: () => Promise<unknown>): Promise<void> {
   const isTransient = (error: unknown) => errorCode(error) === code;
   await retry(() => send(), { clock, interval: PAUSE, deadline: clock.monotonic() + TIMEOUT, isTransient });
 }

@@ -7,7 +7,7 @@ import { diskBackupOf } from '../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import type { AwsClients } from '../clients.ts';
 import type { DiskSnapshot } from './disk-snapshots.ts';
-import { backupsIn, describeAwsError, readBackupCopies } from './list-backups.ts';
+import { describeAwsError, readBackupCopies, selectRegionBackups } from './list-backups.ts';
 import { readLocks } from './snapshot-locks.ts';
 
 /**
@@ -27,7 +27,7 @@ export async function readDiskBackups(
     return await withLocks(ec2, await readBackupCopies(ec2, spec.cluster, region), spec);
   };
   const [here, copies] = await Promise.all([
-    withLocks(aws.ec2, backupsIn(region, snapshots), spec),
+    withLocks(aws.ec2, selectRegionBackups(region, snapshots), spec),
     copyRegion === undefined ? undefined : readCopiesIn(copyRegion),
   ]);
   return { here, copies };

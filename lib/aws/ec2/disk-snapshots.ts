@@ -3,7 +3,12 @@ import { LASTING_SNAPSHOT_TAGS, TAG } from '../../base/names.ts';
 import type { Timestamp } from '../../base/time.ts';
 import { type FaultHistory, judgeSnapshot } from '../../cluster/disks/suspect-snapshots.ts';
 import { tagOf } from '../calls/aws-fields.ts';
-import { describeSnapshots, type SnapshotSeen, snapshotFacts, snapshotSeen } from './state-volume-snapshots.ts';
+import {
+  describeSnapshots,
+  readCommonSnapshotFields,
+  type SnapshotSeen,
+  toStateVolumeSnapshots,
+} from './state-volume-snapshots.ts';
 
 /** The value of `TAG.mark` on a snapshot whose disk had failed. */
 export const FAILED_DISK_MARK = 'failed';
@@ -42,7 +47,7 @@ export interface SnapshotRelease {
  * but not its description or disk. So this text proves that whoever took the snapshot wanted it to expire (decision
  * 33).
  */
-export function releaseDescription(
+export function formatReleaseDescription(
   { cluster, id }: { readonly cluster: string; readonly id: string },
   release: SnapshotRelease,
 ): string {
@@ -57,7 +62,7 @@ function readVerifiedRelease(
   if (stack === undefined || id === undefined) return undefined;
   if (LASTING_SNAPSHOT_TAGS.some((key) => tagOf(Tags, key) !== undefined)) return undefined;
   const release = { stack, id, number: Number(/^Before release (\d+) /.exec(Description)?.[1] ?? 0) };
-  return Description === releaseDescription({ cluster, id: VolumeId }, release) ? release : undefined;
+  return Description === formatReleaseDescription({ cluster, id: VolumeId }, release) ? release : undefined;
 }
 
 /**
@@ -83,7 +88,7 @@ interface VolumeToRestore extends FaultHistory {
  * - The snapshot of a release or of a failed disk never counts, nor does one that was taken while its disk had a fault.
  * - A snapshot from the last minute before the controller saw the fault counts only if there is no other.
  */
-export function backupToRestore(
+export function chooseBackupToRestore(
   snapshots: readonly DiskSnapshot[],
   volumeToRestore: VolumeToRestore,
 ): DiskSnapshot | undefined {
@@ -121,14 +126,14 @@ export async function readDiskSnapshots(ec2: EC2Client, cluster: string, volume?
  */
 export async function readAllSnapshots(ec2: EC2Client, cluster: string) {
   const described = await describeSnapshots(ec2, [{ Name: `tag:${TAG.cluster}`, Values: [cluster] }]);
-  const ofLogicalIds = described.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
+  const ofLogicalIds = described.flatMap(toStateVolumeSnapshots).sort((a, b) => b.takenAt - a.takenAt);
   return { ofLogicalIds, ofDisks: toDiskSnapshots(described, cluster) };
 }
 
 function toDiskSnapshots(described: readonly Snapshot[], cluster: string): DiskSnapshot[] {
   return described
     .flatMap((snapshot) => {
-      const facts = snapshotFacts(snapshot);
+      const facts = readCommonSnapshotFields(snapshot);
       const name = tagOf(snapshot.Tags, TAG.volume);
       const isRetired = tagOf(snapshot.Tags, TAG.mark) === 'retired';
       const isOfFailedDisk = tagOf(snapshot.Tags, TAG.mark) === FAILED_DISK_MARK;

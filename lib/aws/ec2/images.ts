@@ -23,7 +23,7 @@ export interface ImageClients {
 }
 
 /** Reads which image a group would get now. @throws ImageError for an image with which every launch would fail */
-export async function newestImage(
+export async function readNewestAmi(
   name: string,
   group: GroupSpec,
   { ec2, ssm }: ImageClients,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
-import { memoryByName } from '../../spec/groups/instance-type.ts';
+import { deriveMemoryFromTypeName } from '../../spec/groups/instance-type.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec, GroupSpec } from '../../spec/spec.ts';
 import { DeploymentError } from '../deployment-error.ts';
@@ -64,7 +64,7 @@ export async function findMissingFallbackTypes(
   );
   if (types.size === 0) return [];
   try {
-    return missingFallbackTypes(placed, await readOfferings(ec2, types));
+    return listUnofferedFallbackTypes(placed, await readOfferings(ec2, types));
   } catch (error) {
     if (!isAwsError(error)) throw error;
     return [];
@@ -78,7 +78,7 @@ export interface MissingFallbackType {
 }
 
 /** Lists the fallback types that no zone of their group offers. @param offered `<type> <zone>` for each offer */
-export function missingFallbackTypes(
+export function listUnofferedFallbackTypes(
   placed: SpecWithDeployment,
   offered: ReadonlySet<string>,
 ): readonly MissingFallbackType[] {
@@ -106,7 +106,7 @@ function describeMissing({ name, type, zones, all }: TypeNeed, offered: Readonly
 
 function listNeededTypes(placed: SpecWithDeployment): readonly TypeNeed[] {
   return Object.entries(placed.spec.groups).flatMap(([name, group]) => {
-    const shared = { name, first: group.instanceType, zones: groupZonesOf(group, placed) };
+    const shared = { name, first: group.instanceType, zones: listGroupZones(group, placed) };
     return [
       { ...shared, type: group.instanceType, all: group.allocation.kind !== 'size' },
       ...fallbackTypesOf(group).map((type) => ({ ...shared, type, all: false })),
@@ -121,7 +121,7 @@ function listNeededTypes(placed: SpecWithDeployment): readonly TypeNeed[] {
  */
 async function refuseLessMemory({ name, type, first }: TypeNeed, optional: boolean, ec2: EC2Client): Promise<void> {
   const types = [type, first];
-  if (type === first || types.every((instanceType) => memoryByName(instanceType) !== undefined)) return;
+  if (type === first || types.every((instanceType) => deriveMemoryFromTypeName(instanceType) !== undefined)) return;
   const sizes = await awaitEc2Answer(`how much memory ${type} has`, optional, readTypeSizes(ec2, types));
   const [memory, requiredMemory] = types.map((instanceType) => sizes?.get(instanceType)?.memoryGiB);
   if (memory === undefined || requiredMemory === undefined || memory >= requiredMemory) return;
@@ -132,7 +132,7 @@ async function refuseLessMemory({ name, type, first }: TypeNeed, optional: boole
   );
 }
 
-export function groupZonesOf(
+export function listGroupZones(
   { allocation }: GroupSpec,
   { spec, deployment: { subnets } }: SpecWithDeployment,
 ): readonly string[] {

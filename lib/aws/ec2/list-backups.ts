@@ -3,14 +3,14 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { BACKUP_SCHEDULES } from '../../base/names.ts';
 import type { DiskBackup, RegionBackups } from '../../cluster/disks/backups.ts';
-import { deniedInRegion, errorCode, errorMessage, isAwsError } from '../errors.ts';
+import { classifyRegionDenial, errorCode, errorMessage, isAwsError } from '../errors.ts';
 import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from './disk-snapshots.ts';
 
 /**
  * Selects the snapshots of a Region that are backups of existing volumes, and classifies each as daily, hourly, a copy
  * or other. The result doesn't say which snapshots are locked.
  */
-export function backupsIn(region: string, snapshots: readonly DiskSnapshot[]): RegionBackups {
+export function selectRegionBackups(region: string, snapshots: readonly DiskSnapshot[]): RegionBackups {
   return {
     region,
     backups: snapshots
@@ -33,9 +33,9 @@ export async function readBackupCopies(ec2: EC2Client, cluster: string, sourceRe
   const region = await ec2.config.region();
   try {
     const copies = (await readDiskSnapshots(ec2, cluster)).filter(({ takenIn }) => takenIn === sourceRegion);
-    return backupsIn(region, copies);
+    return selectRegionBackups(region, copies);
   } catch (error) {
-    const deniedTo = deniedInRegion(error);
+    const deniedTo = classifyRegionDenial(error);
     return { region, backups: undefined, unknown: describeAwsError(error), ...(deniedTo && { deniedTo }) };
   }
 }

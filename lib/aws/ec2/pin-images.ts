@@ -3,7 +3,7 @@ import type { Timestamp } from '../../base/time.ts';
 import { configHash } from '../../spec/groups/config-hash.ts';
 import { refreshTime } from '../../spec/groups/update-policy.ts';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../../spec/spec.ts';
-import { checkPin, describeAmis, type ImageClients, newestImage } from './images.ts';
+import { checkPin, describeAmis, type ImageClients, readNewestAmi } from './images.ts';
 
 type Pinned = Pick<CommittedSpec, 'spec' | 'images'>;
 
@@ -17,7 +17,7 @@ export function pinImages(
   clients: ImageClients,
   now: Timestamp,
 ): Promise<Record<string, PinnedImage>> {
-  return confirmImages({ spec, images: keptPins(spec, before) }, before, clients, now);
+  return confirmImages({ spec, images: selectKeptAmiPins(spec, before) }, before, clients, now);
 }
 
 /**
@@ -25,7 +25,7 @@ export function pinImages(
  * keep their AMI, because an unrelated change of `swarm.yaml` must not replace machines only because the publisher has
  * released a newer AMI.
  */
-export function keptPins(spec: Pinned['spec'], before: Pinned | undefined): Pinned['images'] {
+export function selectKeptAmiPins(spec: Pinned['spec'], before: Pinned | undefined): Pinned['images'] {
   const kept = Object.entries(before?.images ?? {}).filter(([name]) =>
     isDeepStrictEqual(before?.spec.groups[name]?.ami, spec.groups[name]?.ami),
   );
@@ -46,10 +46,10 @@ export async function confirmImages(
 ): Promise<Record<string, PinnedImage>> {
   const pins = Object.entries(spec.groups).map(async ([name, group]): Promise<[string, PinnedImage]> => {
     const pin = images[name];
-    if (pin === undefined) return [name, await newestImage(name, group, clients, now)];
+    if (pin === undefined) return [name, await readNewestAmi(name, group, clients, now)];
     if (!wouldLaunchMachines(name, { group, pin }, before)) return [name, pin];
     const isAvailable = await checkPin(name, group, pin.imageId, clients.ec2, refreshTime(group.update) !== undefined);
-    return [name, isAvailable ? pin : await newestImage(name, group, clients, now)];
+    return [name, isAvailable ? pin : await readNewestAmi(name, group, clients, now)];
   });
   return Object.fromEntries(await Promise.all(pins));
 }
@@ -85,7 +85,7 @@ interface PinnedGroup {
  * its previous AMI is still available, the result names that AMI too, so that the controller can test the new AMI and
  * go back to the previous one (Safety 40).
  */
-export async function refreshedPin(
+export async function buildRefreshedAmiPin(
   { spec, pinned, goodHash }: PinnedGroup,
   newest: PinnedImage,
   { ec2 }: ImageClients,

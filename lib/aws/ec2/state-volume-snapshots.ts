@@ -25,7 +25,7 @@ export async function readSnapshots(ec2: EC2Client, cluster: string): Promise<re
     { Name: `tag:${TAG.cluster}`, Values: [cluster] },
     { Name: 'tag-key', Values: [TAG.logicalId] },
   ]);
-  return snapshots.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
+  return snapshots.flatMap(toStateVolumeSnapshots).sort((a, b) => b.takenAt - a.takenAt);
 }
 
 /**
@@ -54,15 +54,15 @@ export async function describeSnapshots(client: EC2Client, Filters: Filter[]): P
   return snapshots;
 }
 
-export function snapshotSeen(snapshot: Snapshot): readonly SnapshotSeen[] {
-  const facts = snapshotFacts(snapshot);
+export function toStateVolumeSnapshots(snapshot: Snapshot): readonly SnapshotSeen[] {
+  const facts = readCommonSnapshotFields(snapshot);
   const logicalId = tagOf(snapshot.Tags, TAG.logicalId);
   if (facts === undefined || logicalId === undefined) return [];
   return [{ ...facts, logicalId, group: tagOf(snapshot.Tags, TAG.group) }];
 }
 
 /** Reads the fields that snapshots of services' disks and of machines' volumes share. `undefined` if EC2 omits some. */
-export function snapshotFacts(snapshot: Snapshot): Omit<SnapshotSeen, 'logicalId' | 'group'> | undefined {
+export function readCommonSnapshotFields(snapshot: Snapshot): Omit<SnapshotSeen, 'logicalId' | 'group'> | undefined {
   const { SnapshotId: id, StartTime, State, Tags } = snapshot;
   if (id === undefined || StartTime === undefined) return undefined;
   const policy = tagOf(Tags, 'aws:dlm:lifecycle-policy-id');

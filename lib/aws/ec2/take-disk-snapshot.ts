@@ -3,7 +3,7 @@
 import { CreateSnapshotCommand, type EC2Client } from '@aws-sdk/client-ec2';
 import { TAG } from '../../base/names.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
-import { FAILED_DISK_MARK, releaseDescription, type SnapshotRelease } from './disk-snapshots.ts';
+import { FAILED_DISK_MARK, formatReleaseDescription, type SnapshotRelease } from './disk-snapshots.ts';
 
 /**
  * Why a snapshot of a disk is taken: a person wants a `backup`, the disk is about to be deleted (`last`), the disk has
@@ -60,7 +60,7 @@ function describePurpose(source: SnapshotSource, purpose: SnapshotPurpose) {
       };
     case 'release':
       return {
-        Description: releaseDescription(source, purpose),
+        Description: formatReleaseDescription(source, purpose),
         tags: { [TAG.stack]: purpose.stack, [TAG.release]: purpose.id },
       };
   }

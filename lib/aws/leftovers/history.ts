@@ -72,7 +72,7 @@ export function createdResourceIds({ created }: StackHistory, type: string): rea
 }
 
 /** Lists every Region to which the cluster was ever set to copy its backups (`copyTo`). */
-export function copyRegionsOf({ created }: StackHistory): readonly string[] {
+export function listPastCopyRegions({ created }: StackHistory): readonly string[] {
   const schedules = created.flatMap(({ PolicyDetails }) => PolicyDetails?.Schedules ?? []);
   return [...new Set(schedules.flatMap((schedule) => schedule.CrossRegionCopyRules).map(({ Target }) => Target))];
 }

@@ -11,7 +11,7 @@ import { BACKUP_SCHEDULES, TAG } from '../../base/names.ts';
 import { momentInWords } from '../../base/text/words.ts';
 import { CHANGED_BETWEEN_BACKUPS, CHANGED_PER_HOUR } from '../../spec/cost/disk-items.ts';
 import { HOURS_A_MONTH } from '../../spec/cost/prices.ts';
-import { type BilledUnits, GIB, volumeBilled } from '../../spec/cost/stored-items.ts';
+import { type BilledUnits, GIB, listBilledVolumeUnits } from '../../spec/cost/stored-items.ts';
 import { clusterFilter, tagOf } from '../calls/aws-fields.ts';
 import { splitIntoBatches } from '../calls/in-batches.ts';
 import { deleteDisk } from '../ec2/disk-deletion.ts';
@@ -19,7 +19,13 @@ import { readLocks, type SnapshotLock } from '../ec2/snapshot-locks.ts';
 import { describeSnapshots } from '../ec2/state-volume-snapshots.ts';
 import { isAwsError } from '../errors.ts';
 import { createdResourceIds, type StackHistory } from './history.ts';
-import { collectPages, copySourceRegionOf, type Leftover, type LeftoverFate, type RegionAccess } from './leftover.ts';
+import {
+  collectPages,
+  copySourceRegionOf,
+  type Leftover,
+  type LeftoverRemovalOrReason,
+  type RegionAccess,
+} from './leftover.ts';
 
 /*
  * Finds what a removed cluster has left in EC2: EBS volumes, snapshots and Elastic IPs. All functions here throw AWS's
@@ -39,10 +45,10 @@ export async function findLeftoverVolumes(aws: RegionAccess, cluster: string): P
   return (await describeVolumes(aws, clusterFilter(cluster))).map((volume) => {
     const { VolumeId: id = '', Size = 0, VolumeType = 'gp3', Iops = 0 } = volume;
     const user = attachmentOf(volume);
-    const removal: LeftoverFate =
+    const removal: LeftoverRemovalOrReason =
       user === undefined ? { remove: () => deleteDisk(aws.ec2, id) } : { stays: `${user.InstanceId} uses it` };
     const kind = tagOf(volume.Tags, TAG.volume) === undefined ? 'volume' : 'disk';
-    const billed = volumeBilled(VolumeType, Size, Iops);
+    const billed = listBilledVolumeUnits(VolumeType, Size, Iops);
     return { kind, id, what: describeContent(volume) ?? '', bytes: Size * GIB, billed, ...removal };
   });
 }
@@ -114,7 +120,11 @@ function computeSeriesKey(aws: RegionAccess, snapshot: Snapshot): string | undef
   return snapshot.VolumeId === VOLUME_ID_OF_COPIES ? snapshot.SnapshotId : snapshot.VolumeId;
 }
 
-function decideRemoval(aws: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot, lock?: SnapshotLock): LeftoverFate {
+function decideRemoval(
+  aws: RegionAccess,
+  { SnapshotId, VolumeId, Tags }: Snapshot,
+  lock?: SnapshotLock,
+): LeftoverRemovalOrReason {
   if (lock !== undefined) return { stays: `it is locked until ${momentInWords(lock.until)}` };
   if (tagOf(Tags, 'aws:backup:source-resource') !== undefined) return { stays: 'only AWS Backup can delete it' };
   const hasUnknownOrigin = VolumeId === VOLUME_ID_OF_COPIES && copySourceRegionOf(aws, Tags) === undefined;
@@ -182,7 +192,7 @@ function describeContentFromHistory({ created }: StackHistory, volumeId: string 
 export async function findLeftoverElasticIps({ ec2 }: RegionAccess, cluster: string): Promise<Leftover[]> {
   const { Addresses = [] } = await ec2.send(new DescribeAddressesCommand({ Filters: clusterFilter(cluster) }));
   return Addresses.map(({ AllocationId: id = '', PublicIp: what = '', NetworkInterfaceId: user }) => {
-    const removal: LeftoverFate =
+    const removal: LeftoverRemovalOrReason =
       user === undefined
         ? { remove: () => ec2.send(new ReleaseAddressCommand({ AllocationId: id })) }
         : { stays: `${user} uses it` };

@@ -42,10 +42,10 @@ export type Leftover = {
   readonly copiedFrom?: string | undefined;
   /** True for a snapshot of the hourly schedule. @default false */
   readonly isHourlyBackup?: boolean;
-} & LeftoverFate;
+} & LeftoverRemovalOrReason;
 
 /** Either the function that deletes a leftover, or the reason why it stays. */
-export type LeftoverFate =
+export type LeftoverRemovalOrReason =
   | { /** @throws AWS's errors */ remove(): Promise<unknown>; readonly stays?: undefined }
   | { readonly stays: string; readonly remove?: undefined };
 

@@ -32,7 +32,7 @@ const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 125, 125, 125, 125, 250, 5
  * If an SSM command went to at most this many instances, each instance's result is polled with its own call, which
  * returns the whole output. For more instances, one call lists their results together.
  */
-export const ONE_BY_ONE = 10;
+export const MAX_POLLED_ONE_BY_ONE = 10;
 
 /**
  * Polls the invocations of one command until each has ended or timed out.
@@ -48,7 +48,7 @@ export async function collectOutcomes(
   const sentAt = clock.monotonic();
   const open = new Set(instanceIds);
   const pollOpen = (): Promise<ReadonlyMap<string, InvocationPoll>> =>
-    instanceIds.length > ONE_BY_ONE
+    instanceIds.length > MAX_POLLED_ONE_BY_ONE
       ? pollList(ssm, commandId, [...open], order.document)
       : pollEach(ssm, commandId, [...open]);
   const intervals = order.isUrgent

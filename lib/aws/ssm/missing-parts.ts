@@ -3,7 +3,7 @@ import type { SSMClient } from '@aws-sdk/client-ssm';
 import { REPAIR_DOCUMENTS } from '../../base/names.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import { isNotFound } from '../errors.ts';
-import { deployedDocuments } from './documents/deployed-documents.ts';
+import { listDeployedDocuments } from './documents/deployed-documents.ts';
 import { clusterDocument } from './documents/documents.ts';
 
 /**
@@ -19,7 +19,7 @@ export async function findMissingStackParts(
   const templates = Object.entries(deployment.launchTemplates).map(async ([group, { id }]) =>
     (await hasTemplate(id, ec2)) ? [] : [`the launch template ${id} of ${group}`],
   );
-  const [deployed, ...missingTemplates] = await Promise.all([deployedDocuments(ssm), ...templates]);
+  const [deployed, ...missingTemplates] = await Promise.all([listDeployedDocuments(ssm), ...templates]);
   // Compare the SSM documents' names without the hash at their end. The cluster may have been deployed by an older
   // version of Everswarm, whose documents have other content, and so other hashes.
   const deployedNames = new Set([...deployed].map(withoutHash));

@@ -9,7 +9,7 @@ const IDS_PER_CALL = 50;
  *
  * @throws the SDK's error
  */
-export async function onlineAgents(ssm: SSMClient, instanceIds: readonly string[]): Promise<Set<string>> {
+export async function readOnlineAgents(ssm: SSMClient, instanceIds: readonly string[]): Promise<Set<string>> {
   const online = new Set<string>();
   const calls: Promise<void>[] = [];
   for (let at = 0; at < instanceIds.length; at += IDS_PER_CALL) {

@@ -5,12 +5,12 @@ import { SECOND } from '../../base/time.ts';
 import { splitIntoBatches } from '../calls/in-batches.ts';
 import { IncompleteAnswerError } from '../calls/incomplete-answer.ts';
 import { errorCode, errorMessage, isAwsError, isInvalidDocument, isThrottle } from '../errors.ts';
-import { type CollectOptions, collectOutcomes, ONE_BY_ONE, type SentCommand } from './collect-outcomes.ts';
+import { type CollectOptions, collectOutcomes, MAX_POLLED_ONE_BY_ONE, type SentCommand } from './collect-outcomes.ts';
 import type { CommandOutcome } from './command-outcome.ts';
 import { createDocumentPins, DocumentError, type DocumentPin, type DocumentPins } from './document-pins.ts';
 import { documentFacts } from './documents/document-facts.ts';
 import { clusterDocument } from './documents/documents.ts';
-import { onlineAgents } from './online-agents.ts';
+import { readOnlineAgents } from './online-agents.ts';
 
 export type { CommandOutcome } from './command-outcome.ts';
 
@@ -107,7 +107,7 @@ function groupIntoCommands({ instanceIds, alone }: CommandRequest): readonly (re
   const others = ids.filter((id) => alone?.has(id) !== true);
   return [
     ...ids.filter((id) => alone?.has(id)).map((id) => [id]),
-    ...splitIntoBatches(others, others.length > ONE_BY_ONE ? IDS_PER_COMMAND : 1),
+    ...splitIntoBatches(others, others.length > MAX_POLLED_ONE_BY_ONE ? IDS_PER_COMMAND : 1),
   ];
 }
 
@@ -209,7 +209,7 @@ async function sendToOnline(sending: Sending, instanceIds: readonly string[]): P
     outcomes.set(only, { kind: 'offline', reason: 'its SSM agent is not registered' });
     return [];
   }
-  const online = await onlineAgents(ssm, instanceIds).catch((error: unknown) => {
+  const online = await readOnlineAgents(ssm, instanceIds).catch((error: unknown) => {
     if (!isAwsError(error)) throw error;
     // If the SSM agents' states can't be read, assume that all are online. Splitting the list then finds the offline
     // ones.

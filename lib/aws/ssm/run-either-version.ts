@@ -14,7 +14,7 @@ const NOT_DEPLOYED: ReadonlySet<string> = new Set(['DocumentMissing', 'AccessDen
  * A runner for a command line that may be newer than the cluster. If the cluster lacks a document, it sends that of an
  * earlier version. The controller doesn't need this, because it is deployed together with its documents.
  */
-export function runnerForEitherVersion(options: Parameters<typeof createCommandRunner>[0]): CommandRunner {
+export function createVersionTolerantRunner(options: Parameters<typeof createCommandRunner>[0]): CommandRunner {
   const { cluster } = options;
   const currentRunner = createCommandRunner(options);
   /**

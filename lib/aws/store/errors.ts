@@ -56,7 +56,9 @@ const TRANSIENT_REASONS: ReadonlySet<string> = new Set([
  */
 export function isRefusedForNow(error: unknown): boolean {
   const isConflict = errorCode(error) === 'TransactionConflictException';
-  return isConflict || isInProgress(error) || cancellations(error).some((reason) => TRANSIENT_REASONS.has(reason));
+  return (
+    isConflict || isInProgress(error) || readCancellationReasons(error).some((reason) => TRANSIENT_REASONS.has(reason))
+  );
 }
 
 /** Whether DynamoDB still works on an earlier request with the same client token, whose answer was lost. */
@@ -65,7 +67,7 @@ export function isInProgress(error: unknown): boolean {
 }
 
 /** The reason for each item of a cancelled transaction, in their order (`None` for an item without a problem). */
-export function cancellations(error: unknown): readonly string[] {
+export function readCancellationReasons(error: unknown): readonly string[] {
   if (!(error instanceof Error) || errorCode(error) !== 'TransactionCanceledException') return [];
   const reasons: unknown = Reflect.get(error, 'CancellationReasons');
   if (!Array.isArray(reasons)) return [];

@@ -177,7 +177,7 @@ export function tryRead<T>(reader: ItemReader<T>, key: ItemKey, item: TableItem)
  * Builds the item for a value, and checks that it can be read again. Every write passes through this function.
  * @throws UnwritableItemError
  */
-export function readableItem(reader: ItemReader<unknown>, key: ItemKey, value: object): TableItem {
+export function buildValidatedItem(reader: ItemReader<unknown>, key: ItemKey, value: object): TableItem {
   const item = { ...storable(value), ...key };
   const outcome = tryRead(reader, key, item);
   if (outcome instanceof GarbledItemError) throw new UnwritableItemError(outcome);

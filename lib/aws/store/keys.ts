@@ -97,7 +97,7 @@ export function versionKey(version: number): string {
  * @param id makes the keys of two writers differ
  */
 export function eventKey(event: EventRecord, serial: number, id: string): string {
-  return `${eventsFrom(event.at)}#${padWithZeros(event.fence ?? 0, 12)}#${padWithZeros(serial, 9)}#${id}`;
+  return `${firstEventKeyAt(event.at)}#${padWithZeros(event.fence ?? 0, 12)}#${padWithZeros(serial, 9)}#${id}`;
 }
 
 /**
@@ -111,7 +111,7 @@ export function unsentKey(id: string): string {
 }
 
 /** The lowest key of all events at or after a time. */
-export function eventsFrom(at: Timestamp): string {
+export function firstEventKeyAt(at: Timestamp): string {
   return `${PREFIX.event}${padWithZeros(Math.max(0, Math.floor(at)), 15)}`;
 }
 

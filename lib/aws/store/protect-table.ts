@@ -3,7 +3,7 @@ import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import { pollUntil } from '../../base/waiting.ts';
-import { untilAccepted } from '../calls/until-accepted.ts';
+import { retryTableChange } from '../calls/until-accepted.ts';
 import { errorCode, isNotFound } from '../errors.ts';
 
 const POLL_INTERVAL = SECOND;
@@ -48,7 +48,7 @@ async function requestTableChange(clock: Clock, send: () => Promise<unknown>): P
   try {
     // Retry while DynamoDB throttles the change. It allows only one change of a table's deletion protection in 15 s,
     // and a rollback of CloudFormation can ask for the next one sooner.
-    await untilAccepted(clock, 'ThrottlingException', send);
+    await retryTableChange(clock, 'ThrottlingException', send);
   } catch (error) {
     if (errorCode(error) !== 'ResourceInUseException') throw error;
   }

@@ -33,7 +33,7 @@ export function momentInWords(at: Timestamp): string {
 }
 
 /** Says that a state is unknown, and what was known how long ago: `unknown; 2 of 2 ready 3 min ago`. */
-export function unknownBut(lastKnown: string, milliseconds: Milliseconds): string {
+export function describeUnknownWithLastKnown(lastKnown: string, milliseconds: Milliseconds): string {
   return `unknown; ${lastKnown} ${formatAge(milliseconds)} ago`;
 }
 

@@ -3,7 +3,7 @@ import { EVERSWARM_PROFILE } from '../../base/names.ts';
 import type { ServiceFacts } from '../../services/commands/init/service-facts.ts';
 import { asFields } from '../../services/compose/read/merge.ts';
 import { fieldsOf } from '../../services/compose/values/tree.ts';
-import { changeAt, composeData, type NewAddress } from './compose-file.ts';
+import { changeAt, type NewAddress, parseComposeData } from './compose-file.ts';
 import { scalar } from './spec-file.ts';
 import { insertYaml } from './yaml-insert.ts';
 
@@ -79,11 +79,11 @@ function listCaddyFields(behind: ServiceFacts | undefined): readonly (readonly [
  */
 export function withCaddy(text: string, behind?: ServiceFacts): string | undefined {
   let changed: string | undefined = text;
-  let expected = composeData(text);
+  let expected = parseComposeData(text);
   if (Object.hasOwn(Object(Object(expected).volumes), VOLUME)) return undefined;
   for (const [path, field] of listCaddyFields(behind)) {
     changed &&= insertYaml(changed, path, { field });
-    expected = changeAt(expected, path, (before) => ({ ...Object(before), ...Object(composeData(field)) }));
+    expected = changeAt(expected, path, (before) => ({ ...Object(before), ...Object(parseComposeData(field)) }));
   }
-  return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
+  return changed !== undefined && isDeepStrictEqual(parseComposeData(changed), expected) ? changed : undefined;
 }

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { isObject } from '../../spec/read/is-object.ts';
 import { readSpecText } from '../../spec/read/spec-text.ts';
 import { decodeTextFile } from '../../spec/read/utf8-text.ts';
-import { jsonLike, readJson } from './json-text.ts';
+import { formatJsonLike, readJson } from './json-text.ts';
 import { APP_FLAG } from './launcher.ts';
 
 const APP = 'node_modules/everswarm/dist/bin/installed-app.js';
@@ -32,7 +32,7 @@ export function withLauncher(text: string): string {
   const settings = readJson(text);
   const file = /^node (?!-)(\S+)$/.exec(String(settings?.['app']))?.[1];
   if (file === undefined) return text;
-  return jsonLike(text, { ...settings, app: `node .everswarm/run.mjs ${APP_FLAG} ${file}` });
+  return formatJsonLike(text, { ...settings, app: `node .everswarm/run.mjs ${APP_FLAG} ${file}` });
 }
 
 /**
@@ -46,7 +46,7 @@ export function withEbsKey(text: string, key: string | undefined): string {
   const previousKeys = String(context['ebsKeys'] ?? '')
     .split(',')
     .filter(Boolean);
-  return jsonLike(text, { ...settings, context: { ...context, ebsKeys: [...previousKeys, key] } });
+  return formatJsonLike(text, { ...settings, context: { ...context, ebsKeys: [...previousKeys, key] } });
 }
 
 /** Reads a `cdk.json` that runs Everswarm's app; `undefined` for that of another app. */
@@ -60,7 +60,7 @@ export function readCdkSettings(text: string) {
  * directory up. A `swarm.yaml` alone doesn't count, because in a clone of Everswarm it is only an example.
  * @throws SpecError if the spec is no YAML, because another cluster must not be taken for this one
  */
-export async function projectCluster(
+export async function readProjectClusterName(
   read: (path: string) => Promise<Uint8Array | undefined>,
 ): Promise<string | undefined> {
   const settings = readCdkSettings(new TextDecoder().decode(await read('cdk.json').catch(ifUnreadable)));

@@ -38,14 +38,14 @@ export function withEnvReading(text: string, reading: string): string | undefine
 }
 
 function withSetting(text: string, [settings, field]: readonly [string, string], value: string): string | undefined {
-  const data = composeData(text);
+  const data = parseComposeData(text);
   if (!isObject(data)) return undefined;
   const line = `${field}: ${scalar(value)}`;
   const changed = Object.hasOwn(data, settings)
     ? insertYaml(text, [settings], { field: line })
     : withFirstField(text, `${settings}: { ${line} }`);
   const expected = changeAt(data, [settings, field], () => value);
-  return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
+  return changed !== undefined && isDeepStrictEqual(parseComposeData(changed), expected) ? changed : undefined;
 }
 
 function withFirstField(text: string, field: string): string | undefined {
@@ -115,12 +115,12 @@ function listAddressEdits({ service, host, port, hasCaddy }: NewAddress): readon
 export function withAddress(text: string, address: NewAddress): string | undefined {
   const { name } = address.service;
   let changed: string | undefined = text;
-  let expected = composeData(text);
+  let expected = parseComposeData(text);
   for (const { path, addition, add } of listAddressEdits(address)) {
     changed &&= insertYaml(changed, ['services', name, ...path], addition);
     expected = changeAt(expected, ['services', name, ...path], add);
   }
-  return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
+  return changed !== undefined && isDeepStrictEqual(parseComposeData(changed), expected) ? changed : undefined;
 }
 
 /**
@@ -152,7 +152,7 @@ export function linesToAdd({
 }
 
 /** Parses a Compose file into plain data, without its layout. Returns `undefined` if `deploy` can't read the file. */
-export function composeData(text: string): unknown {
+export function parseComposeData(text: string): unknown {
   const toPlainData = (tree: Tree): unknown => {
     if (tree.kind === 'text') return isNothing(tree) ? null : tree.text;
     if (tree.kind === 'list') return tree.items.map(toPlainData);

@@ -16,7 +16,7 @@ export function readJson(text: string): Record<string, unknown> | undefined {
  * Formats a value as JSON with the indentation and line ends of the file's previous text, as npm does when it edits a
  * `package.json`.
  */
-export function jsonLike(previousText: string, value: unknown): string {
+export function formatJsonLike(previousText: string, value: unknown): string {
   const indent = /^[ \t]+(?=")/m.exec(previousText)?.[0] ?? '  ';
   return `${JSON.stringify(value, undefined, indent)}\n`.replaceAll('\n', lineEndOf(previousText));
 }

@@ -4,7 +4,7 @@ import { createIgnoreMatcher } from '../../services/compose/mounts/evidence/igno
 import { isObject } from '../../spec/read/is-object.ts';
 import { cdkSettings, readCdkSettings, withEbsKey, withLauncher } from './cdk-settings.ts';
 import { InitError } from './init-error.ts';
-import { jsonLike, readJson } from './json-text.ts';
+import { formatJsonLike, readJson } from './json-text.ts';
 import { APP_FLAG, launcher } from './launcher.ts';
 import { addedLines, splitTextLines, withLines } from './lines.ts';
 
@@ -98,7 +98,7 @@ export interface ProjectPackages {
  * `package.json`, and `.npmrc` if Everswarm is installed from Git.
  * @throws InitError
  */
-export function cdkFiles(
+export function planCdkFiles(
   read: ReadText,
   { home }: ProjectLayout,
   { ebsKey, ...packages }: ProjectPackages & { readonly ebsKey?: string | undefined },
@@ -134,7 +134,7 @@ export function cdkFiles(
  * The changes to `.gitignore` and `.dockerignore` that keep npm's and the CDK's folders, and the secrets, out of Git
  * and out of images.
  */
-export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly ProjectFileChange[] {
+export function planIgnoreFiles(read: ReadText, secrets: IgnoreLines): readonly ProjectFileChange[] {
   const inImages = ['node_modules', 'cdk.out', OWN_FOLDER.slice(0, -1)];
   const standardPaths = new Map([
     ['.gitignore', ['node_modules', 'cdk.out', ...listPackedFileException(read('.gitignore') ?? '')]],
@@ -155,7 +155,7 @@ export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly Proj
 }
 
 /** Tells the user which files `.dockerignore` now keeps out of images, because some apps read `.env` from there. */
-export function droppedNotes(
+export function describeFilesKeptOutOfImages(
   written: readonly ProjectFileChange[],
   secrets: IgnoreLines,
   has: (path: string) => boolean,
@@ -196,7 +196,7 @@ function withPackages(text: string, path: string, versions: ProjectPackages['ver
     const all = Object.entries({ ...Object(changed[place]), [name]: version });
     changed[place] = Object.fromEntries(all.sort(([one], [other]) => one.localeCompare(other, 'en')));
   }
-  return jsonLike(text, changed);
+  return formatJsonLike(text, changed);
 }
 
 /** Adds the setting to `.npmrc` without which npm 12 installs nothing from Git. */

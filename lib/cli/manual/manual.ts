@@ -96,7 +96,7 @@ export function splitIntoSections(markdown: string): ManualPage['sections'] {
     const next = headings.find((other) => other.line > line && other.level <= level);
     const text = lines.slice(line, next?.line).join('\n').trimEnd();
     return {
-      anchor: anchorOf(title),
+      anchor: toHeadingAnchor(title),
       title,
       text,
       ownText: lines.slice(line + 1, headings[index + 1]?.line).join('\n'),
@@ -115,7 +115,7 @@ function* findHeadings(lines: readonly string[]): Iterable<{ line: number; level
 }
 
 /** GitHub's anchor of a heading. */
-export function anchorOf(title: string): string {
+export function toHeadingAnchor(title: string): string {
   return title
     .toLowerCase()
     .replaceAll(/[^\w\- ]/g, '')

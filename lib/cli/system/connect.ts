@@ -16,7 +16,7 @@ import { createContainerRunner } from '../../services/swarm/terminal/in-containe
 import { CliError } from '../cli-error.ts';
 import type { ClusterConnection, ClusterLocation } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
-import { OTHER_ENDPOINT } from '../explain.ts';
+import { ENDPOINT_URL_REMEDY } from '../explain.ts';
 
 /** How long a call is retried while AWS throttles it. The time is short, because a user waits for the answer. */
 const THROTTLING_TIMEOUT = 10 * SECOND;
@@ -64,7 +64,7 @@ export async function connectToCluster(
 export function checkEndpoint(): void {
   const endpoint = process.env['AWS_ENDPOINT_URL'] ?? '';
   if (endpoint !== '' && !/^https?:/.test(endpoint)) {
-    throw new CliError(EXIT.aws, `AWS_ENDPOINT_URL is not a URL with http or https: ${endpoint}`, OTHER_ENDPOINT);
+    throw new CliError(EXIT.aws, `AWS_ENDPOINT_URL is not a URL with http or https: ${endpoint}`, ENDPOINT_URL_REMEDY);
   }
 }
 

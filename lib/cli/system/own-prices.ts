@@ -17,7 +17,7 @@ export const PRICE_OPTION = {
  * The user's own prices from EVERSWARM_PRICES and from `--price`, which overrides the variable. @throws CliError
  * `usage`
  */
-export function ownPrices({ variables }: CliWorld, priceOptions: readonly string[] = []): OwnPrices {
+export function readCustomPrices({ variables }: CliWorld, priceOptions: readonly string[] = []): OwnPrices {
   const declared = (variables[VARIABLE] ?? '').split(/[\s,]+/).filter((word) => word !== '');
   return new Map([
     ...declared.map((word) => parsePrice(word, VARIABLE)),

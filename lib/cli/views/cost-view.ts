@@ -7,7 +7,7 @@ import { listedInstancePrice } from '../../spec/cost/instance-prices.ts';
 import type { CostItem } from '../../spec/cost/item.ts';
 import { CAPACITY_UNIT, HOURS_A_MONTH, type OwnPrices, PRICE_LIST, UnknownPriceError } from '../../spec/cost/prices.ts';
 import { STORAGE_PRICES } from '../../spec/cost/stored-items.ts';
-import { lockRisk } from '../../spec/settings/backup-risks.ts';
+import { describeBackupLockRisk } from '../../spec/settings/backup-risks.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import { fitTable, wrapAfterLead } from '../terminal/layout.ts';
@@ -164,7 +164,7 @@ function backupNotes(spec: ClusterSpec, customPrices: OwnPrices): readonly strin
     `${SAMPLE_BACKUPS} cost about ${sampleBackupPrice(spec, customPrices)} a month. ${BACKUP_ASSUMPTIONS}`,
     backup.copyTo &&
       `The copy of a stack's stored secrets in ${backup.copyTo} adds ${formatDollars(STORAGE_PRICES.secret)} a month.`,
-    lockRisk(spec),
+    describeBackupLockRisk(spec),
   ].filter((note) => note !== undefined);
 }
 

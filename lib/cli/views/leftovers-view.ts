@@ -5,7 +5,7 @@ import type { ClusterLeftovers } from '../../operate/leftovers.ts';
 import { formatDollars } from '../../spec/cost/dollars.ts';
 import { costItem, sumCosts } from '../../spec/cost/item.ts';
 import { type OwnPrices, PRICE_LIST } from '../../spec/cost/prices.ts';
-import { priceOfStored } from '../../spec/cost/stored-items.ts';
+import { sumStorageCosts } from '../../spec/cost/stored-items.ts';
 import { table, wrapAfterLead } from '../terminal/layout.ts';
 
 /** The order in which the AWS resources that a deleted cluster has left are listed. Those with data come first. */
@@ -41,7 +41,7 @@ export function leftoverList(
 ) {
   const leftovers = found
     .map(({ kind, id, what, bytes, billed, stays, lockedUntil, copiedFrom }) => {
-      const { month } = costItem(what, 1, priceOfStored(billed, customPrices));
+      const { month } = costItem(what, 1, sumStorageCosts(billed, customPrices));
       return { kind, id, what, bytes, month, stays, lockedUntil, copiedFrom };
     })
     .sort((a, b) => RANK[a.kind] - RANK[b.kind] || compareText(a.what, b.what) || compareText(a.id, b.id));

@@ -1,4 +1,4 @@
-import { counted, formatAge, unknownBut } from '../../base/text/words.ts';
+import { counted, describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import type { AddressOverview } from '../../operate/addresses/address-overview.ts';
 import { answersInWords, describeAddressProblem, isAnswering } from '../../operate/addresses/in-words.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
@@ -212,7 +212,9 @@ function groupTitle(
   const rest = unknown === 0 ? '' : `, ${unknown} unknown`;
   const roll = describeRollout(rollout);
   const tone = healthy === declared ? 'plain' : 'busy';
-  const state = lastKnown ? unknownBut(`${lastKnown.healthy} of ${declared} ready`, now - lastKnown.at) : count + rest;
+  const state = lastKnown
+    ? describeUnknownWithLastKnown(`${lastKnown.healthy} of ${declared} ready`, now - lastKnown.at)
+    : count + rest;
   const words = `${paint(tone, state)}${roll === '' ? '' : `, ${paint('busy', roll)}`}`;
   return wrapAfterLead(`${paint('strong', name)}  `, words, columns);
 }

@@ -3,7 +3,7 @@ import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/c
 import { formatDollars } from '../../spec/cost/dollars.ts';
 import { PRICE_LIST } from '../../spec/cost/prices.ts';
 import type { TextTone } from '../terminal/style.ts';
-import { composeSize, NEAR_LIMIT } from './services/usage-table.ts';
+import { formatComposeSize, NEAR_LIMIT } from './services/usage-table.ts';
 
 export interface TopNote {
   readonly tone: TextTone;
@@ -26,7 +26,7 @@ function limitNotes(services: readonly ServiceUsage[]): readonly TopNote[] {
     });
   const full = findNearLimit('memoryBytes').map(
     ({ name, task: { used, limit } }) =>
-      `${name} (${composeSize(used?.memoryBytes ?? 0)} of ${composeSize(limit.memoryBytes ?? 0)})`,
+      `${name} (${formatComposeSize(used?.memoryBytes ?? 0)} of ${formatComposeSize(limit.memoryBytes ?? 0)})`,
   );
   const slowed = findNearLimit('cpus').map(({ name }) => name);
   const notes: TopNote[] = [];

@@ -15,7 +15,7 @@ export function hasPrivateLabels({ privateHost, key, allow }: Labels): boolean {
   return (privateHost ?? key ?? allow) !== undefined;
 }
 
-export function hostLabelOf({ access }: { readonly access?: PrivateAccess }): string {
+export function chooseHostLabel({ access }: { readonly access?: PrivateAccess }): string {
   return access === undefined ? ADDRESS_LABELS.host : PRIVATE_LABELS.privateHost;
 }
 

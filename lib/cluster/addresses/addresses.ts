@@ -3,10 +3,10 @@ import { printableLine } from '../../base/text/printable.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen } from '../seen/balancer-seen.ts';
 import type { AddressedService } from '../seen/services-seen.ts';
-import { hasPrivateLabels, hostLabelOf, listBarredPorts } from './access.ts';
+import { chooseHostLabel, hasPrivateLabels, listBarredPorts } from './access.ts';
 import { buildRuleConditions, haveSameConditions } from './conditions.ts';
 import { findGuard, isGuardId, listNeededRuleIds } from './guards.ts';
-import { type AddressWish, EVERY_HOST, readAddressWish } from './labels.ts';
+import { EVERY_HOST, type RequestedAddress, readRequestedAddress } from './labels.ts';
 import { lastRuleOf, readLastAddress, routesByService } from './last-address.ts';
 import { findExposedPaths } from './public-paths.ts';
 import { describeUncoveredHost, isCoveredByCertificate } from './secure-hosts.ts';
@@ -38,7 +38,7 @@ export function assignServiceAddresses(
   const oldestFirst = [...services].sort((a, b) => a.createdAt - b.createdAt || compareText(a.id, b.id));
   const routes = routesByService(seen);
   const labelResults = oldestFirst.map((service) => {
-    const { wish: declaredAddress, problems } = readAddressWish(service);
+    const { wish: declaredAddress, problems } = readRequestedAddress(service);
     const { wish, uncovered } = dropUncoveredHosts(declaredAddress, routes, secureHosts);
     return {
       wish: wish ?? keepLastAddress(service, routes.get(service.id), services),
@@ -46,7 +46,7 @@ export function assignServiceAddresses(
     };
   });
   const requestedAddresses = labelResults.flatMap(({ wish }) => wish ?? []);
-  const owners = new Map<string, AddressWish>();
+  const owners = new Map<string, RequestedAddress>();
   for (const wish of requestedAddresses) {
     for (const host of wish.hosts) {
       const owner = owners.get(joinHostAndPath(host, wish));
@@ -62,7 +62,7 @@ export function assignServiceAddresses(
       const { serviceId, service, path } = wish;
       const found = `belongs to the service ${printableLine(owner.service)}`;
       const remedy = `another host name, or another ${ADDRESS_LABELS.path}`;
-      return [{ serviceId, service, place: hostLabelOf(wish), value: `${host}${path}`, found, remedy }];
+      return [{ serviceId, service, place: chooseHostLabel(wish), value: `${host}${path}`, found, remedy }];
     }),
   );
   const uncontested = requestedAddresses.flatMap((wish): readonly ServiceAddress[] => {
@@ -85,7 +85,7 @@ function keepLastAddress(
   { id, name, labels }: AddressedService,
   route: RouteSeen | undefined,
   services: readonly AddressedService[],
-): AddressWish | undefined {
+): RequestedAddress | undefined {
   const last = hasPrivateLabels(labels) ? undefined : readLastAddress(route, name);
   return last === undefined || listBarredPorts(services, id).includes(last.port) ? undefined : last;
 }
@@ -102,10 +102,10 @@ const KEY_WITHOUT_HTTPS = {
  * name stays if the load balancer already sends its requests to the service.
  */
 function dropUncoveredHosts(
-  wish: AddressWish | undefined,
+  wish: RequestedAddress | undefined,
   routes: ReadonlyMap<string, RouteSeen>,
   secureHosts: readonly string[] | undefined,
-): { readonly wish: AddressWish | undefined; readonly uncovered: readonly AddressProblem[] } {
+): { readonly wish: RequestedAddress | undefined; readonly uncovered: readonly AddressProblem[] } {
   if (wish?.access?.key !== undefined && secureHosts === undefined) {
     return { wish: undefined, uncovered: [{ serviceId: wish.serviceId, service: wish.service, ...KEY_WITHOUT_HTTPS }] };
   }
@@ -146,12 +146,12 @@ function fitIntoRuleQuota(
     const value = `${hosts.join(', ') || EVERY_HOST}${path}`;
     const found = `comes after the ${MAX_BALANCER_RULES} rules that a load balancer can have`;
     const remedy = 'the label on fewer services';
-    return { serviceId, service, place: hostLabelOf(address), value, found, remedy };
+    return { serviceId, service, place: chooseHostLabel(address), value, found, remedy };
   });
   return { addresses, surplus };
 }
 
-function joinHostAndPath(host: string, { path }: AddressWish): string {
+function joinHostAndPath(host: string, { path }: RequestedAddress): string {
   return `${host}${path}`;
 }
 
@@ -160,14 +160,14 @@ function joinHostAndPath(host: string, { path }: AddressWish): string {
  * cluster loses its domain, all rules are deleted with their listener. Then a target group without a rule shows which
  * service had a URL before.
  */
-function rankClaim(routes: ReadonlyMap<string, RouteSeen>, wish: AddressWish, host: string): 0 | 1 | 2 {
+function rankClaim(routes: ReadonlyMap<string, RouteSeen>, wish: RequestedAddress, host: string): 0 | 1 | 2 {
   if (hasRule(routes, wish, host)) return 2;
   const route = routes.get(wish.serviceId);
   return route !== undefined && lastRuleOf(route) === undefined ? 1 : 0;
 }
 
 /** True if the load balancer already sends the service the requests for this host and the service's path. */
-function hasRule(routes: ReadonlyMap<string, RouteSeen>, { serviceId, path }: AddressWish, host: string): boolean {
+function hasRule(routes: ReadonlyMap<string, RouteSeen>, { serviceId, path }: RequestedAddress, host: string): boolean {
   const rule = lastRuleOf(routes.get(serviceId));
   if (rule === undefined) return false;
   const hosts = rule.hosts.filter((ruleHost) => host === EVERY_HOST || ruleHost === host);

@@ -1,5 +1,5 @@
 import type { RuleSeen } from '../seen/balancer-seen.ts';
-import { cookieOf } from './key-page.ts';
+import { formatKeyCookie } from './key-page.ts';
 import type { PrivateAccess, ServiceAddress } from './service-address.ts';
 
 /** A rule may have this many values in all its conditions together. Source: quotas of Application Load Balancers. */
@@ -33,7 +33,7 @@ export function buildRuleConditions({
  */
 export function buildRuleGate(access: PrivateAccess | undefined): RuleGate {
   if (access === undefined) return {};
-  return access.key === undefined ? { ranges: access.ranges } : { cookies: [`*${cookieOf(access.key)}*`] };
+  return access.key === undefined ? { ranges: access.ranges } : { cookies: [`*${formatKeyCookie(access.key)}*`] };
 }
 
 export function hasGate({ cookies = [], ranges = [] }: RuleGate): boolean {

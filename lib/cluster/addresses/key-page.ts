@@ -7,17 +7,17 @@ const COOKIE = 'everswarm-key';
 export const KEY_PATTERN = '[0-9a-f]{32,64}';
 export const KEY_PAGE_PATH = '/.everswarm/key';
 
-export function cookieOf(key: string): string {
+export function formatKeyCookie(key: string): string {
   return `${COOKIE}=${key}`;
 }
 
 /** Hides the keys of private URLs in a text, because AWS's errors can quote the conditions of a rule. */
-export function withoutKeys(text: string): string {
-  return text.replace(new RegExp(cookieOf(KEY_PATTERN), 'gi'), cookieOf(HIDDEN));
+export function hideAccessKeys(text: string): string {
+  return text.replace(new RegExp(formatKeyCookie(KEY_PATTERN), 'gi'), formatKeyCookie(HIDDEN));
 }
 
 /** Builds the link that stores a key and then opens the service's `url`. Browsers never send what follows the `#`. */
-export function keyLink(url: string, key: string): string {
+export function buildKeyLink(url: string, key: string): string {
   return url.replace(/(?<=\/\/[^/]+)\/.*/, (path) => `${KEY_PAGE_PATH}#${key}${path === '/' ? '' : path}`);
 }
 

@@ -23,14 +23,14 @@ const HEALTH_PATH = /^\/[!-~]*$/;
 const MAX_VALUE_LENGTH = 128;
 
 /** The URL that a service's labels ask for, before conflicts with other services are resolved. */
-export interface AddressWish extends Omit<ServiceAddress, 'hosts'> {
+export interface RequestedAddress extends Omit<ServiceAddress, 'hosts'> {
   /** The wanted host names. If the list contains `EVERY_HOST`, it contains nothing else. */
   readonly hosts: readonly string[];
 }
 
 /** Reads the URL that a service's labels and ports ask for. `wish` is `undefined` if they give the service no URL. */
-export function readAddressWish(service: AddressedService): {
-  readonly wish: AddressWish | undefined;
+export function readRequestedAddress(service: AddressedService): {
+  readonly wish: RequestedAddress | undefined;
   readonly problems: readonly AddressProblem[];
 } {
   const { id: serviceId, name, labels } = service;
@@ -116,7 +116,7 @@ function checkPublicRuleLimits(hosts: readonly string[], path: string, report: R
 
 /** Returns a private service's hosts, or none if it admits nobody or if they don't fit beside its key or IP ranges. */
 function checkPrivateRuleLimits(
-  place: Pick<AddressWish, 'hosts' | 'path'>,
+  place: Pick<RequestedAddress, 'hosts' | 'path'>,
   access: PrivateAccess | undefined,
   report: ReportLabel,
 ): readonly string[] {
@@ -141,7 +141,7 @@ function readPath(label: string, report: ReportLabel): string | undefined {
   return undefined;
 }
 
-function readProtocol(label: string, report: ReportLabel): AddressWish['protocol'] | undefined {
+function readProtocol(label: string, report: ReportLabel): RequestedAddress['protocol'] | undefined {
   const protocol = label.trim().toLowerCase() || 'http';
   if (protocol === 'http' || protocol === 'https') return protocol;
   report(ADDRESS_LABELS.protocol, label, 'is not a protocol that the load balancer speaks', 'http or https');

@@ -1,7 +1,7 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen, RuleSeen } from '../seen/balancer-seen.ts';
 import { hasGate } from './conditions.ts';
-import { type AddressWish, EVERY_HOST } from './labels.ts';
+import { EVERY_HOST, type RequestedAddress } from './labels.ts';
 
 /**
  * Maps each service ID to its target group and load balancer rule. Of several groups, the one with requests is used.
@@ -29,8 +29,8 @@ const UNKNOWN_PORT = 0;
  * Describes what a service has on the load balancer, as if its labels asked for that. Returns `undefined` if the
  * service has no working public URL.
  */
-export function readLastAddress(route: RouteSeen | undefined, service: string): AddressWish | undefined {
-  const port = route?.unread === undefined ? route && targetPortOf(route) : UNKNOWN_PORT;
+export function readLastAddress(route: RouteSeen | undefined, service: string): RequestedAddress | undefined {
+  const port = route?.unread === undefined ? route && findTargetPort(route) : UNKNOWN_PORT;
   const rule = lastRuleOf(route);
   if (route === undefined || rule === undefined || port === undefined || hasGate(rule)) return undefined;
   const { serviceId, healthPath, protocol } = route;
@@ -49,7 +49,7 @@ export function readLastAddress(route: RouteSeen | undefined, service: string): 
 /**
  * The port at which the managers get the service's requests, or `undefined` if no manager is registered as a target.
  */
-export function targetPortOf({ targets }: RouteSeen): number | undefined {
+export function findTargetPort({ targets }: RouteSeen): number | undefined {
   const staying = targets.filter(({ state }) => state !== 'draining');
   const ports = (staying.length === 0 ? targets : staying).map(({ port }) => port);
   return ports.length === 0 ? undefined : Math.min(...ports);

@@ -1,5 +1,5 @@
 import type { IngressDeployment } from '../../spec/spec.ts';
-import { hostLabelOf } from './access.ts';
+import { chooseHostLabel } from './access.ts';
 import type { AddressProblem, ServiceAddress } from './service-address.ts';
 
 /** Reports each host that the load balancer redirects to a name which its service doesn't have. */
@@ -13,7 +13,7 @@ export function findRedirectedHosts(
       .map(({ from, to }) => {
         const found = `gets no requests, because the load balancer redirects them to ${to}`;
         const remedy = `${to}, or change \`www\` under \`ingress\` in swarm.yaml`;
-        return { serviceId, service, place: hostLabelOf(rest), value: from, found, remedy };
+        return { serviceId, service, place: chooseHostLabel(rest), value: from, found, remedy };
       }),
   );
 }

@@ -1,6 +1,6 @@
 import { shortList } from '../../base/text/few.ts';
-import { hostLabelOf } from './access.ts';
-import { type AddressWish, EVERY_HOST } from './labels.ts';
+import { chooseHostLabel } from './access.ts';
+import { EVERY_HOST, type RequestedAddress } from './labels.ts';
 import type { AddressProblem } from './service-address.ts';
 
 /**
@@ -15,11 +15,15 @@ export function isCoveredByCertificate(host: string, secureHosts: readonly strin
 export const NOT_COVERED = "is not covered by the load balancer's certificate";
 
 /** Says that the load balancer's certificate doesn't cover one of the service's hosts. */
-export function describeUncoveredHost(wish: AddressWish, host: string, secureHosts: readonly string[]): AddressProblem {
+export function describeUncoveredHost(
+  wish: RequestedAddress,
+  host: string,
+  secureHosts: readonly string[],
+): AddressProblem {
   const { serviceId, service } = wish;
   const covered = `a host name that it covers (${shortList([...new Set(secureHosts)])})`;
   const remedy = `${covered}, or ${EVERY_HOST} for every other name, or cover it under \`ingress\` in swarm.yaml`;
-  return { serviceId, service, place: hostLabelOf(wish), value: host, found: NOT_COVERED, remedy };
+  return { serviceId, service, place: chooseHostLabel(wish), value: host, found: NOT_COVERED, remedy };
 }
 
 /**
@@ -32,7 +36,7 @@ const PUBLIC_SUFFIX = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
  * Shows what to write in swarm.yaml so that the certificate covers a host. The text continues the remedy for an
  * uncovered host, has several lines, and ends without a full stop.
  */
-export function howToCover(host: string, secureHosts: readonly string[]): string {
+export function explainHowToCoverHost(host: string, secureHosts: readonly string[]): string {
   const parent = host.slice(host.indexOf('.') + 1);
   const isApex = !host.startsWith('*') && (PUBLIC_SUFFIX.test(parent) || secureHosts.includes(`*.${host}`));
   const domain = isApex ? host : parent;

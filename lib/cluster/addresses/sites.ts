@@ -17,7 +17,7 @@ import type { SiteCertificate } from '../services/records.ts';
 const WEB_PORTS = [443, 80];
 
 /** The web ports at which visitors reach the machines directly. A cluster with a load balancer has none. */
-export function sitePortsOf(spec: ClusterSpec): readonly number[] {
+export function listSitePorts(spec: ClusterSpec): readonly number[] {
   if (spec.ingress !== undefined) return [];
   const open = outsidePorts(spec).filter(({ protocol }) => protocol === 'tcp');
   return WEB_PORTS.filter((port) => open.some(({ from, to }) => from <= port && port <= to));
@@ -37,7 +37,7 @@ export function buildSiteQuestion({
   committed,
   records,
 }: Pick<PlanInput, 'committed' | 'records'>): SiteQuestion | undefined {
-  const ports = sitePortsOf(committed.spec);
+  const ports = listSitePorts(committed.spec);
   if (ports.length === 0) return undefined;
   return { ports, certified: (records.watch?.certificates ?? []).map(({ host }) => host) };
 }

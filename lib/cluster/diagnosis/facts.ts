@@ -64,7 +64,10 @@ export function listServiceSymptoms(
  * Returns a key for each action that the controller postpones and that matches `isAffected`. A diagnosed problem lists
  * these keys as its consequences (`symptoms`), so that the actions aren't reported separately.
  */
-export function explainHolds({ held }: DiagnosisFacts, isAffected: (hold: HeldAction) => boolean): readonly string[] {
+export function listHoldSymptoms(
+  { held }: DiagnosisFacts,
+  isAffected: (hold: HeldAction) => boolean,
+): readonly string[] {
   return held.filter(isAffected).map(({ rule, subject }) => SYMPTOM.hold(rule, subject));
 }
 
@@ -81,7 +84,7 @@ export function findVolumeUsers(cluster: Cluster, volumes: readonly string[]): r
  * Returns a key such as `volume:shop_data` for each of these volumes, and for each failing service that uses one. A
  * diagnosed problem lists these keys as its consequences (`symptoms`), so that they aren't reported separately.
  */
-export function explainVolumes(facts: DiagnosisFacts, volumes: readonly string[]): readonly string[] {
+export function listVolumeSymptoms(facts: DiagnosisFacts, volumes: readonly string[]): readonly string[] {
   const users = findVolumeUsers(facts.cluster, volumes);
   return [...volumes.map(SYMPTOM.volume), ...listServiceSymptoms(facts, ({ name }) => users.includes(name))];
 }

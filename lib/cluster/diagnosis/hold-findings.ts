@@ -3,13 +3,13 @@ import { volumeSubject } from '../disks/disks.ts';
 import { type HeldRule, HOLD_MESSAGES } from '../held-rules.ts';
 import {
   type DiagnosisFacts,
-  explainVolumes,
   type FindingSource,
   type HeldAction,
+  listVolumeSymptoms,
   type PossibleFinding,
 } from './facts.ts';
 import { askToRun, leaveToController, SYMPTOM, toSentence } from './finding.ts';
-import { describeQuorumLoss, explainQuorumLoss } from './swarm-findings.ts';
+import { describeQuorumLoss, listQuorumLossSymptoms } from './swarm-findings.ts';
 
 function describeHold({ rule, subject, reason }: HeldAction, effect: string): PossibleFinding {
   // Why the controller postpones the action, as a sentence. It may quote a machine, so it becomes the `cause`, which
@@ -37,7 +37,7 @@ export const findSwarmHolds: FindingSource = (facts) =>
     ...describeHold(hold, describeQuorumLoss(facts.cluster)),
     kind: 'quorum-lost',
     about: SYMPTOM.quorum,
-    symptoms: [...explainQuorumLoss(facts), SYMPTOM.hold(hold.rule, hold.subject)],
+    symptoms: [...listQuorumLossSymptoms(facts), SYMPTOM.hold(hold.rule, hold.subject)],
   }));
 
 function describeVolumeHold(facts: DiagnosisFacts, hold: HeldAction): PossibleFinding {
@@ -45,7 +45,7 @@ function describeVolumeHold(facts: DiagnosisFacts, hold: HeldAction): PossibleFi
   if (volume === undefined) return { ...describeHold(hold, 'The tasks on this machine may fail.'), kind: 'disk-held' };
   const effect = `The services that use ${volume} cannot work until its disk does.`;
   const finding = { ...describeHold(hold, effect), kind: 'disk-held' } as const;
-  const symptoms = [...explainVolumes(facts, [volume]), SYMPTOM.alarm('volume-waiting')];
+  const symptoms = [...listVolumeSymptoms(facts, [volume]), SYMPTOM.alarm('volume-waiting')];
   if (hold.rule !== 'remount') return { ...finding, symptoms };
   return { ...finding, symptoms, nextStep: leaveToController('is mounting the disk again') };
 }

@@ -10,24 +10,24 @@ import type { Cluster } from '../cluster.ts';
 import { type FullManagerDisk, findFullDisksOfManagers } from '../disks/fullness.ts';
 import { isOutdated } from '../groups/groups.ts';
 import { isBeingRemoved, isInService } from '../groups/in-service.ts';
-import { findLaunchRemedy, launchErrorCodeOf } from '../launches/launch-remedies.ts';
+import { findLaunchRemedy, parseLaunchErrorCode } from '../launches/launch-remedies.ts';
 import { findLaunchError } from '../launches/launches.ts';
 import { LIMITS } from '../limits.ts';
 import type { LaunchRecord } from '../records.ts';
 import { isStartFaultProven, listStartFaults, TASKS_FAIL } from '../starts/faults.ts';
 import {
   type DiagnosisFacts,
-  explainVolumes,
   type FindingSource,
   findVolumesAt,
   findVolumeUsers,
   hasSingleMachine,
   listServiceSymptoms,
+  listVolumeSymptoms,
   type PossibleFinding,
 } from './facts.ts';
 import { askToRun, type FindingStep, leaveToController, SYMPTOM, toSentence } from './finding.ts';
 import { type DeclaredMachine, describeMachineState, hasLostQuorum, listDeclaredMachines } from './machine-states.ts';
-import { describeQuorumLoss, explainQuorumLoss } from './swarm-findings.ts';
+import { describeQuorumLoss, listQuorumLossSymptoms } from './swarm-findings.ts';
 
 type MachineOutage = Pick<PossibleFinding, 'effect' | 'symptoms'>;
 
@@ -46,7 +46,7 @@ function listDisplacedServiceSymptoms(facts: DiagnosisFacts): readonly string[] 
 function describeOutage(facts: DiagnosisFacts, name: string): MachineOutage {
   const { cluster } = facts;
   if (hasLostQuorum(cluster) && cluster.managerIds.declared.has(name)) {
-    return { effect: describeQuorumLoss(cluster), symptoms: explainQuorumLoss(facts) };
+    return { effect: describeQuorumLoss(cluster), symptoms: listQuorumLossSymptoms(facts) };
   }
   const volumes = findVolumesAt(cluster, name);
   const users = findVolumeUsers(cluster, volumes);
@@ -62,7 +62,7 @@ function describeOutage(facts: DiagnosisFacts, name: string): MachineOutage {
     effect,
     symptoms: [
       SYMPTOM.machine(name),
-      ...explainVolumes(facts, volumes),
+      ...listVolumeSymptoms(facts, volumes),
       ...listDisplacedServiceSymptoms(facts),
       ...alarms,
     ],
@@ -103,11 +103,11 @@ export const findDownMachines: FindingSource = (facts) =>
     }));
 
 function chooseLaunchStep({ failures }: LaunchRecord, error: string | undefined): FindingStep {
-  if (error !== undefined && isTypeCapacityCode(launchErrorCodeOf(error))) {
+  if (error !== undefined && isTypeCapacityCode(parseLaunchErrorCode(error))) {
     const add = "The controller keeps trying. To end the wait, add other types to the group's `fallbackTypes`";
     return askToRun('everswarm cluster apply', (command) => `${add} in swarm.yaml, and run ${command}.`);
   }
-  const remedy = error === undefined ? undefined : findLaunchRemedy(launchErrorCodeOf(error));
+  const remedy = error === undefined ? undefined : findLaunchRemedy(parseLaunchErrorCode(error));
   const retry = 'everswarm cluster reconcile';
   if (remedy !== undefined) return askToRun(retry, (command) => `${toSentence(remedy)} Then run ${command}.`);
   if (failures < LIMITS.failuresToPark) return leaveToController('tries again, with a longer pause after each failure');
@@ -119,8 +119,8 @@ function chooseLaunchStep({ failures }: LaunchRecord, error: string | undefined)
 function describeLaunchError({ slot, failures, request }: LaunchRecord, error: string | undefined): string {
   const failed = `${failures === 1 ? 'The last launch' : `The last ${failures} launches`} of a machine for ${slot} failed`;
   if (error === undefined) return `${failed}.`;
-  if (!isTypeCapacityCode(launchErrorCodeOf(error))) return toSentence(`${failed}: ${error}`);
-  return `${failed}, because EC2 has no ${request.instanceType} available there (${launchErrorCodeOf(error)}).`;
+  if (!isTypeCapacityCode(parseLaunchErrorCode(error))) return toSentence(`${failed}: ${error}`);
+  return `${failed}, because EC2 has no ${request.instanceType} available there (${parseLaunchErrorCode(error)}).`;
 }
 
 function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): PossibleFinding {

@@ -4,7 +4,7 @@ import { type Group, isLive } from '../groups/groups.ts';
 import { type GroupMember, groupMembers } from '../groups/in-service.ts';
 import type { Health } from '../health/health.ts';
 import type { HeldSymptom } from '../held-rules.ts';
-import { majorityOf } from '../swarm/swarm-view.ts';
+import { computeMajority } from '../swarm/swarm-view.ts';
 import { describeWaitReason } from '../waits/waits.ts';
 
 /** A declared machine, whether it exists or not. */
@@ -51,7 +51,7 @@ export function canVote({ health }: DeclaredMachine): boolean {
 
 /** True if enough managers work for an election. A manager that merely runs in EC2 is not enough. */
 export function mayElectLeader(cluster: Cluster): boolean {
-  return listManagers(cluster).filter(canVote).length >= majorityOf(cluster.managerIds.declared.size);
+  return listManagers(cluster).filter(canVote).length >= computeMajority(cluster.managerIds.declared.size);
 }
 
 /**

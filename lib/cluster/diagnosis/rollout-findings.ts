@@ -3,13 +3,13 @@
 import { counted } from '../../base/text/words.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Group, isOutdated } from '../groups/groups.ts';
-import { openOutage } from '../groups/only-manager.ts';
+import { findOngoingOutage } from '../groups/only-manager.ts';
 import { type FailedAmi, findFailedAmis, trialVerdictAt } from '../trials/failed-amis.ts';
 import type { TrialCandidate } from '../trials/records.ts';
 import { type DiagnosisFacts, type FindingSource, listServiceSymptoms, type PossibleFinding } from './facts.ts';
 import { askToRun, type FindingStep, leaveToController, SYMPTOM, toSentence } from './finding.ts';
 import { hasLostQuorum } from './machine-states.ts';
-import { explainQuorumLoss } from './swarm-findings.ts';
+import { listQuorumLossSymptoms } from './swarm-findings.ts';
 
 /** Lists the failing services and alarms that a new AMI may have caused: not those that failed before it was chosen. */
 function listAmiSymptoms(facts: DiagnosisFacts, pinnedAt: number): readonly string[] {
@@ -61,7 +61,7 @@ export const findBadAmis: FindingSource = (facts) =>
   findFailedAmis(facts.cluster).map((failed) => {
     const { cluster } = facts;
     const { group, imageId, why, pinnedAt } = failed;
-    const isReplacingOnlyManager = hasLostQuorum(cluster) && openOutage(cluster) !== undefined;
+    const isReplacingOnlyManager = hasLostQuorum(cluster) && findOngoingOutage(cluster) !== undefined;
     return {
       kind: 'ami-failed',
       subject: group,
@@ -71,7 +71,7 @@ export const findBadAmis: FindingSource = (facts) =>
       nextStep: chooseAmiStep(failed),
       symptoms: [
         ...listAmiSymptoms(facts, pinnedAt),
-        ...(isReplacingOnlyManager ? explainQuorumLoss(facts) : []),
+        ...(isReplacingOnlyManager ? listQuorumLossSymptoms(facts) : []),
         SYMPTOM.rollout(group),
         SYMPTOM.hold('ami-failed', group),
         SYMPTOM.alarm('rollout-failed'),

@@ -4,12 +4,12 @@ import { shortList } from '../../base/text/few.ts';
 import { formatAge, momentInWords, SILENCE_ADVICE } from '../../base/text/words.ts';
 import type { Cluster } from '../cluster.ts';
 import { isOutageExpected } from '../groups/only-manager.ts';
-import { majorityOf } from '../swarm/swarm-view.ts';
+import { computeMajority } from '../swarm/swarm-view.ts';
 import {
   type DiagnosisFacts,
-  explainHolds,
   type FindingSource,
   hasSingleMachine,
+  listHoldSymptoms,
   listServiceSymptoms,
 } from './facts.ts';
 import { askToRun, leaveToController, SYMPTOM } from './finding.ts';
@@ -30,13 +30,13 @@ export function describeQuorumLoss(cluster: Cluster): string {
  * Lists the troubles that count as consequences of a lost quorum. That is nearly all, because nothing else can be
  * repaired without a quorum.
  */
-export function explainQuorumLoss(facts: DiagnosisFacts): readonly string[] {
+export function listQuorumLossSymptoms(facts: DiagnosisFacts): readonly string[] {
   const { cluster } = facts;
   return [
     SYMPTOM.quorum,
     ...(['quorum-lost', 'quorum-at-risk', 'volume-waiting', 'requests-failing'] as const).map(SYMPTOM.alarm),
     ...listManagers(cluster).map(({ name }) => SYMPTOM.machine(name)),
-    ...explainHolds(facts, ({ rule, subject }) => rule === 'no-quorum' || cluster.managerIds.declared.has(subject)),
+    ...listHoldSymptoms(facts, ({ rule, subject }) => rule === 'no-quorum' || cluster.managerIds.declared.has(subject)),
     ...cluster.disks.map(({ volume }) => SYMPTOM.volume(volume)),
     ...listServiceSymptoms(facts),
   ];
@@ -46,7 +46,7 @@ export function explainQuorumLoss(facts: DiagnosisFacts): readonly string[] {
 function buildQuorumLossFields(facts: DiagnosisFacts) {
   const { cluster } = facts;
   const effect = describeQuorumLoss(cluster);
-  return { about: SYMPTOM.quorum, severity: 'error', effect, symptoms: explainQuorumLoss(facts) } as const;
+  return { about: SYMPTOM.quorum, severity: 'error', effect, symptoms: listQuorumLossSymptoms(facts) } as const;
 }
 
 const joinNames = (machines: readonly DeclaredMachine[]) => shortList(machines.map(({ name }) => name));
@@ -54,7 +54,7 @@ const joinNames = (machines: readonly DeclaredMachine[]) => shortList(machines.m
 /** True if the Swarm has no quorum, and can't get one without these managers. */
 function isQuorumImpossibleWithout(cluster: Cluster, managers: readonly DeclaredMachine[]): boolean {
   const { size } = cluster.managerIds.declared;
-  return hasLostQuorum(cluster) && size - managers.length < majorityOf(size);
+  return hasLostQuorum(cluster) && size - managers.length < computeMajority(size);
 }
 
 /** When the manager's Swarm certificate expired, or `undefined` if it is valid or unknown. */
@@ -209,7 +209,7 @@ export const findSilentManagers: FindingSource = (facts) => {
       symptoms: [
         SYMPTOM.quorum,
         SYMPTOM.alarm('managers-silent'),
-        ...explainHolds(facts, ({ rule }) => rule === 'silent' || rule === 'no-quorum'),
+        ...listHoldSymptoms(facts, ({ rule }) => rule === 'silent' || rule === 'no-quorum'),
         ...managers.map(({ name }) => SYMPTOM.machine(name)),
       ],
     },

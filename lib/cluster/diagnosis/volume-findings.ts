@@ -11,9 +11,9 @@ import { filesLeft, isAlmostFull, percentUsed } from '../disks/fullness.ts';
 import { judgeDiskOffer } from '../disks/offer.ts';
 import {
   type DiagnosisFacts,
-  explainVolumes,
   type FindingSource,
   findVolumeUsers,
+  listVolumeSymptoms,
   type PossibleFinding,
 } from './facts.ts';
 import { askToRun, leaveToController, SYMPTOM, toSentence } from './finding.ts';
@@ -48,7 +48,7 @@ export const findMissingDisks: FindingSource = (facts) =>
           `everswarm volumes restore ${volume}`,
           (command) => `${first} ${command}, which creates a disk from the newest backup.`,
         ),
-        symptoms: [...explainVolumes(facts, [volume]), hold, SYMPTOM.alarm('volume-waiting')],
+        symptoms: [...listVolumeSymptoms(facts, [volume]), hold, SYMPTOM.alarm('volume-waiting')],
       };
     });
 
@@ -72,7 +72,7 @@ export const findAwaitedDisks: FindingSource = (facts) =>
         effect: `Without that disk, ${shortList(users)} cannot start.`,
         nextStep: hold === undefined ? leaveToController('is preparing the disk') : follow,
         symptoms: [
-          ...explainVolumes(facts, [volume]),
+          ...listVolumeSymptoms(facts, [volume]),
           SYMPTOM.hold('disk', volumeSubject(volume)),
           SYMPTOM.alarm('volume-waiting'),
         ],
@@ -104,7 +104,7 @@ export const findFullVolumes: FindingSource = (facts) =>
         'everswarm deploy',
         (command) => `${raise}, and run ${command}. The disk grows without a restart.`,
       ),
-      symptoms: percent >= FULL_PERCENT ? [...diskSymptoms, ...explainVolumes(facts, [volume])] : diskSymptoms,
+      symptoms: percent >= FULL_PERCENT ? [...diskSymptoms, ...listVolumeSymptoms(facts, [volume])] : diskSymptoms,
     };
   });
 

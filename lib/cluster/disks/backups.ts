@@ -2,7 +2,7 @@
 
 import { DAY, HOUR, type Timestamp } from '../../base/time.ts';
 import { backupIntervalHours } from '../../spec/settings/backup.ts';
-import { copyDaysOf, keptDaysOf, lockDaysOf } from '../../spec/settings/disk-backup.ts';
+import { computeBackupRetentionDays, computeCopyRetentionDays, lockDaysOf } from '../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
 import type { BackupSpec, CommittedSpec, DiskBackupSpec } from '../../spec/spec.ts';
 import type { BackupSummary } from './backup-records.ts';
@@ -73,7 +73,7 @@ function findLastLockEnd(backups: readonly DiskBackup[]): number | undefined {
 }
 
 /** Returns when a backup schedule is due for the nth time after a moment. Schedules count from midnight UTC. */
-export function nextScheduledRun(time: number, declared: Pick<BackupSpec, 'every'>, nth = 1): number {
+export function computeNextBackupTime(time: number, declared: Pick<BackupSpec, 'every'>, nth = 1): number {
   const interval = backupIntervalHours(declared) * HOUR;
   return (Math.floor(time / interval) + nth) * interval;
 }
@@ -90,9 +90,9 @@ function groupIntoSeries(backups: readonly DiskBackup[]): readonly (readonly Dis
 
 /** The earliest time at which AWS deletes a daily backup or a copy. */
 function predictDeletion(backup: DiskBackup, series: readonly DiskBackup[], declared: BackupSpec): number {
-  if (backup.kind === 'copy') return backup.expiresAt ?? backup.takenAt + copyDaysOf(declared) * DAY;
+  if (backup.kind === 'copy') return backup.expiresAt ?? backup.takenAt + computeCopyRetentionDays(declared) * DAY;
   const [newest = backup] = series;
-  return nextScheduledRun(newest.takenAt, declared, Math.max(1, declared.keep - series.indexOf(backup)));
+  return computeNextBackupTime(newest.takenAt, declared, Math.max(1, declared.keep - series.indexOf(backup)));
 }
 
 export interface MissingLock {
@@ -176,7 +176,7 @@ function explainAbandonment(
   const kept = kind === 'hourly' ? declared?.hourly : declared?.keep;
   if (declared === undefined || kept === undefined) return 'swarm.yaml no longer has the schedule';
   if (isFormer) {
-    const isExpired = now - takenAt > keptDaysOf(declared) * DAY;
+    const isExpired = now - takenAt > computeBackupRetentionDays(declared) * DAY;
     return isExpired ? 'the disk or the policy was replaced' : undefined;
   }
   const deletion = predictDeletion(backup, series, kind === 'hourly' ? { every: '1h', keep: kept } : declared);

@@ -56,7 +56,7 @@ export function diskById({ diskVolumes }: Cluster, diskId: string | undefined): 
 }
 
 /** Lists every disk whose tag names this volume, no matter who set the tag. */
-export function disksNamed({ diskVolumes }: Cluster, volume: string): readonly EbsVolumeSeen[] {
+export function listDisksTaggedWithVolume({ diskVolumes }: Cluster, volume: string): readonly EbsVolumeSeen[] {
   return diskVolumes.filter((ebsVolume) => ebsVolume.disk?.volume === volume && isVolumePresent(ebsVolume));
 }
 

@@ -17,7 +17,7 @@ export function remountOf({ record }: Pick<Disk, 'record'>): DiskRemount | undef
 /**
  * The unfinished remount of a failed disk. `undefined` while a person's request, such as a restore, takes precedence.
  */
-export function openRemountOf(disk: Disk): DiskRemount | undefined {
+export function findUnfinishedRemount(disk: Disk): DiskRemount | undefined {
   const remount = remountOf(disk);
   return disk.order === undefined && remount?.step !== 'done' ? remount : undefined;
 }

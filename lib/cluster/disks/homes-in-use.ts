@@ -56,10 +56,10 @@ export function findLostHomes(before: DeployedSpec, after: DeployedSpec, records
 
 /** Says that a machine must stay because it has the disks of these volumes, and how to move them. */
 export function describeHomeInUse(volumes: readonly string[]): string {
-  return `it holds the disk of ${shortList(volumes)}; run "${moveCommand(volumes)}" first`;
+  return `it holds the disk of ${shortList(volumes)}; run "${formatVolumeMoveCommand(volumes)}" first`;
 }
 
 /** The command that moves these volumes' disks away from their machine. */
-export function moveCommand([only, ...others]: readonly string[]): string {
+export function formatVolumeMoveCommand([only, ...others]: readonly string[]): string {
   return `everswarm volumes move ${only !== undefined && others.length === 0 ? only : 'NAME'} IP_ADDRESS`;
 }

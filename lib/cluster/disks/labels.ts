@@ -55,7 +55,7 @@ export function findTiedVolumes(volume: string, services: readonly (readonly str
 const CONSTRAINT_PREFIX = `node.labels.${DISK_LABEL_PREFIX}`;
 
 /** Returns the volume to whose disk a placement constraint ties a service. This is the reverse of `diskConstraint`. */
-export function followedVolume(constraint: string): string | undefined {
+export function parseDiskConstraint(constraint: string): string | undefined {
   const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
   return key.startsWith(CONSTRAINT_PREFIX) ? key.slice(CONSTRAINT_PREFIX.length) : undefined;
 }

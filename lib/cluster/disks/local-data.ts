@@ -4,7 +4,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
-import { volumeUseOf } from './volume-use.ts';
+import { findVolumeUse } from './volume-use.ts';
 
 /** A named volume that has no disk of its own. Each machine that runs a task with it has its own copy. */
 export interface LocalVolume {
@@ -58,7 +58,7 @@ export function surveyLocalData(cluster: Cluster): LocalVolumeSurvey {
 }
 
 function readLocalData(cluster: Cluster): LocalVolumeSurvey {
-  const use = volumeUseOf(cluster);
+  const use = findVolumeUse(cluster);
   const evidenceByVolume = new Map<string, VolumeEvidence[]>();
   for (const evidence of [...collectEvidenceFromServices(cluster), ...collectEvidenceFromRecords(cluster)]) {
     evidenceByVolume.set(evidence.volume, [...(evidenceByVolume.get(evidence.volume) ?? []), evidence]);
@@ -88,7 +88,7 @@ function collectEvidenceFromServices(cluster: Cluster): readonly VolumeEvidence[
     const record = records.disks?.get(volume);
     return record?.isReserved === true && record.state !== 'ended';
   };
-  return (volumeUseOf(cluster)?.services ?? []).flatMap(({ name: service, isGlobal, local, nodeIds }) => {
+  return (findVolumeUse(cluster)?.services ?? []).flatMap(({ name: service, isGlobal, local, nodeIds }) => {
     const machines = nodeIds.map((id) => swarm.machines.get(id));
     const isAnywhere = !isGlobal && nodeIds.length === 0;
     return local.flatMap((volume) => (isReserved(volume) ? [] : [{ volume, service, isGlobal, isAnywhere, machines }]));

@@ -3,7 +3,7 @@ import { mayStillBoot } from '../health/silence.ts';
 import { isDead } from '../health/status-checks.ts';
 import type { KnownDisk } from '../last-known.ts';
 import { type Disk, offeredDisksOn } from './disks.ts';
-import { openRemountOf } from './faults.ts';
+import { findUnfinishedRemount } from './faults.ts';
 
 /**
  * Whether a disk's machine has made the disk available to Docker. It is `unknown` if the machine only hasn't answered
@@ -17,7 +17,7 @@ export function judgeDiskOffer(cluster: Cluster, disk: Disk): DiskOffer {
   if (machine?.state !== 'running' || offeredDisksOn(cluster, machine.id) !== undefined) return 'missing';
 
   const isAttached = seen?.attachedTo === machine.id && seen.attachment === 'attached';
-  const isStopped = record.change?.isStopping === true || openRemountOf(disk) !== undefined;
+  const isStopped = record.change?.isStopping === true || findUnfinishedRemount(disk) !== undefined;
   if (record.state !== 'used' || !isAttached || isStopped) return 'missing';
 
   const nodes = cluster.nodesOn(machine.id);

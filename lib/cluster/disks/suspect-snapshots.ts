@@ -25,14 +25,14 @@ interface TakenSnapshot {
  * Lists the periods in which a volume's disk had a fault, the oldest first. Version 0.2.0 recorded none, so an
  * unfinished remount counts as such a period.
  */
-export function suspectPeriodsOf({ suspectPeriods = [], remount }: FaultHistory): readonly SuspectPeriod[] {
+export function listDiskFaultPeriods({ suspectPeriods = [], remount }: FaultHistory): readonly SuspectPeriod[] {
   if (remount === undefined || remount.step === 'done') return suspectPeriods;
   const isRecorded = suspectPeriods.some(({ diskId }) => diskId === remount.diskId);
   return isRecorded ? suspectPeriods : [...suspectPeriods, { diskId: remount.diskId, from: remount.at }];
 }
 
 export function judgeSnapshot({ volumeId, takenAt }: TakenSnapshot, history: FaultHistory = {}): SnapshotSoundness {
-  const notOver = suspectPeriodsOf(history).filter(
+  const notOver = listDiskFaultPeriods(history).filter(
     ({ diskId, until = Number.POSITIVE_INFINITY }) => diskId === volumeId && takenAt < until,
   );
   if (notOver.some(({ from }) => takenAt >= from)) return 'suspect';

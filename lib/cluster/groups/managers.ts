@@ -1,5 +1,5 @@
 import type { Cluster } from '../cluster.ts';
-import { type Health, unknownHealth } from '../health/health.ts';
+import { type Health, judgeMachineInZoneOutage } from '../health/health.ts';
 import { judgeManagerHealth } from '../health/manager-health.ts';
 import { withStatusChecks } from '../health/status-checks.ts';
 import type { Machine } from '../machine.ts';
@@ -38,7 +38,8 @@ export function listAllManagers(cluster: Cluster): readonly Manager[] {
       const machine = byId.get(logicalId);
       const manager = { logicalId, declared, machine };
       if (machine === undefined) return { ...manager, health: { kind: 'starting', awaits: until('machineLaunched') } };
-      if (machine.instance.state === 'unknown') return { ...manager, health: unknownHealth(machine.instance) };
+      if (machine.instance.state === 'unknown')
+        return { ...manager, health: judgeMachineInZoneOutage(machine.instance) };
       if (!machine.isUsable) return { ...manager, health: { kind: 'starting', awaits: until('stateVolumeReady') } };
       return {
         ...manager,

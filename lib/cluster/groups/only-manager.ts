@@ -74,7 +74,7 @@ export function changesProcessor(cluster: Cluster, { group, instance }: Member):
  * Says why a person must request the only manager's replacement, although `swarm.yaml` allows an outage in the weekly
  * maintenance window. Returns `undefined` if the window is enough.
  */
-export function whyNotInWindow(cluster: Cluster, machine: Member): string | undefined {
+export function explainWhyWindowIsNotEnough(cluster: Cluster, machine: Member): string | undefined {
   if (changesProcessor(cluster, machine)) return 'the new machine has another processor';
   return machine.group.rollout.good === undefined ? 'there is no last good configuration to return to' : undefined;
 }
@@ -85,7 +85,7 @@ export function findOutageConsent(cluster: Cluster, machine: Member): OutageCons
   const { group, instance } = machine;
   const accepted = records.orders?.get(instance.id)?.outageFor;
   if (accepted !== undefined && accepted === nextConfigHash(cluster, group)) return 'order';
-  if (!allowsOutage(group.spec) || whyNotInWindow(cluster, machine) !== undefined) return undefined;
+  if (!allowsOutage(group.spec) || explainWhyWindowIsNotEnough(cluster, machine) !== undefined) return undefined;
   const window = refreshWindowOf(committed.spec);
   if (window === undefined || minutesLeft(window, now) > 0) return 'window';
   // The maintenance window is closed now. A replacement that began inside the window may still finish, because the
@@ -112,13 +112,13 @@ export function outageChecksExpiry({ at, problem }: Outage): Timestamp {
 }
 
 /** Returns the replacement of the only manager if one is under way and has passed its checks. */
-export function openOutage({ records: { outage } }: Pick<Cluster, 'records'>): Outage | undefined {
+export function findOngoingOutage({ records: { outage } }: Pick<Cluster, 'records'>): Outage | undefined {
   return outage?.problem === undefined ? outage : undefined;
 }
 
 /** True while the Swarm may lack its only manager because of a planned replacement that shows no sign of failure. */
 export function isOutageExpected(cluster: Cluster): boolean {
-  const outage = openOutage(cluster);
+  const outage = findOngoingOutage(cluster);
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   if (outage === undefined || group === undefined || outage.failing !== undefined) return false;
   return nextConfigHash(cluster, group) === outage.hash && cluster.now - outage.at < group.spec.update.timeout * SECOND;

@@ -42,7 +42,7 @@ export type Health =
 export type Remedy = 'restart' | 'reboot' | 'replace' | 'rejoin';
 
 /** The health of a machine in a zone that EC2 can't describe now. */
-export function unknownHealth({ id, zone }: InstanceSeen): Health {
+export function judgeMachineInZoneOutage({ id, zone }: InstanceSeen): Health {
   return {
     kind: 'held',
     rule: 'zone-outage',
@@ -65,7 +65,7 @@ export function findAnswer(cluster: Cluster, instance: InstanceSeen): ProbeOutco
 }
 
 /** The health of a machine that EC2 has not started yet. */
-export function pendingHealth({ now }: Cluster, { id, launchedAt }: InstanceSeen): Health {
+export function judgePendingMachine({ now }: Cluster, { id, launchedAt }: InstanceSeen): Health {
   if (now - launchedAt < LIMITS.boot) return { kind: 'starting', awaits: until('instanceStarted') };
   const reason = `EC2 has not started ${id} within ${LIMITS.boot / MINUTE} min`;
   return { kind: 'broken', symptom: 'boot-stuck', reason, remedies: ['replace'] };
@@ -75,7 +75,7 @@ export function pendingHealth({ now }: Cluster, { id, launchedAt }: InstanceSeen
  * Reports a machine as broken if its EBS volume is not mounted, for example because a person has detached the volume.
  * Restarting Docker mounts it again. Returns `undefined` if the volume is mounted, or if the machine needs none.
  */
-export function mountHealth({ volumeMounted }: MachineProbe, { id, logicalId }: InstanceSeen): Health | undefined {
+export function judgeVolumeMount({ volumeMounted }: MachineProbe, { id, logicalId }: InstanceSeen): Health | undefined {
   if (volumeMounted || logicalId === undefined) return undefined;
   const reason = `the volume of ${id} is not mounted`;
   return { kind: 'broken', symptom: 'volume-unmounted', reason, remedies: ['restart', 'replace'] };
@@ -85,7 +85,10 @@ export function mountHealth({ volumeMounted }: MachineProbe, { id, logicalId }: 
  * Judges the system services that a user's own software bundles (flavors) add to a machine. Returns `undefined` if they
  * work or there are none. They may need the group's other machines, so a new machine gets as much time as for its boot.
  */
-export function softwareHealth({ software, uptimeSeconds }: MachineProbe, instanceId: string): Health | undefined {
+export function judgeMachineSoftware(
+  { software, uptimeSeconds }: MachineProbe,
+  instanceId: string,
+): Health | undefined {
   if (software === undefined || software.state === 'none' || software.state === 'ok') return undefined;
   if (uptimeSeconds * SECOND < LIMITS.boot) return { kind: 'starting', awaits: until('systemServicesHealthy') };
   const detail = software.state === 'failed' ? `: ${software.reason}` : ' and is still starting them';
@@ -98,7 +101,7 @@ export const WORKER_SERVICES = 'worker-services' satisfies HeldSymptom;
 export const SERVICES_UNHEALTHY: ReadonlySet<string> = new Set<HeldSymptom>(['service-unhealthy', WORKER_SERVICES]);
 
 /** The health of a machine whose engine doesn't answer. */
-export function downHealth({ uptimeSeconds }: MachineProbe, instanceId: string): Health {
+export function judgeUnresponsiveEngine({ uptimeSeconds }: MachineProbe, instanceId: string): Health {
   if (uptimeSeconds * SECOND < LIMITS.engine) return { kind: 'starting', awaits: until('engineAnswered') };
   const reason = `the engine of ${instanceId} does not answer`;
   return { kind: 'broken', symptom: 'engine-down', reason, remedies: ['restart', 'replace'] };
@@ -111,7 +114,10 @@ export const NEVER_BOOTED: ReadonlySet<string> = new Set<HeldSymptom>(['boot-fai
  * Judges a machine that has not finished booting, and returns `undefined` once it has. The timeout uses the uptime and
  * not the machine's age, because a machine may reboot after it has worked as a manager.
  */
-export function bootHealth({ boot, uptimeSeconds, engine }: MachineProbe, instanceId: string): Health | undefined {
+export function judgeMachineBoot(
+  { boot, uptimeSeconds, engine }: MachineProbe,
+  instanceId: string,
+): Health | undefined {
   // A Docker engine that is active in the Swarm may vote, so a failed boot script no longer matters.
   if (engine.state === 'up' && engine.localState === 'active') return undefined;
   if (boot.state === 'failed') {

@@ -3,15 +3,23 @@ import type { Cluster } from '../cluster.ts';
 import { slotOfLogicalId } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, MachineProbe, ProbeOutcome, SwarmNode } from '../seen/observation.ts';
-import { restartingHealth } from '../starts/faults.ts';
+import { judgeRestartingMachine } from '../starts/faults.ts';
 import { findWorkingNodeAt, isMemberOf } from '../swarm/node-owner.ts';
 import { isBeforeTheSwarm, isHealthyVoter, isUnknownToLeader } from '../swarm/swarm-view.ts';
 import { until } from '../waits/wait-kinds.ts';
-import { bootHealth, downHealth, findAnswer, HEALTHY, type Health, mountHealth, NEVER_BOOTED } from './health.ts';
+import {
+  findAnswer,
+  HEALTHY,
+  type Health,
+  judgeMachineBoot,
+  judgeUnresponsiveEngine,
+  judgeVolumeMount,
+  NEVER_BOOTED,
+} from './health.ts';
 import { mayStillBoot, silentHealth, unansweredHealth } from './silence.ts';
 
 export function judgeManagerHealth(cluster: Cluster, logicalId: string, instance: InstanceSeen): Health {
-  const health = restartingHealth(cluster, instance) ?? judgeByAnswer(cluster, logicalId, instance);
+  const health = judgeRestartingMachine(cluster, instance) ?? judgeByAnswer(cluster, logicalId, instance);
   const full = describeFullStateVolume(cluster, instance);
   if (full === undefined || health.kind !== 'broken' || NEVER_BOOTED.has(health.symptom)) return health;
   // On a full EBS volume only a restart is tried: a new machine would get the same volume, and rejoining needs space
@@ -50,7 +58,7 @@ function judgeByAnswer(cluster: Cluster, logicalId: string, instance: InstanceSe
   if (answer.kind === 'silent') return judgeSilentManager(cluster, manager, answer);
 
   const { probe } = answer;
-  const startupProblem = bootHealth(probe, instance.id) ?? mountHealth(probe, instance);
+  const startupProblem = judgeMachineBoot(probe, instance.id) ?? judgeVolumeMount(probe, instance);
   if (startupProblem !== undefined) return startupProblem;
 
   const { engine } = probe;
@@ -92,7 +100,7 @@ function judgeSilentManager(cluster: Cluster, { logicalId, instance }: ManagerMa
 
 /** Judges a manager on which Docker doesn't answer. If its Raft state is the cause, a new machine would not help. */
 function judgeStoppedEngine(cluster: Cluster, { logicalId, instance }: ManagerMachine, probe: MachineProbe): Health {
-  const health = downHealth(probe, instance.id);
+  const health = judgeUnresponsiveEngine(probe, instance.id);
   if (health.kind !== 'broken' || cluster.swarm.kind !== 'quorum') return health;
   if (!isRaftStateToBlame(cluster, logicalId, probe)) return health;
   const reason = `${health.reason}, and its Raft state is missing or corrupt`;

@@ -3,14 +3,14 @@ import { LIMITS } from '../limits.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
 import { until } from '../waits/wait-kinds.ts';
 import {
-  bootHealth,
-  downHealth,
   findAnswer,
   HEALTHY,
   type Health,
-  mountHealth,
-  pendingHealth,
-  softwareHealth,
+  judgeMachineBoot,
+  judgeMachineSoftware,
+  judgePendingMachine,
+  judgeUnresponsiveEngine,
+  judgeVolumeMount,
 } from './health.ts';
 import { unansweredHealth } from './silence.ts';
 
@@ -19,7 +19,7 @@ import { unansweredHealth } from './silence.ts';
  * quorum. The controller leaves a silent machine alone, because silence doesn't prove a fault (Safety 7).
  */
 export function judgeVanillaHealth(cluster: Cluster, instance: InstanceSeen): Health {
-  if (instance.state === 'pending') return pendingHealth(cluster, instance);
+  if (instance.state === 'pending') return judgePendingMachine(cluster, instance);
   const outcome = findAnswer(cluster, instance);
   if (outcome === undefined) return hasWorked(cluster, instance) ? HEALTHY : { kind: 'notAsked' };
   if (outcome.kind === 'silent') {
@@ -27,10 +27,10 @@ export function judgeVanillaHealth(cluster: Cluster, instance: InstanceSeen): He
     return unansweredHealth(instance, outcome);
   }
   const { probe } = outcome;
-  const startupProblem = bootHealth(probe, instance.id) ?? mountHealth(probe, instance);
+  const startupProblem = judgeMachineBoot(probe, instance.id) ?? judgeVolumeMount(probe, instance);
   if (startupProblem !== undefined) return startupProblem;
-  if (probe.engine.state !== 'up') return downHealth(probe, instance.id);
-  return softwareHealth(probe, instance.id) ?? HEALTHY;
+  if (probe.engine.state !== 'up') return judgeUnresponsiveEngine(probe, instance.id);
+  return judgeMachineSoftware(probe, instance.id) ?? HEALTHY;
 }
 
 /** True if the machine has been healthy and hasn't looked broken since, so that the controller may skip probing it. */

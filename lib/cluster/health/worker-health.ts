@@ -3,19 +3,19 @@ import { declaredGroup } from '../../spec/groups/groups.ts';
 import type { Cluster } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, MachineProbe, ProbeOutcome, SwarmNode } from '../seen/observation.ts';
-import { restartingHealth } from '../starts/faults.ts';
+import { judgeRestartingMachine } from '../starts/faults.ts';
 import { findWorkingNodeAt, machinesAt } from '../swarm/node-owner.ts';
 import { isUnknownToLeader, mayRunTasks } from '../swarm/swarm-view.ts';
 import { until } from '../waits/wait-kinds.ts';
 import {
-  bootHealth,
-  downHealth,
   findAnswer,
   HEALTHY,
   type Health,
-  mountHealth,
-  pendingHealth,
-  softwareHealth,
+  judgeMachineBoot,
+  judgeMachineSoftware,
+  judgePendingMachine,
+  judgeUnresponsiveEngine,
+  judgeVolumeMount,
   WORKER_SERVICES,
 } from './health.ts';
 import { unansweredHealth } from './silence.ts';
@@ -23,9 +23,9 @@ import { hasWorked } from './vanilla-health.ts';
 
 /** Judges a worker mainly by the managers' list of nodes, so that a healthy worker usually needs no probe. */
 export function judgeWorkerHealth(cluster: Cluster, instance: InstanceSeen): Health {
-  if (instance.state === 'pending') return pendingHealth(cluster, instance);
+  if (instance.state === 'pending') return judgePendingMachine(cluster, instance);
   if (cluster.swarm.kind !== 'quorum') return { kind: 'starting', awaits: until('quorumReached') };
-  const restarting = restartingHealth(cluster, instance);
+  const restarting = judgeRestartingMachine(cluster, instance);
   if (restarting !== undefined) return restarting;
 
   const nodes = cluster.nodesOn(instance.id);
@@ -76,10 +76,10 @@ function judgeWorkerWithoutNode(cluster: Cluster, instance: InstanceSeen): Healt
 
 /** Judges a worker without a listed node by what the worker reports about itself. */
 function judgeOwnReport(cluster: Cluster, instance: InstanceSeen, probe: MachineProbe): Health {
-  const startupProblem = bootHealth(probe, instance.id) ?? mountHealth(probe, instance);
+  const startupProblem = judgeMachineBoot(probe, instance.id) ?? judgeVolumeMount(probe, instance);
   if (startupProblem !== undefined) return startupProblem;
   const { engine } = probe;
-  if (engine.state === 'down') return downHealth(probe, instance.id);
+  if (engine.state === 'down') return judgeUnresponsiveEngine(probe, instance.id);
   if (engine.localState !== 'active') return judgeUnjoinedWorker(cluster, instance);
 
   const nodes = listNodes(cluster);
@@ -106,7 +106,7 @@ function judgeSystemServices(cluster: Cluster, instance: InstanceSeen): Health {
   if (flavors.length === 0) return HEALTHY;
   const outcome = findAnswer(cluster, instance);
   if (outcome === undefined) return hasWorked(cluster, instance) ? HEALTHY : { kind: 'notAsked' };
-  const health = outcome.kind === 'answered' ? softwareHealth(outcome.probe, instance.id) : undefined;
+  const health = outcome.kind === 'answered' ? judgeMachineSoftware(outcome.probe, instance.id) : undefined;
   return health?.kind === 'broken' ? { ...health, symptom: WORKER_SERVICES, remedies: [] } : (health ?? HEALTHY);
 }
 

@@ -4,7 +4,7 @@
  * Why: docs/decisions/0062-one-check-before-each-disruption.md
  */
 
-import { sitePortsOf } from '../addresses/sites.ts';
+import { listSitePorts } from '../addresses/sites.ts';
 import type { Cluster } from '../cluster.ts';
 import { volumesAt } from '../disks/homes-in-use.ts';
 import { findLocalDataOn, surveyLocalData } from '../disks/local-data.ts';
@@ -236,7 +236,7 @@ function findLastTargets({ cluster, instance, kind }: DisruptionContext): readon
  * sites lead here, so a task that starts on another machine doesn't bring the visitors back.
  */
 function findLastProxies(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
-  const webPorts = sitePortsOf(context.cluster.committed.spec).map((port) => `tcp/${port}`);
+  const webPorts = listSitePorts(context.cluster.committed.spec).map((port) => `tcp/${port}`);
   const proxies = paused.filter(({ hostPorts }) => hostPorts.some((port) => webPorts.includes(port)));
   if (proxies.length === 0 || areAllSitesDown(context)) return [];
   return proxies

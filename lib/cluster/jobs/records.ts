@@ -52,7 +52,7 @@ const RUN = z.object({
 });
 
 /** Failed or missed runs that no event has reported yet. The fields describe the newest of `count` runs. */
-export type UntoldDueTimes = Stored<typeof UNREPORTED_RUNS>;
+export type UnreportedJobRuns = Stored<typeof UNREPORTED_RUNS>;
 const UNREPORTED_RUNS = z.object({
   outcome: z.enum(JOB_TROUBLES),
   why: z.string(),

@@ -1,11 +1,11 @@
 import { isTypeCapacityCode } from '../../base/capacity-codes.ts';
-import { fallbackTypesFor } from '../../spec/groups/fallback-types.ts';
+import { chooseFallbackInstanceTypes } from '../../spec/groups/fallback-types.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Group, ownEntry } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
 import type { Machine } from '../machine.ts';
 import type { LaunchRecord, TypeSearch } from './launch-record.ts';
-import { countLaunchFailure, isTransientLaunchError, launchErrorCodeOf } from './launch-remedies.ts';
+import { countLaunchFailure, isTransientLaunchError, parseLaunchErrorCode } from './launch-remedies.ts';
 
 /**
  * If EC2 has no capacity for a group's instance type, the controller tries the group's `fallbackTypes`. Each type is a
@@ -21,7 +21,7 @@ export interface FallbackLaunch {
 
 /** True if another instance type may help against a launch error. `cause` begins with EC2's error code. */
 export function mayOtherTypeHelp(cause: string): boolean {
-  const code = launchErrorCodeOf(cause);
+  const code = parseLaunchErrorCode(cause);
   return isTypeCapacityCode(code) || code === 'Unsupported';
 }
 
@@ -36,7 +36,7 @@ export function recordRefusal(record: LaunchRecord, cause: string): LaunchRecord
   const mainRefusal = refusals.find((refusal) => isTransientLaunchError(refusal.cause)) ?? newestRefusal;
   const others = refusals
     .filter((refusal) => refusal !== mainRefusal)
-    .map((refusal) => `${refusal.instanceType} (${launchErrorCodeOf(refusal.cause)})`);
+    .map((refusal) => `${refusal.instanceType} (${parseLaunchErrorCode(refusal.cause)})`);
   return {
     ...record,
     failures: countLaunchFailure(failures, isTransientLaunchError(mainRefusal.cause)),
@@ -59,7 +59,7 @@ export function chooseNextFallback(
   const launched = version === committed.version ? newest : lastGoodGroups.get(group)?.spec;
   const refused = search.refusals.map(({ instanceType }) => instanceType);
   if (newest === undefined || launched === undefined || !refused.includes(launched.instanceType)) return undefined;
-  const instanceType = fallbackTypesFor(launched, newest).find((type) => !refused.includes(type));
+  const instanceType = chooseFallbackInstanceTypes(launched, newest).find((type) => !refused.includes(type));
   return instanceType === undefined ? undefined : { instanceType, search };
 }
 

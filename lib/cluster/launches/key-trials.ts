@@ -16,7 +16,7 @@ import { AWS_EBS_KEY, allowKeyRemedy, KEY_ARN } from './ebs-key.ts';
  * A hash of the KMS key for EBS that a test instance tries. It includes the allowed keys, so that a deployment that
  * changes them causes a new test.
  */
-export function keyTrialSubject({ committed }: Cluster, key: string): string {
+export function hashKeyTrialSubject({ committed }: Cluster, key: string): string {
   return textHash(JSON.stringify([key, committed.deployment.ebsKeys ?? []])).slice(0, 12);
 }
 
@@ -33,7 +33,7 @@ export function customerKey({ observation: { ebsKey } }: Cluster): string | unde
  */
 export function lastKeyTrial(cluster: Cluster): InstanceSeen | undefined {
   const { ebsKey, keyTrials = [] } = cluster.observation;
-  const subject = ebsKey?.seen === true ? keyTrialSubject(cluster, ebsKey.value) : undefined;
+  const subject = ebsKey?.seen === true ? hashKeyTrialSubject(cluster, ebsKey.value) : undefined;
   return keyTrials
     .filter((trial) => !isLive(trial) && (hasKeyTrialPassed(trial) || trial.ended !== undefined))
     .filter(({ keyTrial }) => subject === undefined || keyTrial?.subject === subject)

@@ -33,12 +33,12 @@ const MORE_TYPES = `add other types to the group's fallbackTypes in swarm.yaml, 
 
 /** True if only a person can fix the cause of a failed launch. `cause` begins with EC2's error code and a colon. */
 export function doesLaunchNeedPerson(cause: string | undefined): cause is string {
-  return cause !== undefined && findManualRemedy(launchErrorCodeOf(cause)) !== undefined;
+  return cause !== undefined && findManualRemedy(parseLaunchErrorCode(cause)) !== undefined;
 }
 
 /** True if a launch error ends by itself and the launch has cost nothing. `cause` begins with EC2's error code. */
 export function isTransientLaunchError(cause: string | undefined): boolean {
-  const code = launchErrorCodeOf(cause ?? '');
+  const code = parseLaunchErrorCode(cause ?? '');
   return isCapacityCode(code) || Object.hasOwn(EXPLANATIONS, code);
 }
 
@@ -56,12 +56,12 @@ export function findLaunchRemedy(code: string): string | undefined {
 }
 
 /** Appends what to do to the cause of a failed launch. */
-export function addLaunchRemedy(cause: string, code = launchErrorCodeOf(cause)): string {
+export function addLaunchRemedy(cause: string, code = parseLaunchErrorCode(cause)): string {
   const remedy = findLaunchRemedy(code) ?? EXPLANATIONS[code];
   return remedy === undefined ? cause : `${cause.replace(/\.$/, '')}; ${remedy}`;
 }
 
-export function launchErrorCodeOf(cause: string): string {
+export function parseLaunchErrorCode(cause: string): string {
   return cause.split(':')[0] ?? '';
 }
 

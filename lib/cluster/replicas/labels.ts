@@ -1,4 +1,10 @@
-import { DISK_LABEL_PREFIX, JOB_LABELS, REPLICA_LABELS, RUN_LABEL, SCALES_AT_HOME_LABEL } from '../../base/names.ts';
+import {
+  DISK_LABEL_PREFIX,
+  JOB_LABELS,
+  REPLICA_LABELS,
+  RUN_LABEL,
+  SCALES_ON_DISK_MACHINE_LABEL,
+} from '../../base/names.ts';
 import { printableLine } from '../../base/text/printable.ts';
 
 /** The limits of services that scale with their CPU use. `docs/reference/limits.md` states them. */
@@ -117,7 +123,7 @@ function findUnsuitableKind({ labels, mode }: ReplicaFacts): ReplicaProblem | un
     return { about: 'schedule', found: 'a job on a schedule has one task for each run', remedy: `${REMOVE}.` };
   }
   const disk = Object.keys(labels).find((key) => key.startsWith(DISK_LABEL_PREFIX));
-  if (disk === undefined || labels[SCALES_AT_HOME_LABEL] !== undefined) return undefined;
+  if (disk === undefined || labels[SCALES_ON_DISK_MACHINE_LABEL] !== undefined) return undefined;
   const found = `all tasks would write to the lasting volume ${quoteLabelValue(disk.slice(DISK_LABEL_PREFIX.length))}`;
   return { about: 'volume', found, remedy: `${REMOVE}, or move the data to another service.` };
 }

@@ -18,7 +18,7 @@ export interface Observation {
   /** The cluster's own instances, including terminated ones while EC2 lists them. */
   readonly instances: readonly InstanceSeen[];
   /** Other instances with the cluster's tag. The controller reports them and never changes them. @default none */
-  readonly strangers?: readonly Stranger[] | undefined;
+  readonly strangers?: readonly UnmanagedInstance[] | undefined;
   /** The empty instances that only test the KMS key for EBS. They aren't machines of the cluster. @default none */
   readonly keyTrials?: readonly InstanceSeen[] | undefined;
   /** The KMS key that encrypts new EBS volumes; `undefined` until the controller has asked for it in this round. */
@@ -107,7 +107,7 @@ export interface ZoneOutage {
 }
 
 /** An instance that doesn't belong to the cluster, although somebody gave it the cluster's tag. */
-export interface Stranger {
+export interface UnmanagedInstance {
   readonly id: string;
   /** The ARN of the instance's IAM instance profile, if it has one. */
   readonly profile: string | undefined;

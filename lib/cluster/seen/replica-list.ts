@@ -4,7 +4,7 @@ import type { NetworkUse } from '../services/network-use.ts';
 /** The services whose labels ask for autoscaling, as one manager reports them through the SSM document `replicas`. */
 export interface ReplicaList {
   /** The services that scale with their CPU use, the oldest first. */
-  readonly services: readonly FollowingService[];
+  readonly services: readonly ListedAutoscaledService[];
   /**
    * How many autoscaled services the Swarm has. The list is shorter if they exceed the limit, or the report is full.
    */
@@ -22,7 +22,7 @@ export const UPDATE_STATES = [
 ] as const;
 
 /** A service whose replicas follow its CPU use. Its `labels` contain only those that decide about scaling. */
-export interface FollowingService extends ReplicaFacts {
+export interface ListedAutoscaledService extends ReplicaFacts {
   readonly id: string;
   readonly name: string;
   /** Swarm's `Version.Index`. */

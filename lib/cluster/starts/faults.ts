@@ -62,7 +62,7 @@ export function isDrainedForRemedy({ records }: Pick<Cluster, 'records'>, instan
  * Counts a machine as starting if the controller has just told it to restart or reboot, and otherwise returns
  * `undefined`. The machine may look healthy until it obeys, and nothing must rely on its vote meanwhile (Safety 2).
  */
-export function restartingHealth({ records, now }: Cluster, { id }: InstanceSeen): Health | undefined {
+export function judgeRestartingMachine({ records, now }: Cluster, { id }: InstanceSeen): Health | undefined {
   const { symptom, restartedAt = 0 } = records.suspicions.get(id) ?? {};
   if (symptom !== TASKS_FAIL || now - restartedAt >= LIMITS.engine) return undefined;
   return { kind: 'starting', awaits: until('restartFinished') };

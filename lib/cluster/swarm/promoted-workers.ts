@@ -3,7 +3,7 @@ import type { Cluster, ClusterWithQuorum } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
 import type { InstanceSeen, SwarmNode } from '../seen/observation.ts';
 import { isMemberOf } from './node-owner.ts';
-import { findStrangers } from './strangers.ts';
+import { findForeignNodes } from './strangers.ts';
 
 /** A machine that `swarm.yaml` doesn't declare as a manager, but whose node a person has promoted to a manager. */
 export interface PromotedWorker {
@@ -17,7 +17,7 @@ export function findPromotedWorkers(cluster: ClusterWithQuorum): readonly Promot
   if (nodes.length === 0) return [];
   // Nodes on other people's machines are left out. Such a node can look like one of this cluster's workers, because it
   // can advertise that worker's IP address to the Raft group.
-  const foreignNodeIds = new Set(findStrangers(cluster)?.map(({ id }) => id));
+  const foreignNodeIds = new Set(findForeignNodes(cluster)?.map(({ id }) => id));
   return nodes.flatMap((node) => {
     const instance = cluster.instanceOfNode(node.id);
     if (instance === undefined || !isLive(instance) || foreignNodeIds.has(node.id)) return [];

@@ -1,13 +1,13 @@
 import type { Cluster } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
-import { openOutage } from '../groups/only-manager.ts';
+import { findOngoingOutage } from '../groups/only-manager.ts';
 import { findAnswer } from '../health/health.ts';
 import { mayStillBoot } from '../health/silence.ts';
 import { isDead } from '../health/status-checks.ts';
 import type { InstanceSeen, MachineProbe } from '../seen/observation.ts';
-import { restartingHealth } from '../starts/faults.ts';
+import { judgeRestartingMachine } from '../starts/faults.ts';
 import { leaderOf, toQuorumWitness } from './quorum.ts';
-import { majorityOf, type QuorumView } from './swarm-view.ts';
+import { computeMajority, type QuorumView } from './swarm-view.ts';
 
 /**
  * The state of the quorum as views and alarms show it. An action needs proof that the quorum exists, and an alarm needs
@@ -40,7 +40,7 @@ export function judgeQuorum(cluster: Cluster): QuorumVerdict {
   const count = (vote: Vote) => votes.filter((other) => other === vote).length;
   const needed = countVotesNeeded(cluster);
   const silent = count('silent');
-  const outage = openOutage(cluster);
+  const outage = findOngoingOutage(cluster);
   // True if the machine that replaces a cluster's only manager has been a working manager already. The replacement's
   // record stays while a new AMI is tested, but from then on a missing answer may be mere slowness, as for any other
   // manager.
@@ -65,7 +65,7 @@ export function judgeQuorum(cluster: Cluster): QuorumVerdict {
 /** Counts the votes that make a majority. While managers are being added, those that haven't joined yet don't count. */
 function countVotesNeeded({ managerIds: { declared }, input }: Cluster): number {
   const voters = input.lastKnown?.swarm?.voters.length ?? declared.size;
-  return majorityOf(Math.min(declared.size, voters));
+  return computeMajority(Math.min(declared.size, voters));
 }
 
 function judgeVote(cluster: Cluster, instance: InstanceSeen): Vote {
@@ -73,7 +73,7 @@ function judgeVote(cluster: Cluster, instance: InstanceSeen): Vote {
   if (answer === undefined) return 'notAsked';
   if (answer.kind === 'answered') return judgeReportedVote(cluster, answer.probe);
   if (instance.state !== 'running' || isDead(cluster, instance)) return 'absent';
-  if (restartingHealth(cluster, instance) !== undefined) return 'absent';
+  if (judgeRestartingMachine(cluster, instance) !== undefined) return 'absent';
   return hasVoted(cluster, instance.id) || !mayStillBoot(cluster, instance) ? 'silent' : 'absent';
 }
 

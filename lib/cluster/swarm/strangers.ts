@@ -10,7 +10,7 @@ import { isKnownAddress, isMarkedAsOurs, isMemberOf, machinesAt, stripPort } fro
  * count. A cluster with such a node can still count as healthy.
  * @returns `undefined` if the Swarm has no quorum, so that its nodes are unknown
  */
-export function findStrangers(cluster: Cluster): readonly SwarmNode[] | undefined {
+export function findForeignNodes(cluster: Cluster): readonly SwarmNode[] | undefined {
   if (!hasQuorum(cluster)) return undefined;
   const { swarm, groups, formerIds, instancesById } = cluster;
   const logicalIds = [...groups.flatMap(({ spec }) => sortedLogicalIdsOf(spec)), ...formerIds];
@@ -27,7 +27,7 @@ export function findStrangers(cluster: Cluster): readonly SwarmNode[] | undefine
 }
 
 /** Names a node that is on no machine of this cluster, such as `manager "laptop" at 10.42.0.77`. */
-export function describeStranger({
+export function describeForeignSwarmNode({
   role,
   hostname,
   address,

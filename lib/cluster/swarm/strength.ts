@@ -2,7 +2,7 @@ import type { Cluster, ClusterWithQuorum } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
 import type { InstanceSeen, SwarmNode } from '../seen/observation.ts';
 import { isMemberOf } from './node-owner.ts';
-import { isHealthyVoter, majorityOf, mayRunTasks, type QuorumView } from './swarm-view.ts';
+import { computeMajority, isHealthyVoter, mayRunTasks, type QuorumView } from './swarm-view.ts';
 
 /** Counts the voters, and how many more may fail before the quorum is lost. The margin is negative without a quorum. */
 export function measureQuorumStrength(cluster: Cluster, view: QuorumView) {
@@ -12,7 +12,7 @@ export function measureQuorumStrength(cluster: Cluster, view: QuorumView) {
   const working = voters.filter(
     (node) => node.raft?.reachability === 'reachable' && mayRunTasks(node) && !isAway(cluster, view, node),
   ).length;
-  return { working, voters: voters.length, margin: working - majorityOf(voters.length) };
+  return { working, voters: voters.length, margin: working - computeMajority(voters.length) };
 }
 
 /** Finds the members of the Raft group that don't work, whether or not `swarm.yaml` declares them. */

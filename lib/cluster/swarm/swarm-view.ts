@@ -213,7 +213,7 @@ export function isUnknownToLeader(node: SwarmNode): boolean {
   return node.state === 'unknown';
 }
 
-export function majorityOf(voters: number): number {
+export function computeMajority(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 

@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster.ts';
 import { type Group, isLive } from '../groups/groups.ts';
-import { findOutageConsent, isOnlyManager, openOutage, outageChecksExpiry } from '../groups/only-manager.ts';
+import { findOngoingOutage, findOutageConsent, isOnlyManager, outageChecksExpiry } from '../groups/only-manager.ts';
 import { LIMITS } from '../limits.ts';
 
 /** A new AMI that has failed its test, from that verdict until the previous AMI has taken its place. */
@@ -33,7 +33,7 @@ function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
   const failed = { group: group.name, imageId: trial.imageId, pinnedAt: trial.pinnedAt, why: trial.failure.why };
   const withAmi = cluster.instances.filter(({ configHash }) => configHash === trial.hash);
   const instance = withAmi.find(isLive);
-  const outage = isOnlyManager(group.spec) ? openOutage(cluster) : undefined;
+  const outage = isOnlyManager(group.spec) ? findOngoingOutage(cluster) : undefined;
   if (instance === undefined) return withAmi.some(({ id }) => id === outage?.instanceId) ? failed : undefined;
   const isCovered = outage !== undefined && cluster.now < outageChecksExpiry(outage);
   const needsPerson =

@@ -5,7 +5,7 @@
 
 import { outsidePorts } from '../../spec/flavors/outside-ports.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
-import { hasDeadSite, sitePortsOf } from '../addresses/sites.ts';
+import { hasDeadSite, listSitePorts } from '../addresses/sites.ts';
 import type { Cluster, ClusterWithQuorum } from '../cluster.ts';
 import type { RouteSeen, TargetSeen } from '../seen/balancer-seen.ts';
 import type { PlacedService } from '../seen/trial-seen.ts';
@@ -32,7 +32,7 @@ export function findUnhealthyManagers(cluster: Cluster, services: readonly Place
  * Returns `undefined` if any manager may.
  */
 export function chooseVisitor({ trustedManagers, committed }: Cluster, candidateId: string): string | undefined {
-  return trustedManagers.has(candidateId) && sitePortsOf(committed.spec).length > 0 ? candidateId : undefined;
+  return trustedManagers.has(candidateId) && listSitePorts(committed.spec).length > 0 ? candidateId : undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export function findUnreachableSite(cluster: ClusterWithQuorum, evidence: TrialE
 
 function areSitesPublic(spec: ClusterSpec): boolean {
   const open = outsidePorts(spec).filter(({ protocol, source }) => protocol === 'tcp' && source === '0.0.0.0/0');
-  return sitePortsOf(spec).every((port) => open.some(({ from, to }) => from <= port && port <= to));
+  return listSitePorts(spec).every((port) => open.some(({ from, to }) => from <= port && port <= to));
 }
 
 /**

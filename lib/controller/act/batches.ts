@@ -30,14 +30,14 @@ export function runScriptOnMany(
   parameters: Readonly<Record<string, string>>,
   context: ActContext,
 ): Promise<BatchOutcomes> {
-  return inBatches(instanceIds, (batch) => runScript(document, batch, parameters, context));
+  return runOnInstanceBatches(instanceIds, (batch) => runScript(document, batch, parameters, context));
 }
 
 /**
  * Splits the instance IDs into batches of 50, which is the limit of one SSM command, and calls `act` for the batches in
  * parallel. Only the first 250 machines are handled, and the result counts the others in `left`.
  */
-export async function inBatches(
+export async function runOnInstanceBatches(
   instanceIds: readonly string[],
   act: (batch: readonly string[]) => Promise<ReadonlyMap<string, ActionOutcome>>,
 ): Promise<BatchOutcomes> {

@@ -1,6 +1,6 @@
 import { ownEntry } from '../../cluster/groups/groups.ts';
 import type { LastGoodGroup } from '../../cluster/input.ts';
-import { fallbackTypesFor } from '../../spec/groups/fallback-types.ts';
+import { chooseFallbackInstanceTypes } from '../../spec/groups/fallback-types.ts';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../../spec/spec.ts';
 import { type ActionOutcome, failed } from '../plan/action-outcome.ts';
 import type { ActContext } from './context.ts';
@@ -8,7 +8,7 @@ import type { ActContext } from './context.ts';
 /**
  * Returns a machine group's declared settings if `fits` accepts them, or else its last working settings if those fit.
  */
-export function matchingGroup(
+export function findMatchingGroupSpec(
   name: string,
   { committed, lastGoodGroups }: Pick<ActContext, 'committed' | 'lastGoodGroups'>,
   fits: (group: GroupSpec) => boolean,
@@ -52,7 +52,7 @@ export function withConfiguration(
   // source, the setting `refresh` is taken from the earlier version as well.
   const { refresh } = former.spec.ami.source.kind === ami.source.kind ? update : former.spec.update;
   const { fallbackTypes: _, ...machine } = former.spec;
-  const fallbackTypes = fallbackTypesFor(former.spec, newest);
+  const fallbackTypes = chooseFallbackInstanceTypes(former.spec, newest);
   const group = {
     ...machine,
     allocation,

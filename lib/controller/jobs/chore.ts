@@ -31,7 +31,7 @@ export interface JobChoreOptions {
 }
 
 /** Creates the options with which the runner of cron jobs talks to real machines, through Systems Manager. */
-export function jobChoreOptions(
+export function createJobChoreOptions(
   parts: Omit<JobChoreOptions, 'list' | 'plan' | 'send'> & { readonly runner: CommandRunner },
 ): JobChoreOptions {
   const { runner, ...others } = parts;

@@ -4,7 +4,7 @@ import { SECOND } from '../../base/time.ts';
 import { JOB_LIMITS } from '../../cluster/jobs/limits.ts';
 import { type JobList, type JobTemplate, type ListedRun, RUN_ENDS, RUN_PHASES } from '../../cluster/seen/job-list.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
-import { dueOfRun } from '../../spec/jobs/run-name.ts';
+import { parseRunDueTime } from '../../spec/jobs/run-name.ts';
 import { askForList, parseListReport } from '../observe/reports/list-report.ts';
 import { parseJsonField, ReportError } from '../observe/reports/report-fields.ts';
 
@@ -66,7 +66,7 @@ export function parseJobReport(text: string, instanceId: string): JobList | unde
         continue;
       }
       const { run, job, created, limit, grace, cancelled, phase, node, end, ended, exit } = entry;
-      const due = dueOfRun(job, run);
+      const due = parseRunDueTime(job, run);
       // Skip a service whose name is not that of a run, because people may put a run's label on their own service.
       if (due === undefined) continue;
       const times = { due, createdAt: created, limitAt: limit, graceSeconds: grace, endedAt: ended };

@@ -7,7 +7,7 @@ import type { Action } from '../plan/action.ts';
 import type { ActionOutcome } from '../plan/action-outcome.ts';
 
 /** The options with which the controller reads the load balancer. */
-export interface BalancerLook {
+export interface BalancerReadOptions {
   /** The number of the controller's lock (the lease), which grows each time that an invocation takes the lock. */
   readonly fence: number;
   /** If `isHurried` is true, the read postpones target groups instead of waiting for AWS's rate limit. */
@@ -30,7 +30,7 @@ export class BalancerAccess {
     this.#parts = { ...parts, pace: new BalancerPace(parts.clock, CALLS_PER_SECOND), again: GROUPS_TO_READ_AGAIN };
   }
 
-  observe(ingress: IngressDeployment, { fence, ...options }: BalancerLook): Promise<Sighting<BalancerSeen>> {
+  observe(ingress: IngressDeployment, { fence, ...options }: BalancerReadOptions): Promise<Sighting<BalancerSeen>> {
     this.#parts.memory.continueAt(fence);
     return readBalancer(this.#parts, ingress, options);
   }

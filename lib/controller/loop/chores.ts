@@ -50,7 +50,7 @@ export interface ChoresOptions {
  * The input for cron jobs and autoscaling, which start each time a manager has listed the services: the cluster's
  * state, that list, and a way to check the controller's lock.
  */
-export interface ChoreOccasion extends Omit<ChoreContext, 'mayAct'> {
+export interface ChoreInput extends Omit<ChoreContext, 'mayAct'> {
   /**
    * Renews the controller's lock (the lease) if necessary. False once this invocation has released or lost the lock.
    */
@@ -91,7 +91,7 @@ export class Chores {
   }
 
   /** Starts each kind of background work that is needed and not running yet. Returns at once, and never throws. */
-  start({ holdsLease, ...input }: ChoreOccasion): void {
+  start({ holdsLease, ...input }: ChoreInput): void {
     const { chores, clock, onError } = this.#options;
     const startedAt = clock.monotonic();
     const isAllowed = () =>

@@ -1,14 +1,14 @@
 import { type ClusterStatus, LeaseLostError } from '../../aws/store/store.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
 import { describeSideWork } from '../plan/action-table.ts';
-import { errorEvent } from './events/event-log.ts';
+import { createErrorEvent } from './events/event-log.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { Pace } from './pace.ts';
 import { type PassResult, runPass } from './pass.ts';
 import type { Convergence, ConvergenceRun, ReconcileDependencies } from './reconcile.ts';
 import { METRICS_WORK, reportPass } from './report.ts';
 import { isRepairing } from './side-work.ts';
-import { waitsOf } from './status.ts';
+import { listStoredWaits } from './status.ts';
 
 /** No action starts this close to the end of the invocation. */
 export const NO_ACTIONS_BEFORE_END = 10 * SECOND;
@@ -95,7 +95,7 @@ async function passOrBackOff(
     if (error instanceof LeaseLostError) throw error;
     state.failuresInARow += 1;
     await side.attempt(METRICS_WORK, () => deps.onFailedPass?.({ fence, pass: progress.passes, error }));
-    await recorder.record([errorEvent(error, fence, deps.cluster, deps.clock.now())]);
+    await recorder.record([createErrorEvent(error, fence, deps.cluster, deps.clock.now())]);
     if (state.failuresInARow >= MAX_FAILED_PASSES) throw error;
     return 500 * 2 ** state.failuresInARow;
   }
@@ -118,7 +118,7 @@ async function passAndReport(
     keeper,
     side,
     log: (events) => recorder.record(events),
-    lastWaits: waitsOf(status),
+    lastWaits: listStoredWaits(status),
     lastLoads: status?.loads,
     lastKnown: status?.known,
     lastFailures: status?.failures,

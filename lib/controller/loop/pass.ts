@@ -16,8 +16,8 @@ import type { Action, Plan } from '../plan/action.ts';
 import type { ActionOutcome } from '../plan/action-outcome.ts';
 import { concernsBalancer, describeSideWork, isDrastic } from '../plan/action-table.ts';
 import { plan } from '../plan/plan.ts';
-import type { BalancerLook } from './balancer-access.ts';
-import { discardEvent } from './events/event-log.ts';
+import type { BalancerReadOptions } from './balancer-access.ts';
+import { createDiscardedItemEvent } from './events/event-log.ts';
 import { createImpactQuestion } from './impact-question.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { type DroppedAction, performAll } from './perform-all.ts';
@@ -49,7 +49,7 @@ export interface PassDependencies extends Required<MachineQuestions> {
   /** Finds out which services would stop if the controller disrupted certain machines. */
   askAboutImpact(cluster: ClusterWithQuorum, question: ImpactQuestion, signal: AbortSignal): Promise<ImpactSeen>;
   /** Reads the load balancer. A failure of this read must not keep the controller from repairs. */
-  observeBalancer(ingress: IngressDeployment, look: BalancerLook): Promise<Sighting<BalancerSeen>>;
+  observeBalancer(ingress: IngressDeployment, look: BalancerReadOptions): Promise<Sighting<BalancerSeen>>;
   perform(action: Action, context: PerformContext): Promise<ActionOutcome>;
   /** Replaces the planner, for tests. @default the planner of `lib/controller/plan` */
   plan?(input: PlanInput): Plan;
@@ -154,7 +154,7 @@ export async function runPass(pass: Pass): Promise<PassOutcome> {
 async function discardUnreadable({ deps, keeper, side, log }: Pass, { unreadable = [] }: Records): Promise<void> {
   const discard = async (record: UnreadableRecord) => {
     await deps.store.discard(keeper.lease, record);
-    await log([discardEvent(record, keeper.lease.fence, deps.clock.now())]);
+    await log([createDiscardedItemEvent(record, keeper.lease.fence, deps.clock.now())]);
   };
   const discardable = unreadable.filter(({ kind }) => IF_UNREADABLE[kind] === 'discard');
   await Promise.all(discardable.map((record) => side.attempt(`deleting ${record.key}`, () => discard(record))));

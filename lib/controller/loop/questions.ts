@@ -5,7 +5,13 @@ import { askMachines, type MachineQuestions } from '../observe/addresses.ts';
 import type { Plan } from '../plan/action.ts';
 import { awaitAgents, listBootingWorkers } from './booting-workers.ts';
 import type { Pass } from './pass.ts';
-import { ALL_TARGETS_WORK, BALANCER_WORK, hasPostponedTargets, NOT_READ, seeBalancer } from './see-balancer.ts';
+import {
+  ALL_TARGETS_WORK,
+  BALANCER_NOT_READ,
+  BALANCER_WORK,
+  hasPostponedTargets,
+  seeBalancer,
+} from './see-balancer.ts';
 
 /**
  * A function that asks machines or AWS for more facts that a plan needs. Its result is merged into what the controller
@@ -104,7 +110,7 @@ export function chooseSideQuestion(pass: Pass, planned: Planned, asked: Set<stri
 function listBalancerQuestions(pass: Pass, { cluster, plan }: Planned): readonly SideQuestion[] {
   const { balancer } = cluster.observation;
   const { ingress } = cluster.committed.deployment;
-  if (balancer === NOT_READ) {
+  if (balancer === BALANCER_NOT_READ) {
     return [{ work: BALANCER_WORK, ask: async () => ({ balancer: await seeBalancer(pass, ingress) }) }];
   }
   // With nothing else to do, there is time to wait for AWS's rate limit and read the remaining targets.

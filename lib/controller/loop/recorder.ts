@@ -2,7 +2,7 @@ import { UnwritableItemError } from '../../aws/store/errors.ts';
 import { type ClusterStatus, type EventRecord, type Lease, LeaseLostError } from '../../aws/store/store.ts';
 import { awaitAtMost } from '../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
-import { discardEvent } from './events/event-log.ts';
+import { createDiscardedItemEvent } from './events/event-log.ts';
 import type { ReconcileDependencies } from './reconcile.ts';
 import type { SideWork } from './side-work.ts';
 
@@ -115,7 +115,7 @@ export class Recorder {
   async #read(): Promise<void> {
     const { store, clock } = this.#tools;
     const stored = await store.status((item) => {
-      this.#events = [...this.#events, discardEvent(item, this.#lease.fence, clock.now())];
+      this.#events = [...this.#events, createDiscardedItemEvent(item, this.#lease.fence, clock.now())];
     });
     const { unlogged = [] } = stored ?? {};
     this.#status = stored;

@@ -1,12 +1,12 @@
 import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
 import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
-import { findStrangers } from '../../cluster/swarm/strangers.ts';
+import { findForeignNodes } from '../../cluster/swarm/strangers.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';
-import { certificateHolds } from '../plan/addresses/certificates.ts';
-import { inodeHolds } from '../plan/disks/failing-disks.ts';
-import { unplannedStartFaults } from '../plan/repair/starts.ts';
-import { failedAmiHolds } from '../plan/rollout/failed-amis.ts';
-import { createActionEvents, createStatusEvents, droppedEvent } from './events/event-log.ts';
+import { findCertificateHolds } from '../plan/addresses/certificates.ts';
+import { findInodeHolds } from '../plan/disks/failing-disks.ts';
+import { findUnreportedStartFaults } from '../plan/repair/starts.ts';
+import { findFailedAmiHolds } from '../plan/rollout/failed-amis.ts';
+import { createActionEvents, createDroppedActionEvent, createStatusEvents } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
 import { noteFailures } from './note-failures.ts';
 import { withFindings } from './note-findings.ts';
@@ -45,7 +45,7 @@ export async function reportPass(
     const status = withFindings(buildStatusAfterPass(result, run, at), result.cluster, before);
     const events: readonly EventRecord[] = [
       ...createActionEvents(result, fence, at),
-      ...(result.dropped ?? []).map((dropped) => droppedEvent(dropped, fence, at)),
+      ...(result.dropped ?? []).map((dropped) => createDroppedActionEvent(dropped, fence, at)),
       ...(knewStatus ? createStatusEvents(before, status, deps.cluster) : []),
     ];
     const shouldWrite = knewStatus === recorder.isRead && isWorthWriting(before, status);
@@ -64,7 +64,7 @@ function buildStatusAfterPass(
     specVersion: cluster.committed.version,
     fence: keeper.lease.fence,
     at,
-    strangers: findStrangers(cluster),
+    strangers: findForeignNodes(cluster),
     machines: noteMachines(cluster, recorder.status?.machines),
     known: noteKnown(cluster),
     quorum: cluster.quorum.kind,
@@ -72,10 +72,10 @@ function buildStatusAfterPass(
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
     failing: [
       ...side.held,
-      ...unplannedStartFaults(cluster, plan.held),
-      ...inodeHolds(cluster),
-      ...failedAmiHolds(cluster),
-      ...certificateHolds(cluster),
+      ...findUnreportedStartFaults(cluster, plan.held),
+      ...findInodeHolds(cluster),
+      ...findFailedAmiHolds(cluster),
+      ...findCertificateHolds(cluster),
     ],
     slow: side.slow,
     failures: noteFailures(result, at),

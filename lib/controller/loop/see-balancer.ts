@@ -24,14 +24,16 @@ export const ALL_TARGETS_WORK = 'reading all targets of the load balancer';
  * Stands for the load balancer's state if the controller has skipped reading it, because the last read was slow. The
  * controller reads the load balancer later in the same round, if there is no repair to do.
  */
-export const NOT_READ = { seen: false, reason: 'the last read was slow, and repairs come first' } as const;
+export const BALANCER_NOT_READ = { seen: false, reason: 'the last read was slow, and repairs come first' } as const;
 
 /** Reads the load balancer while EC2 is read, unless its last read was slow and another would delay repairs. */
 export async function seeBalancerUnlessSlow(
   pass: Pass,
   ingress: IngressDeployment | undefined,
 ): Promise<Observation['balancer']> {
-  return ingress !== undefined && pass.side.isSlow(BALANCER_WORK) ? NOT_READ : await seeBalancer(pass, ingress);
+  return ingress !== undefined && pass.side.isSlow(BALANCER_WORK)
+    ? BALANCER_NOT_READ
+    : await seeBalancer(pass, ingress);
 }
 
 /**

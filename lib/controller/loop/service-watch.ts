@@ -16,7 +16,7 @@ import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/sym
 import { findStartSuspects, judgeStartSuspect, needsStartTrial } from '../../cluster/starts/judge.ts';
 import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
 import { leaderOf, toQuorumWitness } from '../../cluster/swarm/quorum.ts';
-import { CHORE_TIMEOUT, type Chore, type ChoreOccasion, Chores } from './chores.ts';
+import { CHORE_TIMEOUT, type Chore, type ChoreInput, Chores } from './chores.ts';
 import { createServiceEvents } from './events/service-events.ts';
 import { createWarningEvent } from './events/warning-events.ts';
 import { readReportedOutages } from './reported-outages.ts';
@@ -94,7 +94,7 @@ export class ServiceWatch {
    */
   start(
     cluster: Cluster,
-    holdsLease: ChoreOccasion['holdsLease'],
+    holdsLease: ChoreInput['holdsLease'],
     onFailure?: OnFailure,
     diagnosis: readonly ClusterFinding[] = [],
   ): void {
@@ -151,7 +151,7 @@ export class ServiceWatch {
     return this.#invocationEnd.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
   }
 
-  async #check(cluster: Cluster, holdsLease: ChoreOccasion['holdsLease']): Promise<void> {
+  async #check(cluster: Cluster, holdsLease: ChoreInput['holdsLease']): Promise<void> {
     const { store, clock, correlationId, onEvents } = this.#options;
     const listed = this.#list(cluster).then((listing) => {
       if (!this.#isLate() && hasQuorum(cluster)) {
@@ -240,7 +240,7 @@ export class ServiceWatch {
     return suspects.map((suspect) => judgeStartSuspect(suspect, trials?.get(suspect.instanceId), now));
   }
 
-  async #list(cluster: Cluster): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
+  async #list(cluster: Cluster): Promise<Pick<ChoreInput, 'list' | 'via'>> {
     let reason = 'no manager answers';
     for (const via of chooseManagersToAsk(cluster)) {
       const list = await this.#options.list(via, this.#invocationEnd.signal, buildSiteQuestion(cluster));

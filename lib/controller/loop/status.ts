@@ -9,7 +9,7 @@ import type { Wait } from '../../cluster/input.ts';
 import type { MachinesNoted } from '../../cluster/machine.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
 import type { QuorumVerdict } from '../../cluster/swarm/quorum-verdict.ts';
-import { describeStranger } from '../../cluster/swarm/strangers.ts';
+import { describeForeignSwarmNode } from '../../cluster/swarm/strangers.ts';
 import { waitKey } from '../../cluster/waits/waits.ts';
 import type { Held, Plan } from '../plan/action.ts';
 
@@ -144,14 +144,14 @@ export function notificationDelayOf(rule: string): Milliseconds {
 }
 
 /** The actions that the controller has postponed (held) for long enough to notify people, by rule and subject. */
-export function lastingHolds(status: ClusterStatus | undefined): ReadonlyMap<string, HeldNoted> {
+export function findLastingHolds(status: ClusterStatus | undefined): ReadonlyMap<string, HeldNoted> {
   const lasting =
     status?.held.filter(({ rule, since = status.at }) => status.at - since >= notificationDelayOf(rule)) ?? [];
   return new Map(lasting.map((entry) => [heldKey(entry), entry]));
 }
 
 /** What the controller last waited for, so that the next plan can tell since when each wait has lasted. */
-export function waitsOf(status: ClusterStatus | undefined): readonly Wait[] {
+export function listStoredWaits(status: ClusterStatus | undefined): readonly Wait[] {
   return (status?.waiting ?? []).flatMap(({ since, ...wait }) => (since === undefined ? [] : [{ ...wait, since }]));
 }
 
@@ -173,12 +173,12 @@ function noteForeignNodes(
   const known = new Map(before?.nodes.map((node) => [node.id, node]));
   const nodes = seen
     .slice(0, MAX_NAMED_FOREIGN_NODES)
-    .map((node) => known.get(node.id) ?? { id: node.id, what: describeStranger(node), since: at });
+    .map((node) => known.get(node.id) ?? { id: node.id, what: describeForeignSwarmNode(node), since: at });
   return nodes.length === 0 ? undefined : { nodes };
 }
 
 /** Describes the foreign nodes that have been in the Swarm long enough to report, by node ID. */
-export function confirmedStrangers(status: ClusterStatus | undefined): ReadonlyMap<string, string> {
+export function findConfirmedForeignNodes(status: ClusterStatus | undefined): ReadonlyMap<string, string> {
   const nodes =
     status?.strangers?.nodes.filter(({ since }) => (status?.at ?? 0) - since >= FOREIGN_NODE_CONFIRMED_AFTER) ?? [];
   return new Map(nodes.map(({ id, what }) => [id, what]));
@@ -192,10 +192,10 @@ export function isWorthWriting(before: ClusterStatus | undefined, now: ClusterSt
 /** Serialises a status for comparing. Leaves out the reasons, because the ages and times in them keep changing. */
 function serializeForComparison(status: ClusterStatus): string {
   const held = status.held.map(heldKey).sort(compareText);
-  const lasting = lastingHolds(status).size;
+  const lasting = findLastingHolds(status).size;
   const waiting = status.waiting.map(waitKey).sort(compareText);
   const strangers = status.strangers?.nodes.map(({ id }) => id);
-  const confirmed = [...confirmedStrangers(status).keys()];
+  const confirmed = [...findConfirmedForeignNodes(status).keys()];
   return JSON.stringify([
     status.whole,
     status.specVersion,

@@ -20,7 +20,7 @@ const MAX_LINE_LENGTH = 1_000;
 const MAX_CAUSES = 3;
 
 /** Adds the cluster and Region to a command, because a mail's reader may not run it in the project's folder. */
-export function addPlace(command: string, { cluster, region }: ClusterInRegion): string {
+export function addClusterFlags(command: string, { cluster, region }: ClusterInRegion): string {
   return `${command} --cluster ${cluster} --region ${region}`;
 }
 
@@ -28,8 +28,8 @@ export function addPlace(command: string, { cluster, region }: ClusterInRegion):
  * Adds `--cluster` and `--region` to an `everswarm volumes move` command inside a text. The advice about a disk has
  * that command in the middle of a sentence, and not in the message's last line.
  */
-export function addPlaceToMoves(text: string, place: ClusterInRegion): string {
-  return text.replace(/(?<=`)everswarm volumes move [\w .-]+(?=`)/, (command) => addPlace(command, place));
+export function addClusterFlagsToVolumeMove(text: string, place: ClusterInRegion): string {
+  return text.replace(/(?<=`)everswarm volumes move [\w .-]+(?=`)/, (command) => addClusterFlags(command, place));
 }
 
 export function toSafeLine(text: string): string {
@@ -39,7 +39,7 @@ export function toSafeLine(text: string): string {
 /** Chooses the command for the last line of a message. Returns `undefined` if there is no safe command to run. */
 export function chooseCommand({ command }: FindingStep, place: ClusterInRegion): string | undefined {
   if (command === undefined || !SAFE_COMMAND.test(command)) return undefined;
-  return command.startsWith('everswarm docs ') ? command : addPlace(command, place);
+  return command.startsWith('everswarm docs ') ? command : addClusterFlags(command, place);
 }
 
 /** Turns diagnosed problems into the lines and the command of a notification. Returns `undefined` if there are none. */
@@ -53,7 +53,7 @@ export function adviseOn(
     .slice(0, MAX_CAUSES)
     .flatMap(({ cause, effect, nextStep }) => [`${cause} ${effect}`, nextStep.text]);
   return {
-    lines: lines.map((line) => addPlaceToMoves(toSafeLine(line), place)),
+    lines: lines.map((line) => addClusterFlagsToVolumeMove(toSafeLine(line), place)),
     next: chooseCommand(first.nextStep, place),
   };
 }

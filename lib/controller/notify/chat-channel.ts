@@ -1,7 +1,7 @@
 import { errorCode, errorMessage, isAwsError, isNotFound, isUnavailable } from '../../aws/errors.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type Channel, ChannelError } from './channel.ts';
-import { NEW_WEBHOOK, postMessage, readWebhook, type Webhook } from './webhook.ts';
+import { NEW_WEBHOOK, parseWebhookSecret, postMessage, type Webhook } from './webhook.ts';
 
 export interface ChatTools {
   /** Reads a secret of Secrets Manager. Returns `undefined` for a binary secret. @throws AWS's errors */
@@ -13,12 +13,12 @@ export interface ChatTools {
 const DOCS = '`everswarm docs notifications chat`';
 
 /** Creates the channel for the chat. It reads the secret for each message, so a new webhook URL needs no deployment. */
-export function chatChannel(secret: string, { readSecret, clock, isLab }: ChatTools): Channel {
+export function createChatChannel(secret: string, { readSecret, clock, isLab }: ChatTools): Channel {
   async function loadWebhook(): Promise<Webhook> {
     const text = await readSecret(secret).catch((error: unknown) => {
       throw explainSecretError(error);
     });
-    const parsed = readWebhook(text ?? '', isLab);
+    const parsed = parseWebhookSecret(text ?? '', isLab);
     if (parsed === undefined) throw new ChannelError('the secret holds no URL that begins with https://', NEW_WEBHOOK);
     return parsed;
   }

@@ -5,7 +5,7 @@ import { formatMessageBody, type NotifyMessage, shortenMessageText } from './mes
  * for the phone's notification, and for other chats that take Slack's format. Slack allows 150 characters in a header,
  * and 3,000 in a section.
  */
-export function slackPayload(message: NotifyMessage): object {
+export function buildSlackPayload(message: NotifyMessage): object {
   const title = shortenMessageText(escapeForSlack(message.title), 150);
   const body = formatMessageBody(message, 3_000, escapeForSlack);
   const next = message.next === undefined ? [] : [`Next, run \`${message.next}\``];
@@ -31,7 +31,7 @@ const MAX_DISCORD_LENGTH = 2_000;
 const SUPPRESS_EMBEDS = 1 << 2;
 
 /** Formats a message for Discord. Source: https://discord.com/developers/docs/resources/webhook#execute-webhook */
-export function discordPayload(message: NotifyMessage): object {
+export function buildDiscordPayload(message: NotifyMessage): object {
   const title = `**${escapeForDiscord(message.title)}**\n`;
   const next = message.next === undefined ? '' : `\nNext, run \`${message.next}\``;
   const body = formatMessageBody(message, MAX_DISCORD_LENGTH - title.length - next.length, escapeForDiscord);

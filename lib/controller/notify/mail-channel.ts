@@ -24,7 +24,7 @@ const UNCONFIRMED: Readonly<Record<Exclude<SubscriptionState, 'confirmed'>, read
   none: ['the subscription has expired, or somebody has ended it', ASK_AGAIN],
 };
 
-export function mailChannel(address: string, { topics, topic, alarmTopic }: MailTools): MailChannel {
+export function createMailChannel(address: string, { topics, topic, alarmTopic }: MailTools): MailChannel {
   /**
    * True if the address subscribes to CloudWatch's alarm topic. In doubt it is false, as two mails are better than
    * none.

@@ -22,8 +22,8 @@ import {
   type WarningKind,
 } from '../../cluster/swarm-events.ts';
 import {
-  addPlace,
-  addPlaceToMoves,
+  addClusterFlags,
+  addClusterFlagsToVolumeMove,
   adviseOn,
   type ClusterInRegion,
   chooseCommand,
@@ -171,7 +171,8 @@ function createServiceMessage(
     const serviceAdvice = finding?.kind === 'service-down' && isCurrent ? ` ${toSafeLine(finding.nextStep.text)}` : '';
     return `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}${serviceAdvice}`;
   });
-  if (advice === undefined) return { ...common, title: `${titleStart} down`, lines, next: addPlace(next, place) };
+  if (advice === undefined)
+    return { ...common, title: `${titleStart} down`, lines, next: addClusterFlags(next, place) };
   return { ...common, title: `${titleStart} down`, lines: [...advice.lines, ...lines], next: advice.next };
 }
 
@@ -188,7 +189,7 @@ function createWarningMessage(
 ): NotifyMessage {
   const { kind, service, why, remedy } = warning;
   const title = `${place.cluster}: ${service} ${WARNING_TITLES[kind]}`;
-  return { id, kind: 'warning', title, lines: [toSentence(why), remedy], more: 0, next: addPlace(next, place) };
+  return { id, kind: 'warning', title, lines: [toSentence(why), remedy], more: 0, next: addClusterFlags(next, place) };
 }
 
 function createPostponedActionMessage(
@@ -203,8 +204,8 @@ function createPostponedActionMessage(
   const advice = adviseOn(cause === undefined ? [] : [cause], place);
   if (advice !== undefined) return { ...common, ...advice };
   const reason = text.replace(formatEventLead(SWARM_EVENT.actionHeld, subject, place.cluster), '');
-  const next = addPlace(known.next ?? 'everswarm status', place);
-  return { ...common, lines: [toSentence(addPlaceToMoves(reason, place))], next };
+  const next = addClusterFlags(known.next ?? 'everswarm status', place);
+  return { ...common, lines: [toSentence(addClusterFlagsToVolumeMove(reason, place))], next };
 }
 
 function isAboutJob(event: z.output<typeof SERVICES | typeof JOB>): event is z.output<typeof JOB> {
@@ -232,7 +233,7 @@ function createJobMessage(
       : []),
   ];
   const title = `${place.cluster}: the job ${name} ${JOB_TITLES[outcome]}`;
-  return { id, kind: 'job', title, lines, more: 0, next: addPlace(next, place) };
+  return { id, kind: 'job', title, lines, more: 0, next: addClusterFlags(next, place) };
 }
 
 function createAlarmMessage(

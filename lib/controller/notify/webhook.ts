@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import { pollUntilDecided } from '../../base/waiting.ts';
 import { ChannelError } from './channel.ts';
-import { discordPayload, slackPayload } from './chat-payload.ts';
+import { buildDiscordPayload, buildSlackPayload } from './chat-payload.ts';
 import type { NotifyMessage } from './message.ts';
 
 /**
@@ -22,7 +22,7 @@ const DISCORD_PATH = /^(\/api(?:\/v\d+)?\/webhooks\/\d+\/[\w-]+)(?:\/slack|\/git
  * @param isLab allows `http://127.0.0.1`
  * @returns `undefined` if the secret holds no such URL
  */
-export function readWebhook(secret: string, isLab: boolean): Webhook | undefined {
+export function parseWebhookSecret(secret: string, isLab: boolean): Webhook | undefined {
   const [, inJson] = /^\{\s*"[^"]*"\s*:\s*"([^"]*)"\s*\}$/.exec(secret.trim()) ?? [];
   const text = (inJson?.replaceAll('\\/', '/') ?? secret).trim();
   const url = /\s/.test(text) ? null : URL.parse(text);
@@ -50,7 +50,7 @@ export const NEW_WEBHOOK = 'Put the URL of a working webhook into the secret: `e
  * @throws ChannelError
  */
 export async function postMessage(webhook: Webhook, message: NotifyMessage, clock: Clock): Promise<void> {
-  const body = JSON.stringify(webhook.isDiscord ? discordPayload(message) : slackPayload(message));
+  const body = JSON.stringify(webhook.isDiscord ? buildDiscordPayload(message) : buildSlackPayload(message));
   const giveUpAt = clock.monotonic() + RATE_LIMIT_TIMEOUT;
   let pause = SECOND;
   const tryToPost = async () => {

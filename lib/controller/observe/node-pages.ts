@@ -1,6 +1,6 @@
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
-import { checkNodeCount, PACKED, parseReportNodes } from './reports/node-lines.ts';
+import { checkNodeCount, PACKED_NODES_LINE, parseReportNodes } from './reports/node-lines.ts';
 import {
   parseWholeNumber,
   quoteReportValue,
@@ -93,7 +93,7 @@ export function parseNodePage(
   asked: { readonly instanceId: string; readonly page: number; readonly list: PagedList },
 ): ParsedPage {
   try {
-    const facts = new ReportFields(['instance', 'page', 'nodes', PACKED]);
+    const facts = new ReportFields(['instance', 'page', 'nodes', PACKED_NODES_LINE]);
     const nodes = parseReportNodes(text, VERSION, facts);
     const expected = `${asked.list.snapshot} ${asked.page} ${asked.list.pages}`;
     if (facts.required('instance') !== asked.instanceId) {

@@ -1,6 +1,6 @@
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { StartTrial } from '../../cluster/seen/service-list.ts';
-import { parseChoice, parseWholeNumber, ReportError, ReportFields, reportLines } from './reports/report-fields.ts';
+import { parseChoice, parseWholeNumber, ReportError, ReportFields, splitReportLines } from './reports/report-fields.ts';
 
 /** Has each machine start a test container. @returns the valid answers, by instance ID */
 export async function tryStarts(
@@ -23,7 +23,7 @@ export async function tryStarts(
 export function parseStartTrial(text: string, instanceId: string): StartTrial | undefined {
   try {
     const facts = new ReportFields(['instance', 'tasks', 'leftovers', 'container']);
-    for (const { name, value } of reportLines(text, 'everswarm-start-trial 1')) facts.add(name, value);
+    for (const { name, value } of splitReportLines(text, 'everswarm-start-trial 1')) facts.add(name, value);
     if (facts.required('instance') !== instanceId) return undefined;
     const leftovers = facts.optional('leftovers')?.split(',') ?? [];
     return {

@@ -89,7 +89,7 @@ function mayWaitForIdlePass({ committed, records, now }: Cluster): boolean {
 }
 
 /** Plans the check of the backups that `planBackups` has put off until the controller has nothing else to do. */
-export function planYieldingCheck(cluster: Cluster, draft: Draft): void {
+export function planPostponedBackupCheck(cluster: Cluster, draft: Draft): void {
   if (draft.isIdle && isBackupCheckDue(cluster) && mayWaitForIdlePass(cluster)) planCheck(cluster, draft);
 }
 

@@ -6,7 +6,7 @@ import { planAddresses } from './addresses/addresses.ts';
 import { delayUntilRequestsEnd } from './addresses/leaving-managers.ts';
 import { delayUntilTargetsHealthy } from './addresses/new-managers.ts';
 import { servingManagers } from './addresses/targets.ts';
-import { planBackups, planExpiry, planYieldingCheck } from './backups.ts';
+import { planBackups, planExpiry, planPostponedBackupCheck } from './backups.ts';
 import { planDisks } from './disks/disks.ts';
 import { Draft, SideStepError } from './draft.ts';
 import { withFailuresHeld } from './failing-actions.ts';
@@ -41,7 +41,7 @@ import { refreshOldImages, replaceGoneImages } from './rollout/refresh-images.ts
 import { rollSizedGroups } from './rollout/sized-groups.ts';
 import { planTrials } from './rollout/trial.ts';
 import { oneMachineOnTrial } from './rollout/trial-launches.ts';
-import { planWayBack } from './rollout/way-back.ts';
+import { planOnlyManagerRollback } from './rollout/way-back.ts';
 import { determinePlanScope, HOLDINGS_LISTED, holdForSideWork, type PlanScope, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
 import { moveServicesBeforeDrains } from './services/start-first-drains.ts';
@@ -141,7 +141,7 @@ function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
   draft.side('addresses', () => planAddresses(servingManagers(seen).length > 0 ? seen : cluster, draft));
   // A postponed check of the backups and the deletion of expired snapshots are planned after everything else. They
   // begin only in an otherwise empty plan, so that no repair waits for them.
-  if (!isRecovering) draft.side('backups', () => planYieldingCheck(cluster, draft));
+  if (!isRecovering) draft.side('backups', () => planPostponedBackupCheck(cluster, draft));
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
@@ -169,7 +169,7 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   discardUnusedStateVolumes(cluster, draft);
 
   // This step precedes the launches, which must not repeat a configuration that has just failed on the only manager.
-  draft.side('rollbacks of the only manager', () => planWayBack(cluster, draft));
+  draft.side('rollbacks of the only manager', () => planOnlyManagerRollback(cluster, draft));
   // Launches are planned before repairs. Otherwise the quorum checks would count a manager that is about to return as
   // gone, and would not see that a stopped machine is being terminated.
   fillLogicalIds(cluster, draft);

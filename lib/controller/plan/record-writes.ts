@@ -46,14 +46,14 @@ const remove = <K extends RemovedKind>(kind: K, id: RecordId<K>, detail: string)
 /** The actions that only write a record. The controller and the preview of a change carry them out in the same way. */
 const WRITES = {
   confirmLaunch: (action, { records, now }) => {
-    const record = recordedLaunch(action, records);
+    const record = findRecordedLaunch(action, records);
     if ('ok' in record) return record;
     const detail = `confirmed generation ${record.generation} of ${record.slot}`;
     return put('launches', { ...record, confirmedAt: now }, detail);
   },
   // A launch that is given up doesn't count as a failure, so it doesn't delay the next launch.
   abandonLaunch: (action, { records }) => {
-    const record = recordedLaunch(action, records);
+    const record = findRecordedLaunch(action, records);
     if ('ok' in record) return record;
     if (record.state !== 'intended') {
       return refusal('NotIntended', `the launch is ${record.state} already; the next pass plans again`, 'soon');
@@ -119,7 +119,7 @@ export function buildRecordWrite(action: RecordAction, context: WriteContext): R
 }
 
 /** Returns the record of a launch, if that is still the newest launch for its IP address or zone (slot). */
-export function recordedLaunch(
+export function findRecordedLaunch(
   { slot, generation }: { readonly slot: string; readonly generation: number },
   { launches }: Records,
 ): LaunchRecord | Refusal {

@@ -19,7 +19,7 @@ export function withoutDrains(actions: Plan['actions'], machines: ReadonlyMap<st
 }
 
 /** The machines that the plan drains although they work, by node id. */
-export function voluntaryDrains(cluster: ClusterWithQuorum, { actions }: Plan): ReadonlyMap<string, string> {
+export function findVoluntaryDrains(cluster: ClusterWithQuorum, { actions }: Plan): ReadonlyMap<string, string> {
   const { swarm, instancesById } = cluster;
   const drained = new Set(actions.flatMap((action) => (action.kind === 'drainNodes' ? action.nodeIds : [])));
   return new Map(

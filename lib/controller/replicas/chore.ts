@@ -10,7 +10,7 @@ import { rangeOf } from '../../spec/groups/groups.ts';
 import type { Chore, ChoreContext } from '../loop/chores.ts';
 import type { UsageReport } from '../observe/reports/usage-report.ts';
 import { type ScaleCommand, type ScaleOutcome, scaleServices } from './act.ts';
-import { createReplicaEvents, type ReplicaEvent, scaleFailure } from './events.ts';
+import { createReplicaEvents, createScaleFailureEvent, type ReplicaEvent } from './events.ts';
 import { listReplicas, measureTasks } from './observe.ts';
 import { afterScaling, machinesToAsk, planReplicas } from './plan/replicas.ts';
 
@@ -26,7 +26,7 @@ export interface ReplicaChoreOptions {
 }
 
 /** Creates the options with which the autoscaling of services talks to real machines, through Systems Manager. */
-export function replicaChoreOptions(
+export function createReplicaChoreOptions(
   parts: Pick<ReplicaChoreOptions, 'store' | 'clock' | 'correlationId'> & { readonly runner: CommandRunner },
 ): ReplicaChoreOptions {
   const { runner, ...others } = parts;
@@ -85,7 +85,7 @@ export class ReplicaChore implements Chore {
       const outcome = outcomes.get(service.id);
       const old = before?.services.find(({ id }) => id === service.id);
       const isRepeated = old?.asked?.from === service.replicas && old.asked.to === service.asked?.to;
-      return outcome?.kind === 'failed' && !isRepeated ? [scaleFailure(service, outcome.reason)] : [];
+      return outcome?.kind === 'failed' && !isRepeated ? [createScaleFailureEvent(service, outcome.reason)] : [];
     });
     if (failures.length > 0) await store.log(this.#toEventRecords(failures));
   }

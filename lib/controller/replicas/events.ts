@@ -42,7 +42,7 @@ function createServiceEvents(
   return events;
 }
 
-export function scaleFailure({ name, asked }: ScaledService, reason: string): ReplicaEvent {
+export function createScaleFailureEvent({ name, asked }: ScaledService, reason: string): ReplicaEvent {
   return {
     kind: 'action-failed',
     name: 'scale',

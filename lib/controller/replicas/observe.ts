@@ -3,7 +3,7 @@ import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import { SECOND } from '../../base/time.ts';
 import { REPLICA_LIMITS } from '../../cluster/replicas/labels.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
-import { type FollowingService, type ReplicaList, UPDATE_STATES } from '../../cluster/seen/replica-list.ts';
+import { type ListedAutoscaledService, type ReplicaList, UPDATE_STATES } from '../../cluster/seen/replica-list.ts';
 import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { askForList, parseListReport } from '../observe/reports/list-report.ts';
 import { parseJsonField } from '../observe/reports/report-fields.ts';
@@ -57,7 +57,7 @@ export function parseReplicaReport(text: string, instanceId: string): ReplicaLis
   return parseListReport(text, instanceId, FORMAT, (lines, _, total) => ({ services: lines.map(parseService), total }));
 }
 
-function parseService(line: string): FollowingService {
+function parseService(line: string): ListedAutoscaledService {
   const { deployed, tasks, ...service } = parseJsonField('service', line, SERVICE);
   return {
     ...service,

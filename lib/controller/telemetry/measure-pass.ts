@@ -7,7 +7,7 @@ import { type Disk, volumeSubject } from '../../cluster/disks/disks.ts';
 import { ALMOST_FULL_PERCENT, isAlmostFull } from '../../cluster/disks/fullness.ts';
 import { countFullMachines } from '../../cluster/disks/machine-disks.ts';
 import { judgeDiskOffer, lastKnownDiskOf } from '../../cluster/disks/offer.ts';
-import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
+import { findVolumeUse } from '../../cluster/disks/volume-use.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { countInService } from '../../cluster/groups/in-service.ts';
 import { countHeldRefreshes } from '../../cluster/groups/refresh-delays.ts';
@@ -16,7 +16,7 @@ import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
 import type { PerformedAction } from '../loop/pass.ts';
 import type { PassReport } from '../loop/reconcile.ts';
-import { confirmedStrangers } from '../loop/status.ts';
+import { findConfirmedForeignNodes } from '../loop/status.ts';
 import { measureManagers } from './measure-managers.ts';
 
 /**
@@ -56,7 +56,7 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
     [METRIC.failedRollouts, countFailedRollouts(cluster, performed)],
     [METRIC.throttles, throttles],
     [METRIC.oldCredentials, countOldCredentials(cluster)],
-    [METRIC.strangers, confirmedStrangers(status).size],
+    [METRIC.strangers, findConfirmedForeignNodes(status).size],
     [
       METRIC.overdueBackups,
       findOverdueStateBackups(cluster).length +
@@ -134,7 +134,7 @@ function countFullVolumes(cluster: Cluster): number {
 /** Counts the volumes whose services wait for their disk. A disk that only waits to grow is still in use. */
 function countWaitingVolumes(cluster: Cluster, { held, waiting }: ClusterStatus): number {
   const troubled = new Set([...held, ...waiting].map(({ subject }) => subject));
-  const use = volumeUseOf(cluster);
+  const use = findVolumeUse(cluster);
   const requested = new Set(use?.services.flatMap(({ wishes }) => wishes.map(({ volume }) => volume)));
   const labelled = new Set(use?.labelled.flatMap(({ volumes }) => volumes));
   return cluster.disks.filter((disk) => {

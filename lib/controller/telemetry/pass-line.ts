@@ -42,7 +42,7 @@ interface SeenCounts {
  */
 const MAX_LISTED = 50;
 
-export function passLine({ fence, pass, cluster, performed, status, milliseconds }: PassReport): PassLine {
+export function buildPassLine({ fence, pass, cluster, performed, status, milliseconds }: PassReport): PassLine {
   return {
     fence,
     pass,

@@ -1,10 +1,10 @@
 import { Annotations, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { declaredLogicalIds } from '../../spec/groups/groups.ts';
-import { memoryByName } from '../../spec/groups/instance-type.ts';
-import { zoneRisk } from '../../spec/groups/layout-risks.ts';
-import { type CustomerKeys, keyWarning, lockRisk } from '../../spec/settings/backup-risks.ts';
-import { ownRegionRisk } from '../../spec/settings/disk-backup.ts';
+import { deriveMemoryFromTypeName } from '../../spec/groups/instance-type.ts';
+import { describeZoneRisk } from '../../spec/groups/layout-risks.ts';
+import { type CustomerKeys, describeBackupLockRisk, formatBackupKeyWarning } from '../../spec/settings/backup-risks.ts';
+import { describeOwnRegionRisk } from '../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
@@ -17,9 +17,9 @@ const DEFAULT_ELASTIC_IPS = 5;
 export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmNetwork, keys: CustomerKeys): void {
   warnOfOwnRegion(scope, spec, Stack.of(scope).region);
   const annotations = Annotations.of(scope);
-  const risk = zoneRisk(spec);
+  const risk = describeZoneRisk(spec);
   if (risk !== undefined) annotations.addWarningV2('everswarm:quorumInOneZone', risk);
-  const [lock, key] = [lockRisk(spec), keyWarning(spec, keys)];
+  const [lock, key] = [describeBackupLockRisk(spec), formatBackupKeyWarning(spec, keys)];
   if (lock !== undefined) annotations.addWarningV2('everswarm:lockedBackups', lock);
   if (key !== undefined) annotations.addWarningV2('everswarm:keyDefeatsLock', key);
 
@@ -45,7 +45,7 @@ export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmN
 function warnOfTinyMachines(annotations: Annotations, spec: ClusterSpec): void {
   for (const [name, { instanceType, ami, flavor }] of Object.entries(spec.groups)) {
     const installsDocker = ami.docker === 'install' && flavor !== 'vanilla';
-    if (!installsDocker || (memoryByName(instanceType) ?? 1) >= 1) continue;
+    if (!installsDocker || (deriveMemoryFromTypeName(instanceType) ?? 1) >= 1) continue;
     annotations.addWarningV2(
       'everswarm:tooSmallToInstall',
       `The machines of ${name} install Docker when they boot, but a ${instanceType} has only 512 MiB of memory, ` +
@@ -59,7 +59,7 @@ function warnOfTinyMachines(annotations: Annotations, spec: ClusterSpec): void {
  * without `env` doesn't know it.
  */
 export function warnOfOwnRegion(scope: Construct, spec: ClusterSpec, region: string | undefined): void {
-  const risk = ownRegionRisk(diskBackupOf(spec), region);
+  const risk = describeOwnRegionRisk(diskBackupOf(spec), region);
   if (risk !== undefined) Annotations.of(scope).addWarningV2('everswarm:copyToOwnRegion', risk);
 }
 

@@ -33,7 +33,7 @@ export interface AddressOverview {
 }
 
 /** Works out whether a service's URL answers, from the load balancer's rules and the health of its targets. */
-export function addressOverview(
+export function buildAddressOverview(
   address: ServiceAddress,
   ingress: BalancerNames,
   balancer: Sighting<BalancerSeen>,

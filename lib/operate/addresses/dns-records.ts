@@ -1,4 +1,4 @@
-import { domainFor, domainsOf, redirectsOf } from '../../spec/settings/ingress.ts';
+import { domainsOf, findDomainOfHost, redirectsOf } from '../../spec/settings/ingress.ts';
 import type { IngressDeployment, IngressSpec } from '../../spec/spec.ts';
 import { type AddressOverview, makeExampleUrl } from './address-overview.ts';
 
@@ -69,10 +69,10 @@ export function listUrlsWithManualDns(addresses: readonly AddressOverview[], spe
     ...redirectsOf(spec).flatMap(({ from, to }) => [`https://${from}/`, `https://${to}/`]),
   ];
   const unused = domainsOutsideRoute53.filter(
-    ({ domain }) => !used.some((url) => domainFor(hostNameIn(url), spec)?.domain === domain),
+    ({ domain }) => !used.some((url) => findDomainOfHost(hostNameIn(url), spec)?.domain === domain),
   );
   return [
-    ...used.filter((url) => domainFor(hostNameIn(url), spec)?.zone === undefined),
+    ...used.filter((url) => findDomainOfHost(hostNameIn(url), spec)?.zone === undefined),
     ...unused.map(({ domain }) => `https://*.${domain}/`),
   ];
 }
@@ -91,6 +91,6 @@ export function listMissingRecords(names: readonly string[], ingress: Ingress): 
 
 /** Formats the DNS record for a host name. A domain's own name can't have a CNAME (RFC 1034, section 3.6.2). */
 export function formatDnsRecord(name: string, { deployment: { dnsName }, spec }: Ingress): string {
-  const isApex = name === domainFor(name, spec)?.domain || name.split('.').length === 2;
+  const isApex = name === findDomainOfHost(name, spec)?.domain || name.split('.').length === 2;
   return `${name} ${isApex && !name.startsWith('*') ? 'ALIAS' : 'CNAME'} ${dnsName}`;
 }

@@ -6,7 +6,7 @@ import type { AddressProblem } from '../../cluster/addresses/service-address.ts'
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
-import { type AddressOverview, addressOverview } from './address-overview.ts';
+import { type AddressOverview, buildAddressOverview } from './address-overview.ts';
 
 /** The URLs of the services, and the load balancer that serves them. */
 export interface IngressOverview {
@@ -42,7 +42,7 @@ export const NO_BALANCER = {
  * @param requested the URLs that the services' labels ask for, or `undefined` if they are unknown
  * @returns `undefined` if there is no load balancer and no service needs one
  */
-export function ingressOverview(
+export function buildIngressOverview(
   ingress: IngressDeployment | undefined,
   balancer: Sighting<BalancerSeen> | undefined,
   requested: ServiceAddresses | undefined,
@@ -53,7 +53,7 @@ export function ingressOverview(
     return problems.length === 0 ? undefined : { balancer: undefined, addresses: [], problems };
   }
   const { dnsName: name, isInternal } = ingress;
-  const addresses = requested?.addresses.map((address) => addressOverview(address, ingress, balancer));
+  const addresses = requested?.addresses.map((address) => buildAddressOverview(address, ingress, balancer));
   return {
     balancer: { name, isInternal, unseen: balancer.seen ? undefined : balancer.reason },
     addresses: addresses?.toSorted((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? '')),

@@ -1,11 +1,11 @@
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
-import { sitePortsOf } from '../../cluster/addresses/sites.ts';
+import { listSitePorts } from '../../cluster/addresses/sites.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import type { Operator } from '../operator.ts';
 import { listWithSites } from '../services/list-with-sites.ts';
 import { loadSpecAndRecords, readMachines } from '../situation.ts';
-import { type IngressOverview, ingressOverview } from './ingress-overview.ts';
-import { sitesOverview } from './site-overview.ts';
+import { buildIngressOverview, type IngressOverview } from './ingress-overview.ts';
+import { buildSitesOverview } from './site-overview.ts';
 
 /** Reads the state of these services' URLs. AWS is only asked if at least one service is given. */
 export async function readIngressOverview(
@@ -14,11 +14,12 @@ export async function readIngressOverview(
 ): Promise<IngressOverview | undefined> {
   if (services.length === 0) return undefined;
   const { spec, deployment } = (await loadSpecAndRecords(operator)).committed;
-  if (sitePortsOf(spec).length > 0) return sitesOverview(await listWithSites(operator, await readMachines(operator)));
+  if (listSitePorts(spec).length > 0)
+    return buildSitesOverview(await listWithSites(operator, await readMachines(operator)));
   const { ingress } = deployment;
   const ids = services.map(({ id }) => id);
   const balancer = ingress && (await operator.observeBalancer(ingress, ids));
-  return ingressOverview(
+  return buildIngressOverview(
     ingress,
     balancer,
     assignServiceAddresses(services, balancer?.seen === true ? balancer.value : undefined, ingress?.secureHosts),

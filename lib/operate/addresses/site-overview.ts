@@ -6,9 +6,11 @@ import type { AddressOverview } from './address-overview.ts';
 import type { IngressOverview } from './ingress-overview.ts';
 
 /** Describes the URLs of a cluster without a load balancer, or returns `undefined` if no service has one. */
-export function sitesOverview(list: Sighting<ServiceList> | undefined): IngressOverview | undefined {
+export function buildSitesOverview(list: Sighting<ServiceList> | undefined): IngressOverview | undefined {
   const addresses = (list?.seen === true ? list.value.services : [])
-    .flatMap(({ name, wanted, visits }) => (visits === undefined || wanted === 0 ? [] : [siteOverview(name, visits)]))
+    .flatMap(({ name, wanted, visits }) =>
+      visits === undefined || wanted === 0 ? [] : [buildSiteOverview(name, visits)],
+    )
     .sort((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? ''));
   return addresses.length === 0 ? undefined : { balancer: undefined, addresses, problems: [] };
 }
@@ -17,7 +19,7 @@ export function sitesOverview(list: Sighting<ServiceList> | undefined): IngressO
  * Describes the URLs of a service behind the user's own reverse proxy, by the worst result of the test requests
  * (visits) to those URLs. The proxy is counted like a load balancer's only target.
  */
-export function siteOverview(service: string, visits: readonly SiteVisit[]): AddressOverview {
+export function buildSiteOverview(service: string, visits: readonly SiteVisit[]): AddressOverview {
   const common = { service, urls: visits.map(({ url }) => url) };
   const failedVisit = visits.find(hasVisitFailed);
   if (failedVisit !== undefined)

@@ -8,7 +8,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { sortedLogicalIdsOf } from '../../cluster/groups/groups.ts';
 import { ANY_SWARM, type Recovery } from '../../cluster/records.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
-import { majorityOf } from '../../cluster/swarm/swarm-view.ts';
+import { computeMajority } from '../../cluster/swarm/swarm-view.ts';
 import { RECOVERY_RECORD_KINDS } from '../../cluster/unreadable.ts';
 import { declaredLogicalIds, managerGroup } from '../../spec/groups/groups.ts';
 import { wakeController } from '../change/proposal.ts';
@@ -180,7 +180,7 @@ function chooseMajorityAround(
     if (distanceInTime(candidate) <= MAX_SPREAD_OF_BACKUP && !nearest.has(candidate.logicalId))
       nearest.set(candidate.logicalId, candidate);
   }
-  const majority = majorityOf(managers);
+  const majority = computeMajority(managers);
   return nearest.size < majority ? [chosen] : [...nearest.values()].slice(0, majority);
 }
 

@@ -1,5 +1,5 @@
 import { isUnauthorized } from '../../aws/errors.ts';
-import { deployedDocuments } from '../../aws/ssm/documents/deployed-documents.ts';
+import { listDeployedDocuments } from '../../aws/ssm/documents/deployed-documents.ts';
 import { clusterDocument } from '../../aws/ssm/documents/documents.ts';
 import { releasedDocuments } from '../../aws/ssm/documents/released-documents.ts';
 import type { DocumentKey } from '../../base/names.ts';
@@ -49,7 +49,7 @@ function findProvenFormat({ status, cluster: { input } }: ClusterSituation): num
 
 async function inferUnpublishedFormat({ aws, cluster }: Operator): Promise<number | undefined> {
   try {
-    return formatByDocuments(cluster, await deployedDocuments(aws.ssm));
+    return formatByDocuments(cluster, await listDeployedDocuments(aws.ssm));
   } catch (error) {
     // Listing the SSM documents may be denied, because the permissions that Everswarm's first version gave to operators
     // (`grantOperate`) don't allow it. The controller's version is then unknown.

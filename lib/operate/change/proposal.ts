@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { newBootProblems } from '../../aws/boot/boot-problems.ts';
+import { findNewBootProblems } from '../../aws/boot/boot-problems.ts';
 import { DeploymentError } from '../../aws/deployment-error.ts';
 import { findMissingFallbackTypes, refuseMissingTypes } from '../../aws/ec2/instance-types.ts';
-import { confirmImages, keptPins } from '../../aws/ec2/pin-images.ts';
+import { confirmImages, selectKeptAmiPins } from '../../aws/ec2/pin-images.ts';
 import { isUnauthorized } from '../../aws/errors.ts';
 import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
@@ -55,7 +55,7 @@ export async function proposeSpec(
     const found = `the file declares cluster "${spec.cluster}", but this is cluster "${operator.cluster}"`;
     throw new OperateError('OtherCluster', found, `Use --cluster ${spec.cluster} or another file.`);
   }
-  return proposeLaunchable(operator, situation, { spec: storedPart(spec), images: keptPins(spec, committed) });
+  return proposeLaunchable(operator, situation, { spec: storedPart(spec), images: selectKeptAmiPins(spec, committed) });
 }
 
 /**
@@ -117,7 +117,7 @@ export async function proposeChange(
 
 function findBootScriptRefusals(before: CommittedSpec, after: CommittedSpec): readonly ChangeRefusal[] {
   const remedy = 'See `everswarm docs flavors` for how much fits.';
-  return newBootProblems(after, before).map((problem) => {
+  return findNewBootProblems(after, before).map((problem) => {
     return { code: 'boot-script', what: 'the launch of new machines', why: problem.replace(/\.$/, ''), remedy };
   });
 }

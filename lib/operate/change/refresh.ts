@@ -1,5 +1,5 @@
-import { type AmiSeen, describeAmis, newestImage } from '../../aws/ec2/images.ts';
-import { refreshedPin } from '../../aws/ec2/pin-images.ts';
+import { type AmiSeen, describeAmis, readNewestAmi } from '../../aws/ec2/images.ts';
+import { buildRefreshedAmiPin } from '../../aws/ec2/pin-images.ts';
 import { formatAge } from '../../base/text/words.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
@@ -45,10 +45,13 @@ export async function proposeRefresh(
     name === undefined ? canReplaceMachines(group) : group.name === name,
   );
   const pins = chosen.map(async (group): Promise<[string, PinnedImage]> => {
-    const newest = await newestImage(group.name, group.spec, aws, clock.now());
+    const newest = await readNewestAmi(group.name, group.spec, aws, clock.now());
     const pinned = committed.images[group.name];
     if (pinned === undefined || pinned.imageId === newest.imageId) return [group.name, pinned ?? newest];
-    return [group.name, await refreshedPin({ ...group, pinned, goodHash: group.rollout.good?.hash }, newest, aws)];
+    return [
+      group.name,
+      await buildRefreshedAmiPin({ ...group, pinned, goodHash: group.rollout.good?.hash }, newest, aws),
+    ];
   });
   const images = { ...committed.images, ...Object.fromEntries(await Promise.all(pins)) };
   return {

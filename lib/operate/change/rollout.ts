@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isLive, isOutdated } from '../../cluster/groups/groups.ts';
 import type { RolloutPause, RolloutRecord } from '../../cluster/records.ts';
-import { rolloutPausedNotice } from '../../cluster/swarm-events.ts';
+import { buildRolloutPausedNotice } from '../../cluster/swarm-events.ts';
 import { withConfiguration } from '../../controller/act/earlier-configuration.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
 import { checkChange } from '../../spec/json.ts';
@@ -44,13 +44,13 @@ export async function readRolloutStatus(
 ): Promise<readonly RolloutStatus[]> {
   const { cluster } = await readSituation(operator, { ask: false });
   const groupNames = names ?? cluster.groups.map(({ name }) => name);
-  return groupNames.map((name) => rolloutStatusOf(cluster, name));
+  return groupNames.map((name) => computeRolloutStatus(cluster, name));
 }
 
 /**
  * Works out how far the replacement of one group's machines (its rollout) has got. @throws OperateError `UnknownGroup`
  */
-export function rolloutStatusOf({ committed, groups, instances }: Cluster, name: string): RolloutStatus {
+export function computeRolloutStatus({ committed, groups, instances }: Cluster, name: string): RolloutStatus {
   const { spec } = groupNamed(committed, name);
   const group = groups.find((candidate) => candidate.name === name);
   const machines = instances.filter((instance) => instance.group === name && isLive(instance));
@@ -94,7 +94,7 @@ export async function pauseRollout(operator: Operator, group: string, reason: st
   const { store, clock, by } = operator;
   const pause = { hash: status.hash, by, reason, at: clock.now() };
   await store.setRolloutPause(group, pause);
-  const notice = rolloutPausedNotice({ group, pause });
+  const notice = buildRolloutPausedNotice({ group, pause });
   await logDecision(operator, { name: 'pause-rollout', subject: group, reason, notice });
   await wakeController(operator);
   return { ...status, phase: 'paused', pause };
@@ -131,7 +131,7 @@ export async function proposeUndo(
   const { committed } = await loadSpecAndRecords(operator);
   const newest = groupNamed(committed, group);
   const situation = await readSituation(operator, options);
-  const { good, hash } = rolloutStatusOf(situation.cluster, group);
+  const { good, hash } = computeRolloutStatus(situation.cluster, group);
   if (good?.hash !== undefined && good.hash === hash) {
     const found = `${group} already has its last good configuration, from version ${good.version}`;
     const remedy =

@@ -1,5 +1,5 @@
 import type { EventRecord } from '../../aws/store/store.ts';
-import { formatAge, unknownBut } from '../../base/text/words.ts';
+import { describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import { SILENT_AFTER_MS } from '../../cluster/diagnosis/controller-findings.ts';
 import { answersInWords, isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
@@ -13,12 +13,12 @@ import { buildDashboardHistory, type DashboardHistory } from './history.ts';
 import type { LastReport } from './last-report.ts';
 import {
   addressTroubleLines,
+  buildForeignNodeLines,
   type DashboardLine,
   formatViewerTime,
   heldLines,
   rolloutLines,
   stepLines,
-  strangerLines,
   unplacedLines,
   volumeTroubleLines,
 } from './lines.ts';
@@ -112,7 +112,7 @@ export function buildConsoleView(
     reasonField: mode === 'active' || mode === 'recovering' ? REASON_FIELD : undefined,
     services: serviceTable(overview),
     zones: zoneColumns(overview, buttonContext),
-    strangers: strangerLines(overview),
+    strangers: buildForeignNodeLines(overview),
     addresses: overview.ingress === undefined ? [] : addressTroubleLines(overview.ingress),
     volumes: volumeTroubleLines(overview),
     steps: stepLines(overview),
@@ -183,7 +183,7 @@ function buildGroupFact(
   now: number,
 ): ConsoleView['facts'][number] {
   if (lastKnown !== undefined) {
-    const text = unknownBut(`${lastKnown.healthy} of ${declared} healthy`, now - lastKnown.at);
+    const text = describeUnknownWithLastKnown(`${lastKnown.healthy} of ${declared} healthy`, now - lastKnown.at);
     return { label: name, text, tone: 'unsure' };
   }
   const text = `${healthy} of ${declared} healthy${size === undefined ? '' : `, ${describeGroupSize(size, now)}`}`;

@@ -96,7 +96,7 @@ export function unplacedLines({ unplaced }: ClusterOverview): readonly Dashboard
 /**
  * Makes a dashboard line for each Swarm node that is on no machine of the cluster, such as a laptop that has joined.
  */
-export function strangerLines({ strangers }: ClusterOverview): readonly DashboardLine[] {
+export function buildForeignNodeLines({ strangers }: ClusterOverview): readonly DashboardLine[] {
   return strangers.slice(0, MAX_LINES).map(({ id, what, state }) => createDashboardLine('bad', state, what, id, ''));
 }
 

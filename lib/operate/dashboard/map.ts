@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/text/words.ts';
 import type { MachineOverview } from '../overview/machine-overview.ts';
 import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
-import { type OrderButton, type OrderPlace, replaceButton } from './order-button.ts';
+import { type DashboardButtonContext, type OrderButton, replaceButton } from './order-button.ts';
 import { CONDITION_TONES, CONDITIONS, type DashboardTone, SIGNS } from './tones.ts';
 
 /** A box on the dashboard that shows one machine with its details. */
@@ -60,7 +60,10 @@ const MAX_UNHEALTHY_TILES = 6;
  * Builds the dashboard's column of machines for each availability zone. A column has the groups in the order of the
  * overview, and then the machines that `swarm.yaml` doesn't declare.
  */
-export function zoneColumns({ groups, others, at }: ClusterOverview, buttonContext: OrderPlace): readonly ZoneColumn[] {
+export function zoneColumns(
+  { groups, others, at }: ClusterOverview,
+  buttonContext: DashboardButtonContext,
+): readonly ZoneColumn[] {
   const all = [...groups.flatMap(({ machines }) => machines), ...others];
   const zones = [...new Set(all.map(zoneOf))].sort();
   const declaredTile = (machine: MachineOverview): MachineTile => ({

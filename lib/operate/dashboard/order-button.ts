@@ -18,7 +18,7 @@ export interface OrderButton {
  * What is needed to build the dashboard's buttons: the cluster's name, its mode (such as `paused`), and the Lambda
  * function to invoke.
  */
-export interface OrderPlace {
+export interface DashboardButtonContext {
   readonly cluster: string;
   readonly mode: ClusterOverview['mode'];
   /** The ARN of the Lambda function that the dashboard's buttons invoke. */
@@ -29,7 +29,7 @@ export interface OrderPlace {
  * Builds the dashboard's buttons that run, pause or resume the controller. There are none while the cluster is being
  * deleted.
  */
-export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly OrderButton[] {
+export function orderButtons({ cluster, mode, endpoint }: DashboardButtonContext): readonly OrderButton[] {
   if (mode === 'removing') return [];
   const button = (order: OrderName, label: string, confirmation: string, primary = false): OrderButton => ({
     label,
@@ -56,7 +56,10 @@ export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly 
  * Builds the dashboard's Replace button for a machine that `swarm.yaml` declares. Returns `undefined` if a replacement
  * makes no sense now, for example because the machine has no instance or is already being removed.
  */
-export function replaceButton(machine: MachineOverview, { mode, endpoint }: OrderPlace): OrderButton | undefined {
+export function replaceButton(
+  machine: MachineOverview,
+  { mode, endpoint }: DashboardButtonContext,
+): OrderButton | undefined {
   const { instanceId, logicalId, group, condition, order } = machine;
   if (instanceId === undefined || condition === 'leaving' || order !== undefined) return undefined;
   // A machine whose state is unknown gets no Replace button, because a missing answer is no reason to replace a machine

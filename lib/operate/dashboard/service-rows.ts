@@ -1,4 +1,4 @@
-import { unknownBut } from '../../base/text/words.ts';
+import { describeUnknownWithLastKnown } from '../../base/text/words.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import type { AppOverview } from '../services/apps.ts';
@@ -138,7 +138,8 @@ function buildStackRow({ stack, next }: { stack: string; next: string }, tasks: 
 
 function tasksInWords({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {
   if (isJob) return 'failing job';
-  if (lastKnown !== undefined) return unknownBut(`${lastKnown.running} of ${lastKnown.wanted} ran`, knownAge);
+  if (lastKnown !== undefined)
+    return describeUnknownWithLastKnown(`${lastKnown.running} of ${lastKnown.wanted} ran`, knownAge);
   if (tasks === undefined) return 'unknown';
   return ['scheduled', 'done', 'stopped'].includes(condition) ? condition : `${tasks.running} of ${tasks.wanted}`;
 }

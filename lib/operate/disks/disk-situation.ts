@@ -1,4 +1,4 @@
-import { backupToRestore, type DiskSnapshot, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
+import { chooseBackupToRestore, type DiskSnapshot, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
 import { suggest } from '../../base/text/suggest.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isVolumeName } from '../../cluster/disks/labels.ts';
@@ -83,5 +83,5 @@ export function refuseUnknownVolume(situation: DiskSituation, volume: string): v
 export function newestBackup({ cluster, snapshots }: DiskSituation, volume: string): DiskSnapshot | undefined {
   const record = diskRecordOf(cluster, volume);
   const source = cluster.diskVolumes.find(({ id }) => id === record?.diskId)?.snapshotId;
-  return backupToRestore(snapshots, { ...record, volume, source });
+  return chooseBackupToRestore(snapshots, { ...record, volume, source });
 }

@@ -1,5 +1,5 @@
 import { momentInWords } from '../../base/text/words.ts';
-import { nextScheduledRun } from '../../cluster/disks/backups.ts';
+import { computeNextBackupTime } from '../../cluster/disks/backups.ts';
 import { copyRegionOf } from '../../spec/settings/disk-backup.ts';
 import type { DiskBackupSpec } from '../../spec/spec.ts';
 
@@ -32,7 +32,7 @@ export function describeFirstProtection(
   const copyRegion = copyRegionOf(backup, ownRegion);
   const features = [...(backup?.lock ? ['locked'] : []), ...(copyRegion ? [`copied to ${copyRegion}`] : [])];
   if (backup === undefined || features.length === 0) return undefined;
-  const dueAt = nextScheduledRun(now, backup);
+  const dueAt = computeNextBackupTime(now, backup);
   const due = `The next backup that is ${features.join(' and ')} is due at ${momentInWords(dueAt)}, and can take some hours.`;
   return { missing: features.join(' or '), dueAt, due };
 }

@@ -1,7 +1,7 @@
 import type { DiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { bytesInWords } from '../../base/text/bytes.ts';
 import { shortList } from '../../base/text/few.ts';
-import { counted, formatAge, unknownBut } from '../../base/text/words.ts';
+import { counted, describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import { diskPrice } from '../../spec/cost/disk-items.ts';
 import { formatDollars } from '../../spec/cost/dollars.ts';
 import type { SpareDisk, VolumeOverview } from './volume-overview.ts';
@@ -21,7 +21,7 @@ export function volumesInWords(volumes: readonly VolumeOverview[], now: number):
     return `${ready(volumes.filter(isVolumeReady).length)}, ${unknown.length} unknown`;
   const times = unknown.flatMap(({ lastKnown }) => lastKnown?.at ?? []);
   if (times.length === 0) return `${counted(volumes.length, 'disk')} on record`;
-  return unknownBut(ready(times.length), now - Math.min(...times));
+  return describeUnknownWithLastKnown(ready(times.length), now - Math.min(...times));
 }
 
 /** Describes a disk whose machine is silent, such as `no answer from 10.42.0.10; the disk was ready 3 min ago`. */

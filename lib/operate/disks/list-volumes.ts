@@ -11,7 +11,7 @@ import type { DiskBackupSpec } from '../../spec/spec.ts';
 import { collectPlanNotes } from '../overview/notes.ts';
 import { observedProtection, unknownsInWords } from './backup-protection.ts';
 import { type DiskSituation, diskRecordOf, newestBackup } from './disk-situation.ts';
-import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from './volume-overview.ts';
+import { buildVolumeOverviews, type SpareDisk, spareDisks, type VolumeOverview } from './volume-overview.ts';
 
 /** What `everswarm volumes` shows. Prices are US dollars a month. */
 export interface VolumeList {
@@ -68,7 +68,7 @@ export function listVolumes(situation: DiskSituation & DiskBackups, ownPrices: O
   const { cluster, plan, here, copies } = situation;
   const isListed = (name: string) => only === undefined || name === only;
   const computeDiskPrice = (disk: { readonly sizeGiB: number }) => diskPrice(disk, undefined, ownPrices).disk;
-  const volumes = volumeOverviews(cluster, collectPlanNotes(plan))
+  const volumes = buildVolumeOverviews(cluster, collectPlanNotes(plan))
     .filter(({ name }) => isListed(name))
     .map((one) => {
       const newest = newestBackup(situation, one.name);

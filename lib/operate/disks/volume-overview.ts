@@ -10,7 +10,7 @@ import { type Disk, listDisks, volumeSubject } from '../../cluster/disks/disks.t
 import { filesLeft, isAlmostFull, percentUsed } from '../../cluster/disks/fullness.ts';
 import { judgeDiskOffer, lastKnownDiskOf } from '../../cluster/disks/offer.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
-import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
+import { findVolumeUse } from '../../cluster/disks/volume-use.ts';
 import { isVolumePresent } from '../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
 import { unreadableVolumes } from '../../cluster/unreadable.ts';
@@ -72,7 +72,7 @@ export interface SpareDisk {
 }
 
 /** Describes the volumes that have a disk or get one, sorted by name. */
-export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly VolumeOverview[] {
+export function buildVolumeOverviews(cluster: Cluster, notes: PlanNotes): readonly VolumeOverview[] {
   const overdue = new Set(findOverdueDiskBackups(cluster).map(({ volume }) => volume));
   const troubles = findBackupTroubles(cluster);
   return listDisks(cluster)
@@ -134,7 +134,7 @@ function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services:
  * @returns `undefined` if no manager could list them, or if the list is cut before it has shown one
  */
 export function listServicesUsingVolume(cluster: Cluster, volume: string): readonly string[] | undefined {
-  const use = volumeUseOf(cluster);
+  const use = findVolumeUse(cluster);
   const names = (use?.services ?? [])
     .filter(
       ({ wishes, local }) => wishes.some((diskRequest) => diskRequest.volume === volume) || local.includes(volume),

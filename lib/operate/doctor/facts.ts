@@ -16,7 +16,7 @@ import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
 import type { NetworkUse } from '../../cluster/services/network-use.ts';
 import { findMissingImages, type MissingImage } from '../../controller/observe/impact.ts';
 import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
-import { domainFor, domainsOf } from '../../spec/settings/ingress.ts';
+import { domainsOf, findDomainOfHost } from '../../spec/settings/ingress.ts';
 import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { CertificateSeen } from '../addresses/certificate.ts';
 import { type FindHost, type HostsSeen, listUrlsWithManualDns, resolveHosts } from '../addresses/dns-records.ts';
@@ -161,7 +161,7 @@ export async function gatherFacts(
         .slice(1)
         .map(async ({ domain }) => {
           const hostsOfDomain =
-            ingress?.secureHosts?.filter((host) => domainFor(host, domains)?.domain === domain) ?? [];
+            ingress?.secureHosts?.filter((host) => findDomainOfHost(host, domains)?.domain === domain) ?? [];
           // The host names with which this domain's TLS certificate is tested. If the certificate lists none for the
           // domain, a wildcard of its parent domain covers it, so the domain itself is tested.
           const secureHosts = hostsOfDomain.length > 0 ? hostsOfDomain : [domain];

@@ -3,7 +3,7 @@ import { LOCAL_DATA_RULE } from '../../cluster/disks/local-data.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { findHeldRefresh } from '../../cluster/groups/refresh-delays.ts';
 import type { MachineOrder } from '../../cluster/records.ts';
-import { dataAtRisk, homePauses, pausedInWords } from '../preview/data-warnings.ts';
+import { findDiskServicePauses, findLocalDataAtRisk, pausedInWords } from '../preview/data-warnings.ts';
 import type { PlanNote } from './notes.ts';
 
 /**
@@ -27,8 +27,8 @@ export function localDataNotes(cluster: Cluster, group: Group): readonly PlanNot
 export function orderWarnings(cluster: Cluster, instanceId: string, what: MachineOrder['what']): readonly string[] {
   const machines = cluster.instances.filter(({ id }) => id === instanceId);
   const until = what === 'replace' ? 'until the new machine runs' : 'until the drain ends';
-  const pauses = homePauses(cluster, machines).map((one) => `this pauses ${pausedInWords(one)} ${until}`);
-  const atRisk = dataAtRisk(cluster, machines, { keepsMachines: what === 'drain' });
+  const pauses = findDiskServicePauses(cluster, machines).map((one) => `this pauses ${pausedInWords(one)} ${until}`);
+  const atRisk = findLocalDataAtRisk(cluster, machines, { keepsMachines: what === 'drain' });
   if (atRisk === undefined) return pauses;
   return [...pauses, `local data is at risk: ${atRisk.risks.join('; ')}. ${atRisk.remedy}`];
 }

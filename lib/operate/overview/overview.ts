@@ -6,17 +6,17 @@ import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { UnplacedTasks, Wait } from '../../cluster/input.ts';
 import type { Pause, Recovery } from '../../cluster/records.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
-import { describeStranger, findStrangers } from '../../cluster/swarm/strangers.ts';
+import { describeForeignSwarmNode, findForeignNodes } from '../../cluster/swarm/strangers.ts';
 import type { Held } from '../../controller/plan/action.ts';
 import type { FlavorName } from '../../spec/spec.ts';
-import { type IngressOverview, ingressOverview } from '../addresses/ingress-overview.ts';
-import { sitesOverview } from '../addresses/site-overview.ts';
-import { type RolloutStatus, rolloutStatusOf } from '../change/rollout.ts';
-import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from '../disks/volume-overview.ts';
+import { buildIngressOverview, type IngressOverview } from '../addresses/ingress-overview.ts';
+import { buildSitesOverview } from '../addresses/site-overview.ts';
+import { computeRolloutStatus, type RolloutStatus } from '../change/rollout.ts';
+import { buildVolumeOverviews, type SpareDisk, spareDisks, type VolumeOverview } from '../disks/volume-overview.ts';
 import type { NextAction } from '../preview/change-preview.ts';
 import { nextActions } from '../preview/next-actions.ts';
-import { type AppOverview, appOverviews } from '../services/apps.ts';
-import { type ServicesOverview, servicesOverview } from '../services/services-overview.ts';
+import { type AppOverview, buildAppOverviews } from '../services/apps.ts';
+import { buildServicesOverview, type ServicesOverview } from '../services/services-overview.ts';
 import { type ClusterSituation, isWhole } from '../situation.ts';
 import { localDataNotes } from './data-notes.ts';
 import { diagnoseSituation, withoutMisleadingAdvice } from './findings.ts';
@@ -114,7 +114,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
   const notes = collectPlanNotes({ ...plan, held: plan.held.filter(({ rule }) => !MODE_RULES.has(rule)) });
   const readMachine = createMachineReader(situation, notes);
   const groups = cluster.groups.map((group): GroupOverview => {
-    const rollout = rolloutStatusOf(cluster, group.name);
+    const rollout = computeRolloutStatus(cluster, group.name);
     const machines = groupMembers(cluster, group).map(({ logicalId, instance }) =>
       readMachine(group, logicalId, instance),
     );
@@ -136,12 +136,12 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     .filter(({ id, state }) => state !== 'terminated' && !shown.has(id))
     .map((instance) => readMachine(undefined, instance.logicalId, instance));
   const ingress =
-    sitesOverview(situation.services) ??
-    ingressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
-  const observed = servicesOverview(situation, ingress);
+    buildSitesOverview(situation.services) ??
+    buildIngressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
+  const observed = buildServicesOverview(situation, ingress);
   const findings = diagnoseSituation(situation, observed);
   const services = withoutMisleadingAdvice(observed, findings);
-  const volumes = volumeOverviews(cluster, notes);
+  const volumes = buildVolumeOverviews(cluster, notes);
   return {
     cluster: spec.cluster,
     at: cluster.now,
@@ -154,10 +154,10 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     findings,
     quorum: describeQuorum(situation),
     services,
-    apps: appOverviews(services, situation.stacks ?? [], volumes),
+    apps: buildAppOverviews(services, situation.stacks ?? [], volumes),
     groups: [...groups.filter(isOfManagers), ...groups.filter((group) => !isOfManagers(group))],
     others,
-    strangers: (findStrangers(cluster) ?? []).map(describeForeignNode),
+    strangers: (findForeignNodes(cluster) ?? []).map(describeForeignNode),
     ...(committed.deployment.publicAddresses && { publicAddresses: committed.deployment.publicAddresses }),
     ingress,
     volumes,
@@ -184,7 +184,7 @@ function findLastKnownHealth(status: ClusterStatus | undefined, group: string): 
 
 function describeForeignNode(node: SwarmNode): StrangerSeen {
   const { id, role, hostname, address, state } = node;
-  return { id, role, hostname, address, state, what: describeStranger(node) };
+  return { id, role, hostname, address, state, what: describeForeignSwarmNode(node) };
 }
 
 /**

@@ -43,7 +43,7 @@ export interface ChangePreview {
    */
   readonly atRisk?: DataAtRisk | undefined;
   /** The services that pause while the machine with their disk is replaced. Missing if there are none. */
-  readonly pauses?: readonly HomePause[] | undefined;
+  readonly pauses?: readonly DiskServicePause[] | undefined;
   /**
    * The coming automatic AMI updates (refreshes) that would pause services with disks, or that are postponed to protect
    * local data. Missing if there are none.
@@ -86,7 +86,7 @@ export interface DataAtRisk {
 }
 
 /** The services that stop while the machine with their disks is replaced. */
-export interface HomePause {
+export interface DiskServicePause {
   readonly home: string;
   readonly volumes: readonly string[];
   /** The services that use the volumes. Empty if the managers have not listed the services. */
@@ -103,7 +103,7 @@ export interface NextRefresh {
    * any time.
    */
   readonly window: string | undefined;
-  readonly pauses: readonly HomePause[];
+  readonly pauses: readonly DiskServicePause[];
   readonly hold: RefreshHold | undefined;
 }
 

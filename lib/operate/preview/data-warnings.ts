@@ -1,7 +1,7 @@
 import { shortList } from '../../base/text/few.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { findLostHomes, moveCommand, volumesAt } from '../../cluster/disks/homes-in-use.ts';
+import { findLostHomes, formatVolumeMoveCommand, volumesAt } from '../../cluster/disks/homes-in-use.ts';
 import {
   adviseOnLocalData,
   describeLocalVolume,
@@ -9,7 +9,7 @@ import {
   surveyLocalData,
   UNKNOWN_LOCAL_DATA,
 } from '../../cluster/disks/local-data.ts';
-import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
+import { findVolumeUse } from '../../cluster/disks/volume-use.ts';
 import { isLive, isOutdated } from '../../cluster/groups/groups.ts';
 import { imageExpiry } from '../../cluster/groups/image-refresh.ts';
 import { findHeldRefresh, findRefreshRefusal, keepsToWindow } from '../../cluster/groups/refresh-delays.ts';
@@ -20,7 +20,7 @@ import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
 import { staysDrained } from '../../controller/plan/nodes/managers-without-workloads.ts';
 import { windowText } from '../../spec/settings/disks.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
-import type { ChangeRefusal, DataAtRisk, HomePause, NextRefresh } from './change-preview.ts';
+import type { ChangeRefusal, DataAtRisk, DiskServicePause, NextRefresh } from './change-preview.ts';
 
 /**
  * Lists the machines that the controller must drain before the cluster matches `swarm.yaml`: those that it replaces or
@@ -40,7 +40,7 @@ export function machinesToDrain(cluster: Cluster): readonly InstanceSeen[] {
  * Finds the local data that services lose with these machines, or returns `undefined` if they lose none.
  * @param options with `keepsMachines`, the machines are only drained, so only tasks that move lose their data
  */
-export function dataAtRisk(
+export function findLocalDataAtRisk(
   cluster: Cluster,
   machines: readonly InstanceSeen[],
   { keepsMachines = false } = {},
@@ -64,8 +64,11 @@ export function dataAtRisk(
 /**
  * Finds, for each of these machines, the services that stop while it is away because their disks are attached to it.
  */
-export function homePauses(cluster: Cluster, machines: readonly InstanceSeen[]): readonly HomePause[] {
-  const use = volumeUseOf(cluster);
+export function findDiskServicePauses(
+  cluster: Cluster,
+  machines: readonly InstanceSeen[],
+): readonly DiskServicePause[] {
+  const use = findVolumeUse(cluster);
   const fixedIps = [...new Set(machines.flatMap(({ logicalId }) => logicalId ?? []))].sort(compareText);
   return fixedIps.flatMap((home) => {
     const volumes = volumesAt(cluster.records, home);
@@ -77,7 +80,7 @@ export function homePauses(cluster: Cluster, machines: readonly InstanceSeen[]):
 }
 
 /** Names the services that pause, such as `shop_db, shop_queue`. Without the managers' list, it names their volumes. */
-export function pausedInWords({ volumes, services }: Pick<HomePause, 'volumes' | 'services'>): string {
+export function pausedInWords({ volumes, services }: Pick<DiskServicePause, 'volumes' | 'services'>): string {
   return services.length > 0 ? services.join(', ') : `the services of ${volumes.join(', ')}`;
 }
 
@@ -92,7 +95,7 @@ export function nextRefreshes(cluster: Cluster): readonly NextRefresh[] {
     const machines = cluster.instances.filter((candidate) => candidate.group === group.name && isLive(candidate));
     const hasData = findLocalDataOn(cluster, machines).length > 0;
     const hold = hasData ? findRefreshRefusal(cluster, group) : findHeldRefresh(cluster, group);
-    const pauses = homePauses(cluster, machines);
+    const pauses = findDiskServicePauses(cluster, machines);
     if (hold === undefined && pauses.length === 0) return [];
     const window = keepsToWindow(cluster, group) ? windowText(cluster.committed.spec) : undefined;
     return [{ group: group.name, due, window, pauses, hold }];
@@ -103,11 +106,16 @@ export function nextRefreshes(cluster: Cluster): readonly NextRefresh[] {
  * Refuses a `swarm.yaml` that removes a machine to which disks are attached. The controller would postpone that removal
  * indefinitely, and keep reporting the cluster as incomplete.
  */
-export function homeRefusals(before: CommittedSpec, { committed, records }: Cluster): readonly ChangeRefusal[] {
+export function findDiskMachineRefusals(
+  before: CommittedSpec,
+  { committed, records }: Cluster,
+): readonly ChangeRefusal[] {
   return findLostHomes(before, committed, records).map(({ logicalId, volumes }) => ({
     code: 'home',
     what: `${logicalId} would no longer run services`,
     why: `it holds the disk of ${shortList(volumes)}`,
-    remedy: `First run \`${moveCommand(volumes)}\`. For a volume that you no longer need, run \`everswarm volumes delete\`.`,
+    remedy:
+      `First run \`${formatVolumeMoveCommand(volumes)}\`. ` +
+      'For a volume that you no longer need, run `everswarm volumes delete`.',
   }));
 }

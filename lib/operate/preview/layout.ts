@@ -1,7 +1,7 @@
 import { architectureOf } from '../../spec/groups/instance-type.ts';
-import { processorRisk, zoneRisk } from '../../spec/groups/layout-risks.ts';
-import { backupChangeRisks } from '../../spec/settings/backup-risks.ts';
-import { ownRegionRisk } from '../../spec/settings/disk-backup.ts';
+import { describeProcessorRisk, describeZoneRisk } from '../../spec/groups/layout-risks.ts';
+import { listBackupChangeRisks } from '../../spec/settings/backup-risks.ts';
+import { describeOwnRegionRisk } from '../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
@@ -26,10 +26,10 @@ export function describeLayout(
   });
   const region = deployment.subnets[0]?.zone.replace(/[a-z]$/, '');
   const risks = [
-    zoneRisk(spec, before.spec),
-    processorRisk(spec, before.spec),
-    ...backupChangeRisks(before.spec, spec, deployment),
-    ownRegionRisk(diskBackupOf(spec), region),
+    describeZoneRisk(spec, before.spec),
+    describeProcessorRisk(spec, before.spec),
+    ...listBackupChangeRisks(before.spec, spec, deployment),
+    describeOwnRegionRisk(diskBackupOf(spec), region),
   ];
   return { layout, warnings: risks.filter((risk) => risk !== undefined) };
 }

@@ -7,7 +7,13 @@ import { plan } from '../../controller/plan/plan.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { ChangePreview, PreviewStep } from './change-preview.ts';
 import { listSpecChanges } from './changes.ts';
-import { dataAtRisk, homePauses, homeRefusals, machinesToDrain, nextRefreshes } from './data-warnings.ts';
+import {
+  findDiskMachineRefusals,
+  findDiskServicePauses,
+  findLocalDataAtRisk,
+  machinesToDrain,
+  nextRefreshes,
+} from './data-warnings.ts';
 import { runForecast } from './forecast/forecast.ts';
 import { createClusterModel } from './forecast/model-of.ts';
 import { describeLayout } from './layout.ts';
@@ -46,7 +52,7 @@ export function previewChange({
   const cluster = new Cluster({ committed: after, lastGoodGroups: former, ...world });
   const changes = listSpecChanges(before, after);
   const blocked = blockingRefusals(cluster);
-  const impossible = [...refused, ...changeRefusals(changes), ...homeRefusals(before, cluster)];
+  const impossible = [...refused, ...changeRefusals(changes), ...findDiskMachineRefusals(before, cluster)];
   const { actions, held, waiting } = impossible.length > 0 ? NOTHING : plan(cluster);
   const forecast = blocked.length > 0 ? undefined : runForecast(createClusterModel(cluster, before));
   const steps = forecast === undefined ? [] : summarizeForecast(cluster, forecast, changes);
@@ -67,9 +73,9 @@ export function previewChange({
 
 function previewVolumes(cluster: Cluster): Pick<ChangePreview, 'atRisk' | 'pauses' | 'refreshes'> {
   const drained = machinesToDrain(cluster);
-  const atRisk = dataAtRisk(cluster, drained);
+  const atRisk = findLocalDataAtRisk(cluster, drained);
   const replaced = drained.filter(({ logicalId = '' }) => !cluster.formerIds.includes(logicalId));
-  const [pauses, refreshes] = [homePauses(cluster, replaced), nextRefreshes(cluster)];
+  const [pauses, refreshes] = [findDiskServicePauses(cluster, replaced), nextRefreshes(cluster)];
   return {
     ...(atRisk && { atRisk }),
     ...(pauses.length > 0 && { pauses }),

@@ -20,7 +20,7 @@ export interface AppOverview {
  * Summarises each stack. Stacks with a URL and a disk come first, so that previews don't hide production.
  * @param events the result of `Store.stackEvents`
  */
-export function appOverviews(
+export function buildAppOverviews(
   { list: services, restoredStacks = [] }: ServicesOverview,
   events: readonly EventRecord[],
   volumes: readonly VolumeOverview[],

@@ -1,4 +1,4 @@
-import { counted, formatAge, unknownBut } from '../../base/text/words.ts';
+import { counted, describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import type { AppOverview } from './apps.ts';
 import type { FailedDeployment, ServiceOverview, ServicesOverview } from './services-overview.ts';
 
@@ -52,7 +52,7 @@ export function servicesInWords(
 ): string | undefined {
   if (lastKnownAt !== undefined) {
     const ran = list.filter(({ lastKnown }) => lastKnown !== undefined && lastKnown.running >= lastKnown.wanted);
-    const known = unknownBut(`${ran.length} of ${list.length} ran`, now - lastKnownAt);
+    const known = describeUnknownWithLastKnown(`${ran.length} of ${list.length} ran`, now - lastKnownAt);
     return unknown === undefined ? known : `${known} (${unknown})`;
   }
   if (unknown !== undefined) return `unknown: ${unknown}`;

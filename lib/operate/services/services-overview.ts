@@ -108,7 +108,7 @@ export interface ServiceOverview {
 
 type Verdict = Omit<ServiceOverview, 'urls' | 'volumes'>;
 
-export function servicesOverview(
+export function buildServicesOverview(
   { cluster, services, stacks = [] }: ClusterSituation,
   ingress: IngressOverview | undefined,
 ): ServicesOverview {

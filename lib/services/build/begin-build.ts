@@ -12,8 +12,8 @@ import { listEligiblePlatforms } from '../rules/updates/check-processor.ts';
 import { buildAll } from './build-all.ts';
 import { type BuildMode, isAlwaysBuilt } from './build-or-pull.ts';
 import { askDocker, type DockerAnswers } from './builder.ts';
-import { missingSources } from './check-sources.ts';
-import { type BuildJob, planBuildJobs, platformProblems, servicesOfBuildJob } from './jobs.ts';
+import { findMissingBuildSources } from './check-sources.ts';
+import { type BuildJob, findPlatformProblems, planBuildJobs, servicesOfBuildJob } from './jobs.ts';
 import { type BuildNeed, EC2_PLATFORMS } from './survey.ts';
 
 type Images = ReadonlyMap<string, string>;
@@ -153,7 +153,7 @@ export class BegunBuild {
       docker.ask(['image', 'inspect', '--format', '{{.Os}}/{{.Architecture}}', '--', ...names]),
       connect().then(({ operator }) => loadSpecAndRecords(operator)),
       Promise.all(
-        serviceBuilds.map(async ([, build]) => [...build.problems, ...(await missingSources(build, inspect))]),
+        serviceBuilds.map(async ([, build]) => [...build.problems, ...(await findMissingBuildSources(build, inspect))]),
       ),
     ]);
     const platforms = [...new Set(local?.code === 0 ? local.output.trim().split(/\s+/) : [])];
@@ -166,7 +166,7 @@ export class BegunBuild {
       why: undefined,
       running: undefined,
     }));
-    return missing.flat().length + platformProblems(needs).length > 0 ? undefined : planBuildJobs(needs, builds);
+    return missing.flat().length + findPlatformProblems(needs).length > 0 ? undefined : planBuildJobs(needs, builds);
   }
 }
 

@@ -7,7 +7,7 @@ import { readVolumeFacts } from '../disks/read-facts.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { DeployContext, DeployTools } from '../model/tools.ts';
 import { readPreviousReading } from '../plan/lookups/read-inventory.ts';
-import { plannedServices } from '../plan/plan-answer.ts';
+import { toPlannedServices } from '../plan/plan-answer.ts';
 import { readDeployInput } from '../plan/read-input.ts';
 import { reportLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
@@ -16,9 +16,9 @@ import { listRunningContainers } from '../swarm/look.ts';
 import type { BegunBuild } from './begin-build.ts';
 import { describeBuildSource } from './build-all.ts';
 import { isAlwaysBuilt } from './build-or-pull.ts';
-import { missingSources } from './check-sources.ts';
-import { type BuildJob, planBuildJobs, platformProblems } from './jobs.ts';
-import { type BuildNeed, questionsAfter, surveyStack, withImages } from './survey.ts';
+import { findMissingBuildSources } from './check-sources.ts';
+import { type BuildJob, findPlatformProblems, planBuildJobs } from './jobs.ts';
+import { type BuildNeed, predictQuestionsAfterBuild, surveyStack, withImages } from './survey.ts';
 
 /**
  * Returns a function that builds the images, and returns the translated Compose files (the bundle) with the images'
@@ -66,9 +66,9 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
   if (needs.length === 0) return { ...bundle, notes };
   const jobs = planBuildJobs(needs, builds);
   const warnings = [...bundle.warnings, ...(await check([...needs, ...jobs].map((one) => one.build)))];
-  reportProblems(bundle, platformProblems(needs));
+  reportProblems(bundle, findPlatformProblems(needs));
   const built = new Set(needs.map(({ service }) => service));
-  for (const { name, current } of plannedServices(bundle, survey.answer)) {
+  for (const { name, current } of toPlannedServices(bundle, survey.answer)) {
     if (built.has(name)) reportProblems(bundle, findValuesLostByBuild(name, bundle.results, current));
   }
   assertNoProblems(bundle.problems);
@@ -84,7 +84,7 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
   const images = await begun.finish(jobs);
   // Starts to inspect the running containers for data that the deployment would lose. This waits until after the build,
   // because containers keep writing files during it.
-  looks.ahead(questionsAfter(bundle, survey, images));
+  looks.ahead(predictQuestionsAfterBuild(bundle, survey, images));
   const results = { ...bundle.results, built };
   return { ...withImages(bundle, images), results, notes, warnings, ...addBuildSourceLines(bundle, jobs) };
 }
@@ -113,7 +113,7 @@ function createBuildChecker(bundle: Bundle, { inspect }: DeployTools) {
       // For a service without `image`, the mistakes in `build` were already reported when the Compose files were
       // translated.
       if (build.image !== undefined) reportProblems(bundle, build.problems);
-      reportProblems(bundle, await missingSources(build, inspect));
+      reportProblems(bundle, await findMissingBuildSources(build, inspect));
     }
     return reportLeaks(bundle, ({ isOfBuild, service }) => isOfBuild === true && checked.has(service));
   };

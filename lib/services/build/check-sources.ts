@@ -4,7 +4,10 @@ import type { LocalFiles } from '../compose/local-files.ts';
 import type { ComposeProblem } from '../compose/problems.ts';
 
 /** Reports the folders and files that a build needs, and this computer lacks. */
-export async function missingSources(build: ServiceBuild, inspect: LocalFiles['inspect']): Promise<ComposeProblem[]> {
+export async function findMissingBuildSources(
+  build: ServiceBuild,
+  inspect: LocalFiles['inspect'],
+): Promise<ComposeProblem[]> {
   const { context, dockerfile, inline, contexts, secrets } = build.recipe;
   const problems: ComposeProblem[] = [];
   const expect = async (path: string, isFolder: boolean, ...field: readonly string[]): Promise<boolean> => {

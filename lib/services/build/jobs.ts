@@ -56,7 +56,7 @@ function choosePlatforms({ build, platforms }: BuildNeed): readonly string[] {
   return platforms.filter((one) => listed.length === 0 || listed.some((it) => `${it}/`.startsWith(`${one}/`)));
 }
 
-export function platformProblems(needs: readonly BuildNeed[]): readonly ComposeProblem[] {
+export function findPlatformProblems(needs: readonly BuildNeed[]): readonly ComposeProblem[] {
   return needs
     .filter((need) => need.platforms.length > 0 && choosePlatforms(need).length === 0)
     .map(({ service, build, platforms }) => ({

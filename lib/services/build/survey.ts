@@ -9,7 +9,7 @@ import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { FindImage, StackPlanInput } from '../model/plan-input.ts';
 import { withIntent } from '../model/plan-input.ts';
 import { predictEngineQuestions } from '../plan/evidence.ts';
-import { FALLBACK_COMPOSE_VERSION, plannedServices, readDockerFailure } from '../plan/plan-answer.ts';
+import { FALLBACK_COMPOSE_VERSION, readDockerFailure, toPlannedServices } from '../plan/plan-answer.ts';
 import { askForWrites, planOrRefuse } from '../plan/plan-stack.ts';
 import { listEligiblePlatforms } from '../rules/updates/check-processor.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
@@ -118,12 +118,12 @@ export async function surveyStack(
  * Predicts what the deployment will ask the machines about their containers after the build, if no task is replaced
  * meanwhile.
  */
-export function questionsAfter(
+export function predictQuestionsAfterBuild(
   bundle: Bundle,
   { answer }: BuildSurvey,
   images: ReadonlyMap<string, string>,
 ): readonly EngineQuestion[] {
-  const planned = plannedServices(bundle, answer).map((service) => {
+  const planned = toPlannedServices(bundle, answer).map((service) => {
     const image = images.get(service.name) ?? imageOf(service.spec);
     return { ...service, spec: withValue(service.spec, ['TaskTemplate', 'ContainerSpec', 'Image'], image) };
   });

@@ -1,7 +1,7 @@
 import type { Operator } from '../../operate/operator.ts';
 import type { ConnectedVolumes } from '../disks/orders/choose-home.ts';
 import type { VolumePlan } from '../model/dialogue.ts';
-import { warnOfCutMigrations } from '../plan/record/migrations.ts';
+import { warnOfInterruptedMigrations } from '../plan/record/migrations.ts';
 import { withSession } from '../swarm/session.ts';
 
 /**
@@ -15,6 +15,8 @@ export async function withMigrationWarnings<Plan extends VolumePlan>(
 ): Promise<Plan> {
   if (migratingStacks.length === 0) return plan;
   const stopped = services.map(({ name }) => name);
-  const warnings = await withSession(operator, (session) => warnOfCutMigrations(session, migratingStacks, stopped));
+  const warnings = await withSession(operator, (session) =>
+    warnOfInterruptedMigrations(session, migratingStacks, stopped),
+  );
   return { ...plan, warnings: [...plan.warnings, ...warnings.map((warning) => `${warning}.`)] };
 }

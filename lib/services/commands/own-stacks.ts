@@ -4,7 +4,7 @@ import { createComposeProblems } from '../compose/problems.ts';
 import { compareMarks, type OriginMarks } from '../compose/read/origin.ts';
 import { parseFiles } from '../compose/read/parse-files.ts';
 import { readVariables } from '../compose/read/project.ts';
-import { findRivalName, isNamedByFolder, nameOfStack } from '../compose/read/stack-name.ts';
+import { chooseStackName, findRivalName, isNamedByFolder } from '../compose/read/stack-name.ts';
 import { fieldAt } from '../compose/values/tree.ts';
 import type { ComposeFiles } from '../model/options.ts';
 import type { ServicesRead } from '../swarm/stack-state.ts';
@@ -33,7 +33,7 @@ export async function identifyProject({
   const files = await parseFiles(paths, local.read);
   const context = { ...local, folder: resolve(paths[0], '..'), problems: createComposeProblems(), notes: [] };
   const variables = await readVariables(envFiles, environment, context);
-  const stack = nameOfStack(files, { ...context, variables });
+  const stack = chooseStackName(files, { ...context, variables });
   const mayHave = (service: string) =>
     files.some((one) => fieldAt(one, 'services', service) ?? fieldAt(one, 'include'));
   const rivalName = findRivalName(files, variables);

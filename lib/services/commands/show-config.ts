@@ -1,12 +1,12 @@
 import { HIDDEN } from '../../base/text/mask.ts';
 import { joinNotes } from '../../base/text/remarks.ts';
-import { leakWarnings } from '../compose/leaks/leak.ts';
+import { describeLeakWarnings } from '../compose/leaks/leak.ts';
 import { addressKeyIn } from '../compose/leaks/secret-values.ts';
-import { databaseWarnings, forecastUnnamedData } from '../compose/mounts/unnamed/words.ts';
-import { movingImage, movingNote } from '../compose/moving-tags.ts';
+import { forecastUnnamedData, warnOfDatabaseInSources } from '../compose/mounts/unnamed/words.ts';
+import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '../compose/moving-tags.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { assertNoProblems } from '../compose/problems.ts';
-import { repeatNotes } from '../compose/repeats.ts';
+import { describeRepeatedServices } from '../compose/repeats.ts';
 import { mapTexts, servicesOfTree, type TreePath, type TreeText } from '../compose/values/tree.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { ComposeFiles } from '../model/options.ts';
@@ -32,19 +32,24 @@ export async function showConfig(person: Dialogue, files: ComposeFiles): Promise
   assertNoProblems(bundle.problems);
   const unnamed = forecastUnnamedData(bundle.results.unnamed);
   const moving = servicesOfTree(bundle.tree).flatMap(([name, service]) => {
-    const image = movingImage(name, service, bundle);
-    return image === undefined ? [] : [movingNote(name, image, bundle.results)];
+    const image = findUnversionedDatabaseImage(name, service, bundle);
+    return image === undefined ? [] : [describeUnversionedDatabaseImage(name, image, bundle.results)];
   });
   const notes = [
     ...joinNotes(bundle),
     ...unnamed.notes,
     ...moving,
     ...externalNetworkNotes(bundle.tree),
-    ...repeatNotes(bundle.results.order),
+    ...describeRepeatedServices(bundle.results.order),
   ];
   person.tell({ kind: 'notes', notes });
-  const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
-  const warnings = [...bundle.warnings, ...unnamed.warnings, ...databases, ...leakWarnings(bundle.results.leaks)];
+  const databases = (bundle.results.leftOut ?? []).flatMap(warnOfDatabaseInSources);
+  const warnings = [
+    ...bundle.warnings,
+    ...unnamed.warnings,
+    ...databases,
+    ...describeLeakWarnings(bundle.results.leaks),
+  ];
   person.tell({ kind: 'warnings', warnings });
   return printCompose(mapTexts(bundle.shown, withoutKey));
 }

@@ -1,7 +1,7 @@
 import type { Remark } from '../../base/text/remarks.ts';
 import { checkLabels } from './checks/check-labels.ts';
 import { checkNames } from './checks/check-names.ts';
-import { checkPorts, type DeclaredPort, declaredPorts } from './checks/check-ports.ts';
+import { checkPorts, type DeclaredPort, readDeclaredPorts } from './checks/check-ports.ts';
 import { checkReferences } from './checks/check-references.ts';
 import { warnOfUnknownLabels } from './checks/unknown-labels.ts';
 import { withSendLines } from './leaks/leak.ts';
@@ -64,7 +64,7 @@ export async function bundleProject(
   const { tree, ...translated } = await translateAll(translations, project, files);
   checkReferences(tree, problems);
   checkLabels(tree, problems);
-  const ports = declaredPorts(tree, problems);
+  const ports = readDeclaredPorts(tree, problems);
   checkPorts(ports, problems);
   const cargo: BundleFiles = new Map();
   const { sent, shown } = await packObjects(tree, stack, files, cargo);

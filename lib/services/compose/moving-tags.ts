@@ -1,4 +1,4 @@
-import { anyDatabase } from '../docker/programs.ts';
+import { joinDatabasePatterns } from '../docker/programs.ts';
 import { parseMountEntry } from './mounts/binds.ts';
 import type { TranslationResults } from './results.ts';
 import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './values/tree.ts';
@@ -7,9 +7,9 @@ import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './value
  * Matches the data folders of databases. Another major version of the database refuses the files there, or converts
  * them for good.
  */
-const FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+const FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
 /** Matches the last part of a database image's name, for databases whose folder is just `/data` or `/config`. */
-const NAME = new RegExp(`^${anyDatabase('names')}$`);
+const NAME = new RegExp(`^${joinDatabasePatterns('names')}$`);
 /**
  * Matches a database server anywhere in a command. It omits names that a client may use as its host, such as
  * `cassandra`.
@@ -25,7 +25,7 @@ const SYSTEM = /(alpine|ubi|oraclelinux|debian|ubuntu|centos|arm|amd|ltsc)-?[\d.
  * version.
  * @param volumes the `VOLUME` paths of the image, if Docker has inspected it
  */
-export function movingImage(
+export function findUnversionedDatabaseImage(
   name: string,
   service: Tree | undefined,
   { results, volumes = [] }: { readonly results: TranslationResults; readonly volumes?: readonly string[] | undefined },
@@ -51,7 +51,7 @@ export function movingImage(
   return lasting.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;
 }
 
-export function movingNote(name: string, image: string, { builds }: TranslationResults): string {
+export function describeUnversionedDatabaseImage(name: string, image: string, { builds }: TranslationResults): string {
   const place = builds?.has(name) ? 'the tag after FROM in its Dockerfile' : 'the tag';
   return (
     `${name} is a database, and ${image} names no major version. ` +

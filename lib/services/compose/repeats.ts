@@ -1,9 +1,9 @@
 import { JOB_LABELS, REPLICA_LABELS } from '../../base/names.ts';
 import { labelsIn } from './labels.ts';
 import { type BuildEvidence, readBuildEvidence } from './mounts/evidence/built.ts';
-import { knownImage } from './mounts/unnamed/known-images.ts';
-import { hostsIn } from './order/hosts.ts';
-import { hasHealthcheck, knownDatabase, whyServer } from './order/once.ts';
+import { findKnownImage } from './mounts/unnamed/known-images.ts';
+import { findHostsInCommand } from './order/hosts.ts';
+import { hasHealthcheck, recogniseDatabaseServer, whyServer } from './order/once.ts';
 import { NO_ORDER } from './order/start-order.ts';
 import type { StartOrder } from './results.ts';
 import type { Translation } from './translation.ts';
@@ -20,7 +20,9 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
   translate(tree, { results: { order = NO_ORDER, loopback, builds } }, built) {
     const needs = [...order.needs.values()].flat();
     const services = servicesOfTree(tree);
-    const hosts = new Set(services.flatMap(([, service]) => listVariablesAndCommand(service).flatMap(hostsIn)));
+    const hosts = new Set(
+      services.flatMap(([, service]) => listVariablesAndCommand(service).flatMap(findHostsInCommand)),
+    );
     const checks = Map.groupBy(services, ([, service]) => healthcheckOf(service));
     const notes: string[] = [];
     const repeated: string[] = [];
@@ -28,7 +30,7 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
       const awaited = needs.flatMap((need) => (need.service === name ? [need.until] : []));
       if (isRestartDecided(name, service, order)) continue;
       const hasLoopback = (loopback?.get(name) ?? []).length > 0;
-      const isDatabase = knownDatabase(service, builds?.has(name) === true) !== undefined;
+      const isDatabase = recogniseDatabaseServer(service, builds?.has(name) === true) !== undefined;
       const tool = findToolWithoutArguments(service);
       if (tool === undefined && whyServer(service, awaited, { hasLoopback, isDatabase })) continue;
       // A healthcheck only suggests a server if no other service has the same one, because a migration often shares the
@@ -73,7 +75,7 @@ function describeNeedlessRestarts(
  * Returns one note that names the services which Swarm will start again whenever they end. It is for commands that show
  * no plan, because a plan says that below each service.
  */
-export function repeatNotes({ repeated = [] }: StartOrder = NO_ORDER): readonly string[] {
+export function describeRepeatedServices({ repeated = [] }: StartOrder = NO_ORDER): readonly string[] {
   return repeated.length === 0 ? [] : [`${repeated.join(', ')}: ${REPEATS}`];
 }
 
@@ -90,7 +92,7 @@ function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): b
   if (fields.has('expose')) return true;
   if (fields.has('entrypoint')) return false;
   const command = textsOf(fields.get('command')).join(' ');
-  const known = knownImage(built?.image?.base ?? textOf(fields.get('image')) ?? '');
+  const known = findKnownImage(built?.image?.base ?? textOf(fields.get('image')) ?? '');
   if (command === '' && built?.image?.hasPort) return true;
   return built?.image?.hasEntrypoint !== true && known?.server.test(command || built?.image?.command || '-') === true;
 }

@@ -205,24 +205,24 @@ export const DATABASE_PORTS: readonly number[] = DATABASES.flatMap(({ ports = []
  * Joins the given fields of all known databases into one group of a regular expression, such as `(postgres|mysqld)`.
  * The expression must also be valid in Python.
  */
-export function anyDatabase(...fields: readonly Exclude<keyof Program, 'images' | 'ports'>[]): string {
+export function joinDatabasePatterns(...fields: readonly Exclude<keyof Program, 'images' | 'ports'>[]): string {
   return `(${DATABASES.flatMap((row) => fields.flatMap((field) => row[field] ?? [])).join('|')})`;
 }
 
 /** The executable of a known image's server, if the image is a database. */
-export function databaseServer({ server }: KnownImage): string | undefined {
+export function findServerExecutable({ server }: KnownImage): string | undefined {
   return DATABASES.flatMap(({ servers }) => servers?.split('|') ?? []).find((one) => server.test(one));
 }
 
 /** Whether an image is named as a database, and the command starts its server and not a client. */
 export function startsDatabase(image: string, command = '-'): boolean {
   const name = image.split('/').at(-1) ?? '';
-  return new RegExp(`^${anyDatabase('names')}([:@]|$)`).test(name) && startsServer(command);
+  return new RegExp(`^${joinDatabasePatterns('names')}([:@]|$)`).test(name) && startsServer(command);
 }
 
 /** Whether a command starts the server of a database, or has only options for it. */
 export function startsServer(command: string): boolean {
-  return createServerPattern(anyDatabase('servers')).test(command);
+  return createServerPattern(joinDatabasePatterns('servers')).test(command);
 }
 
 /**

@@ -16,11 +16,11 @@ export function replicasOf(spec: ServiceSpec): number | undefined {
 }
 
 /** Returns only those parts of a service's Docker spec whose change makes Swarm replace the service's tasks. */
-export function forTasks({ TaskTemplate, EndpointSpec }: ServiceSpec): ServiceSpec {
+export function pickTaskReplacingFields({ TaskTemplate, EndpointSpec }: ServiceSpec): ServiceSpec {
   return { TaskTemplate: TaskTemplate ?? {}, EndpointSpec: EndpointSpec ?? {} };
 }
 
-export const onlyTemplate = ({ TaskTemplate }: ServiceSpec): ServiceSpec => ({ TaskTemplate: TaskTemplate ?? {} });
+export const pickTaskTemplate = ({ TaskTemplate }: ServiceSpec): ServiceSpec => ({ TaskTemplate: TaskTemplate ?? {} });
 
 export function withoutDigest(image: string): string {
   return image.replace(/@sha256:[0-9a-f]+$/, '');

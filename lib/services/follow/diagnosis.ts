@@ -1,7 +1,7 @@
 import { printable, printableLine } from '../../base/text/printable.ts';
 import { adviseOnFullMachine, adviseOnOwnLimit } from '../../cluster/resources/memory-advice.ts';
 import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
-import { hostsIn } from '../compose/order/hosts.ts';
+import { findHostsInCommand } from '../compose/order/hosts.ts';
 import { isPullLimit, PULL_LIMIT } from '../docker/pull-limit.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { TaskDiagnosis } from '../model/outcome.ts';
@@ -113,7 +113,7 @@ function explainFailedCheck(
   output: string,
 ): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
-  const hosts = hostsIn(facts?.healthCommand.join(' ') ?? '');
+  const hosts = findHostsInCommand(facts?.healthCommand.join(' ') ?? '');
   const ownName = names.find((one) => hosts.includes(one));
   if (ownName !== undefined)
     return `The health check asks ${ownName}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;

@@ -18,7 +18,7 @@ export interface DiskWait {
 }
 
 /** Looks up what the disks of these volumes wait for. Returns `undefined` if the controller says nothing about them. */
-export type DiskWaitOf = (volumes: readonly string[]) => DiskWait | undefined;
+export type DiskWaitLookup = (volumes: readonly string[]) => DiskWait | undefined;
 
 /**
  * For how long a deployment ignores that the controller had already postponed an action on a disk before the deployment
@@ -32,7 +32,7 @@ const PLACING_MS = 2 * MINUTE;
  * Creates a function that finds out what disks wait for. Its first call wakes the controller, because nothing else
  * tells the controller that a service wants a disk.
  */
-export function createDiskWaitFinder(operator: Operator): () => Promise<DiskWaitOf> {
+export function createDiskWaitFinder(operator: Operator): () => Promise<DiskWaitLookup> {
   const { clock, store } = operator;
   let first: { readonly at: number; readonly held: ClusterStatus['held'] } | undefined;
   const lastWaits = new Map<string, { readonly wait: DiskWait; readonly at: number }>();

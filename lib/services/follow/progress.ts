@@ -4,7 +4,7 @@ import { describeStop } from '../swarm/specs/stopped-service.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { describeExit, readExitCode } from '../swarm/task-exit.ts';
 import type { RoomOutlook } from './room.ts';
-import { describeStoppingTask, findLastStopTime, stopTimeLeft } from './stopping.ts';
+import { calculateStopTimeLeft, describeStoppingTask, findLastStopTime } from './stopping.ts';
 
 /** How far a service is after a change. */
 export type ServiceProgress =
@@ -138,7 +138,7 @@ function listFailuresOfCurrentSpec(service: ServiceState, { since }: ProgressCon
  * returns `undefined`, so that further waiting counts towards the timeout.
  */
 function judgeStoppingTasks(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
-  const left = stopTimeLeft(service, context.now);
+  const left = calculateStopTimeLeft(service, context.now);
   const hasUnstartedTask = service.tasks.some(({ wanted, state }) => wanted && UNSTARTED.has(state));
   if (left === undefined || !hasUnstartedTask || listFailuresOfCurrentSpec(service, context).length > 0)
     return undefined;

@@ -1,8 +1,8 @@
 import { MINUTE, SECOND, type Timestamp } from '../../base/time.ts';
 import { hostsAmong } from '../compose/order/hosts.ts';
-import { reachedFrom, type ServiceNeeds } from '../compose/order/needs.ts';
+import { findTransitiveDependencies, type ServiceNeeds } from '../compose/order/needs.ts';
 import { containerOf, shortName } from '../docker/service-spec.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { LONG_START_PERIOD } from '../swarm/specs/check-settings.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { type ContainerFacts, hasOpenPort } from '../swarm/terminal/examine.ts';
@@ -60,7 +60,7 @@ export class StackReadiness {
   readonly #examine: ExamineTask;
 
   constructor(plan: Pick<StackPlan, 'stack' | 'changes'>, needs: ServiceNeeds, examine: ExamineTask) {
-    this.#written = new Map(writtenServices(plan).map((change) => [change.name, change]));
+    this.#written = new Map(listWrittenServiceChanges(plan).map((change) => [change.name, change]));
     this.#dependents = Map.groupBy([...needs.values()].flat(), ({ service }) => service);
     this.#stack = plan.stack;
     this.#needs = needs;
@@ -132,14 +132,14 @@ export class StackReadiness {
     );
     const { Env, Command, Args } = containerOf(this.#written.get(name)?.spec);
     const named = hostsAmong(others, [...(Env ?? []), [...(Command ?? []), ...(Args ?? [])].join(' ')]);
-    const reached = reachedFrom(this.#needs, [name]);
+    const reached = findTransitiveDependencies(this.#needs, [name]);
     const needs = [...reached].flatMap((one) => this.#needs.get(one) ?? []);
     return others.filter((other) => {
       if (needs.some(({ service, until }) => service === other && until === 'healthy')) return false;
       if (reached.has(other) || named.includes(other)) return true;
       // Any other service with a new disk counts as needed, unless it depends on this service itself. It may be the
       // app's database even if no setting names it, because the app's code can name it.
-      return this.#hasNewDisk(other) && !reachedFrom(this.#needs, [other]).has(name);
+      return this.#hasNewDisk(other) && !findTransitiveDependencies(this.#needs, [other]).has(name);
     });
   }
 

@@ -20,7 +20,7 @@ export interface RoomOutlook {
  * Looks up whether a service's waiting tasks will get a machine, by the service's name. Returns `undefined` if
  * swarm.yaml fixes the number of machines, so that waiting doesn't help.
  */
-export type RoomOf = (service: string) => RoomOutlook | undefined;
+export type RoomLookup = (service: string) => RoomOutlook | undefined;
 
 /** A service whose tasks may have to wait for a machine or a disk. */
 export interface WaitingService {
@@ -29,7 +29,7 @@ export interface WaitingService {
   readonly disks?: readonly string[];
 }
 
-export type FindRoom = (services: readonly WaitingService[]) => Promise<RoomOf>;
+export type FindRoom = (services: readonly WaitingService[]) => Promise<RoomLookup>;
 
 const COMING: RoomOutlook = { why: 'waiting for a new machine', isHopeless: false };
 const UNKNOWN: RoomOutlook = {
@@ -61,7 +61,7 @@ export function createRoomFinder(operator: Operator): FindRoom {
   };
 }
 
-function createMachineFinder(operator: Operator): () => Promise<RoomOf> {
+function createMachineFinder(operator: Operator): () => Promise<RoomLookup> {
   let isElastic: boolean | undefined;
   return async () => {
     if (isElastic === undefined) {

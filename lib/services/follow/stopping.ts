@@ -11,7 +11,7 @@ import type { ServiceState } from '../swarm/stack-state.ts';
 const KILL_MS = 15 * SECOND;
 
 /** How much longer old tasks may take to stop; `undefined` if no task is stopping. */
-export function stopTimeLeft({ tasks }: ServiceState, now: Timestamp): Milliseconds | undefined {
+export function calculateStopTimeLeft({ tasks }: ServiceState, now: Timestamp): Milliseconds | undefined {
   const timeLeft = Math.max(...tasks.flatMap(({ stopsBy }) => stopsBy ?? [])) - now;
   return timeLeft > -KILL_MS ? Math.max(0, timeLeft) : undefined;
 }

@@ -72,7 +72,7 @@ export interface StackChange {
 }
 
 /** The name of a change in messages, e.g. `web` or `secret token`. */
-export function changeLabelOf({ kind, name }: Pick<StackChange, 'kind' | 'name'>): string {
+export function formatChangeLabel({ kind, name }: Pick<StackChange, 'kind' | 'name'>): string {
   return kind === 'service' ? name : `${kind} ${name}`;
 }
 
@@ -170,7 +170,7 @@ export interface StackNow {
 }
 
 /** The changes that add or update a service. */
-export function writtenServices({ changes }: Pick<StackPlan, 'changes'>): readonly StackChange[] {
+export function listWrittenServiceChanges({ changes }: Pick<StackPlan, 'changes'>): readonly StackChange[] {
   return changes.filter(({ kind, verb }) => kind === 'service' && verb !== 'remove');
 }
 

@@ -77,7 +77,7 @@ export function findNewestSnapshot({ snapshots }: Pick<VolumeFacts, 'snapshots'>
  * The machine and size that a volume's disk has, or will have after the controller has carried out a pending request
  * (order). Returns `undefined` if the controller knows no such disk.
  */
-export function recordedDisk(
+export function findRecordedDisk(
   { records, orders, unreadable }: Pick<VolumeFacts, 'records' | 'orders' | 'unreadable'>,
   volume: string,
 ): { readonly home: string; readonly sizeGiB: number | undefined } | undefined {
@@ -92,7 +92,7 @@ export function recordedDisk(
  * The volumes that have a disk or a backup, or get a disk by a pending request to the controller. EC2 lists disks and
  * backups even if the DynamoDB table has lost its records.
  */
-export function volumesWithData({ records, orders, disks, snapshots }: VolumeFacts): ReadonlySet<string> {
+export function collectVolumesWithData({ records, orders, disks, snapshots }: VolumeFacts): ReadonlySet<string> {
   const recorded = [...records.values()].filter(({ state, isLost }) => state !== 'wanted' || isLost);
   const backups = snapshots instanceof Error ? [] : snapshots;
   const all = [...recorded, ...orders.values(), ...disks, ...backups].map(({ volume }) => volume);

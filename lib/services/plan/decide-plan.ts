@@ -5,26 +5,26 @@ import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } fro
 import { findOpenedHosts } from '../rules/access/check-access.ts';
 import { findInactiveServices } from '../rules/disks/services.ts';
 import { judgeRemoval, SERVICE_RULES } from '../rules/guarantees.ts';
-import { recordAfterPlan } from '../rules/inventory/next-record.ts';
+import { createInventoryAfterPlan } from '../rules/inventory/next-record.ts';
 import { listOwnedDisks } from '../rules/inventory/owned-disks.ts';
 import { checkResult } from '../rules/result/check-result.ts';
 import type { PlannedState } from '../rules/result/planned-state.ts';
 import type { AdjustedService, RuleContext, RuleResult } from '../rules/rule.ts';
 import { applyRules } from '../rules/rule.ts';
-import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
+import { parseEngineRefusal, predictObjectRefusals } from '../rules/updates/check-engine.ts';
 import { type DockerWrite, networkNames, type PlanAnswer } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { classifyServices } from '../swarm/specs/condition.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
 import { warnOfChangedNetworks } from './checks/changed-networks.ts';
-import { correctIssuerWarnings, siteNotes } from './checks/check-issuers.ts';
+import { correctIssuerWarnings, listOwnProxyNotes } from './checks/check-issuers.ts';
 import { findOverfullNetworks } from './checks/check-network-use.ts';
-import { refuseMissingImage, unresolvedNotes } from './checks/missing-images.ts';
+import { describeUnresolvedImages, refuseMissingImage } from './checks/missing-images.ts';
 import { extractDockerNotes } from './docker-notes.ts';
 import type { GatheredFacts } from './gather-facts.ts';
 import { listChanges } from './list-changes.ts';
-import { orderChanges, publishedPorts } from './order-changes.ts';
-import { plannedServices, servicesWritten } from './plan-answer.ts';
+import { listFixedPublishedPorts, orderChanges } from './order-changes.ts';
+import { selectServiceWrites, toPlannedServices } from './plan-answer.ts';
 
 export interface JudgedPlan {
   readonly plan: StackPlan;
@@ -71,7 +71,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ...(openedHosts.length > 0 && { openedHosts }),
     evidence: facts.evidence,
     inventory: facts.inventory,
-    nextRecord: recordAfterPlan(decisions.state),
+    nextRecord: createInventoryAfterPlan(decisions.state),
     before: context.before,
     rolledBack: findRolledBackServices(services, context.before),
     managers: managers.map(({ hostname }) => hostname),
@@ -88,7 +88,7 @@ function createRuleContext(intent: PlanIntent, facts: GatheredFacts, writes: rea
   const { stack, tree } = source;
   const { services, known } = answer;
   const { nodes, engine, tasks, kept } = answer.facts;
-  const asked = plannedServices(source, answer);
+  const asked = toPlannedServices(source, answer);
   const pruned = writes
     .filter(({ method, path }) => method === 'DELETE' && path.startsWith('/services'))
     .flatMap(({ current }) => current?.Spec ?? []);
@@ -150,7 +150,7 @@ function decide(context: RuleContext, facts: GatheredFacts, writes: readonly Doc
   const services = applyRules(SERVICE_RULES, context);
   const adjusted = new Map<string, AdjustedService>();
   // The rules return one service for each request, in the order of the requests.
-  for (const [index, { id }] of servicesWritten(answer).entries()) {
+  for (const [index, { id }] of selectServiceWrites(answer).entries()) {
     const service = services[index];
     if (service !== undefined) adjusted.set(id, service);
   }
@@ -159,7 +159,7 @@ function decide(context: RuleContext, facts: GatheredFacts, writes: readonly Doc
     return { name, ...judgeRemoval(name, Spec, context) };
   });
   const unordered = listChanges(writes, adjusted, { source, before });
-  const ports = new Map(before.services.map((service) => [nameOf(service), publishedPorts(service.Spec)]));
+  const ports = new Map(before.services.map((service) => [nameOf(service), listFixedPublishedPorts(service.Spec)]));
   const { changes, exchange } = orderChanges(unordered, ports);
   const state = { ...context, planned: [...adjusted.values()], changes, owned: listOwnedDisks(context) };
   const networkUse = judgeNetworkUse(intent, changes, facts);
@@ -205,9 +205,9 @@ function collectNotes(services: readonly AdjustedService[], facts: GatheredFacts
   const { source, answer, cluster, results } = facts;
   return [
     ...source.notes,
-    ...siteNotes(results.issuers ?? [], cluster.spec),
+    ...listOwnProxyNotes(results.issuers ?? [], cluster.spec),
     ...extractDockerNotes(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
-    ...unresolvedNotes(services, answer.facts),
+    ...describeUnresolvedImages(services, answer.facts),
     ...new Set(services.flatMap(({ notes }) => notes)),
   ];
 }
@@ -233,7 +233,7 @@ function collectProblems(
   const ofServices = [...adjusted].flatMap(([id, service]) => {
     const isChanged = changes.some((one) => one.id === id);
     const refusal = answer.writes.find((one) => one.id === id)?.refusal;
-    const refused = isChanged && refusal ? [refusalProblem(refusal)] : [];
+    const refused = isChanged && refusal ? [parseEngineRefusal(refusal)] : [];
     const serviceProblems = [...service.problems, ...refused, ...refuseMissingImage(service, missingImages)];
     return serviceProblems.map((problem) => prefixPath(['services', service.name], problem));
   });
@@ -268,6 +268,8 @@ function findRefusedObjects(
     if (kind === 'service' || verb !== 'add' || spec === undefined || engine === undefined) return [];
     const entries = [...fieldsOf(fieldAt(tree, `${kind}s`))];
     const [key = name] = entries.find(([, entry]) => textOf(fieldAt(entry, 'name')) === spec.Name) ?? [];
-    return objectProblems({ kind, spec }, stack, engine).map((problem) => prefixPath([`${kind}s`, key], problem));
+    return predictObjectRefusals({ kind, spec }, stack, engine).map((problem) =>
+      prefixPath([`${kind}s`, key], problem),
+    );
   });
 }

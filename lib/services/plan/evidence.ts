@@ -5,14 +5,14 @@ import { containerOf, imageOf, nameOf, type ServiceSpec, shortName, variableOf }
 import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
-import { newInnerPaths } from '../rules/data/keep-disks.ts';
-import { copiedBy, droppedFiles } from '../rules/disks/copy-steps.ts';
+import { listNewPathsInsideDisks } from '../rules/data/keep-disks.ts';
+import { copiedFolderOf, listDroppedProjectFiles } from '../rules/disks/copy-steps.ts';
 import { findRunningScratchMount } from '../rules/disks/mounted-folders.ts';
 import { findDatabaseFolder } from '../rules/inventory/database-folder.ts';
-import { eligibleNodes, hasHome } from '../rules/places.ts';
+import { isTiedToDiskMachine, listEligibleNodes } from '../rules/places.ts';
 import type { PlannedService } from '../rules/rule.ts';
 import { listVolumesToSearchForDatabases } from '../rules/shared/judge-sharing.ts';
-import { keptPaths } from '../rules/unnamed/mounts.ts';
+import { listAnonymousDiskPaths } from '../rules/unnamed/mounts.ts';
 import { getsImage } from '../rules/updates/check-processor.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import {
@@ -22,7 +22,7 @@ import {
   imageOfTasks,
   inspectTasks,
   listRunningContainers,
-  taskQuestions,
+  listTaskQuestions,
   type WantedTasks,
 } from '../swarm/look.ts';
 import { guardedIn } from '../swarm/specs/guarded.ts';
@@ -84,8 +84,8 @@ export async function gatherEvidence(
  */
 async function findDeletableFiles({ results }: PlanSource, planned: readonly PlannedService[]) {
   const all = planned.map(async (service) => {
-    const folder = copiedBy(service.spec);
-    const files = droppedFiles(service);
+    const folder = copiedFolderOf(service.spec);
+    const files = listDroppedProjectFiles(service);
     return [
       service.name,
       (folder && files.length > 0 && (await results?.project?.departed(folder, files))) || [],
@@ -101,7 +101,7 @@ async function findDeletableFiles({ results }: PlanSource, planned: readonly Pla
 export function predictEngineQuestions(source: PlanSource, dockerPlan: DockerPlan): readonly EngineQuestion[] {
   return [
     ...listNewImageQuestions(source, dockerPlan),
-    ...taskQuestions(chooseTasksToInspect(source, dockerPlan, new Map())),
+    ...listTaskQuestions(chooseTasksToInspect(source, dockerPlan, new Map())),
   ];
 }
 
@@ -145,7 +145,7 @@ function chooseTasksToInspect(
       const service = planned.find((one) => one.name === name);
       const tasks = answer.facts.tasks.filter((task) => task.service === running.ID);
       const more = service && {
-        paths: newInnerPaths(service, images.get(name)),
+        paths: listNewPathsInsideDisks(service, images.get(name)),
         volumes: listVolumesToSearchForDatabases(service),
       };
       // `deploy` leaves some bind mounts out, such as source code, and data that a task has written at their paths must
@@ -182,7 +182,7 @@ function createImageQuestions(
   const { nodes, unresolved } = around.answer.facts;
   const name = imageOf(service.spec);
   const doubtful = (results?.storage?.get(service.name)?.localData ?? []).map(({ target }) => target);
-  const paths = [...new Set([...keptPaths(stack, service), ...doubtful])];
+  const paths = [...new Set([...listAnonymousDiskPaths(stack, service), ...doubtful])];
   const mounted = outlineOf(service.spec).mounts.flatMap(({ target }) => (paths.includes(target) ? [] : [target]));
   // An image is inspected once for all services that use it, so the request names the users and volume paths of all
   // those services.
@@ -195,12 +195,13 @@ function createImageQuestions(
       .slice(0, MAX_MACHINES)
       .map(({ hostname }) => ({ machine: hostname, image: { ...image, pull: false } }));
   }
-  const eligible = eligibleNodes(service.spec, ready);
+  const eligible = listEligibleNodes(service.spec, ready);
   const machine = around.machine ?? eligible[around.index % eligible.length]?.hostname;
   if (machine === undefined) return [];
   // The other machines are asked whether the image fits on their disks, because Swarm may give the new task to any of
   // them without knowing which are full.
-  const mayMove = getsImage(service) && !hasHome(service.current ?? {}) && eligible.length <= MAX_CHECKED_FOR_SPACE;
+  const mayMove =
+    getsImage(service) && !isTiedToDiskMachine(service.current ?? {}) && eligible.length <= MAX_CHECKED_FOR_SPACE;
   const others = mayMove ? eligible.filter(({ hostname }) => hostname !== machine) : [];
   return [
     { machine, image: { ...image, pull: true } },

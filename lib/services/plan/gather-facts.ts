@@ -8,7 +8,7 @@ import type { VolumeFacts } from '../model/volume-facts.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
 import { withEvidence } from '../rules/data/where-data-is.ts';
 import { withDiskTags } from '../rules/inventory/disk-tags.ts';
-import { keptPaths } from '../rules/unnamed/mounts.ts';
+import { listAnonymousDiskPaths } from '../rules/unnamed/mounts.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import type { EngineEvidence } from '../swarm/look.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
@@ -17,7 +17,7 @@ import type { DockerPlan } from './evidence.ts';
 import { gatherEvidence, NO_EVIDENCE, predictEngineQuestions } from './evidence.ts';
 import { findServiceRoles } from './lookups/find-role.ts';
 import { readFormerVersions } from './lookups/read-former-versions.ts';
-import { plannedServices } from './plan-answer.ts';
+import { toPlannedServices } from './plan-answer.ts';
 
 /** Everything that `decidePlan` needs to know, read in advance so that deciding is pure. */
 export interface GatheredFacts {
@@ -47,7 +47,7 @@ export async function gatherPlanFacts(
   input: StackPlanInput,
 ): Promise<GatheredFacts> {
   const { intent, cluster, lookups } = input;
-  const planned = plannedServices(source, answer);
+  const planned = toPlannedServices(source, answer);
   const [evidence, remembered] = await Promise.all([
     gatherEvidenceIfNeeded(source, { planned, answer }, input),
     lookups.readInventory(source.stack),
@@ -89,8 +89,8 @@ async function readVolumesIfNeeded(
     name: shortName(nameOf(service), stack),
     current: service.Spec,
   }));
-  const hasDisks = running.some((service) => keptPaths(stack, service).length > 0);
-  const isAdding = plannedServices(source, answer).some(({ current }) => current === undefined);
+  const hasDisks = running.some((service) => listAnonymousDiskPaths(stack, service).length > 0);
+  const isAdding = toPlannedServices(source, answer).some(({ current }) => current === undefined);
   const isAnonymousVolumeDisk = ({ volume }: { readonly volume: string }): boolean =>
     volume.startsWith(`${stack}_unnamed.`);
   const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some(

@@ -3,7 +3,7 @@ import type { Mask } from '../../base/text/mask.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
-import { changeLabelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
+import { formatChangeLabel, listWrittenServiceChanges, type StackChange, type StackNow } from '../model/stack-plan.ts';
 import { onlyForcesNewTasks } from '../rules/updates/force-new-tasks.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
 import {
@@ -123,7 +123,7 @@ function listAskedSpecs(
 ): readonly ServiceSpec[] {
   const others = [...orphans, ...changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : []))];
   const unchanged = services.filter((one) => !others.includes(shortName(nameOf(one), stack))).map(({ Spec }) => Spec);
-  const written = writtenServices({ changes }).flatMap(({ spec }) => spec ?? []);
+  const written = listWrittenServiceChanges({ changes }).flatMap(({ spec }) => spec ?? []);
   return [...written, ...unchanged].map((spec) => withNamedNetworks(spec, networks));
 }
 
@@ -170,7 +170,7 @@ function summariseChanges(changes: readonly StackChange[], isByHand = false): st
       (kind === 'image' && digestChange === undefined) || isByHand ? `${what} ${to}`.trim() : what,
     );
     const text = { add: 'added', remove: 'removed', change: [...new Set(parts)].join(', ') }[verb];
-    return `${changeLabelOf(change)}: ${text}`.slice(0, MAX_CHARACTERS);
+    return `${formatChangeLabel(change)}: ${text}`.slice(0, MAX_CHARACTERS);
   });
   return all.length > MAX_CHANGES ? [...all.slice(0, MAX_CHANGES - 1), `${all.length - MAX_CHANGES + 1} more`] : all;
 }

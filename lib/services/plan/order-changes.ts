@@ -17,7 +17,7 @@ export function orderChanges(
   const services = changes.filter(({ kind }) => kind === 'service');
   const removed = services.filter(({ verb }) => verb === 'remove');
   const kept = services.filter(({ verb }) => verb !== 'remove');
-  const wantedBy = ({ spec }: StackChange): ReadonlySet<string> => publishedPorts(spec ?? {});
+  const wantedBy = ({ spec }: StackChange): ReadonlySet<string> => listFixedPublishedPorts(spec ?? {});
   const heldBy = ({ spec }: StackChange): ReadonlySet<string> => current.get(spec?.Name ?? '') ?? new Set();
   const ordered: StackChange[] = [];
   let waiting = kept;
@@ -41,7 +41,7 @@ export function orderChanges(
 }
 
 /** Lists the fixed ports that a service publishes, in the form `8080/tcp`. */
-export function publishedPorts(spec: ServiceSpec): ReadonlySet<string> {
+export function listFixedPublishedPorts(spec: ServiceSpec): ReadonlySet<string> {
   return new Set(
     portsOf(spec).flatMap((port) => {
       const published = port.PublishedPort ?? 0;

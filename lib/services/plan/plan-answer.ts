@@ -25,11 +25,11 @@ export function readDockerFailure({ stderr, engineFailed }: PlanAnswer): string 
  * Selects the API requests that create or update a service, among those that a dry run of `docker stack deploy` has
  * recorded.
  */
-export const servicesWritten = ({ writes }: PlanAnswer): readonly DockerWrite[] =>
+export const selectServiceWrites = ({ writes }: PlanAnswer): readonly DockerWrite[] =>
   writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
 
-export function plannedServices({ stack, tree }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
-  return servicesWritten(answer).map(({ body, current }) => {
+export function toPlannedServices({ stack, tree }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
+  return selectServiceWrites(answer).map(({ body, current }) => {
     const name = shortName(body?.Name ?? '', stack);
     return { name, spec: body ?? {}, current: current?.Spec, entry: fieldAt(tree, 'services', name) };
   });

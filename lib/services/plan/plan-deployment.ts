@@ -1,7 +1,7 @@
 import { isRemark, joinNotes, noteText } from '../../base/text/remarks.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { shortHash } from '../compose/mounts/paths.ts';
-import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
+import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { isRestoreDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
@@ -10,9 +10,9 @@ import type { DeployOutcome } from '../model/outcome.ts';
 import type { StackPlanInput } from '../model/plan-input.ts';
 import { withIntent } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
-import { sentBy } from '../project/judge-leaks.ts';
+import { listSentLeakHashes } from '../project/judge-leaks.ts';
 import { checkSecretsVersion } from '../project/secrets/check-source.ts';
 import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
@@ -23,9 +23,9 @@ import { createNextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
 import { askForWrites, planOrRefuse } from './plan-stack.ts';
 import { readDeployInput } from './read-input.ts';
-import { cutRunWarnings, findRunningMigrations, readRunningMigrations } from './record/migrations.ts';
+import { findRunningMigrations, readRunningMigrations, warnOfInterruptedRuns } from './record/migrations.ts';
 import { readPast } from './record/past.ts';
-import { comingRuns, planRuns } from './record/plan-runs.ts';
+import { listComingRuns, planRuns } from './record/plan-runs.ts';
 import type { ProbeVersion } from './record/settle.ts';
 import { findUnfinishedRestore, refuseDuringRestore } from './stopped-for-restore.ts';
 
@@ -68,7 +68,7 @@ async function planRelease(
   const { plan, known } = runs.again.size === 0 ? first : await planWithWarnings(deployment, bundle, withReruns);
 
   const id = deployment.newId();
-  const ending = endingServices(order);
+  const ending = findAwaitedRunOnceServices(order);
   const keptOrder = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
   // The stack may have been planned twice above. The new release uses the list of earlier releases (`kept`) from the
   // first planning, so that it is refused as outdated if another release has begun since then.
@@ -79,13 +79,15 @@ async function planRelease(
     by: deployment.operator.by,
     command: undoes ? 'deploy --rollback' : 'deploy',
     commit,
-    sent: sentBy(bundle),
+    sent: listSentLeakHashes(bundle),
     mask: deployment.mask,
     changes: plan.changes,
     orphans: plan.orphans,
     order: keptOrder,
-    migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
-    runs: [...past.forRelease.runs, ...runs.accepted, ...comingRuns(plan, id, runOptions)],
+    migrations: listWrittenServiceChanges(plan).flatMap(({ name }) =>
+      ending.has(name) ? [`${plan.stack}_${name}`] : [],
+    ),
+    runs: [...past.forRelease.runs, ...runs.accepted, ...listComingRuns(plan, id, runOptions)],
     text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
     ...hashRemarks(deployment, plan),
     hasNews: past.forRelease.hasNews || runs.accepted.length > 0,
@@ -98,7 +100,7 @@ async function planRelease(
     ...ignoredFileWarnings,
     ...past.warnings,
     ...runs.warnings,
-    ...cutRunWarnings(before, plan.changes),
+    ...warnOfInterruptedRuns(before, plan.changes),
   ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);

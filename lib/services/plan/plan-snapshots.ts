@@ -1,7 +1,12 @@
 import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { ClusterFacts, DiskRecords } from '../model/plan-input.ts';
-import { type PlannedSnapshots, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import {
+  listWrittenServiceChanges,
+  type PlannedSnapshots,
+  type StackChange,
+  type StackPlan,
+} from '../model/stack-plan.ts';
 import { isCopyStep, listDeletedFiles } from '../rules/disks/copy-steps.ts';
 import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
 import { releaseStepOf } from './release-steps.ts';
@@ -17,7 +22,7 @@ export function planSnapshots(
   { spec: clusterSpec, diskRecords }: Pick<ClusterFacts, 'spec' | 'diskRecords'>,
 ): PlannedSnapshots | undefined {
   const days = releaseSnapshotDays(clusterSpec);
-  const written = writtenServices(plan);
+  const written = listWrittenServiceChanges(plan);
   const listUsedDisks = (specs: readonly (ServiceSpec | undefined)[]) =>
     volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
       (volume) => findUsedDiskId(diskRecords, volume) !== undefined,

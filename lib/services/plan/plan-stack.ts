@@ -7,7 +7,7 @@ import { isInTable } from '../model/inventory.ts';
 import type { PlanIntent, StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
 import { withDiskTags } from '../rules/inventory/disk-tags.ts';
-import { hasHome } from '../rules/places.ts';
+import { isTiedToDiskMachine } from '../rules/places.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { askForPlan, readSwarmInventory } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
@@ -149,9 +149,9 @@ function reportFrozen({ tree, problems }: Bundle, { writes }: PlanAnswer): void 
 }
 
 /** Lists the services that have several tasks, but no placement preference that spreads them over the zones. */
-export function unspreadServices({ changes }: StackPlan): readonly string[] {
+export function listUnspreadServices({ changes }: StackPlan): readonly string[] {
   return changes.flatMap(({ kind, verb, name, spec }) => {
     if (kind !== 'service' || verb === 'remove' || spec === undefined || maxReplicasOf(spec) < 2) return [];
-    return spec.TaskTemplate?.Placement?.Preferences === undefined && !hasHome(spec) ? [name] : [];
+    return spec.TaskTemplate?.Placement?.Preferences === undefined && !isTiedToDiskMachine(spec) ? [name] : [];
   });
 }

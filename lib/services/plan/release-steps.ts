@@ -1,10 +1,10 @@
 import { RELEASE_LABEL } from '../../base/names.ts';
-import { reachedFrom } from '../compose/order/needs.ts';
+import { findTransitiveDependencies } from '../compose/order/needs.ts';
 import { NO_ORDER } from '../compose/order/start-order.ts';
-import { commandWords } from '../compose/values/command-words.ts';
+import { splitCommandWords } from '../compose/values/command-words.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlannedStack } from '../model/planned.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import { type EntrypointPassage, findShellScript, planEntrypointPassage } from './entrypoint.ts';
 
@@ -19,20 +19,23 @@ export interface ReleaseStep {
 }
 
 /** The release steps of the services that a plan adds or changes. */
-export function releaseSteps({ changes }: StackPlan): readonly ReleaseStep[] {
+export function listPlannedReleaseSteps({ changes }: StackPlan): readonly ReleaseStep[] {
   return changes.flatMap((change) => releaseStepOf(change) ?? []);
 }
 
 export function releaseStepOf({ kind, verb, name, spec }: StackChange): ReleaseStep | undefined {
   const line = spec?.Labels?.[RELEASE_LABEL]?.trim();
   if (kind !== 'service' || verb === 'remove' || spec === undefined || line === undefined) return undefined;
-  const split = commandWords(line);
+  const split = splitCommandWords(line);
   // A command that can't be split into words was already reported by `compose/checks/check-labels.ts`.
   return 'words' in split ? { service: name, line, command: split.words, spec } : undefined;
 }
 
 /** Decides how a release step passes through the entrypoint of the Compose file, or else through that of the image. */
-export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): EntrypointPassage {
+export function planStepEntrypoint(
+  { service, spec, command }: ReleaseStep,
+  { evidence }: StackPlan,
+): EntrypointPassage {
   const composeEntrypoint = containerOf(spec).Command ?? [];
   const image = evidence?.images.get(service);
   // The machines of an older cluster don't report an image's `entrypoint` separately. They report it as `command` if
@@ -48,9 +51,9 @@ export function stepPassage({ service, spec, command }: ReleaseStep, { evidence 
  */
 export function listServicesBeforeSteps({ bundle, plan }: PlannedStack): ReadonlySet<string> {
   const { needs, once } = bundle.results.order ?? NO_ORDER;
-  const servicesWithStep = releaseSteps(plan).map(({ service }) => service);
-  const needed = reachedFrom(needs, servicesWithStep);
-  const first = writtenServices(plan).filter(({ name, verb }) => verb === 'add' || once.get(name)?.isAwaited);
+  const servicesWithStep = listPlannedReleaseSteps(plan).map(({ service }) => service);
+  const needed = findTransitiveDependencies(needs, servicesWithStep);
+  const first = listWrittenServiceChanges(plan).filter(({ name, verb }) => verb === 'add' || once.get(name)?.isAwaited);
   // An earlier command may have left a migration running, for which the release steps must wait as well.
   const running = plan.before.services
     .flatMap((service) => (runsOnce(service.Spec) ? [shortName(nameOf(service), plan.stack)] : []))

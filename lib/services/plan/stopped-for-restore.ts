@@ -86,7 +86,11 @@ function formatRepeatCommand({ stack, services, kept = [] }: RestoringStack): st
  * Returns a warning if an earlier `rollback --restore` to another release is unfinished. That command may have restored
  * volumes already, so this rollback could start its code on the data of that other release.
  */
-export function olderDataWarnings(now: RestoringStack, target: RollbackTarget, restored: readonly string[]): string[] {
+export function warnOfOtherUnfinishedRestore(
+  now: RestoringStack,
+  target: RollbackTarget,
+  restored: readonly string[],
+): string[] {
   const stopped = findUnfinishedRestore(now);
   if (stopped === undefined || listAwaitedVolumes(now.services).every((volume) => restored.includes(volume))) return [];
   const restore = target.history.find(({ about }) => about?.replacedDisks !== undefined);

@@ -68,7 +68,7 @@ const CACHES = /^build\/cache_(from|to)/;
  * Finds each field of the Compose files through which a service or a build would get a part of these AWS credentials,
  * such as the secret key.
  */
-export async function credentialLeaks(
+export async function findCredentialLeaks(
   bundle: Bundle,
   credentialSets: readonly AwsCredentials[],
   read: LocalFiles['read'],

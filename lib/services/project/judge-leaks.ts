@@ -4,7 +4,13 @@
  */
 
 import type { Bundle } from '../compose/bundle.ts';
-import { isLeakRefused, type JudgedLeak, type Leak, leakAsProblem, leakWarnings } from '../compose/leaks/leak.ts';
+import {
+  describeLeakWarnings,
+  isLeakRefused,
+  type JudgedLeak,
+  type Leak,
+  leakAsProblem,
+} from '../compose/leaks/leak.ts';
 import { shortHash } from '../compose/mounts/paths.ts';
 import { servicesOfTree } from '../compose/values/tree.ts';
 import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
@@ -53,7 +59,7 @@ export function reportLeaks(bundle: Bundle, counts: (leak: Leak) => boolean): re
   for (const { place, path, value, found, remedy } of leaks.filter(isLeakRefused).map(leakAsProblem)) {
     bundle.problems.add(place, path, value, found, remedy);
   }
-  return leakWarnings(leaks.filter((leak) => !isLeakRefused(leak)));
+  return describeLeakWarnings(leaks.filter((leak) => !isLeakRefused(leak)));
 }
 
 const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? 'build' : 'task'} ${name}`);
@@ -62,7 +68,7 @@ const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBui
  * Lists hashes of the names of the possible secrets (leaks) that each service gets, to store with the release. The
  * service's definition can't show what its image contains, and adding a label would change each service.
  */
-export function sentBy({ tree, results }: Bundle): ReleaseMetadata['sent'] {
+export function listSentLeakHashes({ tree, results }: Bundle): ReleaseMetadata['sent'] {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
   const listLeakHashes = (name: string) => [
     ...new Set(sent.filter(({ service }) => service === name).map(hashLeakName)),

@@ -5,10 +5,10 @@ import { assertNoProblems } from '../compose/problems.ts';
 import { readProject } from '../compose/read/project.ts';
 import type { EnvFileReading } from '../compose/results.ts';
 import type { ComposeFiles } from '../model/options.ts';
-import { findNewestSnapshot, type VolumeFacts, volumesWithData } from '../model/volume-facts.ts';
+import { collectVolumesWithData, findNewestSnapshot, type VolumeFacts } from '../model/volume-facts.ts';
 import { readState, readStoredReleases, readSwarmInventory } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { credentialLeaks, credentialsInUse } from './check-credentials.ts';
+import { credentialsInUse, findCredentialLeaks } from './check-credentials.ts';
 import { checkReplicaLabels } from './check-replica-labels.ts';
 import { checkVolumeLabels } from './check-volume-labels.ts';
 import { findExternalObjects } from './externals.ts';
@@ -90,7 +90,7 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
  * @throws AWS's error if the backups could not be listed
  */
 function selectVolumesWithData(volumes: readonly string[], facts: VolumeFacts): readonly string[] {
-  const known = volumesWithData(facts);
+  const known = collectVolumesWithData(facts);
   return volumes.filter((volume) => known.has(volume) || findNewestSnapshot(facts, volume) !== undefined);
 }
 
@@ -117,7 +117,7 @@ export async function bundleStack({
   // Fetches the AWS credentials of this command, to check that no service gets them. That is skipped if the Compose
   // files have mistakes, so that reporting those needs no connection to AWS.
   const signing = bundle.problems.all.length === 0 ? await credentials?.() : undefined;
-  const awsLeaks = await credentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
+  const awsLeaks = await findCredentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
   const leaks = [...(bundle.results.leaks ?? []), ...awsLeaks];
   const checked = { ...bundle, notes, results: { ...bundle.results, ...(awsLeaks.length > 0 && { leaks }) } };
   const complete = (await withSource?.(checked)) ?? checked;

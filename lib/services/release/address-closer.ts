@@ -1,4 +1,4 @@
-import { denialIn } from '../../aws/errors.ts';
+import { parseDenialFromReason } from '../../aws/errors.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
 import { pollUntilDecided } from '../../base/waiting.ts';
 import { findLeakingRules } from '../../cluster/addresses/guards.ts';
@@ -7,17 +7,17 @@ import { OperateError } from '../../operate/errors.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { portsOf, type ServiceSpec } from '../docker/service-spec.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { hasAddress } from '../swarm/addressed-service.ts';
 import { readState, readSwarmInventory, writeService } from '../swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import {
-  accessIn,
   admittedTo,
   hasPrivateHost,
   hasSameAccess,
   portRangeOf,
+  readServiceAccess,
   withAccessOf,
   withAdmitted,
 } from '../swarm/specs/private-host.ts';
@@ -41,7 +41,7 @@ interface AddressCloserOptions {
  * Returns the spec that a service gets during a release. If the release allows new IP ranges at the service's private
  * host, the spec lacks them, because they are added only after the release has succeeded.
  */
-export function specUntilSuccess({ spec = {}, rangesUntilSuccess: ranges }: StackChange): ServiceSpec {
+export function buildSpecWithoutNewRanges({ spec = {}, rangesUntilSuccess: ranges }: StackChange): ServiceSpec {
   return ranges === undefined ? spec : withAdmitted(spec, { key: admittedTo(spec).key, ranges });
 }
 
@@ -87,8 +87,8 @@ export class AddressCloser {
    */
   async closeRunning(): Promise<boolean> {
     const { plan } = this.#options;
-    const running = writtenServices(plan).flatMap((change) => {
-      const spec = specUntilSuccess(change);
+    const running = listWrittenServiceChanges(plan).flatMap((change) => {
+      const spec = buildSpecWithoutNewRanges(change);
       const current = plan.before.services.find(({ Spec }) => Spec.Name === spec.Name);
       if (current === undefined || !hasPrivateHost(spec)) return [];
       const isNew = hasAddress(current.Spec) && !hasSameAccess(current.Spec, spec);
@@ -103,7 +103,9 @@ export class AddressCloser {
       // If the load balancer's rules can't be read, a release waits for them only if it changes who may access a
       // private host.
       if (!balancer.seen) return changed.length === 0 ? undefined : balancer.reason;
-      const leaking = running.find(({ id, spec }) => findLeakingRules(balancer.value, id, accessIn(spec)).length > 0);
+      const leaking = running.find(
+        ({ id, spec }) => findLeakingRules(balancer.value, id, readServiceAccess(spec)).length > 0,
+      );
       return (
         leaking && `the load balancer still lets requests without a key or an allowed IP address reach ${leaking.name}`
       );
@@ -117,10 +119,14 @@ export class AddressCloser {
    */
   withoutNewRanges(rest: StackPlan): StackPlan {
     const { plan, waits } = this.#options;
-    const waiting = writtenServices(plan).filter(({ rangesUntilSuccess }) => waits && rangesUntilSuccess !== undefined);
+    const waiting = listWrittenServiceChanges(plan).filter(
+      ({ rangesUntilSuccess }) => waits && rangesUntilSuccess !== undefined,
+    );
     const changes = rest.changes.map((change) => {
       const approved = waiting.find(({ kind, name }) => kind === change.kind && name === change.name);
-      return approved ? { ...change, spec: withAccessOf(change.spec ?? {}, specUntilSuccess(approved)) } : change;
+      return approved
+        ? { ...change, spec: withAccessOf(change.spec ?? {}, buildSpecWithoutNewRanges(approved)) }
+        : change;
     });
     return waiting.length === 0 ? rest : { ...rest, changes };
   }
@@ -166,7 +172,7 @@ export class AddressCloser {
 
   async #observeBalancer(services?: readonly string[]) {
     const balancer = await this.#deployment.operator.observeBalancer(this.#options.ingress, services);
-    const denial = balancer.seen ? undefined : denialIn(balancer.reason);
+    const denial = balancer.seen ? undefined : parseDenialFromReason(balancer.reason);
     if (denial !== undefined) throw denial;
     return balancer;
   }

@@ -9,11 +9,11 @@ import { OperateError } from '../../operate/errors.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
-import { type StackChange, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackChange } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { admittedTo, findNewRanges } from '../swarm/specs/private-host.ts';
-import { specUntilSuccess, writeAccess } from './address-closer.ts';
+import { buildSpecWithoutNewRanges, writeAccess } from './address-closer.ts';
 import type { ReleasedChange } from './release.ts';
 
 const MAX_ATTEMPTS = 5;
@@ -28,7 +28,9 @@ export async function admitRangesOnSuccess(
   { plan, limit }: Pick<ReleasedChange, 'plan' | 'limit'>,
   judge: () => Promise<DeployOutcome>,
 ): Promise<DeployOutcome> {
-  const withNewRanges = writtenServices(plan).filter(({ rangesUntilSuccess }) => rangesUntilSuccess !== undefined);
+  const withNewRanges = listWrittenServiceChanges(plan).filter(
+    ({ rangesUntilSuccess }) => rangesUntilSuccess !== undefined,
+  );
   let outcome = await judge();
   // Nothing is left to add if no service gets new IP ranges, or with `--no-wait` (a time limit of 0). In that case, the
   // services got all their ranges with their update.
@@ -42,7 +44,7 @@ export async function admitRangesOnSuccess(
     );
     outcome = await judge();
     if (outcome.kind === 'running') return outcome;
-    await writeAccessLabels(deployment, plan.stack, withNewRanges.map(specUntilSuccess));
+    await writeAccessLabels(deployment, plan.stack, withNewRanges.map(buildSpecWithoutNewRanges));
   }
   deployment.person.tell({ kind: 'notes', notes: withNewRanges.map(describeMissingRanges) });
   return outcome;

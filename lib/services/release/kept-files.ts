@@ -3,7 +3,7 @@ import { printableLine } from '../../base/text/printable.ts';
 import { pathBelow } from '../compose/mounts/paths.ts';
 import { KEPT_PREFIX, STEP_FOLDERS } from '../compose/mounts/writable/script.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
-import { copiedBy, isCopyStep, listConfigAndSecretPaths } from '../rules/disks/copy-steps.ts';
+import { copiedFolderOf, isCopyStep, listConfigAndSecretPaths } from '../rules/disks/copy-steps.ts';
 import { readLastLines } from '../swarm/service-logs.ts';
 import { isTransientSessionError, type ManagerSession } from '../swarm/session.ts';
 import { readServices } from '../swarm/stack-state.ts';
@@ -22,7 +22,7 @@ export async function warnOfKeptFiles(session: ManagerSession, { stack, changes 
   const warnings: string[] = [];
   for (const { name, spec } of changes.filter(isCopyStep)) {
     const step = `${stack}_${name}`;
-    const folder = copiedBy(spec);
+    const folder = copiedFolderOf(spec);
     const lines = await readCopyLog(session, stack, step);
     const skippedFiles = (lines ?? []).flatMap((line) =>
       line.startsWith(KEPT_PREFIX) ? [printableLine(line.slice(KEPT_PREFIX.length))] : [],

@@ -1,7 +1,7 @@
-import { reachedFrom, type ServiceNeed, type ServiceNeeds } from '../compose/order/needs.ts';
+import { findTransitiveDependencies, type ServiceNeed, type ServiceNeeds } from '../compose/order/needs.ts';
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
-import { publishedPorts } from '../plan/order-changes.ts';
+import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
+import { listFixedPublishedPorts } from '../plan/order-changes.ts';
 import type { GateVerdict } from './depends-on-conditions.ts';
 
 /**
@@ -75,13 +75,15 @@ function findCurrentSpec({ stack, before }: Plan, name: string): ServiceSpec {
  */
 export function withPortHandovers(declaredNeeds: ServiceNeeds, plan: Plan): ServiceNeeds {
   const needs = new Map(declaredNeeds);
-  const written = writtenServices(plan);
+  const written = listWrittenServiceChanges(plan);
   for (const giver of written) {
-    const kept = publishedPorts(giver.spec ?? {});
-    const freed = [...publishedPorts(findCurrentSpec(plan, giver.name))].filter((port) => !kept.has(port));
-    for (const { name } of written.filter(({ spec }) => freed.some((port) => publishedPorts(spec ?? {}).has(port)))) {
+    const kept = listFixedPublishedPorts(giver.spec ?? {});
+    const freed = [...listFixedPublishedPorts(findCurrentSpec(plan, giver.name))].filter((port) => !kept.has(port));
+    for (const { name } of written.filter(({ spec }) =>
+      freed.some((port) => listFixedPublishedPorts(spec ?? {}).has(port)),
+    )) {
       const remainingNeeds = (needs.get(giver.name) ?? []).filter(
-        ({ service }) => !reachedFrom(needs, [service]).has(name),
+        ({ service }) => !findTransitiveDependencies(needs, [service]).has(name),
       );
       needs.set(giver.name, remainingNeeds);
       needs.set(name, [...(needs.get(name) ?? []), { service: giver.name, ...HANDOVER }]);
@@ -107,5 +109,5 @@ export function isInTheWay(plan: Plan, removed: string, written: readonly StackC
 
 /** The published ports and the mount sources of a service, which another service may be unable to share. */
 function listPortsAndMounts(spec: ServiceSpec): readonly string[] {
-  return [...publishedPorts(spec), ...mountsOf(spec).flatMap((mount) => mount.Source || [])];
+  return [...listFixedPublishedPorts(spec), ...mountsOf(spec).flatMap((mount) => mount.Source || [])];
 }

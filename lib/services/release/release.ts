@@ -5,7 +5,7 @@ import { OperateError } from '../../operate/errors.ts';
 import { logDecision, type Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import type { ServiceNeed } from '../compose/order/needs.ts';
-import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
+import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome, type StartChecks } from '../follow/follow-stack.ts';
@@ -17,10 +17,10 @@ import type { WaitOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedIngress } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { isRoutineChange, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { isRoutineChange, listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { createSwarmWaitReporter, type DeployContext } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
-import { type KeptOrder, releaseEventFields, serviceNeedsOf } from '../swarm/about.ts';
+import { type KeptOrder, selectReleaseEventFields, serviceNeedsOf } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
 import { AddressCloser } from './address-closer.ts';
@@ -29,7 +29,7 @@ import { findDisksToGrow, growDisks } from './grow-disks.ts';
 import { warnOfKeptFiles } from './kept-files.ts';
 import { createLockKeepingWatcher } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
-import { mountsAfter } from './setback.ts';
+import { listMountsAfterPlan } from './setback.ts';
 import { takeSnapshots } from './snapshots.ts';
 import { StackWriter, type WriterOptions } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
@@ -72,8 +72,8 @@ function createStartChecks({ containers }: DeployContext, { plan, bundle }: Plan
   const examine = (task: TaskState) => examineTask(containers, task);
   return {
     monitored: listMonitoredServices(bundle.tree),
-    ending: endingServices(bundle.results.order),
-    watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
+    ending: findAwaitedRunOnceServices(bundle.results.order),
+    watches: new Map(listWrittenServiceChanges(plan).map(({ name, watch = {} }) => [name, watch])),
     examine,
     readiness: new StackReadiness(plan, bundle.results.order?.needs ?? new Map(), examine),
   };
@@ -122,7 +122,7 @@ interface ApprovedRestartOrScale extends BasePlanWithoutFiles {
 }
 
 /** Carries out an approved rollback, restart or scaling, in the order of `depends_on`. No release step runs. */
-export async function releaseFormer(
+export async function releaseWithoutFiles(
   deployment: DeployContext,
   approved: PlanWithoutFiles,
   waitOptions: WaitOptions,
@@ -181,7 +181,7 @@ export async function releaseFormer(
  * service that fails keeps no other service from being rolled back.
  */
 function adaptOrder({ plan, order, command }: PlanWithoutFiles) {
-  const started = writtenServices(plan).map(({ name }) => name);
+  const started = listWrittenServiceChanges(plan).map(({ name }) => name);
   const adapt = (need: ServiceNeed): ServiceNeed => ({
     ...need,
     until: started.includes(need.service) && need.until !== 'completed' ? need.until : 'written',
@@ -240,7 +240,10 @@ async function writeInOrder(
     outcome = await startInOrder(deployment, writer, options);
   });
   await logRelease(deployment, planned, counted(changes.length - writer.left.length, 'change'));
-  const stopped = outcome && { outcome, held: writtenServices({ changes: writer.left }).map(({ name }) => name) };
+  const stopped = outcome && {
+    outcome,
+    held: listWrittenServiceChanges({ changes: writer.left }).map(({ name }) => name),
+  };
   return { stopped, rolledBack: writer.rolledBack };
 }
 
@@ -282,8 +285,8 @@ async function logRelease(
 ): Promise<void> {
   const releaseFields = about && {
     correlationId: about.id,
-    release: releaseEventFields(about),
-    mounts: mountsAfter(plan),
+    release: selectReleaseEventFields(about),
+    mounts: listMountsAfterPlan(plan),
   };
   await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...releaseFields });
   await wakeControllerIfNeeded(operator, plan, ingress);

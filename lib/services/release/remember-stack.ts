@@ -10,12 +10,12 @@ import { shortName } from '../docker/service-spec.ts';
 import { isInTable } from '../model/inventory.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { runSideWork } from '../model/side-work.ts';
-import { type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { CommandTools } from '../model/tools.ts';
 import { listNewVolumes } from '../plan/checks/copied-volumes.ts';
-import { dataMountsOf } from '../rules/inventory/describe-service.ts';
+import { listDataDiskMounts } from '../rules/inventory/describe-service.ts';
 import { listOutdatedTags } from '../rules/inventory/disk-tags.ts';
-import { recordAtRemoval } from '../rules/inventory/next-record.ts';
+import { createInventoryAtRemoval } from '../rules/inventory/next-record.ts';
 import { createEngineAsker, inspectTasks } from '../swarm/look.ts';
 import type { VolumeUser } from '../swarm/volume-users.ts';
 
@@ -44,13 +44,13 @@ export async function rememberServices(recorder: Recorder, stack: string, servic
   if (services.length === 0) return;
   const { operator } = recorder;
   const inspections = services.flatMap(({ name, tasks, service }) => {
-    const disks = dataMountsOf(service.Spec).map(({ target }) => target);
+    const disks = listDataDiskMounts(service.Spec).map(({ target }) => target);
     return disks.length === 0 ? [] : [[shortName(name, stack), { tasks, disks }] as const];
   });
   const tasks = await inspectTasks(createEngineAsker(operator), new Map(inspections));
   const running = { stack, specs: services.map(({ service }) => service.Spec), tasks };
   await runSideWork(recorder, describeLoss(stack), async () => {
-    const record = recordAtRemoval(running, await operator.store.inventory(stack));
+    const record = createInventoryAtRemoval(running, await operator.store.inventory(stack));
     await operator.store.putInventory(stack, record);
     if (record.disks.length > 0) await tagDisks(recorder, stack, record);
   });
@@ -66,9 +66,9 @@ export async function tagDisksOfPlan(recorder: Recorder, { plan, input }: Planne
   // tagging would cost a request to EC2 that its plan has not needed.
   const specs = [
     ...plan.before.services.map(({ Spec }) => Spec),
-    ...writtenServices(plan).map(({ spec = {} }) => spec),
+    ...listWrittenServiceChanges(plan).map(({ spec = {} }) => spec),
   ];
-  const hasDisks = specs.some((spec) => dataMountsOf(spec).length > 0);
+  const hasDisks = specs.some((spec) => listDataDiskMounts(spec).length > 0);
   if (nextRecord === undefined || !hasDisks || inventory?.recordError !== undefined) return;
   await runSideWork(recorder, `the disks of ${stack} lack the tag that says where they are used`, async () => {
     const before = await input.lookups.readVolumes();

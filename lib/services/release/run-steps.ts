@@ -7,7 +7,12 @@ import { explainFailedServices } from '../follow/explain-tasks.ts';
 import { followStack } from '../follow/follow-stack.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { EntrypointPassage } from '../plan/entrypoint.ts';
-import { listServicesBeforeSteps, type ReleaseStep, releaseSteps, stepPassage } from '../plan/release-steps.ts';
+import {
+  listPlannedReleaseSteps,
+  listServicesBeforeSteps,
+  planStepEntrypoint,
+  type ReleaseStep,
+} from '../plan/release-steps.ts';
 import { readStoredReleases } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
@@ -28,7 +33,7 @@ export async function runReleaseSteps(
   options: ReleaseOptions,
 ): Promise<void> {
   const { session, approved } = writer;
-  if (releaseSteps(approved.plan).length === 0) return;
+  if (listPlannedReleaseSteps(approved.plan).length === 0) return;
   const part = listServicesBeforeSteps(approved);
   let outcome = await startInOrder(deployment, writer, { ...options, part, waitsForStart: true });
   if (part.size > 0 && !options.signal.aborted)
@@ -46,11 +51,11 @@ export async function runReleaseSteps(
     );
   }
   const rest = await withAnyManager(deployment, () => writer.planAgain());
-  for (const [index, step] of releaseSteps(rest).entries()) {
+  for (const [index, step] of listPlannedReleaseSteps(rest).entries()) {
     // Between two release steps, a request to a manager checks that this release still has the stack's lock. A rollback
     // may have taken it during the previous step, and running a step doesn't check that.
     if (index > 0) await withAnyManager(deployment, () => readStoredReleases(session, options.stack));
-    await runStep(deployment, { ...step, ...stepPassage(step, approved.plan) }, options);
+    await runStep(deployment, { ...step, ...planStepEntrypoint(step, approved.plan) }, options);
   }
 }
 

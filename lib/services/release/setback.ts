@@ -13,7 +13,7 @@ import type { DeployContext } from '../model/tools.ts';
 import { disksByPath } from '../swarm/specs/mounts.ts';
 
 /** Where the stack has its disks once the plan is carried out. */
-export function mountsAfter({ stack, before, changes }: StackPlan): StackMounts {
+export function listMountsAfterPlan({ stack, before, changes }: StackPlan): StackMounts {
   const specs = new Map<string, ServiceSpec | undefined>([
     ...before.services.map((one) => [shortName(nameOf(one), stack), one.Spec] as const),
     ...changes.filter(({ kind }) => kind === 'service').map(({ name, spec }) => [name, spec] as const),

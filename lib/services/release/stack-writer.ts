@@ -1,5 +1,5 @@
 import type { PlannedStack } from '../model/planned.ts';
-import { changeLabelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
+import { formatChangeLabel, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import type { AddressCloser } from './address-closer.ts';
 import { type ApplyOptions, type ApprovedPlan, applyPlan, planRest } from './write-plan.ts';
@@ -32,7 +32,7 @@ export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedSta
 
   /** The changes that are not made yet. */
   get left(): readonly StackChange[] {
-    return this.#plan.changes.filter((change) => !this.#made.includes(changeLabelOf(change)));
+    return this.#plan.changes.filter((change) => !this.#made.includes(formatChangeLabel(change)));
   }
 
   /**
@@ -70,7 +70,7 @@ export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedSta
   }
 
   async #apply(chosen: (change: StackChange) => boolean): Promise<void> {
-    const only = (change: StackChange): boolean => chosen(change) && !this.#made.includes(changeLabelOf(change));
+    const only = (change: StackChange): boolean => chosen(change) && !this.#made.includes(formatChangeLabel(change));
     const toWrite = (plan: StackPlan): StackPlan => this.#options.closer?.withoutNewRanges(plan) ?? plan;
     const part = { plan: toWrite(this.#plan), planRest: async () => toWrite(await this.planAgain()) };
     const made = await applyPlan(this.session, part, { ...this.#options, only, earlier: this.#made });

@@ -1,5 +1,5 @@
 import type { ServiceNeed } from '../compose/order/needs.ts';
-import { needsInWords } from '../compose/order/start-order.ts';
+import { describeServiceNeeds } from '../compose/order/start-order.ts';
 import type { StartOrder } from '../compose/results.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { TroubledService } from '../follow/explain-tasks.ts';
@@ -13,7 +13,7 @@ import {
 } from '../follow/follow-stack.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlannedStack } from '../model/planned.ts';
-import { hasServed, type StackChange, writtenServices } from '../model/stack-plan.ts';
+import { hasServed, listWrittenServiceChanges, type StackChange } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
@@ -92,9 +92,9 @@ class OrderedStart {
   constructor(person: Dialogue, writer: Writer, options: OrderOptions) {
     const { plan } = writer.approved;
     const { order } = options;
-    const left = writtenServices({ changes: writer.left }).map(({ name }) => name);
+    const left = listWrittenServiceChanges({ changes: writer.left }).map(({ name }) => name);
     this.pending = new Set(left.filter((name) => options.part?.has(name) !== false));
-    this.#changed = new Set(writtenServices(plan).map(({ name }) => name));
+    this.#changed = new Set(listWrittenServiceChanges(plan).map(({ name }) => name));
     this.#order = { ...order, needs: withPortHandovers(order.needs, plan) };
     this.#person = person;
     this.#writer = writer;
@@ -154,7 +154,7 @@ class OrderedStart {
    */
   #mayStillRun(name: string, reading: StackReading | undefined): boolean {
     const { plan } = this.#writer.approved;
-    const { spec = {} } = writtenServices(plan).find((change) => change.name === name) ?? {};
+    const { spec = {} } = listWrittenServiceChanges(plan).find((change) => change.name === name) ?? {};
     const condition = plan.before.conditions.get(name);
     if (!runsOnce(spec) || condition === undefined || condition === 'finished') return false;
     if (reading === undefined) return true;
@@ -172,7 +172,7 @@ class OrderedStart {
   async #write({ ready }: ReleaseWave): Promise<void> {
     const { plan } = this.#writer.approved;
     const { part, signal, onWritten } = this.#options;
-    const changes = writtenServices(plan).filter(({ name }) => ready.includes(name));
+    const changes = listWrittenServiceChanges(plan).filter(({ name }) => ready.includes(name));
     const isLast = ready.length === this.pending.size;
     const isDue = ({ kind, verb, name }: StackChange): boolean => {
       if (kind !== 'service') return true;
@@ -196,7 +196,7 @@ class OrderedStart {
         (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),
       );
       if (unmetNeeds.length > 0 && !blocked.includes(name))
-        this.#tell(name, `waiting until ${needsInWords(unmetNeeds)}`);
+        this.#tell(name, `waiting until ${describeServiceNeeds(unmetNeeds)}`);
     }
   }
 

@@ -4,7 +4,7 @@ import { OperateError } from '../../operate/errors.ts';
 import { gracePeriodOf, nameOf } from '../docker/service-spec.ts';
 import { withIntent } from '../model/plan-input.ts';
 import type { PlannedStack } from '../model/planned.ts';
-import { changeLabelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
+import { formatChangeLabel, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { planStack } from '../plan/plan-stack.ts';
 import { applyWrites } from '../swarm/manager.ts';
 import { isNoManager, isTransientSessionError, type ManagerSession, withAnyManager } from '../swarm/session.ts';
@@ -74,11 +74,11 @@ export async function applyPlan(
   for (;;) {
     const chosen = plan.changes.filter((change) => only(change) && !renamed.includes(change));
     const removalsFirst = findRenamedServices(plan, chosen).filter(
-      (one) => !renamed.includes(one) && !earlier.includes(changeLabelOf(one)),
+      (one) => !renamed.includes(one) && !earlier.includes(formatChangeLabel(one)),
     );
     const changes = [...new Set([...removalsFirst, ...chosen])];
     const result = await sendChanges(session, { ...plan, changes: removalsFirst.length > 0 ? removalsFirst : changes });
-    made.push(...result.made.map(changeLabelOf));
+    made.push(...result.made.map(formatChangeLabel));
     renamed.push(...removalsFirst.filter((change) => result.made.includes(change)));
     if (result.reason === undefined && removalsFirst.length > 0) continue;
     if (result.reason === undefined || signal.aborted) return made;
@@ -118,7 +118,7 @@ function createRetryPolicy(approved: StackPlan, { clock, waiting }: ApplyOptions
  */
 function confirmLostWrites(unconfirmed: WriteResult['unconfirmed'], { changes }: StackPlan): void {
   for (const [change, entry] of unconfirmed) {
-    if (!changes.some((one) => changeLabelOf(one) === changeLabelOf(change))) entry.state = 'done';
+    if (!changes.some((one) => formatChangeLabel(one) === formatChangeLabel(change))) entry.state = 'done';
   }
 }
 
@@ -151,7 +151,7 @@ export async function planRest(
   const plan = await ('bundle' in planned
     ? planStack(session, planned.bundle, withIntent(planned.input, { approved: planned.plan }))
     : planned.planRest());
-  const rest = { ...plan, changes: plan.changes.filter((change) => !made.includes(changeLabelOf(change))) };
+  const rest = { ...plan, changes: plan.changes.filter((change) => !made.includes(formatChangeLabel(change))) };
   return keepApprovedChanges(rest, planned.plan);
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
-import { forTasks, onlyTemplate } from '../docker/spec-parts.ts';
+import { pickTaskReplacingFields, pickTaskTemplate } from '../docker/spec-parts.ts';
 import { networkNames } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import type { PlannedService, RuleContext, ServiceRule } from './rule.ts';
@@ -33,8 +33,8 @@ export interface ServiceDefault {
 
 const PARTS = {
   networks: (spec: ServiceSpec): ServiceSpec => ({ TaskTemplate: { Networks: networksOf(spec) } }),
-  template: onlyTemplate,
-  tasks: forTasks,
+  template: pickTaskTemplate,
+  tasks: pickTaskReplacingFields,
   write: (spec: ServiceSpec) => spec,
 };
 

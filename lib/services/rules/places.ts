@@ -1,5 +1,5 @@
 import { LOGICAL_ID_LABEL } from '../../base/names.ts';
-import { diskLabel, followedVolume } from '../../cluster/disks/labels.ts';
+import { diskLabel, parseDiskConstraint } from '../../cluster/disks/labels.ts';
 import { certainlyMeetsConstraints, predictMachineFacts } from '../../controller/plan/services/constraints.ts';
 import { isFreeOfWorkloads, machineCount, maxMachineCount } from '../../spec/groups/groups.ts';
 import type { ClusterSpec, GroupSpec } from '../../spec/spec.ts';
@@ -15,20 +15,20 @@ const ONE_NODE = /^\s*node\.(id|hostname)\s*/i;
 function listNonDiskConstraints(spec: ServiceSpec): readonly string[] {
   // The constraints that tie a service to its disk are left out, because a node gets the label of a new disk only after
   // the deployment.
-  return constraintsOf(spec).filter((one) => followedVolume(one) === undefined);
+  return constraintsOf(spec).filter((one) => parseDiskConstraint(one) === undefined);
 }
 
 /** Whether a service has a disk, which keeps all its tasks on one machine (its home). */
-export function hasHome(spec: ServiceSpec): boolean {
-  return constraintsOf(spec).some((one) => followedVolume(one) !== undefined);
+export function isTiedToDiskMachine(spec: ServiceSpec): boolean {
+  return constraintsOf(spec).some((one) => parseDiskConstraint(one) !== undefined);
 }
 
 /**
  * Selects the node that has a service's disk, or all nodes if the service has no disk. Until a node has the disk's
  * label, a label of the service names the machine by its fixed IP address (logical ID).
  */
-export function nodesAtHome(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
-  const [volume] = constraintsOf(spec).flatMap((one) => followedVolume(one) ?? []);
+export function selectDiskNodes(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
+  const [volume] = constraintsOf(spec).flatMap((one) => parseDiskConstraint(one) ?? []);
   if (volume === undefined) return nodes;
   const labelled = nodes.filter(({ labels }) => Object.hasOwn(labels, diskLabel(volume)));
   const home = diskWishOf(outlineOf(spec), volume)?.home;
@@ -36,7 +36,7 @@ export function nodesAtHome(spec: ServiceSpec, nodes: readonly NodeFacts[]): rea
 }
 
 /** The nodes that take tasks and meet a service's constraints. Some may be down. */
-export function eligibleNodes(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
+export function listEligibleNodes(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
   // Swarm ignores the case of a constraint's key, such as `Node.Role`, but not the case of a label's name in that key.
   const constraints = listNonDiskConstraints(spec)
     .map((one) => one.replace(/^\s*(\w+\.labels\.|[\w.]+)/i, (key) => key.toLowerCase()))
@@ -61,7 +61,10 @@ export function eligibleNodes(spec: ServiceSpec, nodes: readonly NodeFacts[]): r
  * Lists the groups of machines in swarm.yaml whose next machine may meet a service's placement constraints, each with
  * its name.
  */
-export function eligibleGroups(spec: ServiceSpec, cluster: ClusterSpec | undefined): readonly [string, GroupSpec][] {
+export function listEligibleGroups(
+  spec: ServiceSpec,
+  cluster: ClusterSpec | undefined,
+): readonly [string, GroupSpec][] {
   const all = listNonDiskConstraints(spec);
   if (cluster === undefined || all.some((one) => ONE_NODE.test(one) && one.includes('=='))) return [];
   const constraints = all.filter((one) => !KNOWN_AFTER_LAUNCH.test(one) && !ONE_NODE.test(one));
@@ -93,10 +96,10 @@ export function hasRoomForAnother({ spec, isNew, others, nodes, cluster }: RoomQ
     const rounds = isNew ? 2 : 1;
     return Array.from({ length: rounds }, () => placeTasks(spec, free, undefined)).every(Boolean);
   }
-  const groups = hasHome(spec) ? [] : eligibleGroups(spec, cluster);
+  const groups = isTiedToDiskMachine(spec) ? [] : listEligibleGroups(spec, cluster);
   if (groups.some(([, group]) => maxMachineCount(group) > machineCount(group))) return true;
   return (
-    eligibleNodes(spec, nodesAtHome(spec, free)).length * maxPerNode > replicas &&
+    listEligibleNodes(spec, selectDiskNodes(spec, free)).length * maxPerNode > replicas &&
     placeTasks(spec, free, isNew ? replicas + 1 : 1)
   );
 }
@@ -117,7 +120,7 @@ function readTaskRequirements(spec: ServiceSpec) {
 function placeTasks(spec: ServiceSpec, nodes: readonly NodeCapacity[], count: number | undefined): boolean {
   const { cpus, memory, maxPerNode } = readTaskRequirements(spec);
   if (cpus === 0 && memory === 0) return true;
-  const eligible: readonly NodeCapacity[] = eligibleNodes(spec, nodesAtHome(spec, nodes));
+  const eligible: readonly NodeCapacity[] = listEligibleNodes(spec, selectDiskNodes(spec, nodes));
   let unplacedTasks = count ?? eligible.length;
   for (let round = 0; unplacedTasks > 0 && round < (count === undefined ? 1 : maxPerNode); round++) {
     const fitting = eligible.filter((node) => node.cpus >= cpus && node.memory >= memory).slice(0, unplacedTasks);

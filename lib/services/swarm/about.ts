@@ -151,6 +151,6 @@ export const RELEASE_METADATA = z.object({
 export type ReleaseMetadata = z.output<typeof RELEASE_METADATA>;
 
 /** Selects the fields of a release that go into the event log, for `status` and the dashboard. */
-export function releaseEventFields({ number, commit, isByHand }: ReleaseMetadata) {
+export function selectReleaseEventFields({ number, commit, isByHand }: ReleaseMetadata) {
   return { number, ...(commit && { commit }), ...(isByHand && { isByHand }) };
 }

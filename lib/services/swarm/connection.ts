@@ -32,7 +32,7 @@ export interface SessionConnection {
  * Creates the error with which a command gives up because no manager answers. If the command has begun to change a
  * stack, `orUnfinished` replaces the error's advice with a description of what still runs.
  */
-export function noManager(reason: string): OperateError {
+export function createNoManagerError(reason: string): OperateError {
   const remedy = 'Only this command has stopped: running services and the controller continue. See `everswarm status`.';
   return new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, remedy);
 }
@@ -74,7 +74,7 @@ export async function connectToManager(
       return opened;
     }
     const reason = opened.reasons.join('; ') || 'no machine of a manager is running';
-    if (timeouts.left === 0 && clock.monotonic() > since + ELECTION_MS) throw noManager(reason);
+    if (timeouts.left === 0 && clock.monotonic() > since + ELECTION_MS) throw createNoManagerError(reason);
     timeouts.tell(reason);
     timeouts.noteLate();
     return undefined;

@@ -90,7 +90,7 @@ export function findReplacedRelease(
  * Says whether the version that a release has replaced had worked or failed; `undefined` if the release stores no
  * complete version.
  */
-export function verdictOnReplacedVersion(
+export function judgeReplacedVersion(
   history: readonly NumberedRelease[],
   { about }: NumberedRelease,
 ): VersionVerdict | undefined {
@@ -107,7 +107,7 @@ export function isUnfinishedRollback({ about, isCutShort }: NumberedRelease): bo
 }
 
 /** The deployments of Compose files that came after a release, the newest first. */
-export function deploymentsAfter(history: readonly NumberedRelease[], { number }: NumberedRelease) {
+export function listDeploymentsAfter(history: readonly NumberedRelease[], { number }: NumberedRelease) {
   return history.filter((one) => one.number > number && one.about?.from === undefined && !one.about?.isByHand);
 }
 
@@ -124,7 +124,7 @@ function classifyRelease(
 ): 'holder' | 'return' | 'ignored' {
   if (release.about?.from === undefined) return 'holder';
   if (!isUnfinishedRollback(release)) return 'return';
-  if (deploymentsAfter(history, release).length === 0) return 'ignored';
+  if (listDeploymentsAfter(history, release).length === 0) return 'ignored';
   return release.verdict === 'served' ? 'return' : 'holder';
 }
 
@@ -142,9 +142,9 @@ export function listRollbackHolders(history: readonly NumberedRelease[]): readon
     if (role === 'return') target = release.about?.from ?? target;
     if (role === 'holder') holders.push(release);
   }
-  const oldestServed = holders.findLastIndex((one) => verdictOnReplacedVersion(history, one) === 'served');
+  const oldestServed = holders.findLastIndex((one) => judgeReplacedVersion(history, one) === 'served');
   return holders.filter(
-    (one, index) => verdictOnReplacedVersion(history, one) === (index > oldestServed ? 'unknown' : 'served'),
+    (one, index) => judgeReplacedVersion(history, one) === (index > oldestServed ? 'unknown' : 'served'),
   );
 }
 
@@ -166,7 +166,7 @@ export function findHolderRelease(history: readonly NumberedRelease[], number: n
   if (!isKnown || successor === undefined || verdict === 'failed') return undefined;
   if (successor.about?.replaces === number) return successor;
   const wasWritten = verdict === 'served' || end === 'unjudged';
-  return wasWritten && verdictOnReplacedVersion(history, successor) === 'served' ? successor : undefined;
+  return wasWritten && judgeReplacedVersion(history, successor) === 'served' ? successor : undefined;
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import type { Operator } from '../../operate/operator.ts';
 import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
-import { evidentData } from '../compose/mounts/evidence/signs.ts';
+import { classifyDataPath } from '../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath, pathBelow } from '../compose/mounts/paths.ts';
 import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
@@ -241,7 +241,7 @@ interface TaskInspection {
 /** The tasks to inspect, grouped by a key of the caller's choice, such as the service's name. */
 export type WantedTasks = ReadonlyMap<string, TaskInspection>;
 
-export function taskQuestions(inspections: WantedTasks): readonly EngineQuestion[] {
+export function listTaskQuestions(inspections: WantedTasks): readonly EngineQuestion[] {
   return [...inspections.values()].flatMap(
     ({ tasks, paths: askedPaths = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
       const paths = [...askedPaths, ...volumes.map(({ volume }) => volume)];
@@ -258,7 +258,7 @@ export async function inspectTasks(
   look: AskEngines,
   inspections: WantedTasks,
 ): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
-  const { containers } = await look(taskQuestions(inspections));
+  const { containers } = await look(listTaskQuestions(inspections));
   const all = await Promise.all(
     [...inspections].map(async ([key, one]) => {
       const places = listRunningContainers(one.tasks);
@@ -305,7 +305,7 @@ function parseTaskReport(machine: string, seen: ContainerSeen | undefined, volum
   const written = Object.values(seen.unnamed).flatMap((all) => all.flatMap((one) => (one.isDatabase ? one.file : [])));
   // The database files in a volume that are older than the container. The machine reports such files among those of the
   // image.
-  const older = seen.image.files.filter((file) => evidentData(file) === 'database');
+  const older = seen.image.files.filter((file) => classifyDataPath(file) === 'database');
   const unnamed = Object.fromEntries(Object.entries(seen.unnamed).filter(([path]) => !named.has(path)));
   const image = { ...seen.image, files: seen.image.files.filter((file) => findVolume(file) === undefined) };
   const filesIn = (volume: string) => [...written, ...older].filter((file) => findVolume(file) === volume);

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
-import { denialIn } from '../../aws/errors.ts';
+import { parseDenialFromReason } from '../../aws/errors.ts';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import { askForPolicy } from '../../base/team-policies.ts';
@@ -92,7 +92,7 @@ const REFUSALS: ReadonlySet<string> = new Set(['DocumentMissing', 'DocumentChang
 /** Returns the output of a step's SSM command. @throws SessionError, OperateError `CommandRefused` */
 export function readStepOutput(instanceId: string, outcome: CommandOutcome | undefined): string {
   if (outcome === undefined) throw new SessionError(instanceId, 'the command was not sent');
-  const denial = outcome.kind === 'failed' ? denialIn(`${outcome.code}: ${outcome.reason}`) : undefined;
+  const denial = outcome.kind === 'failed' ? parseDenialFromReason(`${outcome.code}: ${outcome.reason}`) : undefined;
   if (denial !== undefined) throw new OperateError('CommandRefused', denial.message, askForPolicy('deploy'), denial);
   if (outcome.kind === 'failed' && REFUSALS.has(outcome.code)) {
     const remedy =

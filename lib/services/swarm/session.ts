@@ -11,10 +11,10 @@ import { runningSwarmMachines } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
 import {
   connectToManager,
+  createNoManagerError,
   ELECTION_MS,
   isNoManager,
   MANAGER_RETRY_MS,
-  noManager,
   openFirstSession,
   type SessionConnection,
 } from './connection.ts';
@@ -169,7 +169,7 @@ export async function openSession(
   async function noteLate(action: string, { message }: LateAnswerError): Promise<void> {
     timeouts.noteLate();
     if (timeouts.left > 0) return;
-    if (overdue.has(action)) await replaceConnection(() => Promise.reject(noManager(message)));
+    if (overdue.has(action)) await replaceConnection(() => Promise.reject(createNoManagerError(message)));
     overdue.add(action);
   }
 

@@ -2,7 +2,7 @@ import { PROJECT_LABEL, RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { suggest } from '../../base/text/suggest.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import { followedVolume } from '../../cluster/disks/labels.ts';
+import { parseDiskConstraint } from '../../cluster/disks/labels.ts';
 import { describeReplicaProblem, type ReplicaWish } from '../../cluster/replicas/labels.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
@@ -168,7 +168,7 @@ function toServiceState(service: StoredService, serviceTasks: readonly Task[]): 
     .sort((a, b) => b.createdAt - a.createdAt);
   const job = isJob(Spec);
   const serviceMode = replicasOf(Spec) === undefined ? 'global' : 'replicated';
-  const disks = constraintsOf(Spec).flatMap((constraint) => followedVolume(constraint) ?? []);
+  const disks = constraintsOf(Spec).flatMap((constraint) => parseDiskConstraint(constraint) ?? []);
   const ports = (Endpoint?.Ports ?? []).filter(({ Name }) => Name !== LOCK_NAME);
   const check = describeHealthCheck(Spec);
   const mounts = readDeployedMounts(Spec.Labels);

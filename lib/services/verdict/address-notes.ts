@@ -5,7 +5,7 @@ import { isShutOut } from './ask-address.ts';
 /**
  * Returns notes about what a release could not check from this computer, for URLs that nevertheless count as working.
  */
-export function addressNotes(
+export function listAddressNotes(
   addresses: readonly FollowedAddress[],
   ingress: IngressDeployment | undefined,
 ): readonly string[] {

@@ -3,12 +3,12 @@ import { OperateError } from '../../operate/errors.ts';
 import { isRolledBack } from '../follow/progress.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { writtenServices } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { readRestoreOffers } from '../plan/rollback/offers.ts';
 import { chooseRollbackTarget } from '../plan/rollback/target.ts';
 import type { CommandFailure, WayBack } from '../release/ending/next-steps.ts';
-import { formerSecretWarnings } from '../rules/settings/former-secrets.ts';
+import { warnOfFormerSecretValues } from '../rules/settings/former-secrets.ts';
 import { readStoredReleases } from '../swarm/manager.ts';
 import { isTransientSessionError } from '../swarm/session.ts';
 import { checkDataAfterFirstStart } from './second-look.ts';
@@ -29,10 +29,10 @@ export async function withLateWarnings(
 
 /** Warns about previous secrets that Swarm's own rollback has brought back, because no plan has warned about them. */
 function warnOfReturnedSecrets({ plan, known }: PlannedDeployment, { services }: DeployOutcome): readonly string[] {
-  return writtenServices(plan).flatMap(({ name, spec: newer = {} }) => {
+  return listWrittenServiceChanges(plan).flatMap(({ name, spec: newer = {} }) => {
     const former = plan.before.services.find(({ Spec }) => Spec.Name === newer.Name)?.Spec;
     const hasReturned = services.some((one) => one.name === newer.Name && isRolledBack(one));
-    return former && hasReturned ? formerSecretWarnings(name, { former, newer }, { stack: plan.stack, known }) : [];
+    return former && hasReturned ? warnOfFormerSecretValues(name, { former, newer }, { stack: plan.stack, known }) : [];
   });
 }
 

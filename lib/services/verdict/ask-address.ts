@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { NO_SERVICE } from '../../cluster/addresses/guards.ts';
-import { cookieOf } from '../../cluster/addresses/key-page.ts';
+import { formatKeyCookie } from '../../cluster/addresses/key-page.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import {
   type AddressOverview,
@@ -14,7 +14,10 @@ import type { FollowedAddress } from '../model/outcome.ts';
 import type { PageAnswer, RequestPage, ServicePage } from '../model/page.ts';
 
 /** Returns the request for the start page of a service's first URL, which is the page that a visitor opens first. */
-export function firstPageOf(address: Pick<ServiceAddress, 'hosts' | 'path'>, ingress: IngressDeployment): ServicePage {
+export function createFirstPageRequest(
+  address: Pick<ServiceAddress, 'hosts' | 'path'>,
+  ingress: IngressDeployment,
+): ServicePage {
   const [url = ''] = formatServiceUrls(address, ingress);
   const { hostname, pathname, protocol } = makeExampleUrl(url);
   return { balancer: ingress.dnsName, host: hostname, path: pathname, isSecure: protocol === 'https:' };
@@ -31,7 +34,7 @@ function listHealthPages(
   const isOwn = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
   const hostLists = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
   return hostLists.map((one) => ({
-    ...firstPageOf({ hosts: one, path }, ingress),
+    ...createFirstPageRequest({ hosts: one, path }, ingress),
     ...(isOwn && { path: healthPath }),
   }));
 }
@@ -66,7 +69,7 @@ export async function requestServiceUrl(
     const answers = (seen.targets?.healthy ?? 0) > 0;
     return { ...tried, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
   }
-  const credentials = access.key === undefined ? {} : { cookie: cookieOf(access.key) };
+  const credentials = access.key === undefined ? {} : { cookie: formatKeyCookie(access.key) };
   const requestPage: RequestPage = (page) => tools.requestPage({ ...page, ...credentials });
   const asked = await askService({ requestPage }, { served, seen: tried }, ingress);
   // Unless the host has refused the request without the access key, the URL counts as working only once the load
@@ -110,7 +113,7 @@ async function askService(
   if (firstProblem !== undefined) return firstProblem;
   // Servers that redirect to HTTPS often exempt their health path, so the start page is requested as well, to detect a
   // redirect loop.
-  const first = firstPageOf(served, ingress);
+  const first = createFirstPageRequest(served, ingress);
   const answer = first.isSecure && first.path !== pages[0]?.path ? await tools.requestPage(first) : undefined;
   return answer !== undefined && 'isLoop' in answer ? judgeAnswer(seen, first, answer) : { ...seen, ...GOOD };
 }

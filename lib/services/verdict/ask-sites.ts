@@ -1,10 +1,10 @@
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
-import { hasVisitFailed, sitePortsOf } from '../../cluster/addresses/sites.ts';
+import { hasVisitFailed, listSitePorts } from '../../cluster/addresses/sites.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { siteOverview } from '../../operate/addresses/site-overview.ts';
+import { buildSiteOverview } from '../../operate/addresses/site-overview.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { LACKS_DOCUMENT, listWithSites } from '../../operate/services/list-with-sites.ts';
 import { readMachines } from '../../operate/situation.ts';
@@ -45,7 +45,7 @@ export function createSiteChecker(operator: Operator, services: readonly Address
   };
   return async (): Promise<ReadonlyMap<string, FollowedAddress>> => {
     const cluster = knownCluster ?? (await readMachines(operator));
-    if (sitePortsOf(cluster.committed.spec).length === 0) return new Map();
+    if (listSitePorts(cluster.committed.spec).length === 0) return new Map();
     const list = await listWithSites(operator, cluster);
     // Remembers the cluster's machines for the next check, unless the request to the manager has failed, because that
     // manager may have been replaced.
@@ -67,7 +67,7 @@ function readSite(
     return { address: { ...unknown, reason: list.reason }, timeout: TIMEOUTS.manager };
   const visits = list.seen ? list.value.services.find((one) => one.name === name)?.visits : undefined;
   if (visits === undefined) return { address: { ...unknown, reason: CLUSTER_TOO_OLD }, timeout: 0 };
-  const seen = siteOverview(name, visits);
+  const seen = buildSiteOverview(name, visits);
   if (seen.state === 'open')
     return { address: { ...seen, isChecked: true, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
   if (seen.state === 'unknown') return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy };

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { denialIn } from '../../aws/errors.ts';
+import { parseDenialFromReason } from '../../aws/errors.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import { pollUntil } from '../../base/waiting.ts';
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { addressOverview } from '../../operate/addresses/address-overview.ts';
+import { buildAddressOverview } from '../../operate/addresses/address-overview.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
@@ -17,7 +17,7 @@ import { isOverdue, type WaitLimit } from '../follow/stopping.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployTools } from '../model/tools.ts';
-import { addressNotes } from './address-notes.ts';
+import { listAddressNotes } from './address-notes.ts';
 import { isLeaking, isShutOut, requestServiceUrl } from './ask-address.ts';
 
 export interface AddressOutcome {
@@ -188,7 +188,7 @@ function tellAnswering(
 ): void {
   const text = `${stack} answers after ${Math.round(elapsed / SECOND)} s.`;
   const unchecked = addresses.filter(({ isChecked }) => !isChecked);
-  for (const note of addressNotes(addresses, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
+  for (const note of listAddressNotes(addresses, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
   if (changed && unchecked.length === 0 && addresses.length > 0) person.tell({ kind: 'progress', text, state: 'over' });
 }
 
@@ -280,7 +280,7 @@ function createAddressChecker(
   }
   return async () => {
     const balancer = await operator.observeBalancer(ingress, ids);
-    const denial = balancer.seen ? undefined : denialIn(balancer.reason);
+    const denial = balancer.seen ? undefined : parseDenialFromReason(balancer.reason);
     if (denial !== undefined) throw denial;
     const { addresses } = assignServiceAddresses(
       services,
@@ -292,7 +292,7 @@ function createAddressChecker(
       addresses.map(async (address) => {
         const asked = await requestServiceUrl(
           tools,
-          { address, seen: addressOverview(address, ingress, balancer) },
+          { address, seen: buildAddressOverview(address, ingress, balancer) },
           ingress,
         );
         const isUnhealthy = routes?.get(address.serviceId)?.targets.some(({ state }) => state === 'unhealthy') === true;

@@ -7,9 +7,9 @@ import { examineTask, explainFailedServices, type TroubledService } from '../fol
 import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
 import { isRolledBack, listFailedTasks } from '../follow/progress.ts';
-import { describeStoppingTask, stopTimeLeft } from '../follow/stopping.ts';
+import { calculateStopTimeLeft, describeStoppingTask } from '../follow/stopping.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
-import { hasServed, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { hasServed, listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ReleasedChange } from '../release/release.ts';
 import { hasCheck, healthCheckOf, LONG_START_PERIOD, staysUp } from '../swarm/specs/check-settings.ts';
@@ -142,7 +142,7 @@ function measureNewestUptime(services: readonly ServiceState[], now: Timestamp):
  * that a service has started, so a service without a health check has no limit.
  */
 function chooseStartTimeout(plan: StackPlan): Milliseconds {
-  const periods = writtenServices(plan).map(({ name, spec = {}, watch }) => {
+  const periods = listWrittenServiceChanges(plan).map(({ name, spec = {}, watch }) => {
     if (!staysUp(spec)) return 0;
     if (!hasCheck(spec, plan.evidence?.images.get(name))) return Infinity;
     const period = healthCheckOf(spec).StartPeriod ?? 0;
@@ -195,7 +195,7 @@ const LONG_STOP_MS = 30 * SECOND;
  */
 function listSlowStopNotes({ services }: StackOutcome, now: Timestamp): readonly string[] {
   return services.flatMap((service) => {
-    const left = stopTimeLeft(service, now) ?? 0;
+    const left = calculateStopTimeLeft(service, now) ?? 0;
     return left > LONG_STOP_MS ? `${service.name}: ${describeStoppingTask(left)}` : [];
   });
 }

@@ -1,7 +1,7 @@
 import type { Timestamp } from '../../base/time.ts';
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { addressOverview } from '../../operate/addresses/address-overview.ts';
+import { buildAddressOverview } from '../../operate/addresses/address-overview.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
 import { readStack } from '../follow/follow-stack.ts';
@@ -73,6 +73,6 @@ async function checkUrlsOnce(
     balancer.seen ? balancer.value : undefined,
     ingress.secureHosts,
   );
-  const seen = addresses.map((address) => ({ address, seen: addressOverview(address, ingress, balancer) }));
+  const seen = addresses.map((address) => ({ address, seen: buildAddressOverview(address, ingress, balancer) }));
   return await Promise.all(seen.map((one) => requestServiceUrl({ requestPage }, one, ingress)));
 }

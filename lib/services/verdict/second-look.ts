@@ -1,5 +1,5 @@
 import { findUnnamedPaths } from '../compose/mounts/unnamed/unnamed-volumes.ts';
-import { adviseVolumeLine, lossWarning } from '../compose/mounts/unnamed/words.ts';
+import { adviseVolumeLine, describeDataLossAtPath } from '../compose/mounts/unnamed/words.ts';
 import { nameOf } from '../docker/service-spec.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { resultOrError } from '../model/side-work.ts';
@@ -48,5 +48,5 @@ function warnOfEmptyVolumes(
   const found = 'its image declares that `VOLUME`, which was unknown until a machine had pulled the image';
   return findUnnamedPaths(tree, name, { ...storage, image: evidence?.images.get(name) })
     .paths.filter(({ target, kind }) => kind !== 'cache' && !knownPaths.includes(target))
-    .map(({ target }) => lossWarning(name, target, { found, remedy: adviseVolumeLine(name, target) }));
+    .map(({ target }) => describeDataLossAtPath(name, target, { found, remedy: adviseVolumeLine(name, target) }));
 }

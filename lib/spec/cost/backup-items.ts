@@ -17,7 +17,7 @@ const NEXT_GIB = 0.2;
  * Estimates what the backups of a group's machines cost, from the assumed sizes of a first backup (`FIRST_GIB`) and of
  * each later backup (`NEXT_GIB`).
  */
-export function backupItems(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
+export function listBackupCosts(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
   const backup = backupOf(group);
   if (backup === undefined) return [];
   const size = FIRST_GIB + (backup.keep - 1) * NEXT_GIB;

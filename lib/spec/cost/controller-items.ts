@@ -44,7 +44,7 @@ export interface ControllerItem extends CostItem {
  * a million runs and 400,000 GiB-seconds of functions (https://aws.amazon.com/lambda/pricing). Requests to a table are
  * never free.
  */
-export function controllerItems(spec: ClusterSpec): readonly ControllerItem[] {
+export function listControllerCosts(spec: ClusterSpec): readonly ControllerItem[] {
   const run = PRICE.run + IDLE.seconds * IDLE.memory * PRICE.gibSecond;
   const alarms = countBilledAlarms(spec);
   const requests = IDLE.writes * PRICE.write + IDLE.reads * PRICE.read;

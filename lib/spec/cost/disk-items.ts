@@ -1,5 +1,5 @@
 import { backupIntervalHours } from '../settings/backup.ts';
-import { copyDaysOf } from '../settings/disk-backup.ts';
+import { computeCopyRetentionDays } from '../settings/disk-backup.ts';
 import type { DiskBackupSpec } from '../spec.ts';
 import { type CostItem, costItem, sumCosts } from './item.ts';
 import { HOURS_A_MONTH, type OwnPrices, unitPrice } from './prices.ts';
@@ -32,12 +32,12 @@ export const SAMPLE_DISK: PricedDisk = { sizeGiB: 10 };
 
 /** Estimates what a disk and its backups cost. @param backup the cluster's backup settings, from `diskBackupOf` */
 export function diskPrice(disk: PricedDisk, backup: DiskBackupSpec | undefined, ownPrices: OwnPrices): DiskPrice {
-  const items = diskItems(disk, backup, ownPrices);
+  const items = listDiskCostItems(disk, backup, ownPrices);
   return { disk: items[0].month, backups: sumCosts(items.slice(1)), month: sumCosts(items) };
 }
 
 /** Lists the cost items of a disk and its backups. Locking a backup costs nothing extra. */
-export function diskItems(
+export function listDiskCostItems(
   { sizeGiB, usedGiB = sizeGiB / 2 }: PricedDisk,
   backup: DiskBackupSpec | undefined,
   ownPrices: OwnPrices,
@@ -60,7 +60,7 @@ export function diskItems(
  * has changed. Source: https://docs.aws.amazon.com/ebs/latest/userguide/ebs-copy-snapshot.html
  */
 function listCopyCosts(usedGiB: number, backup: DiskBackupSpec, ownPrices: OwnPrices): readonly CostItem[] {
-  const kept = (copyDaysOf(backup) * 24) / backupIntervalHours(backup);
+  const kept = (computeCopyRetentionDays(backup) * 24) / backupIntervalHours(backup);
   const sent = (usedGiB * CHANGED_BETWEEN_BACKUPS * HOURS_A_MONTH) / backupIntervalHours(backup);
   return [
     createSnapshotCostItem(
@@ -81,7 +81,7 @@ function createSnapshotCostItem(what: string, sizeGiB: number, ownPrices: OwnPri
  * the first of these snapshots stores all data.
  * @param days how long the snapshots are kept, from `releaseSnapshotDays`
  */
-export function releaseItems(
+export function listReleaseSnapshotCosts(
   { sizeGiB, usedGiB = sizeGiB / 2 }: PricedDisk,
   { days, hasBackups }: { readonly days: number | undefined; readonly hasBackups: boolean },
   ownPrices: OwnPrices,

@@ -2,12 +2,12 @@ import { fallbackTypesOf } from '../groups/fallback-types.ts';
 import { rangeOf } from '../groups/groups.ts';
 import { diskBackupOf, releaseSnapshotDays } from '../settings/disks.ts';
 import type { ClusterSpec } from '../spec.ts';
-import { backupItems } from './backup-items.ts';
-import { type ControllerItem, controllerItems } from './controller-items.ts';
+import { listBackupCosts } from './backup-items.ts';
+import { type ControllerItem, listControllerCosts } from './controller-items.ts';
 import { type CpuCredits, cpuCredits } from './cpu-credits.ts';
-import { diskItems, releaseItems } from './disk-items.ts';
+import { listDiskCostItems, listReleaseSnapshotCosts } from './disk-items.ts';
 import { type CostItem, costItem, sumCosts } from './item.ts';
-import { machineItems, rootVolumeOfImage } from './machine-items.ts';
+import { listMachineCostItems, rootVolumeOfImage } from './machine-items.ts';
 import { HOURS_A_MONTH, monthlyPrice, type OwnPrices, unitPrice } from './prices.ts';
 import { STORAGE_PRICES } from './stored-items.ts';
 
@@ -66,7 +66,7 @@ export function estimateCost(
   diskSizes: readonly number[] = [],
 ): CostEstimate {
   const groups = Object.entries(spec.groups).map(([name, group]): GroupCost => {
-    const items = [...machineItems(group, ownPrices), ...backupItems(group, ownPrices)];
+    const items = [...listMachineCostItems(group, ownPrices), ...listBackupCosts(group, ownPrices)];
     const fallbackTypes = fallbackTypesOf(group).map((type) => ({
       instanceType: type,
       each: monthlyPrice(type, ownPrices),
@@ -75,22 +75,22 @@ export function estimateCost(
     const range = rangeOf(group);
     if (range === undefined) return cost;
     const largest = { ...group, allocation: { kind: 'size', size: range.max } } as const;
-    return { ...cost, atMost: { machines: range.max, month: sumCosts(machineItems(largest, ownPrices)) } };
+    return { ...cost, atMost: { machines: range.max, month: sumCosts(listMachineCostItems(largest, ownPrices)) } };
   });
   const balancerCosts = listBalancerCosts(spec, ownPrices);
   const balancer = { items: balancerCosts, month: sumCosts(balancerCosts) };
   const backup = diskBackupOf(spec);
   const releases = { days: releaseSnapshotDays(spec), hasBackups: backup !== undefined };
   const diskCosts = diskSizes.flatMap((sizeGiB) => [
-    ...diskItems({ sizeGiB }, backup, ownPrices),
-    ...releaseItems({ sizeGiB }, releases, ownPrices),
+    ...listDiskCostItems({ sizeGiB }, backup, ownPrices),
+    ...listReleaseSnapshotCosts({ sizeGiB }, releases, ownPrices),
   ]);
   const disks = { items: diskCosts, month: sumCosts(diskCosts) };
   const notifyCosts = listNotifyCosts(spec);
   const notify = { items: notifyCosts, month: sumCosts(notifyCosts) };
   const roleCosts = listRoleCosts(spec);
   const roles = { items: roleCosts, month: sumCosts(roleCosts) };
-  const items = controllerItems(spec);
+  const items = listControllerCosts(spec);
   const month = sumCosts(items.filter(({ free }) => !free));
   const largestGroupCosts = groups.map(({ atMost, ...group }) => atMost ?? group);
   const types = new Set(Object.values(spec.groups).map(({ instanceType }) => instanceType));

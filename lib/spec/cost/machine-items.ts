@@ -11,7 +11,7 @@ import { HOURS_A_MONTH, instancePrice, type OwnPrices, unitPrice } from './price
  * (logical ID) has two volumes: the volume that passes to its replacement, and the root volume of its AMI.
  * @throws UnknownPriceError
  */
-export function machineItems(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
+export function listMachineCostItems(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
   const count = machineCount(group);
   const { instanceType, volume, allocation } = group;
   const keepsVolume = allocation.kind === 'logicalIds';

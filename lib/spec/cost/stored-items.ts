@@ -19,12 +19,12 @@ const PRICES = { ...UNIT_PRICES, ...STORAGE_PRICES };
 export type BilledUnits = readonly [unit: keyof typeof PRICES, amount: number];
 
 /** Adds up the cost of stored resources, in US dollars a month. */
-export function priceOfStored(billed: readonly BilledUnits[], ownPrices: OwnPrices): number {
+export function sumStorageCosts(billed: readonly BilledUnits[], ownPrices: OwnPrices): number {
   return billed.reduce((sum, [unit, amount]) => sum + amount * (ownPrices.get(unit) ?? PRICES[unit]), 0);
 }
 
 /** Lists what AWS bills for an EBS volume. A volume type that a spec can't declare is priced as gp3. */
-export function volumeBilled(type: string, sizeGiB: number, iops: number): readonly BilledUnits[] {
+export function listBilledVolumeUnits(type: string, sizeGiB: number, iops: number): readonly BilledUnits[] {
   if (type !== 'io1' && type !== 'io2') return [[type === 'gp2' ? type : 'gp3', sizeGiB]];
   return [
     [type, sizeGiB],

@@ -11,7 +11,7 @@ export type AdoptedStateVolumes = Readonly<Record<string, string>>;
  * Finds the problems, as far as they show without calling AWS, in the list of existing EBS volumes that a new cluster
  * should take over (adopt).
  */
-export function adoptionProblems(spec: ClusterSpec, adopted: AdoptedStateVolumes): readonly string[] {
+export function findAdoptionProblems(spec: ClusterSpec, adopted: AdoptedStateVolumes): readonly string[] {
   const declared = declaredLogicalIds(spec).map(({ logicalId }) => logicalId);
   const problems = Object.keys(adopted)
     .filter((name) => !declared.includes(name))
@@ -26,7 +26,7 @@ export function adoptionProblems(spec: ClusterSpec, adopted: AdoptedStateVolumes
  * ones would bring back a manager with outdated state, and acknowledged writes could be lost. Managers that are added
  * later have nothing to adopt.
  */
-export function partialAdoption(spec: ClusterSpec, adopted: AdoptedStateVolumes): readonly string[] {
+export function findPartialAdoption(spec: ClusterSpec, adopted: AdoptedStateVolumes): readonly string[] {
   if (!hasSwarm(spec)) return [];
   const { allocation } = managerGroup(spec).group;
   const managers = allocation.kind === 'logicalIds' ? allocation.logicalIds : [];

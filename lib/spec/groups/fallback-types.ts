@@ -1,6 +1,6 @@
 import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import type { GroupSpec } from '../spec.ts';
-import { architectureOf, isNitro, memoryByName } from './instance-type.ts';
+import { architectureOf, deriveMemoryFromTypeName, isNitro } from './instance-type.ts';
 
 export type GroupTypes = Pick<GroupSpec, 'instanceType' | 'fallbackTypes'>;
 
@@ -17,7 +17,7 @@ export function fallbackTypesOf({ instanceType, fallbackTypes }: GroupTypes): re
  * group. Changing `fallbackTypes` replaces no machine, so the newest list applies wherever it fits the earlier instance
  * type.
  */
-export function fallbackTypesFor(former: GroupTypes, newest: GroupTypes): readonly string[] {
+export function chooseFallbackInstanceTypes(former: GroupTypes, newest: GroupTypes): readonly string[] {
   if (former.instanceType === newest.instanceType) return newest.fallbackTypes ?? [];
   return (
     former.fallbackTypes ?? fallbackTypesOf(newest).filter((type) => !explainUnsuitableType(type, former.instanceType))
@@ -43,7 +43,7 @@ function explainUnsuitableType(
   if (isNitro(mainType) && !isNitro(type)) {
     return { found: "is no Nitro type, so it can't mount disks", allowed: `a Nitro type, like ${mainType}` };
   }
-  const [memory, minMemory] = [type, mainType].map(memoryByName);
+  const [memory, minMemory] = [type, mainType].map(deriveMemoryFromTypeName);
   if (memory === undefined || minMemory === undefined || memory >= minMemory) return undefined;
   return {
     found: `has only ${memory} GiB of memory`,

@@ -35,7 +35,7 @@ const PROPORTIONAL = /^(?!c5n)(?:t[2-4]|[cmr][5-9])[a-z-]*\.(?:(\d*)xlarge|(nano
  * Derives an instance type's GiB of memory from its name. Returns `undefined` outside the common families.
  * Source: EC2 User Guide, the tables of general purpose, compute optimized and memory optimized instances
  */
-export function memoryByName(instanceType: string): number | undefined {
+export function deriveMemoryFromTypeName(instanceType: string): number | undefined {
   const [name, xlarges, size = ''] = PROPORTIONAL.exec(instanceType) ?? [];
   const large = LARGE_MEMORY[instanceType.charAt(0)];
   if (name === undefined || large === undefined) return undefined;

@@ -14,7 +14,7 @@ const USUAL_HOST = 10;
  * only one manager.
  * @param before the currently deployed spec, whose managers should stay
  */
-export function zoneRisk(spec: ClusterSpec, before = spec): string | undefined {
+export function describeZoneRisk(spec: ClusterSpec, before = spec): string | undefined {
   const managers = managersOf(spec);
   // A single manager never survives the loss of its zone. That gets no warning, because a user who declares only one
   // manager has accepted the risk.
@@ -75,7 +75,7 @@ function findFreeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: numb
  * Warns about groups whose processor architecture is new to the services. Returns `undefined` if there are none.
  * @param before the currently deployed spec, for whose processors the images were built
  */
-export function processorRisk(spec: ClusterSpec, before: ClusterSpec): string | undefined {
+export function describeProcessorRisk(spec: ClusterSpec, before: ClusterSpec): string | undefined {
   const former = listGroupsWithServices(before);
   const [usual] = former;
   const others = listGroupsWithServices(spec).filter(

@@ -29,7 +29,7 @@ export function runName(job: string, due: Timestamp): string {
  * Reads the scheduled time from the service name of a cron job's run. Returns `undefined` if the name doesn't belong to
  * a run of this job.
  */
-export function dueOfRun(job: string, name: string): Timestamp | undefined {
+export function parseRunDueTime(job: string, name: string): Timestamp | undefined {
   const due = Date.parse(name.slice(-12).replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)$/, '$1-$2-$3T$4:$5Z'));
   return !Number.isNaN(due) && runName(job, due) === name ? due : undefined;
 }

@@ -16,14 +16,14 @@ const SWARM_ALARMS: readonly AlarmKey[] = [
 ];
 
 /** Lists the alarms of a cluster, leaving out those that could never go off or would always be on. */
-export function alarmsOf(spec: ClusterSpec): readonly AlarmKey[] {
+export function listClusterAlarms(spec: ClusterSpec): readonly AlarmKey[] {
   const pointless = listUnneededAlarms(spec);
   return ALARMS.filter((key) => !pointless.includes(key));
 }
 
 /** Counts a cluster's alarms as CloudWatch bills them: once for each metric. Only `requests-failing` has several. */
 export function countBilledAlarms(spec: ClusterSpec): number {
-  return alarmsOf(spec).reduce((sum, key) => sum + (key === 'requests-failing' ? 3 : 1), 0);
+  return listClusterAlarms(spec).reduce((sum, key) => sum + (key === 'requests-failing' ? 3 : 1), 0);
 }
 
 function listUnneededAlarms(spec: ClusterSpec): readonly AlarmKey[] {

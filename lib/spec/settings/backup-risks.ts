@@ -1,11 +1,11 @@
 /** Warnings that users must see before they lock backups, or change when backups expire. */
 
 import type { ClusterSpec, Deployment } from '../spec.ts';
-import { keptDaysOf, lockDaysOf } from './disk-backup.ts';
+import { computeBackupRetentionDays, lockDaysOf } from './disk-backup.ts';
 import { diskBackupOf } from './disks.ts';
 
 /** Warns that locked backups cost money that can't be taken back. Returns `undefined` if the spec locks nothing. */
-export function lockRisk(spec: ClusterSpec): string | undefined {
+export function describeBackupLockRisk(spec: ClusterSpec): string | undefined {
   const days = lockDaysOf(diskBackupOf(spec));
   if (days === undefined) return undefined;
   return (
@@ -21,7 +21,7 @@ export type CustomerKeys = Pick<Deployment, 'volumeKeyArn' | 'ebsKeys'>;
  * Warns that deleting a customer managed KMS key makes locked backups unreadable.
  * Source: https://docs.aws.amazon.com/ebs/latest/userguide/snapshot-lock-considerations.html
  */
-export function keyRisk(spec: ClusterSpec, { volumeKeyArn, ebsKeys = [] }: CustomerKeys) {
+export function describeBackupKeyRisk(spec: ClusterSpec, { volumeKeyArn, ebsKeys = [] }: CustomerKeys) {
   const hasKey = volumeKeyArn !== undefined || ebsKeys.length > 0;
   if (!hasKey || diskBackupOf(spec)?.lock === undefined) return undefined;
   return {
@@ -32,21 +32,21 @@ export function keyRisk(spec: ClusterSpec, { volumeKeyArn, ebsKeys = [] }: Custo
 
 /**
  * Warns in whole sentences that deleting the KMS key would make locked backups unreadable. Returns `undefined` if
- * `keyRisk` finds no such risk.
+ * `describeBackupKeyRisk` finds no such risk.
  */
-export function keyWarning(spec: ClusterSpec, keys: CustomerKeys): string | undefined {
-  const risk = keyRisk(spec, keys);
+export function formatBackupKeyWarning(spec: ClusterSpec, keys: CustomerKeys): string | undefined {
+  const risk = describeBackupKeyRisk(spec, keys);
   return risk && `Backups are locked, but ${risk.what}. ${risk.remedy}`;
 }
 
 /** The risks that a change of `volumes.backup` brings. */
-export function backupChangeRisks(before: ClusterSpec, after: ClusterSpec, keys: CustomerKeys): readonly string[] {
+export function listBackupChangeRisks(before: ClusterSpec, after: ClusterSpec, keys: CustomerKeys): readonly string[] {
   const [old, wanted] = [diskBackupOf(before), diskBackupOf(after)];
   const risks: (string | undefined)[] = [];
   const isProtectionChanged = old?.lock !== wanted?.lock || old?.copyTo !== wanted?.copyTo;
-  if (isProtectionChanged) risks.push(lockRisk(after), keyWarning(after, keys));
+  if (isProtectionChanged) risks.push(describeBackupLockRisk(after), formatBackupKeyWarning(after, keys));
   const lockDays = lockDaysOf(old);
-  if (lockDays !== undefined && wanted !== undefined && keptDaysOf(wanted) < lockDays + 1) {
+  if (lockDays !== undefined && wanted !== undefined && computeBackupRetentionDays(wanted) < lockDays + 1) {
     risks.push(
       `Backups stay locked for up to ${lockDays} days, and AWS never deletes one that expires during its lock. ` +
         `Change \`lock\` now, and \`keep\` or \`every\` ${lockDays} days later.`,

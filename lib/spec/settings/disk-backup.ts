@@ -45,7 +45,7 @@ export function readDiskBackup(value: z.output<typeof BACKUP>, problems: SpecPro
  */
 function checkLock(backup: DiskBackupSpec, problems: SpecProblems): void {
   const days = lockDaysOf(backup);
-  const longest = Math.floor(keptDaysOf(backup)) - 1;
+  const longest = Math.floor(computeBackupRetentionDays(backup)) - 1;
   if (days === undefined || days <= longest) return;
   const { every, keep, lock } = backup;
   const enough = ((days + 1) * 24) / backupIntervalHours(backup);
@@ -59,7 +59,7 @@ function checkLock(backup: DiskBackupSpec, problems: SpecProblems): void {
 }
 
 /** The number of days for which a backup is kept while its disk gets new backups. The result may be a fraction. */
-export function keptDaysOf(backup: BackupSpec): number {
+export function computeBackupRetentionDays(backup: BackupSpec): number {
   return (backup.keep * backupIntervalHours(backup)) / 24;
 }
 
@@ -72,8 +72,8 @@ export function lockDaysOf(backup: DiskBackupSpec | undefined): number | undefin
  * The number of days for which backups' copies in another Region are kept: as long as the backups themselves. It is
  * given in days, because AWS expires copies only by age.
  */
-export function copyDaysOf(backup: BackupSpec): number {
-  return Math.max(MIN_DAYS, Math.ceil(keptDaysOf(backup)));
+export function computeCopyRetentionDays(backup: BackupSpec): number {
+  return Math.max(MIN_DAYS, Math.ceil(computeBackupRetentionDays(backup)));
 }
 
 /**
@@ -88,7 +88,10 @@ export function copyRegionOf(backup: DiskBackupSpec | undefined, ownRegion: stri
  * Warns if `copyTo`, the Region for copies of backups, is the cluster's own Region. This is no error, because an error
  * would prevent rebuilding the cluster in that Region after a disaster.
  */
-export function ownRegionRisk(backup: DiskBackupSpec | undefined, ownRegion: string | undefined): string | undefined {
+export function describeOwnRegionRisk(
+  backup: DiskBackupSpec | undefined,
+  ownRegion: string | undefined,
+): string | undefined {
   if (ownRegion === undefined || backup?.copyTo !== ownRegion) return undefined;
   return (
     `volumes.backup.copyTo is ${ownRegion}, the cluster's own Region, so nothing is copied. ` +

@@ -156,7 +156,7 @@ export function redirectsOf(ingress: IngressSpec): readonly Redirect[] {
 }
 
 /** Finds the most specific declared domain that is this host name or a parent of it. */
-export function domainFor(host: string, ingress: IngressSpec): SecureIngress | undefined {
+export function findDomainOfHost(host: string, ingress: IngressSpec): SecureIngress | undefined {
   return domainsOf(ingress)
     .filter(({ domain }) => host === domain || host.endsWith(`.${domain}`))
     .sort((a, b) => b.domain.length - a.domain.length)[0];

@@ -58,7 +58,7 @@ function readRegistry(value: unknown, path: SpecPath, problems: SpecProblems): R
   const registry = readFields(REGISTRY_FIELDS, ['host'], { ...value }, path, problems);
   const { host } = registry;
   if (problems.all.length > before || host === undefined) return undefined;
-  const isEcr = host === OWN_ECR || ecrRegistryOf(host) !== undefined;
+  const isEcr = host === OWN_ECR || parseEcrRegistryHost(host) !== undefined;
   const references = [registry.secret, registry.parameter].filter((reference) => reference !== undefined);
   if (references.some((reference) => ACCESS_TOKEN.test(reference))) {
     const remedy = 'the name of a secret that holds it, and replace the token, because this file is no safe place';
@@ -83,7 +83,7 @@ export interface EcrRegistry {
 }
 
 /** Reads the account and Region from the host name of an ECR registry. Returns `undefined` for any other host. */
-export function ecrRegistryOf(host: string): EcrRegistry | undefined {
+export function parseEcrRegistryHost(host: string): EcrRegistry | undefined {
   const [, account, region] = /^(\d{12})\.dkr\.ecr\.([a-z0-9-]+)\.amazonaws\.com(?:\.cn)?$/.exec(host) ?? [];
   return account === undefined || region === undefined ? undefined : { account, region };
 }

@@ -15,14 +15,14 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 /** The index of the first invisible character, other than normal spaces and line ends; -1 if there is none. */
-export function invisibleIn(text: string): number {
+export function findInvisibleCharacterIndex(text: string): number {
   return text.search(INVISIBLE);
 }
 
 /** Finds the first invisible character in prose, where a no-break space between words, as in `10 €`, is intended. */
-export function invisibleInProse(text: string): number {
+export function findInvisibleIndexInProse(text: string): number {
   const inner = text.replace(/(?<=\S)[\u00a0\u202f](?=\S)|[\u200c\u200d]/g, '_');
-  return invisibleIn(inner);
+  return findInvisibleCharacterIndex(inner);
 }
 
 /** Names an invisible character for an error message, e.g. `an invisible no-break space (U+00A0)`. */

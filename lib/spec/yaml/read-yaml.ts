@@ -2,7 +2,7 @@ import { type Document, LineCounter, parseAllDocuments } from 'yaml';
 import type { Position } from '../error.ts';
 import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { MAX_DEPTH, readYamlNodes } from './nodes.ts';
-import { syntaxProblems } from './syntax.ts';
+import { describeYamlSyntaxErrors } from './syntax.ts';
 import type { TextKind } from './typed-text.ts';
 
 /** The maximum size of a file, which no cluster needs. The parser takes quadratic time for some longer texts. */
@@ -52,7 +52,7 @@ export function readYaml(rawText: string, { problemsAt, kindOf }: YamlOptions): 
   const tooDeep = () => refuse('the document is nested too deeply', `at most ${MAX_DEPTH} levels`);
   if (documents === undefined) return tooDeep();
   const [document, ...further] = documents;
-  for (const { offset, found, remedy } of syntaxProblems(text, [
+  for (const { offset, found, remedy } of describeYamlSyntaxErrors(text, [
     ...(document?.errors ?? []),
     ...(document?.warnings ?? []),
   ])) {

@@ -1,5 +1,5 @@
 import { Lexer, type YAMLError } from 'yaml';
-import { characterName, invisibleIn } from './characters.ts';
+import { characterName, findInvisibleCharacterIndex } from './characters.ts';
 import { MAX_DEPTH } from './nodes.ts';
 
 /** The most errors to report. A text that isn't YAML causes an error for nearly every character. */
@@ -16,7 +16,7 @@ export interface SyntaxProblem {
 }
 
 /** Says in plain words what is wrong with a text that the parser refuses. */
-export function syntaxProblems(text: string, errors: readonly YAMLError[]): readonly SyntaxProblem[] {
+export function describeYamlSyntaxErrors(text: string, errors: readonly YAMLError[]): readonly SyntaxProblem[] {
   if (errors.length === 0) return [];
   // An invisible character, a Markdown code fence or a tab as indentation causes many parser errors that only follow
   // from it. So if there is such a mistake, it is the only one that is reported.
@@ -47,7 +47,7 @@ function findInvisibleCharacter(text: string): SyntaxProblem | undefined {
   for (const token of new Lexer().lex(text)) {
     if (token === SCALAR_MARK) previous = /^[|>]/.test(previous) ? 'block' : 'plain';
     if (CONTROL.includes(token)) continue;
-    const index = previous === 'plain' ? invisibleIn(token) : -1;
+    const index = previous === 'plain' ? findInvisibleCharacterIndex(token) : -1;
     if (index !== -1) {
       const found = `the line contains ${characterName(token.charAt(index))}, perhaps copied from a web page`;
       return { offset: offset + index, found, remedy: 'a normal space, or delete it' };

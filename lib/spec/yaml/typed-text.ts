@@ -1,5 +1,11 @@
 import type { Scalar } from 'yaml';
-import { CHANGED_CHARACTERS, characterName, invisibleIn, invisibleInProse, TYPOGRAPHIC_QUOTE } from './characters.ts';
+import {
+  CHANGED_CHARACTERS,
+  characterName,
+  findInvisibleCharacterIndex,
+  findInvisibleIndexInProse,
+  TYPOGRAPHIC_QUOTE,
+} from './characters.ts';
 import { maskQuotes } from './shell.ts';
 
 /**
@@ -55,7 +61,7 @@ function findMisleadingCharacter({ source = '' }: Scalar, kind: TextKind | undef
     return { found, remedy: 'straight quotes: "…"' };
   }
   if (kind === 'command') return undefined;
-  const offset = kind === 'data' ? invisibleInProse(source) : invisibleIn(source);
+  const offset = kind === 'data' ? findInvisibleIndexInProse(source) : findInvisibleCharacterIndex(source);
   return offset === -1 ? undefined : describeInvisibleCharacter(source, offset);
 }
 
@@ -103,7 +109,7 @@ function findLostText(
 /** Finds a character that a web page or a word processor has put into a command, and that a shell doesn't know. */
 function findPastedCharacter(command: string, isPlain: boolean): TypedTextSurprise | undefined {
   const { masked } = maskQuotes(command);
-  const offset = invisibleIn(masked);
+  const offset = findInvisibleCharacterIndex(masked);
   // Points the error at the beginning of the value if that is quoted or a block. Escapes and indentation make the
   // character's exact place in the file unknown there.
   const place = (surprise: TypedTextSurprise): TypedTextSurprise => (isPlain ? surprise : { ...surprise, offset: 0 });

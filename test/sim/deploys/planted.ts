@@ -1,5 +1,5 @@
 import type { InspectedImage } from '../../../lib/services/compose/mounts/evidence/image.ts';
-import { evidentData } from '../../../lib/services/compose/mounts/evidence/signs.ts';
+import { classifyDataPath } from '../../../lib/services/compose/mounts/evidence/signs.ts';
 import { CONTAINER, HOSTNAME, type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
 import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
@@ -101,7 +101,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ),
   lost(
     'only names make a file data',
-    changedMounted((one) => (evidentData(one.file) ? [one] : [])),
+    changedMounted((one) => (classifyDataPath(one.file) ? [one] : [])),
   ),
   lost(
     'the look misses folders with the host name',

@@ -1,5 +1,5 @@
 import { REPLICA_LABELS } from '../../../lib/base/names.ts';
-import type { FollowingService } from '../../../lib/cluster/seen/replica-list.ts';
+import type { ListedAutoscaledService } from '../../../lib/cluster/seen/replica-list.ts';
 import type { UsageReport } from '../../../lib/controller/observe/reports/usage-report.ts';
 import type { ReplicaChoreOptions } from '../../../lib/controller/replicas/chore.ts';
 import type { ReplicaReadings } from '../../../lib/controller/replicas/plan/readings.ts';
@@ -135,7 +135,7 @@ function changedReadings(change: (readings: ReplicaReadings) => Partial<ReplicaR
   return changedChore((real) => ({ plan: (before, seen) => real.plan(before, { ...seen, ...change(seen) }) }));
 }
 
-function changedService(change: (service: FollowingService) => FollowingService): PlantedBug['plant'] {
+function changedService(change: (service: ListedAutoscaledService) => ListedAutoscaledService): PlantedBug['plant'] {
   return changedChore((real) => ({
     async list(via, signal) {
       const list = await real.list(via, signal);

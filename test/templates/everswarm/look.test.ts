@@ -4,7 +4,7 @@ import { mkdir, mkdtempDisposable, symlink, utimes, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { evidentData, SIGNS } from '../../../lib/services/compose/mounts/evidence/signs.ts';
+import { classifyDataPath, SIGNS } from '../../../lib/services/compose/mounts/evidence/signs.ts';
 
 const DRIVER = `
 import json, sys
@@ -86,7 +86,7 @@ describe('the look into a container', () => {
   it('finds databases and uploads, and no caches, logs or compiled files, as the command line does', async () => {
     const { own } = await lookAt(Object.fromEntries([...DATA, ...NO_DATA].map((path) => [`own${path}`, 'x'])));
     assert.deepEqual(own.map(({ file }: { file: string }) => file).sort(), DATA.toSorted());
-    assert.deepEqual([...DATA, ...NO_DATA].filter(evidentData), DATA);
+    assert.deepEqual([...DATA, ...NO_DATA].filter(classifyDataPath), DATA);
   });
 
   it('knows SQLite by its header, also after many other files', async () => {

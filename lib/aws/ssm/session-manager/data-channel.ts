@@ -6,7 +6,7 @@ import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../errors
 import { answerHandshake } from './handshake.ts';
 import { type ChannelMessage, MESSAGE, PAYLOAD } from './message.ts';
 import { ReliableStream } from './reliable-stream.ts';
-import { closingReason, SessionEndedError } from './session-end.ts';
+import { parseClosingReason, SessionEndedError } from './session-end.ts';
 
 /**
  * A ticket is what it takes to connect to a session of Session Manager: the WebSocket's URL and a token. `StartSession`
@@ -114,7 +114,7 @@ class DataChannel extends Duplex {
   #handleClosed(payload: Buffer): void {
     this.#disconnect();
     this.#stream.resume();
-    const reason = closingReason(payload);
+    const reason = parseClosingReason(payload);
     if (reason === '') this.push(null);
     else this.#fail(new SessionEndedError(`Session Manager ended the session: ${reason}`));
   }

@@ -14,7 +14,7 @@ export class SessionEndedError extends EverswarmError {
 const HEADING = /^-+ERROR-+$/m;
 
 /** Why Session Manager closed the channel; empty if the command has ended, or somebody ended the session. */
-export function closingReason(payload: Buffer): string {
+export function parseClosingReason(payload: Buffer): string {
   const { Output: reason = '' } = Object(parseJsonPayload(payload));
   return printableLine(String(reason).replace(HEADING, '').trim());
 }

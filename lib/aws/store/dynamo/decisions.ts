@@ -1,7 +1,7 @@
 import { UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { SECOND } from '../../../base/time.ts';
 import { isConditionalCheckFailed } from '../../errors.ts';
-import { cancellations, readItemFromError } from '../errors.ts';
+import { readCancellationReasons, readItemFromError } from '../errors.ts';
 import { EXPIRES_AT } from '../keys.ts';
 import { readRecordItem, recordKey, recordName } from '../record-kinds.ts';
 import { retryRefused } from '../retry.ts';
@@ -75,7 +75,7 @@ export function createDecisionMethods(
       try {
         await underLease(lease, what, fullUpdate);
       } catch (error) {
-        if (cancellations(error)[1] !== 'ConditionalCheckFailed') throw error;
+        if (readCancellationReasons(error)[1] !== 'ConditionalCheckFailed') throw error;
         const updateOfGoodOnly: Transaction[number] = {
           Update: {
             ...rollout(record.group),
@@ -169,7 +169,7 @@ export function createDecisionMethods(
         await underLease(lease, 'the start of the recovery', begin);
         return true;
       } catch (error) {
-        if (cancellations(error)[1] !== 'ConditionalCheckFailed') throw error;
+        if (readCancellationReasons(error)[1] !== 'ConditionalCheckFailed') throw error;
         return false;
       }
     },

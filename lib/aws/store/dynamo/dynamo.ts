@@ -4,8 +4,8 @@ import type { Store } from '../store.ts';
 import { createEventMethods } from './events.ts';
 import { createLeaseMethods } from './lease.ts';
 import { createStateMethods } from './state.ts';
-import { type DynamoTableOptions, dynamoTable } from './table.ts';
-import { dynamoWrites } from './writes.ts';
+import { createDynamoTable, type DynamoTableOptions } from './table.ts';
+import { createDynamoWrites } from './writes.ts';
 
 /**
  * A cluster's store in a DynamoDB table with the text keys `pk` and `sk` and the TTL attribute `expiresAt` (`keys.ts`).
@@ -17,8 +17,8 @@ export function createDynamoStore(
     readonly idFactory?: () => string;
   },
 ): Store {
-  const table = dynamoTable(options);
+  const table = createDynamoTable(options);
   const newId = options.idFactory ?? (() => randomUUID().slice(0, 8));
-  const events = createEventMethods({ ...table, pk: eventsKey(options.cluster) }, newId, dynamoWrites(table));
+  const events = createEventMethods({ ...table, pk: eventsKey(options.cluster) }, newId, createDynamoWrites(table));
   return { ...createLeaseMethods(table), ...createStateMethods(table, options.cluster), ...events };
 }

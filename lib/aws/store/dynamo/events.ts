@@ -2,12 +2,12 @@ import { BatchWriteCommand, type BatchWriteCommandInput, GetCommand, QueryComman
 import { SECOND } from '../../../base/time.ts';
 import { pollUntil } from '../../../base/waiting.ts';
 import { describeUnreadable } from '../../../cluster/unreadable.ts';
-import { cancellations, GarbledItemError, StoreBusyError } from '../errors.ts';
+import { GarbledItemError, readCancellationReasons, StoreBusyError } from '../errors.ts';
 import { INVENTORY_RECORD, type InventoryRecord } from '../inventory.ts';
 import {
+  buildValidatedItem,
   type ItemReader,
   parseItem,
-  readableItem,
   readEvent,
   readNotice,
   type TableItem,
@@ -19,7 +19,7 @@ import {
   EVENT_LIFETIME,
   EXPIRES_AT,
   eventKey,
-  eventsFrom,
+  firstEventKeyAt,
   inventoryKey,
   PREFIX,
   stackKey,
@@ -93,7 +93,7 @@ export function createEventMethods(
 
   const item = (event: EventRecord, sk: string, lifetime: number | undefined): TableItem => {
     const expiry = lifetime === undefined ? {} : { [EXPIRES_AT]: Math.floor(event.at / SECOND) + lifetime };
-    return readableItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), ...expiry });
+    return buildValidatedItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), ...expiry });
   };
 
   function buildItems(events: readonly EventRecord[]): readonly TableItem[] {
@@ -135,7 +135,7 @@ export function createEventMethods(
       ]);
       return true;
     } catch (error) {
-      if (cancellations(error)[0] === 'ConditionalCheckFailed') return false;
+      if (readCancellationReasons(error)[0] === 'ConditionalCheckFailed') return false;
       throw error;
     }
   }
@@ -183,7 +183,7 @@ export function createEventMethods(
     // This uses BatchWriteItem even for one item, because the IAM policy of a person who only deploys allows no other
     // write to this partition.
     async putInventory(stack, record) {
-      const Item = readableItem(readInventory, { pk: table.pk, sk: inventoryKey(stack) }, record);
+      const Item = buildValidatedItem(readInventory, { pk: table.pk, sk: inventoryKey(stack) }, record);
       await write([{ PutRequest: { Item } }]);
     },
 
@@ -200,7 +200,7 @@ export function createEventMethods(
           new QueryCommand({
             TableName: table.table,
             KeyConditionExpression: 'pk = :pk AND sk BETWEEN :first AND :last',
-            ExpressionAttributeValues: { ':pk': table.pk, ':first': eventsFrom(since), ':last': AFTER_ALL_EVENTS },
+            ExpressionAttributeValues: { ':pk': table.pk, ':first': firstEventKeyAt(since), ':last': AFTER_ALL_EVENTS },
             ScanIndexForward: false,
             ConsistentRead: true,
             Limit: limit - results.length,

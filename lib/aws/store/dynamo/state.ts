@@ -2,10 +2,10 @@ import { GetCommand, paginateQuery } from '@aws-sdk/lib-dynamodb';
 import { openRecords, putRecord, recordId } from '../../../cluster/open-records.ts';
 import type { UnreadableRecord } from '../../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
-import { cancellations, GarbledItemError } from '../errors.ts';
+import { GarbledItemError, readCancellationReasons } from '../errors.ts';
 import {
+  buildValidatedItem,
   type ItemKey,
-  readableItem,
   readCommitted,
   readDecisions,
   readSpecRemains,
@@ -22,13 +22,13 @@ import { createDecisionMethods } from './decisions.ts';
 import type { EventMethods } from './events.ts';
 import type { LeaseMethods } from './lease.ts';
 import type { DynamoTable } from './table.ts';
-import { dynamoWrites } from './writes.ts';
+import { createDynamoWrites } from './writes.ts';
 
 type StateMethods = Exclude<keyof Store, LeaseMethods | EventMethods>;
 
 /** Reads and writes the cluster's settings, the controller's records and operators' requests in DynamoDB. */
 export function createStateMethods(table: DynamoTable, cluster: string): Pick<Store, StateMethods> {
-  const writes = dynamoWrites(table);
+  const writes = createDynamoWrites(table);
   const { at, put, transact, underLease } = writes;
   let decisions: ReadonlyMap<string, number> = new Map();
 
@@ -54,7 +54,7 @@ export function createStateMethods(table: DynamoTable, cluster: string): Pick<St
 
     async commit(based, next) {
       const committed: CommittedSpec = { ...next, version: based + 1 };
-      const item = readableItem(readCommitted, at(SK.head), writeCommitted(committed));
+      const item = buildValidatedItem(readCommitted, at(SK.head), writeCommitted(committed));
       const headIsStillBase =
         based === 0
           ? { ConditionExpression: 'attribute_not_exists(pk)' }
@@ -65,7 +65,7 @@ export function createStateMethods(table: DynamoTable, cluster: string): Pick<St
           { Put: { TableName: table.table, Item: { ...item, ...at(versionKey(committed.version)) } } },
         ]);
       } catch (error) {
-        if (cancellations(error)[0] === 'ConditionalCheckFailed') throw new SpecConflictError(cluster, based);
+        if (readCancellationReasons(error)[0] === 'ConditionalCheckFailed') throw new SpecConflictError(cluster, based);
         throw error;
       }
       return committed;
@@ -87,7 +87,7 @@ export function createStateMethods(table: DynamoTable, cluster: string): Pick<St
       return undefined;
     },
     async putStatus(lease, status) {
-      await underLease(lease, 'the status', put(readableItem(readStatus, at(SK.status), storableStatus(status))));
+      await underLease(lease, 'the status', put(buildValidatedItem(readStatus, at(SK.status), storableStatus(status))));
     },
   };
 }

@@ -17,6 +17,6 @@ export interface DynamoTableOptions {
   readonly clock: Clock;
 }
 
-export function dynamoTable({ client, table, cluster, clock }: DynamoTableOptions): DynamoTable {
+export function createDynamoTable({ client, table, cluster, clock }: DynamoTableOptions): DynamoTable {
   return { client, table, pk: clusterKey(cluster), clock };
 }

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { TransactWriteCommand, type TransactWriteCommandInput } from '@aws-sdk/lib-dynamodb';
 import type { RecordId, RecordKind } from '../../../cluster/records.ts';
-import { cancellations, isInProgress } from '../errors.ts';
-import { type ItemKey, readableItem, type TableItem } from '../items.ts';
+import { isInProgress, readCancellationReasons } from '../errors.ts';
+import { buildValidatedItem, type ItemKey, type TableItem } from '../items.ts';
 import { readRecordItem, recordKey } from '../record-kinds.ts';
 import { retryRefused } from '../retry.ts';
 import { type Lease, LeaseLostError } from '../store.ts';
@@ -35,7 +35,7 @@ export interface DynamoWrites {
   underLease(lease: Lease, what: string, item: Transaction[number]): Promise<void>;
 }
 
-export function dynamoWrites(table: DynamoTable): DynamoWrites {
+export function createDynamoWrites(table: DynamoTable): DynamoWrites {
   const at = (sk: string): ItemKey => ({ pk: table.pk, sk });
 
   async function transact(what: string, items: Transaction): Promise<void> {
@@ -55,14 +55,14 @@ export function dynamoWrites(table: DynamoTable): DynamoWrites {
     at,
     transact,
     item: (kind, id, attributes) =>
-      readableItem((...read) => readRecordItem(kind, ...read), at(recordKey(kind, id)), attributes),
+      buildValidatedItem((...read) => readRecordItem(kind, ...read), at(recordKey(kind, id)), attributes),
     put: (Item) => ({ Put: { TableName: table.table, Item } }),
     remove: (sk) => ({ Delete: { TableName: table.table, Key: at(sk) } }),
     async underLease(lease, what, item) {
       try {
         await transact(what, [holdsLease(table, lease), item]);
       } catch (error) {
-        if (cancellations(error)[0] === 'ConditionalCheckFailed') throw new LeaseLostError(lease, what);
+        if (readCancellationReasons(error)[0] === 'ConditionalCheckFailed') throw new LeaseLostError(lease, what);
         throw error;
       }
     },

@@ -9,14 +9,14 @@ import type { CommittedSpec } from '../../../spec/spec.ts';
 import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { print } from '../../terminal/output.ts';
 import { painter } from '../../terminal/style.ts';
 import { costChangeLines } from '../../views/cost-view.ts';
 import { progressLines } from '../../views/event-view.ts';
 import { imageLines, previewLines, summarisePreview } from '../../views/preview-view.ts';
-import { awaitedConsent, waitUntilWhole } from './follow.ts';
+import { findAwaitedOutageReason, waitUntilWhole } from './follow.ts';
 
 /**
  * The options that say whether and how long a command waits for the cluster after it has changed the cluster's spec.
@@ -54,7 +54,7 @@ export async function applyProposal(
     const title = `${paint('strong', operator.cluster)} in ${region}: version ${before.version} → ${before.version + 1}`;
     const lines = previewLines(preview, { paint, columns: terminal.columns, first: 'Apply this change' });
     const amiLines = imageLines(images, { now: operator.clock.now(), paint, columns: terminal.columns });
-    const cost = costChangeLines(proposal, { own: ownPrices(context.world), region, columns: terminal.columns });
+    const cost = costChangeLines(proposal, { own: readCustomPrices(context.world), region, columns: terminal.columns });
     for (const line of [title, '', ...amiLines, ...lines, `${summarisePreview(preview)}.`, ...cost]) terminal.out(line);
   }
   assertCommittable(proposal);
@@ -99,7 +99,7 @@ async function followChange(
     terminal.note(`${operator.cluster} is whole after ${seconds} s.`);
     return { whole: true, exit: EXIT.done };
   }
-  const consent = followed.status && awaitedConsent(followed.status);
+  const consent = followed.status && findAwaitedOutageReason(followed.status);
   if (consent !== undefined && !signal.aborted) {
     terminal.note(`Not in effect yet: ${consent}.`);
     return { whole: false, exit: EXIT.notWhole };

@@ -5,7 +5,7 @@ import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { ownPrices, PRICE_OPTION } from '../../system/own-prices.ts';
+import { PRICE_OPTION, readCustomPrices } from '../../system/own-prices.ts';
 import { print } from '../../terminal/output.ts';
 import { costLines } from '../../views/cost-view.ts';
 import { parseDiskSize } from '../volumes/disk-size.ts';
@@ -39,7 +39,7 @@ export const cost: CommandDefinition = {
   ],
   async run(context, args) {
     const { file, price, disk } = parseOptions(args, OPTIONS);
-    const customPrices = ownPrices(context.world, price);
+    const customPrices = readCustomPrices(context.world, price);
     const sizes = disk.map((text) => parseDiskSize('--disk', text));
     const spec = await readSpecFile(context, file);
     const estimate = estimateOrRefuse(spec, customPrices, sizes);

@@ -40,7 +40,7 @@ export async function waitUntilWhole(
     const isCurrent =
       status !== undefined && status.specVersion >= committed.version && status.at >= committed.committedAt;
     const whole = isCurrent && status.whole;
-    if (isCurrent && awaitedConsent(status) !== undefined) return { whole, status, milliseconds };
+    if (isCurrent && findAwaitedOutageReason(status) !== undefined) return { whole, status, milliseconds };
     if (whole || signal.aborted || milliseconds + POLL_INTERVAL_MS > timeout) return { whole, status, milliseconds };
     return undefined;
   };
@@ -52,6 +52,6 @@ export async function waitUntilWhole(
  * causes an outage, so the controller waits until the user agrees or the weekly maintenance window begins, which can
  * take days. Returns `undefined` in every other case.
  */
-export function awaitedConsent({ held, waiting }: ClusterStatus): string | undefined {
+export function findAwaitedOutageReason({ held, waiting }: ClusterStatus): string | undefined {
   return waiting.length === 0 && held.every(({ rule }) => AWAITS_CONSENT.includes(rule)) ? held[0]?.reason : undefined;
 }

@@ -4,7 +4,7 @@ import type { Operator } from '../../../operate/operator.ts';
 import { readSituation } from '../../../operate/situation.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { costChangeLines } from '../../views/cost-view.ts';
@@ -61,7 +61,7 @@ export const planCommand: CommandDefinition = {
             ...(changed && { first: 'Run `npx cdk deploy`' }),
           }),
           `${summarisePreview(preview)}.`,
-          ...costChangeLines(proposal, { own: ownPrices(context.world), region, columns: terminal.columns }),
+          ...costChangeLines(proposal, { own: readCustomPrices(context.world), region, columns: terminal.columns }),
           ...refreshes,
         ];
       },

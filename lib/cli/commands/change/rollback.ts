@@ -9,7 +9,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
 import { printScope } from '../../terminal/output.ts';
-import { resolveVolumeName, stackToChange } from '../services/project.ts';
+import { chooseStackToChange, resolveVolumeName } from '../services/project.ts';
 import { MAKE_PUBLIC_OPTION, SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { createDeployTools } from '../stacks/dialogue.ts';
 import { printOutcome } from '../stacks/outcome.ts';
@@ -67,7 +67,7 @@ export const rollback: CommandDefinition = {
       throw new CliError(EXIT.usage, '--backup is only for --restore', 'Name its volume with --restore.');
     }
     const [typed] = args.operands;
-    const target = typed ?? (await stackToChange(context));
+    const target = typed ?? (await chooseStackToChange(context));
     const meansVersion = typed !== undefined && !options.stack && /^\d+$/.test(typed);
     if (STACK_NAME.test(target) && !meansVersion) return await runStackRollback(context, target, options);
 

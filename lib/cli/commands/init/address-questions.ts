@@ -11,7 +11,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { CADDY } from '../../init/caddy.ts';
 import { linesToAdd } from '../../init/compose-file.ts';
 import type { DomainProof } from '../../init/spec-file.ts';
-import { declaringFileOf } from './compose-change.ts';
+import { findDeclaringComposeFile } from './compose-change.ts';
 import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
 import type { InitAnswers, InterviewContext } from './questions.ts';
@@ -188,7 +188,7 @@ function explainHowToPublish(
   { host, hasIngress }: AddressOffer & { host: string },
 ): readonly string[] {
   const { service, doubt, port = service && findWebPorts(service)[0] } = compose.choice;
-  const file = service === undefined ? compose.path : declaringFileOf(service, root);
+  const file = service === undefined ? compose.path : findDeclaringComposeFile(service, root);
   const ingress = hasIngress ? '' : '`ingress: {}` to swarm.yaml, and ';
   return [
     `Nothing is public, because ${doubt}.`,

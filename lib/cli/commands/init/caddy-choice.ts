@@ -18,7 +18,7 @@ function caddyPaths({ compose, specFile }: ProjectPaths): readonly [string, stri
 }
 
 /** Why `init` can't add Caddy to this project, as a clause. Returns `undefined` if Caddy can be added. */
-export function obstacleToCaddy(paths: ProjectPaths): string | undefined {
+export function findObstacleToCaddy(paths: ProjectPaths): string | undefined {
   const { folder, compose } = paths;
   const taken = caddyPaths(paths).find(folder.has);
   const fits = withCaddy(compose.text) !== undefined;
@@ -44,7 +44,7 @@ export function caddyFiles(paths: ProjectPaths, address: NewAddress): readonly P
 /**
  * Parses a new `swarm.yaml`, which may refer to the file that opens Caddy's ports (a flavor) before that file exists.
  */
-export function specWithFlavor(text: string): Promise<ClusterSpec> {
+export function parseSpecWithCaddyFlavor(text: string): Promise<ClusterSpec> {
   const files = new Map([
     ['swarm.yaml', Buffer.from(text)],
     [join(FLAVOR_FILE), Buffer.from(FLAVOR_TEXT)],

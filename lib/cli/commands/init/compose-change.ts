@@ -13,7 +13,7 @@ import type { InitAnswers } from './questions.ts';
  * The Compose file that declares a service. `init` edits that file, because some versions of `docker compose` refuse
  * changes to a service in a file that only includes it.
  */
-export function declaringFileOf({ tree }: ServiceFacts, folder: string): string {
+export function findDeclaringComposeFile({ tree }: ServiceFacts, folder: string): string {
   return relative(folder, resolve(tree.place.file));
 }
 
@@ -21,7 +21,7 @@ export function declaringFileOf({ tree }: ServiceFacts, folder: string): string 
  * Adds the stack's name, the setting for `env_file` and the service's URL to the Compose files. The notes say what the
  * user must add by hand.
  */
-export async function composeChanges(
+export async function planComposeFileChanges(
   project: ComposeProject,
   folder: ProjectFolder,
   { address: chosen, stack, hasCaddy = false, isNewProject }: InitAnswers & { readonly isNewProject: boolean },
@@ -55,7 +55,7 @@ async function addAddress(
   { project, folder }: { readonly project: ComposeProject; readonly folder: ProjectFolder },
 ): Promise<readonly string[]> {
   const { name } = address.service;
-  const file = declaringFileOf(address.service, folder.path);
+  const file = findDeclaringComposeFile(address.service, folder.path);
   // `init` doesn't edit a Compose file outside the project's folder, because other projects may include that file too.
   const isOutsideProject = file !== project.path && (file.startsWith('..') || isAbsolute(file));
   const labelled = isOutsideProject ? undefined : withAddress(texts.get(file) ?? folder.read(file) ?? '', address);

@@ -11,7 +11,7 @@ import { firstComposeFile } from '../../init/compose-file.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
-import { findComposeFiles, USUAL_FILES } from '../stacks/find-compose-files.ts';
+import { DEFAULT_COMPOSE_FILES, findComposeFiles } from '../stacks/find-compose-files.ts';
 import type { InitOptions } from './options.ts';
 
 /**
@@ -51,10 +51,10 @@ export async function openProject(
       : { paths: [named, ...further] as const, notes: [] };
   const missing = composeFiles?.paths.find((value) => !folder.has(value));
   if (missing !== undefined) {
-    const remedy = `Name a Compose file, or leave out -f to get a new ${USUAL_FILES[0]}.`;
+    const remedy = `Name a Compose file, or leave out -f to get a new ${DEFAULT_COMPOSE_FILES[0]}.`;
     throw new InitError(`there is no file ${missing}`, remedy);
   }
-  const [first, ...others] = composeFiles?.paths ?? [USUAL_FILES[0]];
+  const [first, ...others] = composeFiles?.paths ?? [DEFAULT_COMPOSE_FILES[0]];
   const path = relative(folder.path, inFolder(first));
   const text = folder.read(path) ?? firstComposeFile(folder.read('Dockerfile'));
   const paths = [inFolder(first), ...others.map(inFolder)] as const;
@@ -65,7 +65,7 @@ export async function openProject(
     profiles: options.composeProfile,
     readWith: (texts) => readWith(new Map([[path, text], ...texts])),
   });
-  const isDefaultFile = others.length === 0 && path === USUAL_FILES.find(folder.has);
+  const isDefaultFile = others.length === 0 && path === DEFAULT_COMPOSE_FILES.find(folder.has);
   return {
     ...project,
     path,

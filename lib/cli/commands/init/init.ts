@@ -13,28 +13,28 @@ import { type Installation, planInstallations } from '../../init/installations.t
 import { runNpm } from '../../init/npm.ts';
 import { cdkVersions, isClone, type PackageCopy, packRunningVersion, readPackedCopy } from '../../init/own-package.ts';
 import {
-  cdkFiles,
+  describeFilesKeptOutOfImages,
   detectProjectLayout,
-  droppedNotes,
-  ignoreFiles,
   isGitAddress,
   type ProjectFileChange,
   type ProjectLayout,
+  planCdkFiles,
+  planIgnoreFiles,
   refuseCredentials,
 } from '../../init/project-files.ts';
 import { withSchemaLine } from '../../init/spec-file.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { print } from '../../terminal/output.ts';
 import { readSpecFile } from '../change/read-spec-file.ts';
 import type { CheckedAccount } from './account-view.ts';
 import { declaredHosts } from './address-questions.ts';
 import { confirmFileChanges } from './agree.ts';
-import { caddyFiles, obstacleToCaddy } from './caddy-choice.ts';
-import { composeChanges } from './compose-change.ts';
+import { caddyFiles, findObstacleToCaddy } from './caddy-choice.ts';
+import { planComposeFileChanges } from './compose-change.ts';
 import { openProject } from './compose-project.ts';
 import { createInterviewer } from './interview.ts';
 import { INIT_OPTIONS, type InitOptions, OPTIONS, SPEC_OPTIONS } from './options.ts';
-import { askAll, askRest, type InitAnswers } from './questions.ts';
+import { askForExistingSpec, askForNewCluster, type InitAnswers } from './questions.ts';
 import { describeInitOutcome, type InitOutcome } from './result.ts';
 
 export const init: CommandDefinition = {
@@ -80,14 +80,14 @@ async function setUp(
   const layout = detectProjectLayout(folder.read);
   const { specFile, home } = layout;
   const compose = await openProject(context.world, folder, options);
-  const prices = ownPrices(context.world);
+  const prices = readCustomPrices(context.world);
   const opened = await openAccountIfWanted(context, options);
   const awsAccount = typeof opened === 'object' ? opened : undefined;
   const zoneOf = async (domain: string) => await awsAccount?.zoneOf(domain);
   const offeringsOf = async (types: readonly string[]) => await awsAccount?.offeringsOf(types);
   const composeFolder = dirname(resolve(folder.path, compose.path));
   const paths = { folder, compose, specFile };
-  const whyNoCaddy = obstacleToCaddy(paths);
+  const whyNoCaddy = findObstacleToCaddy(paths);
   const interview = {
     options,
     zoneOf,
@@ -102,8 +102,8 @@ async function setUp(
   const ask = createInterviewer(context);
   const answers =
     existingSpec === undefined
-      ? await askAll(ask, interview)
-      : await askRest(ask, interview, await readSpecFile(context, resolve(folder.path, specFile)));
+      ? await askForNewCluster(ask, interview)
+      : await askForExistingSpec(ask, interview, await readSpecFile(context, resolve(folder.path, specFile)));
   const { spec, address, hasCaddy } = answers;
   const account = await checkAccount(opened, answers);
   const findings = listFindings(account);
@@ -112,13 +112,13 @@ async function setUp(
   const isNewProject = existingSpec === undefined && layout.source === undefined && !hasCluster;
 
   const { source, copy } = await choosePackageSource(context, folder, layout, options);
-  const labelled = await composeChanges(compose, folder, { ...answers, isNewProject });
+  const labelled = await planComposeFileChanges(compose, folder, { ...answers, isNewProject });
   const proposedChanges: readonly ProjectFileChange[] = [
     { path: specFile, before: existingSpec, after: withSchemaLine(answers.text ?? existingSpec ?? '', home) },
     ...labelled.changes,
     ...(hasCaddy && address ? caddyFiles(paths, address) : []),
-    ...cdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey }),
-    ...ignoreFiles(folder.read, compose.secretLines),
+    ...planCdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey }),
+    ...planIgnoreFiles(folder.read, compose.secretLines),
   ].filter(({ before, after }) => before !== after);
 
   const agreed = await confirmFileChanges(context, proposedChanges);
@@ -135,7 +135,7 @@ async function setUp(
     agreed.filter((change) => isNew === (change.before === undefined)).map(({ path }) => path);
   const services = await compose.servicesWith(new Map(agreed.map(({ path, after }) => [path, after])));
   const isBuilt = services.some((service) => service.isBuilt);
-  const dropped = isBuilt ? droppedNotes(agreed, compose.secretLines, folder.has) : [];
+  const dropped = isBuilt ? describeFilesKeptOutOfImages(agreed, compose.secretLines, folder.has) : [];
   const ignoredOptions = noteIgnoredOptions(options, specFile, existingSpec);
   const isCopyNew = copy !== undefined && hasPackages && source !== layout.source;
   return {

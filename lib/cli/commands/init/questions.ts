@@ -14,7 +14,7 @@ import type { NewAddress } from '../../init/compose-file.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
 import { askDomain, askPublicService, askZoneOrCertificate, declaredHosts } from './address-questions.ts';
-import { specWithFlavor } from './caddy-choice.ts';
+import { parseSpecWithCaddyFlavor } from './caddy-choice.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
@@ -61,7 +61,7 @@ export const monthly = (dollars: number): string => `$${Math.round(dollars).toLo
  * Asks all questions of `init`, for a project that has no `swarm.yaml` yet, and builds that file's text from the
  * answers.
  */
-export async function askAll(ask: AskQuestion, interview: InterviewContext): Promise<InitAnswers> {
+export async function askForNewCluster(ask: AskQuestion, interview: InterviewContext): Promise<InitAnswers> {
   const { options, compose, prices } = interview;
   const { services } = compose;
   const name = await askClusterName(ask, interview);
@@ -114,7 +114,7 @@ export async function askAll(ask: AskQuestion, interview: InterviewContext): Pro
     name,
   );
   return {
-    spec: await specWithFlavor(text),
+    spec: await parseSpecWithCaddyFlavor(text),
     text,
     address,
     hasCaddy,
@@ -128,7 +128,11 @@ export async function askAll(ask: AskQuestion, interview: InterviewContext): Pro
  * Asks the questions of `init` for a project that has a `swarm.yaml` already, such as a fresh clone. Only two can be
  * left: the stack's name, and which service gets a URL.
  */
-export async function askRest(ask: AskQuestion, interview: InterviewContext, spec: ClusterSpec): Promise<InitAnswers> {
+export async function askForExistingSpec(
+  ask: AskQuestion,
+  interview: InterviewContext,
+  spec: ClusterSpec,
+): Promise<InitAnswers> {
   const { options, compose } = interview;
   const stack = await askStack(ask, interview, spec.cluster);
   const answers = { spec, text: undefined, address: undefined, stack, notes: [] };

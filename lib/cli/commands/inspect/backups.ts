@@ -4,7 +4,7 @@ import { backupSizeInWords } from '../../../operate/disks/in-words.ts';
 import { formatDollars } from '../../../spec/cost/dollars.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { fitTable, wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { clockTime } from '../../terminal/times.ts';
@@ -23,7 +23,7 @@ export const backups: CommandDefinition = {
   examples: [{ line: 'rescue backups', what: 'show all backups, the newest first' }],
   async run(context) {
     const { operator } = await context.connect();
-    const list = await listBackups(operator, ownPrices(context.world));
+    const list = await listBackups(operator, readCustomPrices(context.world));
     const { paint, terminal, world } = context;
     const now = world.clock.now();
     print(context, {

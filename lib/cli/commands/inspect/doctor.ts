@@ -9,7 +9,7 @@ import { alarmInWords } from '../../../operate/services/in-words.ts';
 import { checkData } from '../../../services/commands/check-data.ts';
 import { readDiskUse } from '../../../services/commands/machine-disk.ts';
 import { checkSecretCopies } from '../../../services/commands/secrets/check-copies.ts';
-import { firstPageOf } from '../../../services/verdict/ask-address.ts';
+import { createFirstPageRequest } from '../../../services/verdict/ask-address.ts';
 import type { ClusterSpec, IngressDeployment } from '../../../spec/spec.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -40,7 +40,7 @@ export const doctor: CommandDefinition = {
     const declared = await readSpecIfPresent(context, file);
     const { operator, alarms, region } = await context.connect();
     const seeCertificate = (ingress: IngressDeployment) =>
-      context.world.requestPage(firstPageOf({ hosts: [], path: '' }, ingress));
+      context.world.requestPage(createFirstPageRequest({ hosts: [], path: '' }, ingress));
     const findHost = (host: string) => context.world.findHost(host);
     const facts = await gatherFacts(operator, { alarms, declared, checkData, seeCertificate, findHost });
     const secrets = await checkSecretCopies(await context.connect(), facts.cluster.committed.spec);

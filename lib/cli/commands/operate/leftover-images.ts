@@ -9,10 +9,10 @@ import {
   planImages,
 } from '../../../services/commands/images/unused-images.ts';
 import { formatDollars } from '../../../spec/cost/dollars.ts';
-import { GIB, priceOfStored } from '../../../spec/cost/stored-items.ts';
+import { GIB, sumStorageCosts } from '../../../spec/cost/stored-items.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { table, wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
@@ -93,7 +93,7 @@ function planLines(plan: ImagePlan, { world, terminal }: CommandContext): string
   const wrapText = (text: string) => wrapAfterLead('', text, terminal.columns);
   const row = (builtImages: readonly BuiltImage[], what: string) => {
     const bytes = builtImages.reduce((sum, image) => sum + image.bytes, 0);
-    const month = priceOfStored([['images', bytes / GIB]], ownPrices(world));
+    const month = sumStorageCosts([['images', bytes / GIB]], readCustomPrices(world));
     return builtImages.length === 0 ? [] : [[`${builtImages.length}`, size(bytes), formatDollars(month), what]];
   };
   const days = unused.map(({ pushedAt }) => formatDay(pushedAt)).sort();

@@ -2,14 +2,14 @@ import * as z from 'zod';
 import type { Leftover, RegionAccess } from '../../../aws/leftovers/leftover.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { counted } from '../../../base/text/words.ts';
-import { deleteLeftovers, findClusterLeftovers, onlyRemovedCluster } from '../../../operate/leftovers.ts';
+import { deleteLeftovers, findClusterLeftovers, findOnlyRemovedCluster } from '../../../operate/leftovers.ts';
 import { NAME, NAME_ALLOWED } from '../../../spec/read/fields.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions, type TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { describeNeededPolicy } from '../../needed-policy.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { NO_TERMINAL, NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
@@ -40,13 +40,13 @@ export const leftovers: CommandDefinition = {
 
 async function listOrDelete(context: CommandContext, args: TypedArguments): Promise<ExitCode> {
   const { world, terminal } = context;
-  const [{ delete: deletes, images }, customPrices] = [parseOptions(args, OPTIONS), ownPrices(world)];
+  const [{ delete: deletes, images }, customPrices] = [parseOptions(args, OPTIONS), readCustomPrices(world)];
   if (images) return await listOrDeleteImages(context, deletes);
   const place = await context.place();
   const named = place.cluster ?? (world.variables['EVERSWARM_CLUSTER'] || undefined);
   if (named !== undefined) assertClusterName(named);
   const aws = await world.openRegion(place);
-  const cluster = named ?? (await onlyRemovedCluster(aws));
+  const cluster = named ?? (await findOnlyRemovedCluster(aws));
   const { found, unread, copiedTo } = await findClusterLeftovers(aws, cluster);
   const list = leftoverList({ cluster, region: aws.region, found, unread, copiedTo }, customPrices);
   const deletable = found.filter(({ remove }) => remove !== undefined);

@@ -9,7 +9,7 @@ import {
   proposeReplacement,
   withdrawOrder,
 } from '../../../operate/machine-orders.ts';
-import { brokenServices } from '../../../operate/outage-progress.ts';
+import { listServicesBrokenBeforeOutage } from '../../../operate/outage-progress.ts';
 import { type CommandDefinition, parseOptions, requiredOperand, type TypedArguments } from '../../command.ts';
 import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -113,7 +113,7 @@ async function requestMachineChange(
   printNotes(context, outage === undefined ? [] : outageNotes(outage));
   await confirm(context, requestKind.question(proposal));
   const isFollowed = outage !== undefined && terminal.columns !== undefined && context.format === 'table';
-  const broken = isFollowed ? await brokenServices(operator, proposal.situation) : [];
+  const broken = isFollowed ? await listServicesBrokenBeforeOutage(operator, proposal.situation) : [];
   const storedRequest = await giveOrder(operator, proposal, reason);
   if (isFollowed) return followOutage(context, operator, { ...outage, instanceId: proposal.instanceId, broken });
   print(context, {

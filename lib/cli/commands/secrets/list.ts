@@ -1,6 +1,6 @@
 import { counted } from '../../../base/text/words.ts';
-import { listSecrets, storedContent } from '../../../services/commands/secrets/read-secrets.ts';
-import { changesInWords } from '../../../services/project/secrets/differences.ts';
+import { listSecrets, readStoredSecretFile } from '../../../services/commands/secrets/read-secrets.ts';
+import { describeSecretChanges } from '../../../services/project/secrets/differences.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -24,7 +24,7 @@ export const list: CommandDefinition = {
       `${version}`,
       clockTime(at, now),
       by,
-      changesInWords(changes),
+      describeSecretChanges(changes),
     ]);
     const none = isUsed
       ? `Secrets Manager has lost the secrets of ${stack}, so \`deploy\` stops.`
@@ -65,7 +65,7 @@ export const exportCommand: CommandDefinition = {
       throw new CliError(EXIT.usage, 'this would show secrets on your screen', 'Add `> FILE`, or a pipe.');
     }
     const args = await withStack(context, typed, { onlyReads: true });
-    const content = storedContent(await openSecretStore(context, args), args.operands[1]);
+    const content = readStoredSecretFile(await openSecretStore(context, args), args.operands[1]);
     using streams = context.world.ownStreams(false);
     await streams.write('output', Buffer.from(content));
     return EXIT.done;

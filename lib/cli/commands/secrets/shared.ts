@@ -1,14 +1,14 @@
 import { type OpenStore, openStackSecrets, type SecretsTools } from '../../../services/commands/secrets/open-store.ts';
 import type { SecretsOutcome } from '../../../services/commands/secrets/store-change.ts';
-import { variablesInWords } from '../../../services/project/secrets/differences.ts';
+import { describeChangedVariables } from '../../../services/project/secrets/differences.ts';
 import { CliError } from '../../cli-error.ts';
 import type { TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
-import { stackToChange } from '../services/project.ts';
-import { composeFiles, localDisk } from '../stacks/compose-files.ts';
+import { chooseStackToChange } from '../services/project.ts';
+import { createLocalFileReader, resolveComposeFiles } from '../stacks/compose-files.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { NoComposeFileError } from '../stacks/find-compose-files.ts';
 
@@ -30,8 +30,8 @@ export async function withStack(
   const isName = needsName ? others.length === 0 && /[^a-z\d-]/.test(first ?? '') : /^-$|[./\\]/.test(first ?? '');
   if (first !== undefined && !isName) return args;
   const isChosen = ['file', 'envFile'].some((option) => [args.options[option] ?? []].flat().length > 0);
-  const files = isChosen ? await composeFiles(context.world, { ...args, operands: [] }) : undefined;
-  const stack = await stackToChange(context, { files, mayBeNew: true, onlyReads });
+  const files = isChosen ? await resolveComposeFiles(context.world, { ...args, operands: [] }) : undefined;
+  const stack = await chooseStackToChange(context, { files, mayBeNew: true, onlyReads });
   if (first === stack)
     throw new CliError(
       EXIT.usage,
@@ -51,9 +51,9 @@ export function openSecretStore(context: CommandContext, args: TypedArguments): 
     ...createCommandTools(context),
     showChanges: createChangePrinter(context),
     async findProject() {
-      const disk = localDisk(context.world);
+      const disk = createLocalFileReader(context.world);
       try {
-        return { disk, files: await composeFiles(context.world, args) };
+        return { disk, files: await resolveComposeFiles(context.world, args) };
       } catch (error) {
         if (error instanceof NoComposeFileError) return { disk };
         throw error;
@@ -73,7 +73,7 @@ function createChangePrinter({ terminal, paint, format }: CommandContext): Secre
       const [tone, sign] = SIGNS[change.verb];
       const from = files.get(change.file)?.from;
       const origin = from === undefined || change.verb !== 'added' ? '' : `, from ${from}`;
-      const text = `${variablesInWords(change) || change.verb}${origin}`;
+      const text = `${describeChangedVariables(change) || change.verb}${origin}`;
       for (const line of wrapAfterLead(`  ${paint(tone, sign)} ${change.file.padEnd(width)}  `, text, terminal.columns))
         show(line);
     }

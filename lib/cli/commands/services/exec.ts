@@ -3,7 +3,7 @@ import { type CommandDefinition, parseOptions } from '../../command.ts';
 import {
   CONTAINER_OPERANDS,
   CONTAINER_OPTIONS,
-  OWN_FAILURE,
+  EXIT_CANNOT_RUN,
   parseContainerCommand,
   TASK_OPTION,
   withOwnStreams,
@@ -16,7 +16,7 @@ export const exec: CommandDefinition = {
   detail: [
     'It finds the task on any machine, and needs no SSH key, open port or plugin. The command gets your input, and a ' +
       'terminal if you have one.',
-    `The exit code is the command's. It is ${OWN_FAILURE} if Everswarm could not run it.`,
+    `The exit code is the command's. It is ${EXIT_CANNOT_RUN} if Everswarm could not run it.`,
   ],
   operands: CONTAINER_OPERANDS,
   options: [
@@ -30,7 +30,7 @@ export const exec: CommandDefinition = {
     { line: 'exec guestbook_db pg_dump -U guestbook guestbook > guestbook.sql', what: 'save the output here' },
     { line: 'exec guestbook_db psql -U guestbook guestbook < guestbook.sql', what: 'send a file' },
   ],
-  failure: OWN_FAILURE,
+  failure: EXIT_CANNOT_RUN,
   async run(context, args) {
     const { tty, ...command } = parseContainerCommand(args, context.world);
     const { index, task = index } = parseOptions(args, OPTIONS);

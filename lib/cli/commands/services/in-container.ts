@@ -12,7 +12,7 @@ import { OutputClosedError } from '../../terminal/own-streams.ts';
  * The exit code of `exec` and `run` if Everswarm itself fails to run the user's command in the container. Otherwise
  * they exit with that command's code. `docker run` uses 125 for the same purpose.
  */
-export const OWN_FAILURE = 125;
+export const EXIT_CANNOT_RUN = 125;
 
 export const SERVICE_OPERAND: Operand = {
   syntax: '<service>',

@@ -7,7 +7,7 @@ import type { ManagerSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
 import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { print } from '../../terminal/output.ts';
-import { formatLogLine, keepPrinting, logLineKey, noteCuts, printUnseenLines } from './log-lines.ts';
+import { formatLogLine, logLineKey, noteMissingLogLines, pollAndPrintLogs, printUnseenLines } from './log-lines.ts';
 
 export interface JobLogs {
   readonly job: string;
@@ -45,7 +45,7 @@ export async function printJobLogs(
   });
   const lines = sortLogLines([...cloudWatchLogs.lines, ...known]);
   print(context, { data: lines, lines: () => lines.map((line) => formatLogLine(line, context)) });
-  noteCuts(context, { lines, limit, cut: cloudWatchLogs.isCut ? [job] : [] });
+  noteMissingLogLines(context, { lines, limit, cut: cloudWatchLogs.isCut ? [job] : [] });
   for (const [run, problem] of unread) terminal.note(`note: Docker can't read all lines of ${run}: ${problem}`);
   for (const { name, tasks } of runs) {
     const [{ state, error = '' } = {}] = tasks;
@@ -72,7 +72,7 @@ async function followRuns(
   const lastLinesByRun = new Map(
     runs.map(({ name }) => [name, known.filter(({ task }) => task.startsWith(`${name}.`))]),
   );
-  await keepPrinting(context, session, printNewLines);
+  await pollAndPrintLogs(context, session, printNewLines);
 
   async function printNewLines(signal: AbortSignal): Promise<void> {
     // Each poll lists the services again, because the job may have started a new run, which is a service of its own.

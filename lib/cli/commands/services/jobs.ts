@@ -1,8 +1,8 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
-import { createJobOverviews, type JobOverview, jobData } from '../../../services/commands/jobs/job-overview.ts';
-import { isRunUnderWay, runsWithoutJob } from '../../../services/commands/jobs/runs.ts';
+import { createJobOverviews, formatJobAsJson, type JobOverview } from '../../../services/commands/jobs/job-overview.ts';
+import { findRunsWithoutJob, isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { JOBS_PAUSED_WARNING } from '../../../services/rules/settings/check-jobs.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
@@ -47,8 +47,8 @@ export const jobs: CommandDefinition = {
       const recorded = records.jobs?.jobs.find((job) => job.name === first.name)?.runs ?? [];
       return isOne ? jobLines(first, recorded, viewOptions) : jobListLines(chosen, viewOptions);
     };
-    print(context, { data: chosen.map((job) => jobData(job, read.at)), lines });
-    for (const run of name === undefined ? runsWithoutJob(read).filter(isRunUnderWay) : []) {
+    print(context, { data: chosen.map((job) => formatJobAsJson(job, read.at)), lines });
+    for (const run of name === undefined ? findRunsWithoutJob(read).filter(isRunUnderWay) : []) {
       terminal.note(`note: ${run.runOf} was removed, but a run continues; see \`everswarm logs ${run.name}\``);
     }
     if (first !== undefined && records.pause !== undefined) {

@@ -40,7 +40,10 @@ interface PrintedLogs {
 }
 
 /** Tells the user which log lines may be missing, because of `--limit` or because older containers were left out. */
-export function noteCuts({ terminal }: Pick<CommandContext, 'terminal'>, { lines, limit, cut }: PrintedLogs): void {
+export function noteMissingLogLines(
+  { terminal }: Pick<CommandContext, 'terminal'>,
+  { lines, limit, cut }: PrintedLogs,
+): void {
   const tasksAtLimit = [...Map.groupBy(lines, ({ stream }) => stream).values()].filter(({ length }) => length >= limit);
   if (tasksAtLimit.length > 0) {
     const remedy = limit < MAX_LINES ? ` \`--limit ${MAX_LINES}\` shows more.` : '';
@@ -59,7 +62,7 @@ export function noteTooLong({ terminal }: Pick<CommandContext, 'terminal'>, serv
  * Runs `logs --follow`: calls `printNew` every two seconds until the user presses Ctrl-C. If the connection to the
  * Swarm manager breaks, it connects to another manager and continues.
  */
-export async function keepPrinting(
+export async function pollAndPrintLogs(
   { world, terminal, live }: CommandContext,
   session: ManagerSession,
   printNew: (signal: AbortSignal) => Promise<void>,

@@ -17,14 +17,14 @@ import { parseTypedDuration } from '../../terminal/times.ts';
 import { printJobLogs } from './job-logs.ts';
 import {
   formatLogLine,
-  keepPrinting,
   logLineKey,
   MAX_LINES,
-  noteCuts,
+  noteMissingLogLines,
   noteTooLong,
+  pollAndPrintLogs,
   printUnseenLines,
 } from './log-lines.ts';
-import { expandServiceName, ownStack } from './project.ts';
+import { expandServiceName, findOnlyProjectStack } from './project.ts';
 
 const OPTIONS = z.object({
   follow: z.boolean().default(false),
@@ -78,7 +78,7 @@ export const logs: CommandDefinition = {
       const { lines, cut } = await addFromCloudWatch(context, connection, { ...request, known });
       const sorted = sortLogLines(lines);
       print(context, { data: sorted, lines: () => sorted.map((line) => formatLogLine(line, context)) });
-      noteCuts(context, { lines, limit, cut });
+      noteMissingLogLines(context, { lines, limit, cut });
       if (problems.size > 0 && !(follow && chosen.length > 1)) {
         throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm services`.');
       }
@@ -102,7 +102,7 @@ async function chooseLogSources(
   read: ServicesRead,
   typed: readonly string[],
 ): Promise<readonly ServiceState[]> {
-  const names = typed.length > 0 ? typed : [await ownStack(world, read)];
+  const names = typed.length > 0 ? typed : [await findOnlyProjectStack(world, read)];
   const fullNames = await Promise.all(names.map((name) => expandServiceName(world, read, name)));
   const named = (name: string) => read.runs.find((run) => run.name === name) ?? chooseServices(read.services, name);
   return [...new Set(fullNames.flatMap(named))];
@@ -207,7 +207,7 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
     return problem !== undefined && !isCut;
   }
 
-  await keepPrinting(context, session, async (signal) => {
+  await pollAndPrintLogs(context, session, async (signal) => {
     // Whether the list of services must be read again. With a cron job it always must, because the job can start a new
     // run at any time, and each run is a new Swarm service.
     let isStale = chosen.some(({ jobLabels }) => jobLabels !== undefined);

@@ -11,7 +11,7 @@ import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { localDisk } from '../stacks/compose-files.ts';
+import { createLocalFileReader } from '../stacks/compose-files.ts';
 import { findComposeFiles } from '../stacks/find-compose-files.ts';
 
 /**
@@ -23,7 +23,7 @@ import { findComposeFiles } from '../stacks/find-compose-files.ts';
  * read. The error is not shown here, because `everswarm deploy` reports it.
  */
 async function identifyCurrentProject(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
-  const disk = localDisk(world);
+  const disk = createLocalFileReader(world);
   // Standard input is not read as a Compose file here, because it may be meant for a container.
   const local = { ...disk, read: async (path: string) => (path === STANDARD_INPUT ? undefined : disk.read(path)) };
   try {
@@ -39,7 +39,7 @@ async function identifyCurrentProject(world: CliWorld, chosen?: Pick<ComposeFile
 }
 
 /** The stacks that were deployed from this directory's project, and the one that `deploy` would change. */
-export async function ownStacks(world: CliWorld, read: ServicesRead): Promise<readonly string[]> {
+export async function listCurrentProjectStacks(world: CliWorld, read: ServicesRead): Promise<readonly string[]> {
   return await findProjectStacks(await identifyCurrentProject(world), world, read);
 }
 
@@ -53,8 +53,8 @@ async function findProjectStacks(project: ProjectIdentity | undefined, world: Cl
  * named no stack.
  * @throws CliError `usage` if the project has no stack, or several
  */
-export async function ownStack(world: CliWorld, read: ServicesRead): Promise<string> {
-  const projectStacks = await ownStacks(world, read);
+export async function findOnlyProjectStack(world: CliWorld, read: ServicesRead): Promise<string> {
+  const projectStacks = await listCurrentProjectStacks(world, read);
   const [only] = projectStacks;
   if (only !== undefined && projectStacks.length === 1) return only;
   const message =
@@ -96,11 +96,11 @@ interface StackChoice {
 
 /**
  * Chooses the stack of this directory's project, for a command that changes a stack although the user has named none.
- * It refuses to guess in more cases than `ownStack`: besides the deployed stacks, it counts the stack that `deploy`
+ * It refuses to guess in more cases than `findOnlyProjectStack`: besides the deployed stacks, it counts the stack that `deploy`
  * would create, if the Compose files name that stack or if the command can run before a first deployment.
  * @throws CliError `usage`
  */
-export async function stackToChange(
+export async function chooseStackToChange(
   { world, connect }: CommandContext,
   { files, mayBeNew = false, onlyReads = false }: StackChoice = {},
 ): Promise<string> {
@@ -127,7 +127,7 @@ export async function stackToChange(
 export async function expandServiceName(world: CliWorld, read: ServicesRead, name: string): Promise<string> {
   if (read.projects.has(name) || read.services.some((service) => service.name === name)) return name;
   const short = read.services.filter((service) => service.name === `${service.stack}_${name}`);
-  const stacks = short.length > 1 ? await ownStacks(world, read) : [];
+  const stacks = short.length > 1 ? await listCurrentProjectStacks(world, read) : [];
   const [only, ...others] = short.filter(({ stack }) => stack !== undefined && stacks.includes(stack));
   return only !== undefined && others.length === 0 ? only.name : name;
 }
@@ -156,7 +156,7 @@ export async function resolveVolumeName({ world, connect, terminal }: CommandCon
   if (has(short)) return name;
   // The project's stack is searched even if it has been removed, because a removed stack still has its volumes.
   const removed = read.projects.has(project.stack) ? [] : [project.stack];
-  const stacks = [...(await ownStacks(world, read)), ...removed];
+  const stacks = [...(await listCurrentProjectStacks(world, read)), ...removed];
   const fullNames = stacks.flatMap((stack) => (has(`${stack}_${short}`) ? [`${stack}_${name}`] : []));
   if (fullNames.length > 1) {
     throw new OperateError(

@@ -5,7 +5,7 @@ import type { CommandDefinition } from '../../command.ts';
 import { printWarnings } from '../../terminal/output.ts';
 import {
   CONTAINER_OPTIONS,
-  OWN_FAILURE,
+  EXIT_CANNOT_RUN,
   parseContainerCommand,
   SERVICE_OPERAND,
   withOwnStreams,
@@ -18,7 +18,7 @@ export const run: CommandDefinition = {
       'repeated, and is removed when the command ends or the connection breaks.',
     'A job needs no command. Such a try has no time limit, and `everswarm jobs` does not list it.',
     'The command gets your input, and a terminal if you have one. Piped input needs `/bin/sh` in the image.',
-    `The exit code is the command's. It is ${OWN_FAILURE} if Everswarm could not run it.`,
+    `The exit code is the command's. It is ${EXIT_CANNOT_RUN} if Everswarm could not run it.`,
   ],
   operands: [
     SERVICE_OPERAND,
@@ -31,7 +31,7 @@ export const run: CommandDefinition = {
     { line: 'run guestbook_db psql -h db -U guestbook < guestbook.sql', what: 'send a file' },
     { line: 'run guestbook_report', what: 'try a job now' },
   ],
-  failure: OWN_FAILURE,
+  failure: EXIT_CANNOT_RUN,
   async run(context, args) {
     const { tty, ...containerCommand } = parseContainerCommand(args, context.world);
     const typed = { ...containerCommand, service: await resolveServiceName(context, containerCommand.service) };

@@ -10,7 +10,7 @@ import { loadSpecAndRecords } from '../../../operate/situation.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { listReleases } from '../../../services/commands/list-releases.ts';
-import { readScalingReasons, scalingData } from '../../../services/commands/replicas/read-reasons.ts';
+import { formatScalingAsJson, readScalingReasons } from '../../../services/commands/replicas/read-reasons.ts';
 import { explainKilledTask } from '../../../services/follow/explain-tasks.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { describeStop } from '../../../services/swarm/specs/stopped-service.ts';
@@ -29,7 +29,7 @@ import { ingressLines } from '../../views/services/address-view.ts';
 import { newestLines } from '../../views/services/releases-view.ts';
 import { scalingLines } from '../../views/services/scaling-view.ts';
 import { warningLines } from '../../views/services/warnings-view.ts';
-import { expandServiceName, ownStacks } from './project.ts';
+import { expandServiceName, listCurrentProjectStacks } from './project.ts';
 
 export const services: CommandDefinition = {
   detail: [
@@ -73,7 +73,7 @@ async function showServices(
     async (session) => [await readServices(session), await listReleases(session)] as const,
   );
   const { services: all, runs, addressed, at } = read;
-  const projectStacks = name === undefined && isProjectOnly ? await ownStacks(context.world, read) : [];
+  const projectStacks = name === undefined && isProjectOnly ? await listCurrentProjectStacks(context.world, read) : [];
   const listed =
     projectStacks.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && projectStacks.includes(stack));
   const chosen = name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, name));
@@ -93,7 +93,7 @@ async function showServices(
     data: chosen.map((service) => ({
       ...service,
       ...addressData(service, ingress),
-      ...scalingData(service, reasons),
+      ...formatScalingAsJson(service, reasons),
       release: newest(service.stack),
       killed,
       ...warningData(warnings, service.name),

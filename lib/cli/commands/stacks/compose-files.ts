@@ -6,12 +6,12 @@ import { parseOptions, type TypedArguments } from '../../command.ts';
 import type { CliWorld } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
-import { findComposeFiles, USUAL_FILES } from './find-compose-files.ts';
+import { DEFAULT_COMPOSE_FILES, findComposeFiles } from './find-compose-files.ts';
 
 export const COMPOSE_OPTIONS = [
   {
     flags: '-f, --file <path>',
-    what: `a Compose file; several override each other [${USUAL_FILES[0]} or ${USUAL_FILES[3]}]`,
+    what: `a Compose file; several override each other [${DEFAULT_COMPOSE_FILES[0]} or ${DEFAULT_COMPOSE_FILES[3]}]`,
     repeatable: true,
   },
   // Docker Compose calls this option `--profile`. It has another name here, because `--profile` chooses the AWS
@@ -51,13 +51,13 @@ const NAMES = z.array(z.string().min(1)).default([]);
 const CHOICE = z.object({ file: NAMES, composeProfile: NAMES, envFile: NAMES, cluster: z.string().optional() });
 
 /** Finds the Compose files that the user chose. @throws CliError */
-export async function composeFiles(world: CliWorld, args: TypedArguments): Promise<ComposeFiles> {
+export async function resolveComposeFiles(world: CliWorld, args: TypedArguments): Promise<ComposeFiles> {
   const { file, composeProfile: profiles, envFile: envFiles, cluster } = parseOptions(args, CHOICE);
   if (cluster !== undefined && /\.ya?ml$/i.test(cluster)) {
     const remedy = `Use -f ${cluster}. Here, -c names the cluster.`;
     throw new CliError(EXIT.usage, `-c ${cluster} is a file, not a cluster`, remedy);
   }
-  const local = { environment: world.variables, envFiles, ...localDisk(world) };
+  const local = { environment: world.variables, envFiles, ...createLocalFileReader(world) };
   const [first, ...others] = file;
   const { paths, notes } =
     first === undefined ? await findComposeFiles(local) : { paths: [first, ...others] as const, notes: [] };
@@ -65,7 +65,7 @@ export async function composeFiles(world: CliWorld, args: TypedArguments): Promi
 }
 
 /** Reads local files, and standard input as `-`. Each file is read only once, because it may be a pipe. */
-export function localDisk(world: CliWorld) {
+export function createLocalFileReader(world: CliWorld) {
   const contents = new Map<string, Promise<Uint8Array | undefined>>();
   const read = (path: string) => {
     const content = contents.get(path) ?? readLocal(world, path);

@@ -8,8 +8,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
 import {
   COMPOSE_OPTIONS,
-  composeFiles,
   MAKE_PUBLIC_OPTION,
+  resolveComposeFiles,
   SKIP_OPTION,
   STACK_OPERAND,
   VERBOSE_OPTION,
@@ -82,7 +82,7 @@ export const deploy: CommandDefinition = {
       );
     }
     const waitOptions = parseWaitOptions(wait, timeout, '10m');
-    const files = await composeFiles(context.world, args);
+    const files = await resolveComposeFiles(context.world, args);
     const commit = await context.world.commitOf?.(dirname(files.paths[0]));
     const options = {
       files,

@@ -7,7 +7,7 @@ import type { BuildCall, LocalDocker } from '../../../services/model/local-docke
 import type { CommandTools, DeployTools } from '../../../services/model/tools.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { printNotes, printWarnings } from '../../terminal/output.ts';
@@ -42,7 +42,7 @@ export function createCommandTools(context: CommandContext, brief = createBriefP
     confirm: (question) => confirm(context, question),
     interruption: (grace = RELEASE_GRACE) => world.interruption(grace),
   };
-  return { person, clock: world.clock, connect, prices: () => ownPrices(world) };
+  return { person, clock: world.clock, connect, prices: () => readCustomPrices(world) };
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   resolveHosts,
 } from '../../../operate/addresses/dns-records.ts';
 import type { PlannedIngress } from '../../../services/model/plan-input.ts';
-import { domainFor } from '../../../spec/settings/ingress.ts';
+import { findDomainOfHost } from '../../../spec/settings/ingress.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 
@@ -16,7 +16,7 @@ import { wrapAfterLead } from '../../terminal/layout.ts';
 type Note = string | { readonly copy: string };
 
 /** Says which hosts have no DNS record or a wrong record. For a wildcard host, it also names a URL to try. */
-export async function noteHosts(
+export async function printDnsNotes(
   { world, terminal }: Pick<CommandContext, 'world' | 'terminal'>,
   addresses: readonly AddressOverview[],
   ingress: PlannedIngress,
@@ -43,14 +43,14 @@ export async function noteHosts(
  * unless the name is such a domain in Route 53 and lacks that setting.
  */
 function suggestApexSetting(name: string, { spec }: PlannedIngress): string | undefined {
-  const { domain, apex = false } = domainFor(name, spec) ?? {};
+  const { domain, apex = false } = findDomainOfHost(name, spec) ?? {};
   if (name !== domain || apex) return undefined;
   const place = domain === spec.domain ? 'under `ingress`' : `beside ${domain}`;
   return `Write \`apex: true\` ${place} in swarm.yaml, and run \`npx cdk deploy\`.`;
 }
 
 function wrongRecordNotes({ name, leadsTo = [] }: DnsHost, ingress: PlannedIngress): readonly Note[] {
-  const { domain, zone } = domainFor(name, ingress.spec) ?? {};
+  const { domain, zone } = findDomainOfHost(name, ingress.spec) ?? {};
   const problem = `${name} leads to ${shortList(leadsTo)}, not to the load balancer. If no proxy of yours is there,`;
   if (zone === undefined) return [`${problem} change the record:`, { copy: formatDnsRecord(name, ingress) }];
   return [
@@ -66,7 +66,7 @@ function missingNotes(hosts: readonly DnsHost[], ingress: PlannedIngress): reado
   const { hostname, pathname, href } = first.url;
   const plain = `curl -H 'Host: ${hostname}' http://${dnsName}${pathname}`;
   const names = hosts.map(({ name }) => name);
-  const inZone = names.filter((name) => domainFor(name, ingress.spec)?.zone !== undefined);
+  const inZone = names.filter((name) => findDomainOfHost(name, ingress.spec)?.zone !== undefined);
   const elsewhere = names.filter((name) => !inZone.includes(name));
   return [
     ...recordsToCreate(elsewhere, ingress),

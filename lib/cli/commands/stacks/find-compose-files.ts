@@ -5,7 +5,12 @@ import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 
 /** The default names of a Compose file, in the order in which `docker compose` looks for them. */
-export const USUAL_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'] as const;
+export const DEFAULT_COMPOSE_FILES = [
+  'compose.yaml',
+  'compose.yml',
+  'docker-compose.yaml',
+  'docker-compose.yml',
+] as const;
 
 export class NoComposeFileError extends CliError {}
 
@@ -40,10 +45,14 @@ export async function findComposeFiles(
   const { COMPOSE_FILE = '', COMPOSE_PATH_SEPARATOR } = await readVariables(present, environment, silentReader);
   const listed = COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR || delimiter).filter((path) => path !== '');
   const [first, ...others] = listed;
-  const defaultFile = await findFirstExisting(USUAL_FILES);
+  const defaultFile = await findFirstExisting(DEFAULT_COMPOSE_FILES);
   if (defaultFile === undefined) {
     if (first !== undefined) return { paths: [first, ...others], notes: [] };
-    throw new NoComposeFileError(EXIT.usage, `this directory has no ${USUAL_FILES[0]}`, 'Name a Compose file with -f.');
+    throw new NoComposeFileError(
+      EXIT.usage,
+      `this directory has no ${DEFAULT_COMPOSE_FILES[0]}`,
+      'Name a Compose file with -f.',
+    );
   }
   const flags = (paths: readonly string[]): string => paths.map((path) => `-f ${path}`).join(' ');
   if (first !== undefined) {
@@ -51,7 +60,7 @@ export async function findComposeFiles(
     const note = `only ${defaultFile} is read, not the files of COMPOSE_FILE. To deploy those, add ${flags(listed)}`;
     return { paths: [defaultFile], notes: isSame ? [] : [note] };
   }
-  const override = await findFirstExisting(USUAL_FILES.map((name) => name.replace('.', '.override.')));
+  const override = await findFirstExisting(DEFAULT_COMPOSE_FILES.map((name) => name.replace('.', '.override.')));
   const note = `${override} is not read, because it is often for a laptop. To deploy it, add ${flags([defaultFile, `${override}`])}`;
   return { paths: [defaultFile], notes: override === undefined ? [] : [note] };
 }

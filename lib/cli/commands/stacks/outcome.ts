@@ -1,15 +1,15 @@
 import { OperateError } from '../../../operate/errors.ts';
-import { listPlannedJobs, timetableData } from '../../../services/commands/jobs/planned-jobs.ts';
+import { formatTimetableAsJson, listPlannedJobs } from '../../../services/commands/jobs/planned-jobs.ts';
 import { splitShownCommand } from '../../../services/compose/values/command-words.ts';
 import type { DeployOutcome, FollowedAddress } from '../../../services/model/outcome.ts';
-import { releaseSteps } from '../../../services/plan/release-steps.ts';
+import { listPlannedReleaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printNotes } from '../../terminal/output.ts';
 import { stopwatch } from '../../terminal/times.ts';
 import { privateNotes, urlLines } from '../../views/services/address-view.ts';
-import { noteHosts } from './dns-notes.ts';
+import { printDnsNotes } from './dns-notes.ts';
 
 /** Prints how a deployment or a rollback has ended. @throws the outcome's error; `explain.ts` has its exit code */
 export async function printOutcome(context: CommandContext, outcome: DeployOutcome): Promise<ExitCode> {
@@ -33,7 +33,7 @@ export async function printOutcome(context: CommandContext, outcome: DeployOutco
   for (const note of privateNotes(answering)) {
     for (const line of wrapAfterLead('', note, terminal.noteColumns)) terminal.note(line);
   }
-  if (ingress !== undefined) await noteHosts(context, addresses, ingress);
+  if (ingress !== undefined) await printDnsNotes(context, addresses, ingress);
   return EXIT.done;
 }
 
@@ -77,11 +77,11 @@ function outcomeData(outcome: DeployOutcome, context: CommandContext): object {
   const { stack, changes, orphans, isReturn } = plan;
   const jobs = [...listPlannedJobs(plan, now)].map(([service, timetable]) => ({
     service,
-    ...timetableData(timetable),
+    ...formatTimetableAsJson(timetable),
   }));
   const needs = [...(order?.needs ?? [])];
   const deployData = {
-    releaseSteps: releaseSteps(plan).map(({ service, line }) => ({
+    releaseSteps: listPlannedReleaseSteps(plan).map(({ service, line }) => ({
       service,
       command: splitShownCommand(context.mask.hide(line)),
     })),

@@ -8,7 +8,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
-import { stackToChange } from '../services/project.ts';
+import { chooseStackToChange } from '../services/project.ts';
 import { createCommandTools } from './dialogue.ts';
 
 const OPTIONS = z.object({ deleteDisposable: z.boolean().default(false), ifRunning: z.boolean().default(false) });
@@ -38,7 +38,7 @@ export const remove: CommandDefinition = {
         'Name it: `everswarm remove guestbook --yes`.',
       );
     }
-    const stack = args.operands[0] ?? (await stackToChange(context));
+    const stack = args.operands[0] ?? (await chooseStackToChange(context));
     const { ifRunning, deleteDisposable } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (ifRunning && (await isSwarmHalted(operator))) return reportHalted(context, stack);

@@ -9,7 +9,7 @@ import { type CommandDefinition, parseOptions, type TypedArguments } from '../..
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
-import { assertStackIsMeant, ownStack, ownStacks } from '../services/project.ts';
+import { assertStackIsMeant, findOnlyProjectStack, listCurrentProjectStacks } from '../services/project.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from './compose-files.ts';
 import { createDeployTools } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
@@ -65,8 +65,8 @@ async function applyServiceChanges(
   const waitOptions = parseWaitOptions(wait, timeout, '10m');
   await using deployment = await openDeployment(createDeployTools(context));
   const read = await readServices(deployment.session);
-  const projectStacks = await ownStacks(context.world, read);
-  const stackToRestart = requested.size === 0 ? await ownStack(context.world, read) : undefined;
+  const projectStacks = await listCurrentProjectStacks(context.world, read);
+  const stackToRestart = requested.size === 0 ? await findOnlyProjectStack(context.world, read) : undefined;
   const chosen = [
     ...read.services.flatMap((service) =>
       stackToRestart && service.stack === stackToRestart ? [[service, 'restart'] as const] : [],

@@ -4,7 +4,7 @@ import { localVolume, readDiskSituation, refuseUnknownVolume } from '../../../op
 import { listVolumes } from '../../../operate/disks/list-volumes.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { readCustomPrices } from '../../system/own-prices.ts';
 import { print } from '../../terminal/output.ts';
 import { volumeDetailLines, volumeListLines } from '../../views/services/volumes-view.ts';
 import { resolveVolumeName } from '../services/project.ts';
@@ -27,7 +27,7 @@ export const listCommand: CommandDefinition = {
     const [typed] = args.operands;
     const volume = typed === undefined ? undefined : await resolveVolumeName(context, typed);
     const { paint, terminal, world } = context;
-    const customPrices = ownPrices(world);
+    const customPrices = readCustomPrices(world);
     const { operator } = await context.connect();
     const situation = await readDiskSituation(operator);
     if (volume !== undefined && localVolume(situation.cluster, volume) === undefined)

@@ -1,5 +1,5 @@
 import { compareText } from '../../../base/text/text-order.ts';
-import { keyLink } from '../../../cluster/addresses/key-page.ts';
+import { buildKeyLink } from '../../../cluster/addresses/key-page.ts';
 import { type AddressOverview, admittedInWords, BY_KEY } from '../../../operate/addresses/address-overview.ts';
 import { describeAddressProblem } from '../../../operate/addresses/in-words.ts';
 import type { IngressOverview } from '../../../operate/addresses/ingress-overview.ts';
@@ -16,7 +16,9 @@ export function urlLines(addresses: readonly AddressOverview[], paint: Paint): r
 export function privateNotes(addresses: readonly AddressOverview[]): readonly string[] {
   return addresses.flatMap(({ service, urls: [url = ''], admits }) => {
     if (admits === undefined) return [];
-    const link = admits.includes(BY_KEY) ? ` Put the key into this link, and open it once: ${keyLink(url, 'KEY')}` : '';
+    const link = admits.includes(BY_KEY)
+      ? ` Put the key into this link, and open it once: ${buildKeyLink(url, 'KEY')}`
+      : '';
     return [`${service} admits only ${admittedInWords(admits)}.${link}`];
   });
 }

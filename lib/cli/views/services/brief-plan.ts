@@ -11,7 +11,7 @@ import { isRoutineChange, type StackChange, type StackPlan } from '../../../serv
 import { runsOnce } from '../../../services/swarm/specs/condition.ts';
 
 /** Whether the change adds the default network, which every stack gets and the short plan leaves out. */
-export function isUsualNetwork({ kind, verb, name }: StackChange): boolean {
+export function isDefaultNetworkAdded({ kind, verb, name }: StackChange): boolean {
   return kind === 'network' && verb === 'add' && name === 'default';
 }
 
@@ -55,7 +55,7 @@ export function summariseServiceChange(
  * Selects the lines that a deployment's short plan shows below a service. It leaves out the lines that only inform and
  * ask nothing of the user. For a routine change (`isRoutineChange`), it also leaves out the lines about mounted files.
  */
-export function newLines(change: StackChange, { remarks }: StackPlan): readonly string[] {
+export function selectBriefPlanLines(change: StackChange, { remarks }: StackPlan): readonly string[] {
   const routineFileLines = isRoutineChange(change) ? (change.fileLines ?? []) : [];
   const lines = joinNotes({ notes: change.lines, remarks });
   return lines.flatMap((line) => (isRemark(line) || routineFileLines.includes(line) ? [] : [line]));

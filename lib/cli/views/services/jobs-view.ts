@@ -2,9 +2,9 @@ import { formatAge } from '../../../base/text/words.ts';
 import type { Timestamp } from '../../../base/time.ts';
 import { isRunOpen, type RunOutcome, type RunRecord } from '../../../cluster/jobs/records.ts';
 import { KILLED } from '../../../cluster/services/symptoms.ts';
-import { type JobOverview, runDurationOf } from '../../../services/commands/jobs/job-overview.ts';
+import { calculateRunDuration, type JobOverview } from '../../../services/commands/jobs/job-overview.ts';
 import { describeJobSchedule, type JobTimetable } from '../../../services/commands/jobs/planned-jobs.ts';
-import { dueInWords, lengthInWords } from '../../../services/commands/jobs/times.ts';
+import { formatDueTime, formatJobDuration } from '../../../services/commands/jobs/times.ts';
 import { fitTable, table, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { TextTone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
@@ -65,7 +65,7 @@ export function jobLines(
   const reasons = runs.flatMap((run) => {
     const { due, why } = run;
     if (why === undefined || isExplainedByExitCode(run, recorded)) return [];
-    return [{ lead: dueInWords(due, timeZoneOf(job)), text: why }];
+    return [{ lead: formatDueTime(due, timeZoneOf(job)), text: why }];
   });
   const schedule = timetable === undefined ? 'a job' : describeJobSchedule(timetable.schedule);
   return [
@@ -95,7 +95,7 @@ function runRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly
   const { timetable, problem, dueNow, runs } = job;
   const { paint, now } = viewOptions;
   const [next] = problem === undefined ? (timetable?.next ?? []) : [];
-  const when = (at: number): string => dueInWords(at, timeZoneOf(job));
+  const when = (at: number): string => formatDueTime(at, timeZoneOf(job));
   const past = [
     ...(dueNow === undefined ? [] : [[when(dueNow), paint('busy', 'due')]]),
     ...runs.map((run) => [when(run.due), ...resultCells(run, viewOptions)]),
@@ -109,10 +109,10 @@ function runRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly
 function resultCells(run: RunRecord, { paint, now }: ViewOptions): readonly string[] {
   const { outcome, count = 1, exitCode, stoppedAt } = run;
   const [tone, word] = OUTCOMES[outcome];
-  const length = runDurationOf(run, now);
+  const length = calculateRunDuration(run, now);
   const ending = count > 1 ? `${word} ${count} times` : word;
   const result = isRunOpen(run) && stoppedAt !== undefined ? 'stopping' : ending;
-  return [paint(tone, result), `${exitCode ?? ''}`, length === undefined ? '' : lengthInWords(length)];
+  return [paint(tone, result), `${exitCode ?? ''}`, length === undefined ? '' : formatJobDuration(length)];
 }
 
 function timeZoneOf({ timetable }: JobOverview): string {
@@ -139,6 +139,6 @@ function adviseOnFailedJob(job: JobOverview): string {
 
 /** Formats the lines that a deployment's plan shows for a cron job: its schedule, and the times of its next runs. */
 export function timetableLines({ schedule, next }: JobTimetable): readonly string[] {
-  const times = next.map((at, index) => `${index === 0 ? 'next' : 'then'} ${dueInWords(at, schedule.timezone)}`);
+  const times = next.map((at, index) => `${index === 0 ? 'next' : 'then'} ${formatDueTime(at, schedule.timezone)}`);
   return [`runs at ${describeJobSchedule(schedule)}`, ...times];
 }

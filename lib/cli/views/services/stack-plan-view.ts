@@ -4,14 +4,19 @@ import { listPlannedJobs } from '../../../services/commands/jobs/planned-jobs.ts
 import { FILE_LABEL } from '../../../services/compose/mounts/labels.ts';
 import { imageOf, nameOf, shortName } from '../../../services/docker/service-spec.ts';
 import { withoutDigest } from '../../../services/docker/spec-parts.ts';
-import { changeLabelOf, type StackChange, type StackPlan } from '../../../services/model/stack-plan.ts';
-import { unspreadServices } from '../../../services/plan/plan-stack.ts';
-import { releaseStepOf, stepPassage } from '../../../services/plan/release-steps.ts';
+import { formatChangeLabel, type StackChange, type StackPlan } from '../../../services/model/stack-plan.ts';
+import { listUnspreadServices } from '../../../services/plan/plan-stack.ts';
+import { planStepEntrypoint, releaseStepOf } from '../../../services/plan/release-steps.ts';
 import { isScheduled } from '../../../services/swarm/specs/job-template.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { TextTone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
-import { differenceInWords, isUsualNetwork, newLines, summariseServiceChange } from './brief-plan.ts';
+import {
+  differenceInWords,
+  isDefaultNetworkAdded,
+  selectBriefPlanLines,
+  summariseServiceChange,
+} from './brief-plan.ts';
 import { timetableLines } from './jobs-view.ts';
 
 const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; readonly tone: TextTone }>> = {
@@ -34,12 +39,12 @@ export function stackPlanLines(
   // about the service already say what happens to each file.
   const withoutFileConfigs = plan.changes.filter(({ spec }) => spec?.Labels?.[FILE_LABEL] === undefined);
   const notableChanges = viewOptions.isBrief
-    ? withoutFileConfigs.filter((change) => !isUsualNetwork(change))
+    ? withoutFileConfigs.filter((change) => !isDefaultNetworkAdded(change))
     : withoutFileConfigs;
   const changes = [notableChanges, withoutFileConfigs].find((candidates) => candidates.length > 0) ?? plan.changes;
   if (changes.length === 0) return [`${title}: nothing to change`];
   const jobs = listPlannedJobs(plan, viewOptions.now);
-  const names = changes.map((change) => changeLabelOf(change));
+  const names = changes.map((change) => formatChangeLabel(change));
   const width = Math.max(...names.map((name) => name.length));
   const lines = changes.flatMap((change, index) => {
     const { sign, tone } = VERBS[change.verb];
@@ -51,9 +56,9 @@ export function stackPlanLines(
     const texts = [
       ...(isShort ? [summariseServiceChange(change, plan, viewOptions.hide)] : describeChange(change, plan)),
       ...(job === undefined ? [] : timetableLines(job)),
-      ...(isShort ? newLines(change, plan) : change.lines),
+      ...(isShort ? selectBriefPlanLines(change, plan) : change.lines),
       ...(step === undefined ? [] : [`first runs ${step.line}`]),
-      ...[step && stepPassage(step, plan).way].filter((way) => way !== undefined),
+      ...[step && planStepEntrypoint(step, plan).way].filter((way) => way !== undefined),
     ];
     return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, viewOptions.columns));
   });
@@ -88,7 +93,7 @@ function describeChange({ kind, verb, name, spec, differences }: StackChange, pl
  */
 export function stackPlanNotes(plan: StackPlan): readonly Note[] {
   const { orphans } = plan;
-  const unspread = plan.isReturn ? [] : unspreadServices(plan);
+  const unspread = plan.isReturn ? [] : listUnspreadServices(plan);
   return [
     ...joinNotes(plan),
     ...orphans.map((name) => {

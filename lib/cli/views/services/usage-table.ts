@@ -96,7 +96,7 @@ function figureCells(
 ): string {
   if (used === 'no task') return cells(WIDTHS.map(() => paint('faint', '-')));
   if (used === 'no answer') return key === 'cpus' ? `${GAP}${GAP}${paint('busy', used)}` : '';
-  const format = key === 'cpus' ? formatCpus : composeSize;
+  const format = key === 'cpus' ? formatCpus : formatComposeSize;
   const optional = (amount: number | undefined) => (amount ? format(amount) : paint('faint', '-'));
   const [usedAmount, maximum] = [used[key], most?.[key]];
   const tone = chooseUsageTone(usedAmount, reserved?.[key], maximum);
@@ -128,7 +128,7 @@ function formatCpus(cpus: number): string {
 }
 
 /** Formats a size with the units of a Compose file: `0.4M`, `512M`, `1.5G`. */
-export function composeSize(bytes: number): string {
+export function formatComposeSize(bytes: number): string {
   const units = ['M', 'G', 'T'];
   let amount = bytes / 2 ** 20;
   for (; amount >= 999.5 && units.length > 1; units.shift()) amount /= 1024;

@@ -2,7 +2,7 @@ import { IncompleteAnswerError } from '../../../aws/calls/incomplete-answer.ts';
 import { ObservationError } from '../../../aws/calls/observation-error.ts';
 import { errorCode, errorMessage, isNotFound } from '../../../aws/errors.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
-import { withoutKeys } from '../../../cluster/addresses/key-page.ts';
+import { hideAccessKeys } from '../../../cluster/addresses/key-page.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 
 const QUOTA_REMEDY = `remove the label ${ADDRESS_LABELS.host} from a service, or raise this quota in Service Quotas`;
@@ -26,8 +26,8 @@ export async function withRemedies(act: () => Promise<ActionOutcome>): Promise<A
   try {
     return await act();
   } catch (error) {
-    if (error instanceof Error && error.message !== withoutKeys(error.message)) {
-      error.message = withoutKeys(error.message);
+    if (error instanceof Error && error.message !== hideAccessKeys(error.message)) {
+      error.message = hideAccessKeys(error.message);
     }
     if (error instanceof IncompleteAnswerError) return failed(error.code, error.message, 'soon');
     if (error instanceof ObservationError) return failed(error.code, error.reason, 'soon');

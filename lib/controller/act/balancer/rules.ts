@@ -22,7 +22,7 @@ import {
   type OwnRule,
   separateOwnRules,
 } from '../../observe/balancer/rules.ts';
-import { servicesByArn } from '../../observe/balancer/tags.ts';
+import { readServiceIdsByArn } from '../../observe/balancer/tags.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { FormerRule } from '../../plan/addresses/actions.ts';
@@ -138,7 +138,7 @@ export async function readRulesOfTargetGroup(
   const rulesOfGroup = allRules.filter(
     (rule) => rule.targetGroupArn === targetGroupArn || rule.spareGroupArn === targetGroupArn,
   );
-  return await separateOwnRules(rulesOfGroup, (arns) => servicesByArn(balancer, committed.spec.cluster, arns));
+  return await separateOwnRules(rulesOfGroup, (arns) => readServiceIdsByArn(balancer, committed.spec.cluster, arns));
 }
 
 /**

@@ -2,7 +2,7 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { mapInBatches } from '../../../aws/calls/in-batches.ts';
 import { withLocks } from '../../../aws/ec2/disk-backups.ts';
 import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
-import { backupsIn, describeAwsError, readBackupCopies } from '../../../aws/ec2/list-backups.ts';
+import { describeAwsError, readBackupCopies, selectRegionBackups } from '../../../aws/ec2/list-backups.ts';
 import { lockSnapshot } from '../../../aws/ec2/snapshot-locks.ts';
 import { awaitAtMost } from '../../../base/clock.ts';
 import { DAY, SECOND, type Timestamp } from '../../../base/time.ts';
@@ -61,7 +61,7 @@ export async function protectBackups(
   const protecting = { ...context, declared, volumes };
   const region = await context.ec2.config.region();
   const [here, copies] = await Promise.all([
-    protectDailies(backupsIn(region, snapshots), protecting),
+    protectDailies(selectRegionBackups(region, snapshots), protecting),
     protectCopies(region, protecting),
   ]);
   return new Map(

@@ -16,7 +16,7 @@ import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { findAttachment } from '../../../cluster/state-volumes/attachment.ts';
 import type { LaunchOrder } from '../../plan/action.ts';
 import { committedAtVersion } from '../earlier-configuration.ts';
-import { buildLaunchRequest, runInstancesInput } from './launch-request.ts';
+import { buildLaunchRequest, toRunInstancesInput } from './launch-request.ts';
 
 /**
  * The launch fields of a dry run. Real launches are numbered (`generation`) from 1, so none shares its client token.
@@ -31,7 +31,7 @@ export const DRY_RUN_LAUNCH = { kind: 'launch', generation: 0, replay: false, fa
  */
 export async function findLaunchRefusal(ec2: EC2Client, request: LaunchRequest): Promise<Error | undefined> {
   try {
-    await ec2.send(new RunInstancesCommand({ ...runInstancesInput(request), DryRun: true }));
+    await ec2.send(new RunInstancesCommand({ ...toRunInstancesInput(request), DryRun: true }));
     return undefined;
   } catch (error) {
     if (!isAwsError(error) || isUnavailable(error)) throw error;

@@ -101,7 +101,7 @@ function hashLaunchIdentity(...parts: readonly (string | number)[]): string {
  * Converts a stored launch request into the input of RunInstances. The result depends on nothing else, because EC2
  * refuses a client token if a repeated request differs.
  */
-export function runInstancesInput(request: LaunchRequest): RunInstancesCommandInput {
+export function toRunInstancesInput(request: LaunchRequest): RunInstancesCommandInput {
   const { rootVolume } = request;
   return {
     ClientToken: request.clientToken,

@@ -21,10 +21,10 @@ import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
 import type { LaunchAction } from '../../plan/action.ts';
 import { type ActionOutcome, failed, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
-import { recordedLaunch } from '../../plan/record-writes.ts';
+import { findRecordedLaunch } from '../../plan/record-writes.ts';
 import type { ActContext } from '../context.ts';
 import { committedAtVersion } from '../earlier-configuration.ts';
-import { buildLaunchRequest, LaunchRequestError, runInstancesInput } from './launch-request.ts';
+import { buildLaunchRequest, LaunchRequestError, toRunInstancesInput } from './launch-request.ts';
 
 /**
  * Launches machines, and never launches them twice.
@@ -34,7 +34,7 @@ import { buildLaunchRequest, LaunchRequestError, runInstancesInput } from './lau
  * then answers with the instances of the first attempt, even if those were fewer than asked for, or launches them now.
  */
 export async function launchMachines(action: LaunchAction, context: ActContext): Promise<ActionOutcome> {
-  const intent = action.replay ? recordedLaunch(action, context.records) : createLaunchRecord(action, context);
+  const intent = action.replay ? findRecordedLaunch(action, context.records) : createLaunchRecord(action, context);
   if ('ok' in intent) return intent;
   const wait = await context.pace.turn(intent.count);
   if (wait > 0) {
@@ -46,7 +46,7 @@ export async function launchMachines(action: LaunchAction, context: ActContext):
   if (!context.isCurrent()) return outdatedOutcome();
   let instanceIds: string[];
   try {
-    const answer = await context.ec2.send(new RunInstancesCommand(runInstancesInput(intent.request)));
+    const answer = await context.ec2.send(new RunInstancesCommand(toRunInstancesInput(intent.request)));
     instanceIds = (answer.Instances ?? []).flatMap(({ InstanceId }) => InstanceId ?? []);
   } catch (error) {
     if (!isAwsError(error)) throw error;

@@ -4,11 +4,11 @@ import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 import { combineOutcomes, runScriptOnMany } from '../batches.ts';
 import type { ActContext } from '../context.ts';
-import { matchingGroup } from '../earlier-configuration.ts';
+import { findMatchingGroupSpec } from '../earlier-configuration.ts';
 
 /** Changes the labels of running Docker daemons without a restart. The script skips daemons that have them already. */
 export async function applySettings(action: ActionOf<'applySettings'>, context: ActContext): Promise<ActionOutcome> {
-  const group = matchingGroup(action.group, context, (candidate) => settingsHash(candidate) === action.hash);
+  const group = findMatchingGroupSpec(action.group, context, (candidate) => settingsHash(candidate) === action.hash);
   if (group === undefined) {
     const message = `group "${action.group}" has no settings with the hash ${action.hash}; the next pass plans again`;
     return failed('NoSuchSettings', message, 'soon');

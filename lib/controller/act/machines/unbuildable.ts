@@ -1,4 +1,4 @@
-import { type BootVolume, findBootProblem, launchingGroups } from '../../../aws/boot/boot-problems.ts';
+import { type BootVolume, findBootProblem, listLaunchingGroups } from '../../../aws/boot/boot-problems.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { namesToTakeOver } from '../../../cluster/disks/reserved-names.ts';
 import { ownEntry, slotOfLogicalId, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
@@ -16,7 +16,7 @@ const MAX_CACHED_PROBLEMS = 200;
 /** Finds the groups whose next launch request can't be built, and returns the reason by the group's name. */
 export function findUnbuildableGroups(committed: CommittedSpec, records: Records): ReadonlyMap<string, string> {
   return new Map(
-    launchingGroups(committed.spec).flatMap((group) => {
+    listLaunchingGroups(committed.spec).flatMap((group) => {
       const problem = findLaunchRequestProblem(committed, group, records);
       return problem === undefined ? [] : [[group, problem]];
     }),

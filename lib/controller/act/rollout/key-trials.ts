@@ -10,7 +10,7 @@ import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
 import { committedAtVersion } from '../earlier-configuration.ts';
-import { requireSpecPart, runInstancesInput } from '../machines/launch-request.ts';
+import { requireSpecPart, toRunInstancesInput } from '../machines/launch-request.ts';
 import { terminateOwnInstances } from '../machines/terminate.ts';
 
 /** Requests within one period of this length have the same client token, so they launch only one instance. */
@@ -32,7 +32,7 @@ export async function tryKey(action: ActionOf<'tryKey'>, context: ActContext): P
   const types = [declared.instanceType, ...fallbackTypesOf(declared)];
   // Each attempt takes another zone or type, because EC2 may lack capacity.
   const attempt = Math.floor(context.clock.now() / ATTEMPT_PERIOD);
-  const { UserData: _, ...input } = runInstancesInput({
+  const { UserData: _, ...input } = toRunInstancesInput({
     clientToken: '',
     launchTemplate: requireSpecPart(deployment.launchTemplates, group, group, 'launch template'),
     imageId: image.imageId,

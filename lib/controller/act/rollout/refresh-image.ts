@@ -1,5 +1,5 @@
-import { describeAmis, ImageError, newestImage } from '../../../aws/ec2/images.ts';
-import { refreshedPin } from '../../../aws/ec2/pin-images.ts';
+import { describeAmis, ImageError, readNewestAmi } from '../../../aws/ec2/images.ts';
+import { buildRefreshedAmiPin } from '../../../aws/ec2/pin-images.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../../aws/errors.ts';
 import { LOCAL_DATA_RULE } from '../../../cluster/disks/local-data.ts';
 import { ownEntry } from '../../../cluster/groups/groups.ts';
@@ -57,10 +57,10 @@ async function findNewestImage(
   { spec, pinned }: PinnedGroup,
   context: ActContext,
 ): Promise<PinnedImage> {
-  const newest = await newestImage(name, spec, context, context.clock.now());
+  const newest = await readNewestAmi(name, spec, context, context.clock.now());
   if (onlyIfGone || newest.imageId === pinned.imageId) return newest;
   const goodHash = context.records.rollouts.get(name)?.good?.hash;
-  return await refreshedPin({ spec, pinned, goodHash }, newest, context);
+  return await buildRefreshedAmiPin({ spec, pinned, goodHash }, newest, context);
 }
 
 /** Turns a failed lookup of an AMI into an outcome, and records the problem unless it is transient. Bugs are thrown. */

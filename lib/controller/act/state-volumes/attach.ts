@@ -28,7 +28,7 @@ export async function attachVolume(
 }
 
 async function isAttached(volumeId: string, instanceId: string, context: ActContext): Promise<boolean> {
-  const answer = await ebsVolumeById(volumeId, context);
+  const answer = await readEbsVolumeById(volumeId, context);
   const attachments = answer.kind === 'absent' ? [] : (answer.volume.Attachments ?? []);
   return attachments.some(
     ({ InstanceId, State }) => InstanceId === instanceId && (State === 'attaching' || State === 'attached'),
@@ -40,7 +40,7 @@ async function isAttached(volumeId: string, instanceId: string, context: ActCont
  * doesn't exist. A volume that is merely missing from the answer is an error.
  * @throws AWS's error, or IncompleteAnswerError
  */
-export async function ebsVolumeById(
+export async function readEbsVolumeById(
   volumeId: string,
   { ec2 }: Pick<ActContext, 'ec2'>,
 ): Promise<{ readonly kind: 'found'; readonly volume: Volume } | { readonly kind: 'absent' }> {

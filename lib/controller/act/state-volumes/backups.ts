@@ -1,6 +1,6 @@
 import { CreateTagsCommand, DeleteSnapshotCommand, DeleteTagsCommand } from '@aws-sdk/client-ec2';
 import {
-  backupToRestore,
+  chooseBackupToRestore,
   type DiskSnapshot,
   isCurrentBackup,
   readAllSnapshots,
@@ -56,7 +56,7 @@ export async function recordBackupCheck(
       const newest = snapshots.find((snapshot) => snapshot.key === key)?.takenAt;
       const since = before?.volumes[key]?.since ?? at;
       const disk = [...(records.disks?.values() ?? [])].find(({ volume }) => diskBackupKey(volume) === key);
-      const usable = disk && backupToRestore(ofDisks, { ...disk, source: sources?.[disk.diskId ?? ''] });
+      const usable = disk && chooseBackupToRestore(ofDisks, { ...disk, source: sources?.[disk.diskId ?? ''] });
       const restorable = usable && { restorable: usable.takenAt };
       return [key, { since, ...(newest !== undefined && { newest }), ...restorable, ...protection.get(key) }];
     });

@@ -8,7 +8,7 @@ import type { VolumeSpec } from '../../../spec/spec.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
-import { ebsVolumeById } from './attach.ts';
+import { readEbsVolumeById } from './attach.ts';
 import { createVolumeOnce, LOST_VOLUME_STATES } from './create-once.ts';
 
 type CreateVolume = ActionOf<'createVolume'>;
@@ -60,7 +60,7 @@ async function recordVolumeOwner(
 
 /** Reads an EBS volume's state, which is `deleted` if EC2 says that it doesn't exist. @throws AWS's other errors */
 async function readVolumeState(volumeId: string, context: ActContext): Promise<string> {
-  const answer = await ebsVolumeById(volumeId, context);
+  const answer = await readEbsVolumeById(volumeId, context);
   return answer.kind === 'absent' ? 'deleted' : (answer.volume.State ?? 'unknown');
 }
 

@@ -4,7 +4,7 @@ import { TAG } from '../../../base/names.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
-import { ebsVolumeById } from './attach.ts';
+import { readEbsVolumeById } from './attach.ts';
 
 /**
  * Tags an EBS volume as `retired` or `stale`. Reads its tags again first, and never changes a volume that does not
@@ -49,7 +49,7 @@ async function readMark(
   context: ActContext,
 ): Promise<{ readonly present: string | undefined } | ActionOutcome> {
   const { cluster } = context.committed.spec;
-  const answer = await ebsVolumeById(volumeId, context);
+  const answer = await readEbsVolumeById(volumeId, context);
   if (answer.kind === 'absent') return succeededOutcome(`${volumeId} is gone`);
   const { Tags } = answer.volume;
   if (tagOf(Tags, TAG.cluster) === cluster && tagOf(Tags, TAG.logicalId) === logicalId) {

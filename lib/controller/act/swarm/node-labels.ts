@@ -2,14 +2,18 @@ import { nodeLabelLines, nodeLabelsHash } from '../../../spec/groups/node-labels
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
-import { matchingGroup } from '../earlier-configuration.ts';
+import { findMatchingGroupSpec } from '../earlier-configuration.ts';
 import { runScriptOn } from '../script.ts';
 
 /** Has a manager set labels on many nodes with one command. The script skips nodes that have them already. */
 export async function labelNodes(action: ActionOf<'labelNodes'>, context: ActContext): Promise<ActionOutcome> {
   const lines: string[] = [];
   for (const set of action.sets) {
-    const group = matchingGroup(set.group, context, (candidate) => nodeLabelsHash(candidate, set.zone) === set.hash);
+    const group = findMatchingGroupSpec(
+      set.group,
+      context,
+      (candidate) => nodeLabelsHash(candidate, set.zone) === set.hash,
+    );
     if (group === undefined) {
       const message = `group "${set.group}" has no labels with the hash ${set.hash}; the next pass plans again`;
       return failed('NoSuchSettings', message, 'soon');

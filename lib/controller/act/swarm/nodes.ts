@@ -2,7 +2,7 @@ import { SECOND } from '../../../base/time.ts';
 import { namesToReserve } from '../../../cluster/disks/reserved-names.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import type { ActionOutcome } from '../../plan/action-outcome.ts';
-import { combineOutcomes, inBatches, runScriptOnMany } from '../batches.ts';
+import { combineOutcomes, runOnInstanceBatches, runScriptOnMany } from '../batches.ts';
 import type { ActContext } from '../context.ts';
 import { formatExpiry, runScript, runScriptOn } from '../script.ts';
 import { formatPerMachine, sealJoinTokens } from './join-tokens.ts';
@@ -12,7 +12,7 @@ import { formatPerMachine, sealJoinTokens } from './join-tokens.ts';
  * wait for their report, so some may still be booting: the script refuses there, and the controller tries again later.
  */
 export async function joinSwarm(action: ActionOf<'join'>, context: ActContext): Promise<ActionOutcome> {
-  return combineOutcomes(await inBatches(action.instanceIds, (batch) => joinBatch(action, batch, context)));
+  return combineOutcomes(await runOnInstanceBatches(action.instanceIds, (batch) => joinBatch(action, batch, context)));
 }
 
 async function joinBatch(

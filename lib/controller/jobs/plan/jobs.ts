@@ -7,8 +7,8 @@ import { runName } from '../../../spec/jobs/run-name.ts';
 import { describeScheduleProblem, readSchedule } from '../../../spec/jobs/schedule.ts';
 import type { JobCommand } from './commands.ts';
 import { decideDueTimes, findUndecidedStart, withEntry } from './due-times.ts';
-import { followRuns, type JobPlanContext, mayBeAstray, planRunEndings, planRunRemovals } from './runs.ts';
-import { type JobMessage, takeDueJobMessages, withNews, withProblem } from './when-to-notify.ts';
+import { followRuns, type JobPlanContext, mayRunOutsideSwarm, planRunEndings, planRunRemovals } from './runs.ts';
+import { type JobMessage, takeDueJobMessages, withProblem, withUnreportedRun } from './when-to-notify.ts';
 
 export interface JobsInput extends JobPlanContext {
   readonly list: JobList;
@@ -111,11 +111,11 @@ function planJob(
   let job: JobRecord = { ...before, name, schedule, problem, decidedUntil, forgottenAt, runs };
   if (problem !== undefined && problem !== before?.problem) job = withProblem(job, problem);
   const wereOpen = new Set(before?.runs.filter(isRunOpen).map(({ due }) => due));
-  job = runs.filter(({ due }) => wereOpen.has(due)).reduceRight(withNews, job);
+  job = runs.filter(({ due }) => wereOpen.has(due)).reduceRight(withUnreportedRun, job);
   if (schedule === undefined) return { job: trimHistory(job), isBehind: false };
 
   // On a machine that is cut off, a run continues beyond its time limit, until the node returns or is removed.
-  const isBusy = listed.some(({ phase }) => phase !== 'over') || mayBeAstray(runs, context);
+  const isBusy = listed.some(({ phase }) => phase !== 'over') || mayRunOutsideSwarm(runs, context);
   // Start no new run right after one was lost: its container may still be stopping, or the controller's last read of
   // the Swarm may still show its node.
   const isSettling = runs.some(({ due, outcome }) => wereOpen.has(due) && outcome === 'lost');
@@ -125,7 +125,7 @@ function planJob(
     { ...context, mayAct },
   );
   for (const entry of entries) {
-    job = withNews({ ...job, decidedUntil: entry.due, runs: withEntry(job.runs, entry) }, entry);
+    job = withUnreportedRun({ ...job, decidedUntil: entry.due, runs: withEntry(job.runs, entry) }, entry);
   }
   return { job: trimHistory(job), isBehind };
 }

@@ -45,7 +45,7 @@ function mayStillSucceed({ phase, limitAt }: ListedRun, now: Timestamp): boolean
  * True if a cron job's last run may still be going on unseen: the run was lost or has timed out without an exit code,
  * and a machine that is older than the run is no longer listed in the Swarm.
  */
-export function mayBeAstray(runs: readonly RunRecord[], { oldestStray = Infinity }: JobPlanContext): boolean {
+export function mayRunOutsideSwarm(runs: readonly RunRecord[], { oldestStray = Infinity }: JobPlanContext): boolean {
   const { outcome, exitCode, startedAt = 0 } = runs.find((run) => run.startedAt !== undefined) ?? {};
   return (outcome === 'lost' || outcome === 'timed-out') && exitCode === undefined && oldestStray < startedAt;
 }

@@ -1,16 +1,16 @@
 import type { Timestamp } from '../../../base/time.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
-import type { JobNewsRecord, JobRecord, RunRecord, UntoldDueTimes } from '../../../cluster/jobs/records.ts';
+import type { JobNewsRecord, JobRecord, RunRecord, UnreportedJobRuns } from '../../../cluster/jobs/records.ts';
 
 /** A notification about a job that has failed or was missed. */
-export interface JobMessage extends UntoldDueTimes {
+export interface JobMessage extends UnreportedJobRuns {
   readonly job: string;
   /** True if a later run of the cron job has succeeded, so that the notification can say that the problem is over. */
   readonly isOver: boolean;
 }
 
 /** Notes a run that has just failed or was missed, so that the job's next event reports it. */
-export function withNews(job: JobRecord, { outcome, due, why = '', exitCode }: RunRecord): JobRecord {
+export function withUnreportedRun(job: JobRecord, { outcome, due, why = '', exitCode }: RunRecord): JobRecord {
   if (outcome === 'starting' || outcome === 'running' || outcome === 'succeeded') return job;
   const side = outcome === 'skipped' || outcome === 'missed' ? 'misses' : 'failures';
   const { toldAt, untold } = job[side] ?? {};

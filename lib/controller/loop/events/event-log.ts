@@ -8,8 +8,8 @@ import { describeUnreadable, type UnreadableRecord } from '../../../cluster/unre
 import { subjectOf } from '../../plan/action-table.ts';
 import type { PassResult } from '../pass.ts';
 import type { DroppedAction } from '../perform-all.ts';
-import { confirmedStrangers } from '../status.ts';
-import { createNoticeEvents, rolloutNotice, wholeNotice } from './notices.ts';
+import { findConfirmedForeignNodes } from '../status.ts';
+import { createHealthyAgainNotice, createNoticeEvents, createRolloutNotice } from './notices.ts';
 
 /** Creates one entry of the event log for each action that the controller has just performed. */
 export function createActionEvents(
@@ -18,7 +18,7 @@ export function createActionEvents(
   at: number,
 ): readonly EventRecord[] {
   return performed.map(({ action, outcome }) => {
-    const notice = outcome.ok ? rolloutNotice(cluster, action) : undefined;
+    const notice = outcome.ok ? createRolloutNotice(cluster, action) : undefined;
     return {
       at,
       kind: outcome.ok ? 'action' : 'action-failed',
@@ -61,7 +61,7 @@ function findHealthChange(before: ClusterStatus | undefined, now: ClusterStatus,
   const wasWhole = before?.whole === true;
   if (now.whole === wasWhole) return [];
   if (now.whole) {
-    const notice = wholeNotice(before, now);
+    const notice = createHealthyAgainNotice(before, now);
     const reason = `the cluster matches spec version ${now.specVersion}, and every machine is healthy`;
     return [{ kind: 'whole', name: 'whole', subject: cluster, reason, ...(notice && { notice }) }];
   }
@@ -86,8 +86,8 @@ function findGroupsKeptForData(before: ClusterStatus | undefined, now: ClusterSt
 }
 
 function findNewForeignNodes(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
-  const known = confirmedStrangers(before);
-  return [...confirmedStrangers(now)]
+  const known = findConfirmedForeignNodes(before);
+  return [...findConfirmedForeignNodes(now)]
     .filter(([nodeId]) => !known.has(nodeId))
     .map(([nodeId, description]) => ({
       kind: 'warning',
@@ -98,12 +98,12 @@ function findNewForeignNodes(before: ClusterStatus | undefined, now: ClusterStat
 }
 
 /** Creates the event for a round of the repair loop that has failed with an error. */
-export function errorEvent(error: unknown, fence: number, cluster: string, at: number): EventRecord {
+export function createErrorEvent(error: unknown, fence: number, cluster: string, at: number): EventRecord {
   return { at, kind: 'error', name: errorCode(error), subject: cluster, reason: errorMessage(error), fence };
 }
 
 /** Creates the event for a planned action that the controller did not begin. */
-export function droppedEvent({ action, why }: DroppedAction, fence: number, at: number): EventRecord {
+export function createDroppedActionEvent({ action, why }: DroppedAction, fence: number, at: number): EventRecord {
   const reason = `dropped, because ${why}; the next pass plans again`;
   return { at, kind: 'warning', name: action.kind, subject: subjectOf(action), reason, fence };
 }
@@ -112,7 +112,11 @@ export function droppedEvent({ action, why }: DroppedAction, fence: number, at: 
  * Creates the event for an unreadable DynamoDB item that the controller has discarded. The notification's ID contains
  * the hour, so that people are notified about one item at most once an hour.
  */
-export function discardEvent(item: Pick<UnreadableRecord, 'key' | 'found'>, fence: number, at: number): EventRecord {
+export function createDiscardedItemEvent(
+  item: Pick<UnreadableRecord, 'key' | 'found'>,
+  fence: number,
+  at: number,
+): EventRecord {
   const rule = 'unreadable-record' satisfies HeldRule;
   const reason = `${describeUnreadable(item)}; the record protects no data, so the controller starts a new one`;
   const notice = { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${item.key}/${Math.floor(at / HOUR)}`, rule };

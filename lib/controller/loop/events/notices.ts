@@ -4,9 +4,9 @@ import { HOUR } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { HOLD_MESSAGES } from '../../../cluster/held-rules.ts';
 import type { LostMachine } from '../../../cluster/machine.ts';
-import { type EventNotice, rolloutPausedNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
+import { buildRolloutPausedNotice, type EventNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import type { Action } from '../../plan/action.ts';
-import { lastingHolds, NOTIFY_AFTER, notificationDelayOf } from '../status.ts';
+import { findLastingHolds, NOTIFY_AFTER, notificationDelayOf } from '../status.ts';
 
 /**
  * A notice marks an event of the log that is also sent to EventBridge. A notice's ID is derived from what happened, so
@@ -14,7 +14,7 @@ import { lastingHolds, NOTIFY_AFTER, notificationDelayOf } from '../status.ts';
  */
 
 /** Creates the notice for an action that finishes, pauses or rolls back a rollout. Other actions have none. */
-export function rolloutNotice({ records }: Cluster, action: Action): EventNotice | undefined {
+export function createRolloutNotice({ records }: Cluster, action: Action): EventNotice | undefined {
   switch (action.kind) {
     case 'settleRollout': {
       const { group, good } = action.record;
@@ -23,7 +23,7 @@ export function rolloutNotice({ records }: Cluster, action: Action): EventNotice
       return { type: SWARM_EVENT.rolloutFinished, id: `rollout-finished/${group}/${good.version}`, group };
     }
     case 'pauseRollout':
-      return rolloutPausedNotice(action.record);
+      return buildRolloutPausedNotice(action.record);
     case 'rollBack': {
       const { group, record } = action;
       return { type: SWARM_EVENT.rolloutRolledBack, id: `rollout-rolled-back/${group}/${record.pause?.hash}`, group };
@@ -44,7 +44,7 @@ export function createNoticeEvents(
   const lostNow = now.machines?.lost ?? [];
   const without = (some: readonly LostMachine[], others: readonly LostMachine[]): readonly LostMachine[] =>
     some.filter(({ instanceId }) => !others.some((other) => other.instanceId === instanceId));
-  const heldBefore = lastingHolds(before);
+  const heldBefore = findLastingHolds(before);
   return [
     ...without(lostNow, lostBefore).map(({ instanceId, group, logicalId, reason }) => ({
       kind: 'machine' as const,
@@ -60,7 +60,7 @@ export function createNoticeEvents(
       reason: `${logicalId === undefined ? `a machine of ${group}` : 'its machine'} is no longer missing`,
       notice: { type: SWARM_EVENT.machineBack, id: `machine-back/${instanceId}`, group, instanceId },
     })),
-    ...[...lastingHolds(now)]
+    ...[...findLastingHolds(now)]
       .filter(([key]) => !heldBefore.has(key))
       .map(([, held]) => createPostponedActionEvent(held)),
   ];
@@ -81,7 +81,10 @@ function createPostponedActionEvent({ rule, subject, reason, since = 0 }: HeldNo
 }
 
 /** Creates the notice that all machines are healthy again, unless the trouble was too short to notify people. */
-export function wholeNotice(before: ClusterStatus | undefined, { at }: ClusterStatus): EventNotice | undefined {
+export function createHealthyAgainNotice(
+  before: ClusterStatus | undefined,
+  { at }: ClusterStatus,
+): EventNotice | undefined {
   const since = before?.notWholeSince;
   return since === undefined || at - since < NOTIFY_AFTER
     ? undefined

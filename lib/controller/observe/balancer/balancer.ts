@@ -5,7 +5,7 @@ import type { BalancerSeen, RouteSeen, RuleSeen } from '../../../cluster/seen/ba
 import type { Sighting } from '../../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 import { isCheckRule, listRules, type OwnRule, separateOwnRules } from './rules.ts';
-import { type ServicesOf, servicesByArn } from './tags.ts';
+import { readServiceIdsByArn, type ServicesOf } from './tags.ts';
 import { readTargetGroups, readTargets } from './target-groups.ts';
 
 export type GroupTargets = Pick<RouteSeen, 'targets' | 'unread'>;
@@ -70,7 +70,7 @@ export async function observeBalancer(
 
 function createUncachedSources(client: ElasticLoadBalancingV2Client, cluster: string): BalancerSources {
   return {
-    servicesOf: (arns) => servicesByArn(client, cluster, arns),
+    servicesOf: (arns) => readServiceIdsByArn(client, cluster, arns),
     async targetsOf(groups) {
       const read = async (arn: string) => [arn, await readTargets(client, arn)] as const;
       const targetsByGroup = new Map(await Promise.all([...groups.keys()].map(read)));

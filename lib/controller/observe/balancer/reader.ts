@@ -9,7 +9,7 @@ import type { Sighting } from '../../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 import { type BalancerSources, type GroupTargets, observeBalancer } from './balancer.ts';
 import type { BalancerMemory } from './memory.ts';
-import { ARNS_PER_CALL, servicesByArn } from './tags.ts';
+import { ARNS_PER_CALL, readServiceIdsByArn } from './tags.ts';
 import { readTargets } from './target-groups.ts';
 
 export interface ReaderParts {
@@ -68,7 +68,7 @@ async function readServiceIds(
   const read = async (batch: readonly string[]) => {
     await pace.turn({ reads: 1 }, signal);
     if (signal?.aborted) throw new ObservationError('DescribeTags', 'Late', TIMED_OUT);
-    for (const [arn, serviceId] of await servicesByArn(client, cluster, batch)) {
+    for (const [arn, serviceId] of await readServiceIdsByArn(client, cluster, batch)) {
       serviceIds.set(arn, serviceId);
       memory.noteService(arn, serviceId, clock.monotonic());
     }

@@ -8,7 +8,7 @@ import { TARGET_GROUP_PREFIX } from '../../../base/names.ts';
 import { isGuardId, NO_SERVICE } from '../../../cluster/addresses/guards.ts';
 import { KEY_PAGE_PATH } from '../../../cluster/addresses/key-page.ts';
 import type { GuardSeen, RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
-import { type ServicesOf, servicesByArn } from './tags.ts';
+import { readServiceIdsByArn, type ServicesOf } from './tags.ts';
 
 const CALL = 'DescribeRules';
 /** The largest page that `DescribeRules` allows. */
@@ -35,7 +35,9 @@ export async function readRules(
   cluster: string,
   listenerArn: string,
 ): Promise<ListenerRules> {
-  return await separateOwnRules(await listRules(client, listenerArn), (arns) => servicesByArn(client, cluster, arns));
+  return await separateOwnRules(await listRules(client, listenerArn), (arns) =>
+    readServiceIdsByArn(client, cluster, arns),
+  );
 }
 
 /** A listener rule that may belong to the controller or to other people. */

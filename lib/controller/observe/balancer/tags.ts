@@ -15,7 +15,7 @@ export type ServicesOf = (arns: readonly string[]) => Promise<ReadonlyMap<string
  * controller has not created for this cluster.
  * @throws ObservationError
  */
-export async function servicesByArn(
+export async function readServiceIdsByArn(
   client: ElasticLoadBalancingV2Client,
   cluster: string,
   arns: readonly string[],

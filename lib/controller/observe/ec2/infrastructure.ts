@@ -4,7 +4,7 @@ import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
 import { ObservationError } from '../../../aws/calls/observation-error.ts';
 import { readDefaultKey } from '../../../aws/ec2/default-key.ts';
 import { errorCode, errorMessage, isUnauthorized } from '../../../aws/errors.ts';
-import { onlineAgents } from '../../../aws/ssm/online-agents.ts';
+import { readOnlineAgents } from '../../../aws/ssm/online-agents.ts';
 import { awaitAtMost, type Clock } from '../../../base/clock.ts';
 import { SECOND } from '../../../base/time.ts';
 import type { Observation, Sighting } from '../../../cluster/seen/observation.ts';
@@ -64,7 +64,7 @@ export async function observeInfrastructure(options: {
       const keyTrials = read.instances.filter(({ keyTrial }) => keyTrial !== undefined);
       const running = instances.filter(({ state }) => state === 'running').map(({ id }) => id);
       const [agentsOnline, checks] = await Promise.all([
-        readHint('DescribeInstanceInformation', () => onlineAgents(ssm, running)),
+        readHint('DescribeInstanceInformation', () => readOnlineAgents(ssm, running)),
         readHint('DescribeInstanceStatus', () => readStatusChecks(ec2, running)),
       ]);
       const unseen = [agentsOnline, checks].flatMap((sighting) => (sighting.seen ? [] : sighting.reason));

@@ -4,7 +4,7 @@ import { readKeyTrialToken, readLaunchToken } from '../../../base/launch-token.t
 import { groupOfProfile, profilePath, TAG } from '../../../base/names.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import type { Timestamp } from '../../../base/time.ts';
-import type { InstanceSeen, InstanceState, Stranger } from '../../../cluster/seen/observation.ts';
+import type { InstanceSeen, InstanceState, UnmanagedInstance } from '../../../cluster/seen/observation.ts';
 
 const CALL = 'DescribeInstances';
 const STATES: readonly InstanceState[] = ['pending', 'running', 'shutting-down', 'terminated', 'stopping', 'stopped'];
@@ -13,7 +13,7 @@ export interface InstancesRead {
   /** The cluster's own instances, in all states. */
   readonly instances: readonly InstanceSeen[];
   /** Instances that have the cluster's tag, but none of its instance profiles. */
-  readonly strangers: readonly Stranger[];
+  readonly strangers: readonly UnmanagedInstance[];
 }
 
 /**
@@ -38,7 +38,7 @@ export function readInstances(ec2: EC2Client, cluster: string): Promise<Instance
 /** Separates the cluster's own instances from others. An instance may be in the list twice. */
 export function classifyInstances(described: readonly Instance[], cluster: string): InstancesRead {
   const instances: InstanceSeen[] = [];
-  const strangers: Stranger[] = [];
+  const strangers: UnmanagedInstance[] = [];
   for (const instance of new Map(described.map((description) => [description.InstanceId, description])).values()) {
     const seen = toInstanceSeen(instance, cluster);
     if (seen === undefined) strangers.push(toForeignInstance(instance));
@@ -118,7 +118,7 @@ function parseTransitionTime(reason = ''): Timestamp | undefined {
   return Number.isNaN(at) ? undefined : at;
 }
 
-function toForeignInstance({ InstanceId, IamInstanceProfile, Tags }: Instance): Stranger {
+function toForeignInstance({ InstanceId, IamInstanceProfile, Tags }: Instance): UnmanagedInstance {
   return {
     id: requireField(InstanceId, CALL, 'InstanceId', 'an instance'),
     profile: IamInstanceProfile?.Arn,

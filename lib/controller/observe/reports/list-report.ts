@@ -1,6 +1,6 @@
 import type { CommandRunner } from '../../../aws/ssm/run-command.ts';
 import type { Sighting } from '../../../cluster/seen/observation.ts';
-import { parseWholeNumber, ReportError, ReportFields, reportLines, unpackReportLines } from './report-fields.ts';
+import { parseWholeNumber, ReportError, ReportFields, splitReportLines, unpackReportLines } from './report-fields.ts';
 
 interface ListQuestion {
   readonly document: 'services' | 'jobs' | 'replicas';
@@ -49,7 +49,7 @@ export function parseListReport<T>(
 ): T | undefined {
   try {
     const facts = new ReportFields(['instance', name]);
-    for (const line of reportLines(text, version)) facts.add(line.name, line.value);
+    for (const line of splitReportLines(text, version)) facts.add(line.name, line.value);
     if (facts.required('instance') !== instanceId) return undefined;
     const [first = '', ...lines] = unpackReportLines(name, facts.required(name), most);
     const total = parseWholeNumber('total', /^total (.+)$/.exec(first)?.[1] ?? first);

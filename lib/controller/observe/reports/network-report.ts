@@ -8,8 +8,8 @@ import {
   quoteReportValue,
   ReportError,
   ReportFields,
-  reportLines,
   requireMatch,
+  splitReportLines,
 } from './report-fields.ts';
 
 /*
@@ -62,7 +62,7 @@ function parseWrongNames(value: string): NetworkSeen['wrongNames'] {
 
 function parseFields(text: string, instanceId: string, names: readonly string[]): ReportFields {
   const facts = new ReportFields(['instance', ...names]);
-  for (const { name, value } of reportLines(text, VERSION)) facts.add(name, value);
+  for (const { name, value } of splitReportLines(text, VERSION)) facts.add(name, value);
   if (facts.required('instance') !== instanceId) throw new ReportError(`the report is not from ${instanceId}`);
   return facts;
 }

@@ -1,7 +1,13 @@
 import * as z from 'zod';
 import { SECOND } from '../../../base/time.ts';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
-import { parseJsonField, ReportError, type ReportFields, reportLines, unpackReportLines } from './report-fields.ts';
+import {
+  parseJsonField,
+  ReportError,
+  type ReportFields,
+  splitReportLines,
+  unpackReportLines,
+} from './report-fields.ts';
 
 /** A text field in which Docker's empty string, which stands for "none", becomes `undefined`. */
 export const optionalText = z.string().transform((text) => (text === '' ? undefined : text));
@@ -39,20 +45,22 @@ const nodeSchema = z.strictObject({
 const MAX_NODES = 1_000;
 
 /** The name of the report's line that holds the compressed list of nodes. */
-export const PACKED = 'nodes-gzip';
+export const PACKED_NODES_LINE = 'nodes-gzip';
 
 /**
- * Parses a report, and returns the nodes that it lists. Adds all other lines to `facts`, which must know `PACKED`.
+ * Parses a report, and returns the nodes that it lists. Adds all other lines to `facts`, which must know `PACKED_NODES_LINE`.
  * @throws ReportError
  */
 export function parseReportNodes(text: string, version: string, facts: ReportFields): SwarmNode[] {
   const nodes: SwarmNode[] = [];
-  for (const { name, value } of reportLines(text, version)) {
+  for (const { name, value } of splitReportLines(text, version)) {
     if (name === 'node') nodes.push(parseNode(value));
     else facts.add(name, value);
   }
-  const packed = facts.optional(PACKED);
-  return packed === undefined ? nodes : [...nodes, ...unpackReportLines(PACKED, packed, MAX_NODES).map(parseNode)];
+  const packed = facts.optional(PACKED_NODES_LINE);
+  return packed === undefined
+    ? nodes
+    : [...nodes, ...unpackReportLines(PACKED_NODES_LINE, packed, MAX_NODES).map(parseNode)];
 }
 
 function parseNode(value: string): SwarmNode {

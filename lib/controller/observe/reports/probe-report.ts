@@ -10,7 +10,7 @@ import type {
 } from '../../../cluster/seen/observation.ts';
 import { type PagedList, parseListPart } from '../node-pages.ts';
 import { parseDiskLinks, parseFileSystems, parseVolumeUse } from './disk-lines.ts';
-import { checkNodeCount, optionalText, PACKED, parseReportNodes } from './node-lines.ts';
+import { checkNodeCount, optionalText, PACKED_NODES_LINE, parseReportNodes } from './node-lines.ts';
 import {
   parseChoice,
   parseJsonField,
@@ -67,7 +67,7 @@ const FACTS = [
   'engine',
   'info',
   'nodes',
-  PACKED,
+  PACKED_NODES_LINE,
   'services',
   'volumes',
   'disks',

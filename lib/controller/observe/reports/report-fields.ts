@@ -13,7 +13,7 @@ export class ReportError extends EverswarmError {
 }
 
 /** The lines between the first and the last line of a report, as names and values. @throws ReportError */
-export function reportLines(text: string, version: string): { readonly name: string; readonly value: string }[] {
+export function splitReportLines(text: string, version: string): { readonly name: string; readonly value: string }[] {
   const lines = text.split('\n');
   if (lines.at(-1) === '') lines.pop();
   const [first, ...rest] = lines;

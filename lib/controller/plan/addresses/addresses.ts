@@ -4,7 +4,7 @@ import {
   haveSameConditions,
   haveSameHostsAndPaths,
 } from '../../../cluster/addresses/conditions.ts';
-import { routesByService, targetPortOf } from '../../../cluster/addresses/last-address.ts';
+import { findTargetPort, routesByService } from '../../../cluster/addresses/last-address.ts';
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
@@ -12,12 +12,12 @@ import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { ActionOf } from '../action.ts';
 import type { Draft } from '../draft.ts';
 import type { FormerRule, RulePriority } from './actions.ts';
-import { type GuardFacts, keptGuards, planGuards } from './guards.ts';
+import { findKeptGuards, type GuardFacts, planGuards } from './guards.ts';
 import { MAX_CHANGES_PER_PASS, pickInTurn } from './in-turn.ts';
 import { assignRulePriorities, isMoreExact } from './rule-order.ts';
 import { canMoveRequests, classifyTargetGroups, type ServiceGroups } from './service-groups.ts';
 import { planStrayRuleRemoval, removeSurplusRules } from './stray-rules.ts';
-import { managersFor, planTargets } from './targets.ts';
+import { chooseTargetManagers, planTargets } from './targets.ts';
 import { reportUnseen } from './unseen.ts';
 
 /**
@@ -54,7 +54,7 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
       .filter((route) => !unwanted.includes(route) && !spares.includes(route) && !unread.has(route.serviceId))
       .map((route) => ({
         route,
-        port: former.includes(route) ? undefined : (ports.get(route) ?? targetPortOf(route)),
+        port: former.includes(route) ? undefined : (ports.get(route) ?? findTargetPort(route)),
       })),
   );
   for (const seen of pickInTurn(cluster, unwanted.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
@@ -125,7 +125,7 @@ function planRules(
 ): void {
   const addresses = cluster.serviceAddresses?.addresses ?? [];
   const priorities = assignRulePriorities(addresses, routes, seen);
-  const kept = keptGuards(addresses, routes, seen);
+  const kept = findKeptGuards(addresses, routes, seen);
   const moved = [...findMovedRules(addresses, routes, priorities), ...findMovedGuards(kept, priorities)];
   // The listener rules that move to a later place in the order. A rule must never stand before rules with more exact
   // hosts or paths, because it would get their requests. So a rule that moves forward gets its new conditions first,
@@ -218,7 +218,7 @@ function planOpening(
     if (former !== undefined && isStarting(wanted)) draft.wait(until('targetHealthy'), address.service);
     return undefined;
   }
-  const targets = managersFor(cluster, wanted, port).map((manager) => ({ address: manager, port }));
+  const targets = chooseTargetManagers(cluster, wanted, port).map((manager) => ({ address: manager, port }));
   return { kind: 'openAddress', address, priority, seen: wanted, former, targets, reason };
 }
 

@@ -6,7 +6,7 @@ import type { Held } from '../action.ts';
  * Reports the certificates of sites that are about to expire. These reports are only in the status and not in a plan,
  * because the cluster still counts as healthy.
  */
-export function certificateHolds(cluster: Cluster): readonly Held[] {
+export function findCertificateHolds(cluster: Cluster): readonly Held[] {
   return findExpiringCertificates(cluster).map(({ host, why }) => {
     const reason = `${why}; see "everswarm docs held-certificate"`;
     return { rule: 'certificate', subject: host, reason, until: undefined };

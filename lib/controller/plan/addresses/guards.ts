@@ -37,7 +37,7 @@ export interface GuardFacts {
  * The guards that stay, by id. A guard is a listener rule that keeps unauthorised visitors from a private site. Guards
  * move with their service's main rule, so a guard for another host or path would block other services.
  */
-export function keptGuards(
+export function findKeptGuards(
   addresses: readonly ServiceAddress[],
   routes: ReadonlyMap<string, RouteSeen>,
   seen: BalancerSeen,

@@ -2,7 +2,7 @@ import { compareText } from '../../../base/text/text-order.ts';
 import { listNeededRuleIds } from '../../../cluster/addresses/guards.ts';
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
-import { keptGuards } from './guards.ts';
+import { findKeptGuards } from './guards.ts';
 
 /** The highest priority that a rule of the load balancer can have. Source: ELB API Reference, `CreateRule`. */
 const HIGHEST_PRIORITY = 50_000;
@@ -24,7 +24,7 @@ export function assignRulePriorities(
       return rule === undefined ? [] : [[serviceId, rule.priority]];
     }),
   );
-  for (const [id, { priority }] of keptGuards(addresses, routes, seen)) present.set(id, priority);
+  for (const [id, { priority }] of findKeptGuards(addresses, routes, seen)) present.set(id, priority);
   const ownPriorities = new Set(present.values());
   const others = allRoutes
     .flatMap(({ rule, surplusRules = [] }) => (rule === undefined ? surplusRules : [rule, ...surplusRules]))

@@ -40,7 +40,7 @@ export function isAboutToStop(cluster: Cluster, instance: InstanceSeen): boolean
 }
 
 /** The managers that get a service's requests: those that work, and those that are registered and don't leave. */
-export function managersFor(cluster: Cluster, route: RouteSeen | undefined, port: number): readonly string[] {
+export function chooseTargetManagers(cluster: Cluster, route: RouteSeen | undefined, port: number): readonly string[] {
   const registered = (route?.targets ?? []).filter(({ state }) => state !== 'draining');
   const serving = servingManagers(cluster);
   // The managers that are registered already and don't leave. If such a manager isn't known to work, it isn't moved to

@@ -27,13 +27,17 @@ export function isInOutage({ observation }: Cluster, zone: string): boolean {
 }
 
 /** The next step to attach the disk to this machine. @returns `undefined` once the disk is attached */
-export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: InstanceSeen): NextDiskStep | undefined {
+export function chooseAttachStep(
+  cluster: Cluster,
+  disk: EbsVolumeSeen,
+  machine: InstanceSeen,
+): NextDiskStep | undefined {
   const { id } = disk;
   const what = until('diskAttached', id, machine.id);
   if (disk.attachedTo === machine.id && disk.attachment !== 'detaching') {
     return disk.attachment === 'attaching' ? waitStep(what, `replace ${machine.id}`) : undefined;
   }
-  const detachStep = toDetach(cluster, disk);
+  const detachStep = chooseDetachStep(cluster, disk);
   if (detachStep !== undefined) return detachStep;
   if (machine.state !== 'running') return waitStep(until('namedInstanceStarted', machine.id), SEE_STATUS);
   const device = chooseDevice(cluster, disk, machine);
@@ -48,7 +52,7 @@ export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: Instanc
  * Safety 23: the controller never forces a disk off a machine.
  * @returns `undefined` once the disk is detached
  */
-export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | undefined {
+export function chooseDetachStep(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | undefined {
   const { id, attachedTo, attachment, state } = disk;
   if (attachedTo === undefined) {
     return state === 'available' ? undefined : waitStep(until('diskAvailable', id), SEE_HEALTH);

@@ -3,7 +3,7 @@ import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import { type Disk, diskById } from '../../../cluster/disks/disks.ts';
 import type { DiskWish } from '../../../cluster/disks/labels.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
-import { volumeUseOf } from '../../../cluster/disks/volume-use.ts';
+import { findVolumeUse } from '../../../cluster/disks/volume-use.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { unreadableVolumes } from '../../../cluster/unreadable.ts';
@@ -11,16 +11,22 @@ import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Draft } from '../draft.ts';
 import { findAttachedMachine, SEE_STATUS } from './attachments.ts';
 import { holdFailingDisks } from './failing-disks.ts';
-import { holdForOtherDisk, newRecord, toCreateFirst, toRecordWish, toTakeAttached } from './find.ts';
+import {
+  chooseAdoptAttachedStep,
+  chooseFirstDiskStep,
+  chooseRecordRequestStep,
+  createDiskRecord,
+  holdForOtherDisk,
+} from './find.ts';
 import { planDiskLabels } from './labels.ts';
 import { hasTracesOfDisk, holdLost, isLabelled } from './lost.ts';
-import { toCarryOut, withoutChange } from './orders.ts';
-import { toRemount } from './remount.ts';
-import { isCleared, toAskAgain, toReserve } from './reserve.ts';
-import { toAdjust, toRetireFormer, toServe } from './serve-and-grow.ts';
+import { chooseDiskOrderStep, withoutChange } from './orders.ts';
+import { chooseRemountStep } from './remount.ts';
+import { chooseAskWorkersAgainStep, chooseReserveNameStep, isVolumeNameCleared } from './reserve.ts';
+import { chooseAdjustDiskStep, chooseRetireFormerStep, chooseServeDiskStep } from './serve-and-grow.ts';
 import { DiskSteps, type NextDiskStep, NO_DISK_STEP, recordStep, waitStep } from './steps.ts';
 import { holdStranded } from './stranded.ts';
-import { toRecordSuspectPeriod } from './suspect-periods.ts';
+import { chooseFaultPeriodStep } from './suspect-periods.ts';
 
 /** What the services ask of one volume, as the managers report it. */
 interface VolumeDemand {
@@ -37,7 +43,7 @@ const NO_LIST = waitStep(until('volumeUseListed'), SEE_STATUS);
  * out people's requests to move, restore or delete it (decision 19).
  */
 export function planDisks(cluster: Cluster, draft: Draft): void {
-  const use = volumeUseOf(cluster);
+  const use = findVolumeUse(cluster);
   const requestedDisks = collectRequestedDisks(use);
   const disks = new Map(cluster.disks.map((disk) => [disk.volume, disk]));
   const names = new Set([
@@ -55,7 +61,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
     const disk = disks.get(volume);
     const demand = { volume, wish: requestedDisks.get(volume), use };
     const next =
-      toTakeAttached(cluster, volume, disk) ??
+      chooseAdoptAttachedStep(cluster, volume, disk) ??
       (disk ? chooseNextStep(cluster, disk, demand) : chooseFirstStep(cluster, demand));
     // Until the machines have been asked for their state, plan only to attach disks. Any action makes the controller
     // skip asking them in this round, which would delay repairs.
@@ -69,7 +75,9 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   // that they are reported once they take too long.
   if (!isAsked) steps.keepWaits([...names]);
   if (use === undefined || !hasQuorum(cluster)) return;
-  const served = cluster.disks.filter((disk) => disk.link !== undefined && toServe(cluster, disk) === undefined);
+  const served = cluster.disks.filter(
+    (disk) => disk.link !== undefined && chooseServeDiskStep(cluster, disk) === undefined,
+  );
   planDiskLabels(cluster, draft, { use, served: new Set(served.map(({ volume }) => volume)) });
 }
 
@@ -117,9 +125,10 @@ function chooseFirstStep(cluster: Cluster, { volume, wish: requestedDisk, use }:
   if (order?.what === 'release' || order?.what === 'move') return { next: 'close-order' };
   if (use === undefined) return order === undefined ? NO_DISK_STEP : NO_LIST;
   const lossMarker = hasTracesOfDisk(cluster, use, volume) ? { isLost: true } : {};
-  if (order === undefined) return (requestedDisk && toRecordWish(cluster, requestedDisk, lossMarker)) ?? NO_DISK_STEP;
+  if (order === undefined)
+    return (requestedDisk && chooseRecordRequestStep(cluster, requestedDisk, lossMarker)) ?? NO_DISK_STEP;
   const sizeGiB = order.what === 'copy' ? order.sizeGiB : (requestedDisk?.sizeGiB ?? 1);
-  const record = { ...newRecord(cluster, { volume, home: order.home, sizeGiB }), ...lossMarker };
+  const record = { ...createDiskRecord(cluster, { volume, home: order.home, sizeGiB }), ...lossMarker };
   return recordStep(record, `${order.by} gave an order`);
 }
 
@@ -141,7 +150,9 @@ function chooseNextStep(cluster: Cluster, disk: Disk, demand: VolumeDemand): Nex
   if (order !== undefined && record.state !== 'ended') return chooseStepForOrder(cluster, disk, order, demand.use);
   if (record.state === 'ended') {
     if (record.isReserved === false) return { next: 'forget' };
-    return demand.use === undefined ? NO_DISK_STEP : (toRetireFormer(cluster, record) ?? toReserve(cluster, 'free'));
+    return demand.use === undefined
+      ? NO_DISK_STEP
+      : (chooseRetireFormerStep(cluster, record) ?? chooseReserveNameStep(cluster, 'free'));
   }
   return record.diskId === undefined
     ? chooseStepWithoutDisk(cluster, disk, demand)
@@ -165,11 +176,13 @@ function chooseStepForOrder(
       `${order.by} gave the order ${order.what}`,
     );
   }
-  const next = use === undefined ? NO_LIST : toCarryOut(cluster, { ...disk, order, change, use });
+  const next = use === undefined ? NO_LIST : chooseDiskOrderStep(cluster, { ...disk, order, change, use });
   // While a person's request (such as a move) is waiting and hasn't stopped the volume's services yet, keep attaching
   // and mounting the present disk, so that it still follows when its machine is replaced.
   const served =
-    isIdle(next) && record.state === 'used' && change.isStopping !== true ? toServe(cluster, disk) : undefined;
+    isIdle(next) && record.state === 'used' && change.isStopping !== true
+      ? chooseServeDiskStep(cluster, disk)
+      : undefined;
   return served?.next === 'act' || served?.next === 'link' ? served : next;
 }
 
@@ -179,17 +192,19 @@ function chooseStepWithoutDisk(cluster: Cluster, disk: Disk, { wish: requestedDi
   if (use === undefined) return NO_LIST;
   // The state `blank` means that the volume may get an empty disk. Keep creating that disk even if no service asks for
   // it now, because EC2 may already have the request.
-  if (record.state === 'blank') return toCreateFirst(cluster, disk);
+  if (record.state === 'blank') return chooseFirstDiskStep(cluster, disk);
   if (requestedDisk === undefined && record.isLost !== true) {
     return use.isCut
       ? NO_DISK_STEP
       : recordStep({ ...record, state: 'ended', isReserved: undefined }, 'no service asks for it');
   }
-  const first = toRetireFormer(cluster, record) ?? (requestedDisk && toRecordWish(cluster, requestedDisk, record));
+  const first =
+    chooseRetireFormerStep(cluster, record) ??
+    (requestedDisk && chooseRecordRequestStep(cluster, requestedDisk, record));
   if (first !== undefined) return first;
   return record.isLost === true
     ? (holdForOtherDisk(cluster, volume) ?? holdLost(volume))
-    : toCreateFirst(cluster, disk);
+    : chooseFirstDiskStep(cluster, disk);
 }
 
 /**
@@ -198,19 +213,20 @@ function chooseStepWithoutDisk(cluster: Cluster, disk: Disk, { wish: requestedDi
  */
 function chooseStepWithDisk(cluster: Cluster, disk: Disk, { wish: requestedDisk, use }: VolumeDemand): NextDiskStep {
   const { record } = disk;
-  const urgent = toRecordSuspectPeriod(cluster, disk) ?? toRemount(cluster, disk, use) ?? toServe(cluster, disk);
+  const urgent =
+    chooseFaultPeriodStep(cluster, disk) ?? chooseRemountStep(cluster, disk, use) ?? chooseServeDiskStep(cluster, disk);
   if (urgent !== undefined && !isIdle(urgent)) return urgent;
   if (use === undefined) return urgent ?? NO_DISK_STEP;
   // Tag and detach the volume's previous disks even while its current disk waits for something, because an untagged
   // previous disk could later be mistaken for the current one.
-  const former = toRetireFormer(cluster, record);
+  const former = chooseRetireFormerStep(cluster, record);
   if (former !== undefined && !isIdle(former)) return former;
   const rest =
     urgent ??
     former ??
-    (isCleared(record) ? undefined : toReserve(cluster, 'keep')) ??
-    toAdjust(cluster, disk, requestedDisk?.sizeGiB ?? 0) ??
-    toAskAgain(cluster, record);
+    (isVolumeNameCleared(record) ? undefined : chooseReserveNameStep(cluster, 'keep')) ??
+    chooseAdjustDiskStep(cluster, disk, requestedDisk?.sizeGiB ?? 0) ??
+    chooseAskWorkersAgainStep(cluster, record);
   return rest ?? (record.obstacle === undefined ? NO_DISK_STEP : recordStep(record, 'its obstacle is gone'));
 }
 

@@ -1,7 +1,13 @@
 import { shortList } from '../../../base/text/few.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Disk, volumeSubject } from '../../../cluster/disks/disks.ts';
-import { FAULT_WORDS, hasImpairedEbs, openRemountOf, remountOf, reportedSpace } from '../../../cluster/disks/faults.ts';
+import {
+  FAULT_WORDS,
+  findUnfinishedRemount,
+  hasImpairedEbs,
+  remountOf,
+  reportedSpace,
+} from '../../../cluster/disks/faults.ts';
 import { describeInodeShortage } from '../../../cluster/disks/fullness.ts';
 import { findTroubledMachineDisks } from '../../../cluster/disks/machine-disks.ts';
 import type { DiskRemount } from '../../../cluster/disks/records.ts';
@@ -32,7 +38,7 @@ export function holdFailingDisks(cluster: Cluster, draft: Draft): void {
  * Reports disks that run out of inodes, and root disks that take no writes. These reports are only in the status and
  * not in a plan, because the deployment that grows such a disk needs a cluster that counts as healthy.
  */
-export function inodeHolds(cluster: Cluster): readonly Held[] {
+export function findInodeHolds(cluster: Cluster): readonly Held[] {
   const remedy = 'delete files, or see "everswarm docs held-inodes"';
   const ofVolumes = cluster.disks.flatMap(({ volume, link }): Held[] => {
     const shortage = describeInodeShortage(link?.fileSystem);
@@ -91,7 +97,7 @@ function findVolumeTrouble(cluster: Cluster, disk: Disk): Trouble | undefined {
   // EC2 reports that the EBS volumes of the disk's machine complete no I/O. The rule `disk` only shows in `everswarm
   // status` and notifies nobody, because the report about the machine notifies people once for all its volumes.
   if (hasImpairedEbs(cluster, machine?.id)) return { rule: 'disk', reason: describeImpairedEbs(machine?.id) };
-  const open = openRemountOf(disk);
+  const open = findUnfinishedRemount(disk);
   if (open !== undefined) return describeRemount(cluster, disk, open);
   const fault = link?.fileSystem?.fault;
   if (fault === undefined) return undefined;

@@ -1,16 +1,16 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { type Disk, disksNamed } from '../../../cluster/disks/disks.ts';
+import { type Disk, listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
 import { listHomes } from '../../../cluster/disks/homes.ts';
 import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import { DEVICES, findAttachedMachine, isInOutage, SEE_HEALTH } from './attachments.ts';
-import { toReserve } from './reserve.ts';
+import { chooseReserveNameStep } from './reserve.ts';
 import { actionStep, holdStep, type NextDiskStep, recordStep, waitStep } from './steps.ts';
 
 /** The record of a volume that has no disk yet. */
-export function newRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<DiskWish, 'diskId'>): DiskRecord {
+export function createDiskRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<DiskWish, 'diskId'>): DiskRecord {
   return { volume, home, sizeGiB, since: now, state: 'wanted' };
 }
 
@@ -18,11 +18,15 @@ export function newRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<Disk
  * Records a disk that is attached to one of our machines but missing in the DynamoDB table, because the table was lost
  * or comes from a backup. Only the attachment counts as proof, because everybody with `ec2:CreateTags` can set tags.
  */
-export function toTakeAttached(cluster: Cluster, volume: string, disk: Disk | undefined): NextDiskStep | undefined {
+export function chooseAdoptAttachedStep(
+  cluster: Cluster,
+  volume: string,
+  disk: Disk | undefined,
+): NextDiskStep | undefined {
   const record = disk?.record;
   if (record?.change !== undefined || findAttachedMachine(cluster, disk?.seen) !== undefined) return undefined;
   const recordedDiskIds = [record?.diskId, ...(record?.former ?? [])];
-  const [attachedDisk, ...others] = disksNamed(cluster, volume)
+  const [attachedDisk, ...others] = listDisksTaggedWithVolume(cluster, volume)
     .filter(({ id, mark }) => mark === undefined && !recordedDiskIds.includes(id))
     // Accept only the device names that the controller gives to disks. A machine's root volume is attached too, and
     // could be given the volume's tags, but it has another device name.
@@ -41,20 +45,26 @@ function createRecordForExistingDisk(
   seen: EbsVolumeSeen,
   place: Pick<DiskWish, 'volume' | 'home'>,
 ): DiskRecord {
-  return { ...newRecord(cluster, { ...place, sizeGiB: seen.disk?.sizeGiB ?? 0 }), state: 'used', diskId: seen.id };
+  return {
+    ...createDiskRecord(cluster, { ...place, sizeGiB: seen.disk?.sizeGiB ?? 0 }),
+    state: 'used',
+    diskId: seen.id,
+  };
 }
 
 /**
  * The first step for a volume that a service asks for, and that has no disk on record.
  * @param present the volume's record, or what is known about a volume without a record
  */
-export function toRecordWish(
+export function chooseRecordRequestStep(
   cluster: Cluster,
   requestedDisk: DiskWish,
   present: Partial<DiskRecord>,
 ): NextDiskStep | undefined {
   const { volume, home } = requestedDisk;
-  const named = disksNamed(cluster, volume).find(({ id, mark }) => id === requestedDisk.diskId && mark === undefined);
+  const named = listDisksTaggedWithVolume(cluster, volume).find(
+    ({ id, mark }) => id === requestedDisk.diskId && mark === undefined,
+  );
   if (present.home === home && present.sizeGiB === requestedDisk.sizeGiB && named === undefined) return undefined;
   const others = cluster.disks.filter((candidate) => candidate.volume !== volume);
   if (!listHomes(cluster.committed).some(({ logicalId }) => logicalId === home)) {
@@ -69,23 +79,23 @@ export function toRecordWish(
   if (named !== undefined)
     return recordStep(createRecordForExistingDisk(cluster, named, requestedDisk), `a service names ${named.id}`);
   const { isReserved, isLost } = present;
-  return recordStep({ ...newRecord(cluster, requestedDisk), isReserved, isLost }, 'a service asks for a disk');
+  return recordStep({ ...createDiskRecord(cluster, requestedDisk), isReserved, isLost }, 'a service asks for a disk');
 }
 
 /** The next step towards the first disk of a volume. Anything that may hold its data forbids an empty disk. */
-export function toCreateFirst(cluster: Cluster, { volume, record, home }: Disk): NextDiskStep {
+export function chooseFirstDiskStep(cluster: Cluster, { volume, record, home }: Disk): NextDiskStep {
   if (home === undefined) {
     // Once the volume may have a disk, a service's label no longer chooses its machine, so only `everswarm volumes
     // move` helps.
     const remedy = record.state === 'blank' ? `Run \`everswarm volumes move ${volume} IP_ADDRESS\`` : 'Deploy it again';
     return holdStep(`the volume's machine ${record.home} no longer runs services. ${remedy}`);
   }
-  if (record.state === 'blank') return toCreate(cluster, { zone: home.zone, sizeGiB: record.sizeGiB });
+  if (record.state === 'blank') return chooseCreateDiskStep(cluster, { zone: home.zone, sizeGiB: record.sizeGiB });
   return (
     holdForOtherDisk(cluster, volume) ??
     (record.isReserved === true
       ? actionStep(until('backupsChecked'), { kind: 'allowDisk' })
-      : toReserve(cluster, 'keep'))
+      : chooseReserveNameStep(cluster, 'keep'))
   );
 }
 
@@ -94,14 +104,14 @@ export function toCreateFirst(cluster: Cluster, { volume, record, home }: Disk):
  * disk
  */
 export function holdForOtherDisk(cluster: Cluster, volume: string): NextDiskStep | undefined {
-  const [other] = disksNamed(cluster, volume);
+  const [other] = listDisksTaggedWithVolume(cluster, volume);
   if (other === undefined) return undefined;
   const use = `\`everswarm volumes restore ${volume} --disk ${other.id}\``;
   const remedy = `To use it, run ${use}. To begin without its data, run \`everswarm volumes delete ${volume}\``;
   return holdStep(`the disk ${other.id} has its name, so the volume gets no empty disk. ${remedy}`);
 }
 
-export function toCreate(
+export function chooseCreateDiskStep(
   cluster: Cluster,
   disk: { readonly zone: string; readonly sizeGiB: number; readonly snapshotId?: string; readonly copyOf?: string },
 ): NextDiskStep {

@@ -1,7 +1,7 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
-import { type Disk, disksNamed } from '../../../cluster/disks/disks.ts';
-import { openRemountOf } from '../../../cluster/disks/faults.ts';
+import { type Disk, listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
+import { findUnfinishedRemount } from '../../../cluster/disks/faults.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { unreadableVolumes } from '../../../cluster/unreadable.ts';
@@ -29,7 +29,7 @@ export function planDiskLabels(
     // attached or a service asks for one, this plan writes a record, and the label stays until that record holds the
     // evidence.
     if (disk === undefined) {
-      const isAttached = disksNamed(cluster, volume).some(
+      const isAttached = listDisksTaggedWithVolume(cluster, volume).some(
         (candidate) => findAttachedMachine(cluster, candidate) !== undefined,
       );
       return (
@@ -67,7 +67,7 @@ export function planDiskLabels(
 
 function mayServicesRun(disk: Disk): boolean {
   const { record } = disk;
-  if (openRemountOf(disk)?.step === 'stop') return false;
+  if (findUnfinishedRemount(disk)?.step === 'stop') return false;
   return record.state === 'used' && record.change?.isStopping !== true;
 }
 

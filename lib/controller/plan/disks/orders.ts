@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { type Disk, diskById, disksNamed } from '../../../cluster/disks/disks.ts';
+import { type Disk, diskById, listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
 import { type Home, listHomes } from '../../../cluster/disks/homes.ts';
 import type { DiskChange, DiskOrder, DiskRecord } from '../../../cluster/disks/records.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
@@ -7,18 +7,18 @@ import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import {
+  chooseAttachStep,
+  chooseDetachStep,
   findAttachedMachine,
   findCopySource,
   isInOutage,
   SEE_HEALTH,
   SEE_STATUS,
-  toAttach,
-  toDetach,
 } from './attachments.ts';
-import { toCreate } from './find.ts';
+import { chooseCreateDiskStep } from './find.ts';
 import { isLabelled } from './lost.ts';
-import { isCleared, toGiveUpLocal, toReserve } from './reserve.ts';
-import { toHandleMissingDisk } from './serve-and-grow.ts';
+import { chooseGiveUpLocalStep, chooseReserveNameStep, isVolumeNameCleared } from './reserve.ts';
+import { chooseMissingDiskStep } from './serve-and-grow.ts';
 import { actionStep, holdStep, type NextDiskStep, recordStep, waitStep } from './steps.ts';
 
 /** A volume for which the controller has begun to carry out a person's request (order), such as a move or a restore. */
@@ -47,7 +47,7 @@ export function withoutChange(record: DiskRecord): DiskRecord {
  * unmounted it. For a move to another zone, it creates a new disk there from a snapshot. The volume's record names a
  * new disk only when that disk is ready, so a cancelled request leaves the volume as it was.
  */
-export function toCarryOut(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
+export function chooseDiskOrderStep(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
   const { order } = disk;
   if (order.what === 'release') return chooseReleaseStep(cluster, disk);
   const destination = listHomes(cluster.committed).find(({ logicalId }) => logicalId === order.home);
@@ -61,7 +61,7 @@ export function toCarryOut(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
     case 'copy':
       return chooseCopyStep(cluster, { ...disk, order }, destination);
     case 'restore':
-      if (!isCleared(disk.record)) return toReserve(cluster, 'keep');
+      if (!isVolumeNameCleared(disk.record)) return chooseReserveNameStep(cluster, 'keep');
       return chooseRestoreStep(cluster, disk, destination, order);
     case 'adopt':
       return chooseAdoptStep(cluster, { ...disk, order }, destination);
@@ -83,7 +83,7 @@ function chooseStopStep(disk: OrderedDisk): NextDiskStep | undefined {
 }
 
 function chooseStopAndDetachStep(cluster: Cluster, disk: OrderedDisk, seen: EbsVolumeSeen): NextDiskStep | undefined {
-  if (!isInOutage(cluster, seen.zone)) return chooseStopStep(disk) ?? toDetach(cluster, seen);
+  if (!isInOutage(cluster, seen.zone)) return chooseStopStep(disk) ?? chooseDetachStep(cluster, seen);
   return holdStep(
     `the volume's disk is in ${seen.zone}, which has an outage. Wait, or ${WITHDRAW} and move it with \`--from-backup\``,
   );
@@ -104,7 +104,7 @@ function chooseMoveStep(cluster: Cluster, disk: OrderedDisk, destination: Home):
   if (record.state !== 'used') return holdStep(`the volume has no disk that could move; ${WITHDRAW}`);
   if (change.snapshotId !== undefined)
     return chooseRestoreStep(cluster, disk, destination, { snapshotId: change.snapshotId });
-  if (seen === undefined || seen.state === 'error') return toHandleMissingDisk(record, seen);
+  if (seen === undefined || seen.state === 'error') return chooseMissingDiskStep(record, seen);
   const arrived = finishOrder(disk, { home: destination.logicalId }, `its machine is now ${destination.logicalId}`);
   if (seen.zone === destination.zone) {
     return record.home === destination.logicalId ? arrived : (chooseStopAndDetachStep(cluster, disk, seen) ?? arrived);
@@ -124,13 +124,13 @@ function chooseRestoreStep(
   const { diskId } = disk.change;
   const source = { snapshotId, ...(copyOf !== undefined && { copyOf }) };
   if (diskId === undefined)
-    return toCreate(cluster, { zone: destination.zone, sizeGiB: disk.record.sizeGiB, ...source });
+    return chooseCreateDiskStep(cluster, { zone: destination.zone, sizeGiB: disk.record.sizeGiB, ...source });
   return chooseSwitchStep(cluster, disk, destination, diskId);
 }
 
 function chooseAdoptStep(cluster: Cluster, disk: OrderedDisk<OrderOf<'adopt'>>, destination: Home): NextDiskStep {
   const { diskId } = disk.order;
-  const named = disksNamed(cluster, disk.volume).find(({ id }) => id === diskId);
+  const named = listDisksTaggedWithVolume(cluster, disk.volume).find(({ id }) => id === diskId);
   if (named?.zone !== destination.zone)
     return holdStep(`${destination.zone} has no disk ${diskId} with its tags; ${WITHDRAW}`);
   if (disk.change.diskId !== diskId) return recordProgress(disk, { diskId }, `${diskId} becomes its disk`);
@@ -145,7 +145,8 @@ function chooseSwitchStep(cluster: Cluster, disk: OrderedDisk, destination: Home
     return waitStep(until('diskAvailable', diskId), `${SEE_HEALTH}, or ${WITHDRAW}`);
   }
   const earlierStep =
-    chooseStopStep(disk) ?? (seen === undefined || isOutOfReach(cluster, seen) ? undefined : toDetach(cluster, seen));
+    chooseStopStep(disk) ??
+    (seen === undefined || isOutOfReach(cluster, seen) ? undefined : chooseDetachStep(cluster, seen));
   if (earlierStep !== undefined) return earlierStep;
   if (next.mark !== undefined)
     return actionStep(until('diskUntagged', diskId), { kind: 'markDisk', diskId, mark: undefined });
@@ -185,8 +186,10 @@ function chooseCopyStep(cluster: Cluster, disk: OrderedDisk<OrderOf<'copy'>>, de
     const rest = { order: change.order, isCopied: true, isStopping: true };
     return recordStep({ ...record, ...filled, isLost: undefined, change: rest }, `${change.diskId} has its data`);
   }
-  if (!isCleared(record)) {
-    return order.from === undefined ? toGiveUpLocal(cluster, destination.logicalId) : toReserve(cluster, 'aside');
+  if (!isVolumeNameCleared(record)) {
+    return order.from === undefined
+      ? chooseGiveUpLocalStep(cluster, destination.logicalId)
+      : chooseReserveNameStep(cluster, 'aside');
   }
   if (record.state === 'wanted' && record.isLost !== true) {
     return finishOrder(
@@ -207,11 +210,11 @@ function chooseFillStep(cluster: Cluster, { order, change }: OrderedDisk<OrderOf
     return waitStep(until('sourceRunning', from), `if that machine is gone, ${WITHDRAW}`);
   }
   const { diskId } = change;
-  if (diskId === undefined) return toCreate(cluster, { zone: source.zone, sizeGiB: order.sizeGiB });
+  if (diskId === undefined) return chooseCreateDiskStep(cluster, { zone: source.zone, sizeGiB: order.sizeGiB });
   const next = diskById(cluster, diskId);
   if (next === undefined) return waitStep(until('diskAvailable', diskId), `${SEE_HEALTH}, or ${WITHDRAW}`);
   const fill = actionStep(until('dataCopied', source.id), { kind: 'fillDisk', diskId, instanceId: source.id });
-  return toAttach(cluster, next, source) ?? fill;
+  return chooseAttachStep(cluster, next, source) ?? fill;
 }
 
 function chooseReleaseStep(cluster: Cluster, disk: OrderedDisk): NextDiskStep {

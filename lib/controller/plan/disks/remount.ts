@@ -14,7 +14,11 @@ import { actionStep, type NextDiskStep, recordStep, waitStep } from './steps.ts'
  * (Safety 41). Why: docs/decisions/0046-a-failing-disk-is-mounted-again-once.md
  * @returns `undefined` if the usual steps apply. Those steps attach the disk, and mount it again
  */
-export function toRemount(cluster: Cluster, disk: Disk, use: VolumeUseSeen | undefined): NextDiskStep | undefined {
+export function chooseRemountStep(
+  cluster: Cluster,
+  disk: Disk,
+  use: VolumeUseSeen | undefined,
+): NextDiskStep | undefined {
   const { record, seen, machine, link } = disk;
   if (record.state !== 'used' || machine === undefined) return undefined;
   if (seen?.attachedTo !== machine.id || seen.state !== 'in-use') return undefined;

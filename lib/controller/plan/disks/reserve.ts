@@ -72,7 +72,7 @@ function chooseAskMachinesStep(
 }
 
 /** Has all machines reserve the volume's name, so that Docker creates no local volume with it, or release the name. */
-export function toReserve(cluster: Cluster, how: NameReservation): NextDiskStep {
+export function chooseReserveNameStep(cluster: Cluster, how: NameReservation): NextDiskStep {
   return chooseAskMachinesStep(cluster, how);
 }
 
@@ -80,7 +80,7 @@ export function toReserve(cluster: Cluster, how: NameReservation): NextDiskStep 
  * Renames local volumes whose data a person has given up. Of the workers, only the one that gets the disk must confirm
  * that, so that another worker can't block the disk (Safety 17).
  */
-export function toGiveUpLocal(cluster: Cluster, machineAddress: string): NextDiskStep {
+export function chooseGiveUpLocalStep(cluster: Cluster, machineAddress: string): NextDiskStep {
   return chooseAskMachinesStep(cluster, 'aside', ({ isWorker, logicalId }) => isWorker && logicalId !== machineAddress);
 }
 
@@ -88,7 +88,7 @@ export function toGiveUpLocal(cluster: Cluster, machineAddress: string): NextDis
  * True if no local Docker volume can stand in the way of the volume's disk: all machines have reserved the volume's
  * name for the disk, or a person's request has waived the consent of some workers.
  */
-export function isCleared({ isReserved, waiver }: DiskRecord): boolean {
+export function isVolumeNameCleared({ isReserved, waiver }: DiskRecord): boolean {
   return isReserved === true || waiver !== undefined;
 }
 
@@ -97,7 +97,7 @@ export function isCleared({ isReserved, waiver }: DiskRecord): boolean {
  * work. An honest worker then renames its local Docker volume of that name as soon as it can. The volume's disk doesn't
  * wait for their answers.
  */
-export function toAskAgain(cluster: Cluster, { waiver }: DiskRecord): NextDiskStep | undefined {
+export function chooseAskWorkersAgainStep(cluster: Cluster, { waiver }: DiskRecord): NextDiskStep | undefined {
   if (waiver === undefined) return undefined;
   const pause = Math.max(RETRY_AFTER, (waiver.askedAt - waiver.since) * SHARE_OF_WAIT);
   if (Math.abs(cluster.now - waiver.askedAt) < pause || !listPossibleHolders(cluster).every(({ works }) => works))

@@ -5,7 +5,7 @@ import { judgeDiskOffer } from '../../../cluster/disks/offer.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { until, type WaitReason } from '../../../cluster/waits/wait-kinds.ts';
-import { findAttachedMachine, isInOutage, SEE_STATUS, toAttach, toDetach } from './attachments.ts';
+import { chooseAttachStep, chooseDetachStep, findAttachedMachine, isInOutage, SEE_STATUS } from './attachments.ts';
 import { actionStep, holdStep, type NextDiskStep, recordStep, waitStep } from './steps.ts';
 import { isAtOnlyManager, SEE_OTHER_ZONE } from './stranded.ts';
 
@@ -14,13 +14,13 @@ import { isAtOnlyManager, SEE_OTHER_ZONE } from './stranded.ts';
  * previous disk, and mount the disk.
  * @returns `undefined` once the disk is mounted
  */
-export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined {
+export function chooseServeDiskStep(cluster: Cluster, disk: Disk): NextDiskStep | undefined {
   const { record, seen, machine, link } = disk;
-  if (seen === undefined || seen.state === 'error') return toHandleMissingDisk(record, seen);
+  if (seen === undefined || seen.state === 'error') return chooseMissingDiskStep(record, seen);
   const held = holdUnattachable(cluster, disk, seen);
   if (held !== undefined) return held;
   if (machine === undefined) return waitStep(until('homeHasMachine', record.home), SEE_STATUS);
-  const earlierStep = toAttach(cluster, seen, machine) ?? chooseDetachFormerStep(cluster, record, machine);
+  const earlierStep = chooseAttachStep(cluster, seen, machine) ?? chooseDetachFormerStep(cluster, record, machine);
   if (earlierStep !== undefined) return earlierStep;
   if (judgeDiskOffer(cluster, disk) === 'unknown') return { next: 'unknown', machine };
   if (link === undefined) return chooseMountStep(cluster, machine, until('diskMounted', machine.id));
@@ -56,7 +56,7 @@ function holdUnattachable(cluster: Cluster, disk: Disk, seen: EbsVolumeSeen): Ne
  * Decides what to do for a volume whose disk is missing or damaged. It never gets an empty disk instead (Safety 21).
  * EC2 lists a new disk late, so the controller at first only waits for a missing disk.
  */
-export function toHandleMissingDisk({ volume, diskId }: DiskRecord, seen: EbsVolumeSeen | undefined): NextDiskStep {
+export function chooseMissingDiskStep({ volume, diskId }: DiskRecord, seen: EbsVolumeSeen | undefined): NextDiskStep {
   const restore = `run \`everswarm volumes restore ${volume}\``;
   if (seen !== undefined) return holdStep(`EC2 reports its disk ${seen.id} in state "error"; ${restore}`);
   return waitStep(until('diskListed', String(diskId)), `restore its tags; if it was deleted, ${restore}`);
@@ -83,14 +83,14 @@ function chooseDetachFormerStep(
   const attachedFormerDisk = former
     .map((id) => diskById(cluster, id))
     .find((candidate) => candidate?.attachedTo === machine.id);
-  return attachedFormerDisk && toDetach(cluster, attachedFormerDisk);
+  return attachedFormerDisk && chooseDetachStep(cluster, attachedFormerDisk);
 }
 
 /**
  * Chooses the next step for the disks that a volume no longer uses: tag each as `stale`, detach it, and remove it from
  * the volume's record. A disk stays in the record while EC2 doesn't list it, or its zone or machine can't be reached.
  */
-export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskStep | undefined {
+export function chooseRetireFormerStep(cluster: Cluster, record: DiskRecord): NextDiskStep | undefined {
   for (const id of record.former ?? []) {
     const seen = diskById(cluster, id);
     // Keep a previous disk in the record if EC2 doesn't list it, because it may only have lost its tags. If it is still
@@ -101,7 +101,7 @@ export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskSt
     }
     const holder = findAttachedMachine(cluster, seen);
     if (holder !== undefined) {
-      if (cluster.answerOf(holder.id)?.kind === 'answered') return toDetach(cluster, seen);
+      if (cluster.answerOf(holder.id)?.kind === 'answered') return chooseDetachStep(cluster, seen);
       continue;
     }
     return recordStep(
@@ -113,7 +113,7 @@ export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskSt
 }
 
 /** The next step for a volume that works: remove a leftover tag from its disk, or grow the disk to the wanted size. */
-export function toAdjust(
+export function chooseAdjustDiskStep(
   cluster: Cluster,
   { record, seen, machine, link }: Disk,
   wantedGiB: number,

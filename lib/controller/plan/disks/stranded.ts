@@ -6,12 +6,12 @@ import { awaitsManagerAnswers, measureStrandedTime } from '../../../cluster/disk
 import { type Disk, liveMachineAt, volumeSubject } from '../../../cluster/disks/disks.ts';
 import { type Home, listHomes } from '../../../cluster/disks/homes.ts';
 import { listTakenHomes } from '../../../cluster/disks/homes-in-use.ts';
-import { DISK_LIMITS, findTiedVolumes, followedVolume } from '../../../cluster/disks/labels.ts';
+import { DISK_LIMITS, findTiedVolumes, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import type { VolumeUserSeen, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
 import type { Draft } from '../draft.ts';
-import { unmetConstraint } from '../services/constraints.ts';
+import { findUnmetConstraint } from '../services/constraints.ts';
 import { isInOutage } from './attachments.ts';
 
 export const SEE_OTHER_ZONE = '`everswarm docs the-only-machines-zone-is-down`';
@@ -64,7 +64,7 @@ function findTiedDisks({ disks }: Cluster, first: Disk, use: VolumeUseSeen | und
 function volumesOf({ wishes: requestedDisks, constraints = [] }: VolumeUserSeen): readonly string[] {
   return [
     ...requestedDisks.map(({ volume }) => volume),
-    ...constraints.flatMap((constraint) => followedVolume(constraint) ?? []),
+    ...constraints.flatMap((constraint) => parseDiskConstraint(constraint) ?? []),
   ];
 }
 
@@ -126,7 +126,7 @@ function chooseDestination(cluster: Cluster, { first, all, constraints = [] }: S
   const isInBestZone = ({ zone }: Home) => (zone === first.seen?.zone) === areFree;
   const isInGroup = ({ group }: Home) => group === first.home?.group;
   return listHomes(cluster.committed)
-    .filter((candidate) => runsTasks(cluster, candidate) && unmetConstraint(constraints, candidate) === undefined)
+    .filter((candidate) => runsTasks(cluster, candidate) && findUnmetConstraint(constraints, candidate) === undefined)
     .filter((candidate) => disksAt(candidate) + all.length <= DISK_LIMITS.atOneHome)
     .toSorted(
       (a, b) =>

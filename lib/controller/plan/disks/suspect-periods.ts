@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Disk } from '../../../cluster/disks/disks.ts';
-import { suspectPeriodsOf } from '../../../cluster/disks/suspect-snapshots.ts';
+import { listDiskFaultPeriods } from '../../../cluster/disks/suspect-snapshots.ts';
 import { type NextDiskStep, recordStep } from './steps.ts';
 
 /**
@@ -13,9 +13,9 @@ const MAX_PERIODS = 20;
  * Records when a disk's fault begins, and when the disk is next seen mounted without one. A restore avoids the snapshots
  * from that time. This is separate from the remount, which happens only once a day and needs a quorum.
  */
-export function toRecordSuspectPeriod({ now }: Cluster, { record, link }: Disk): NextDiskStep | undefined {
+export function chooseFaultPeriodStep({ now }: Cluster, { record, link }: Disk): NextDiskStep | undefined {
   if (link?.fileSystem === undefined) return undefined;
-  const periods = suspectPeriodsOf(record);
+  const periods = listDiskFaultPeriods(record);
   const open = periods.find(({ diskId, until }) => diskId === link.diskId && until === undefined);
   const hasFault = link.fileSystem.fault !== undefined;
   if (hasFault && open === undefined) {

@@ -35,7 +35,7 @@ export type LaunchReadiness = { readonly ready: true; readonly next: NextLaunch 
  * is no pause if a person has asked for an attempt, if the AMI that EC2 refused has been replaced since, or if another
  * of the group's `fallbackTypes` is left to try.
  */
-export function launchReadiness(
+export function judgeLaunchReadiness(
   cluster: Cluster,
   group: Group,
   { record, failures }: { readonly record: LaunchRecord; readonly failures: number },

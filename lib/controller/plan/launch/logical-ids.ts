@@ -7,7 +7,7 @@ import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observat
 import { findStateVolumeHistory } from '../../../cluster/state-volumes/history.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Draft } from '../draft.ts';
-import { launchReadiness } from './backoff.ts';
+import { judgeLaunchReadiness } from './backoff.ts';
 import { planLostStateVolume } from './lost-state-volumes.ts';
 
 /**
@@ -158,7 +158,7 @@ function planLaunch(cluster: Cluster, draft: Draft, { logicalId, group, networkI
   }
   if (outcome.kind === 'settled') {
     const { record, failures } = outcome;
-    const readiness = launchReadiness(cluster, group, outcome);
+    const readiness = judgeLaunchReadiness(cluster, group, outcome);
     if (!readiness.ready) {
       draft.hold(readiness.rule, logicalId, readiness.reason, readiness.until);
       return;

@@ -10,7 +10,7 @@ import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Draft } from '../draft.ts';
 import { keepsFailingOn } from '../failing-actions.ts';
 import { formatIds } from '../named.ts';
-import { launchReadiness, mildestRule, type NextLaunch, type NotReady } from './backoff.ts';
+import { judgeLaunchReadiness, mildestRule, type NextLaunch, type NotReady } from './backoff.ts';
 
 /** Launches missing machines of groups declared by size, and terminates their stopped machines. */
 export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
@@ -196,7 +196,7 @@ function surveyZones(cluster: Cluster, draft: Draft, { group, beside }: MissingM
       zones.push({ ...base, next: { generation: 1, failures: 0 } });
       continue;
     }
-    const readiness = launchReadiness(cluster, group, outcome);
+    const readiness = judgeLaunchReadiness(cluster, group, outcome);
     if (readiness.ready) zones.push({ ...base, next: readiness.next });
     else refused.push({ ...readiness, zone: subnet.zone });
   }

@@ -4,7 +4,7 @@ import { LIMITS } from '../../../cluster/limits.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Plan } from '../action.ts';
 import { createWait, withWaits } from '../waits.ts';
-import { voluntaryDrains, withoutDrains } from '../without-drains.ts';
+import { findVoluntaryDrains, withoutDrains } from '../without-drains.ts';
 
 /** What the status shows while a drain is delayed because tasks can't yet resolve the DNS names of all services. */
 const NAMES = until('namesResolved');
@@ -16,7 +16,7 @@ const NAMES = until('namesResolved');
  */
 export function delayUntilNamesResolve(cluster: Cluster, plan: Plan): Plan {
   if (!hasQuorum(cluster)) return plan;
-  const voluntary = voluntaryDrains(cluster, plan);
+  const voluntary = findVoluntaryDrains(cluster, plan);
   if (voluntary.size === 0) return plan;
   if (cluster.observation.network === undefined) return { ...plan, askAboutNetwork: machinesWithTasks(cluster) };
   const wrong = machinesWithWrongNames(cluster).map(({ instanceId, wrong: { what } }) => {

@@ -2,7 +2,7 @@ import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { hasMachineOrder } from '../../../cluster/groups/replacement.ts';
 import type { Machine } from '../../../cluster/machine.ts';
-import { isDrainedForRemedy, restartingHealth } from '../../../cluster/starts/faults.ts';
+import { isDrainedForRemedy, judgeRestartingMachine } from '../../../cluster/starts/faults.ts';
 import { isDonor } from '../../../cluster/trials/trial.ts';
 import type { Draft } from '../draft.ts';
 import { staysDrained } from './managers-without-workloads.ts';
@@ -27,6 +27,6 @@ function needsDrain(cluster: ClusterWithQuorum, machine: Machine): boolean {
   const { instance, group } = machine;
   if (isBeingRemoved(cluster, instance) || hasMachineOrder(cluster, instance.id, 'drain')) return true;
   if (staysDrained(cluster, machine)) return true;
-  if (isDrainedForRemedy(cluster, instance.id) || restartingHealth(cluster, instance) !== undefined) return true;
+  if (isDrainedForRemedy(cluster, instance.id) || judgeRestartingMachine(cluster, instance) !== undefined) return true;
   return group.pause === undefined && isDonor(group.trial, instance.id, cluster.now);
 }

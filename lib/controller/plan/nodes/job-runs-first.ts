@@ -4,7 +4,7 @@ import { nodesWithRuns } from '../../../cluster/jobs/places.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Plan } from '../action.ts';
 import { createWait, withWaits } from '../waits.ts';
-import { voluntaryDrains, withoutDrains } from '../without-drains.ts';
+import { findVoluntaryDrains, withoutDrains } from '../without-drains.ts';
 
 const RUNS = until('jobRunsEnded');
 
@@ -12,7 +12,7 @@ const RUNS = until('jobRunsEnded');
 export function delayUntilJobsEnd(cluster: Cluster, plan: Plan): Plan {
   const nodes = nodesWithRuns(cluster);
   if (nodes.size === 0 || !hasQuorum(cluster)) return plan;
-  const busy = [...voluntaryDrains(cluster, plan)]
+  const busy = [...findVoluntaryDrains(cluster, plan)]
     .filter(([nodeId]) => nodes.has(nodeId))
     .map(([nodeId, instanceId]) => ({ nodeId, wait: createWait(cluster, RUNS, instanceId) }));
   const delayed = busy.filter(({ wait }) => cluster.now - wait.since < JOB_LIMITS.drain);

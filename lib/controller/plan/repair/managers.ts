@@ -1,6 +1,6 @@
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import type { Manager } from '../../../cluster/groups/managers.ts';
-import { findAnswer, softwareHealth } from '../../../cluster/health/health.ts';
+import { findAnswer, judgeMachineSoftware } from '../../../cluster/health/health.ts';
 import { describeFullStateVolume } from '../../../cluster/health/manager-health.ts';
 import type { Machine } from '../../../cluster/machine.ts';
 import { hasBegunOperation } from '../../../cluster/operations.ts';
@@ -71,7 +71,7 @@ function checkBesidesSwarm(cluster: Cluster, draft: Draft, { logicalId }: Manage
   const full = describeFullStateVolume(cluster, instance);
   if (full !== undefined) draft.hold('volume-full', logicalId, full);
   const answer = cluster.answerOf(instance.id);
-  const services = answer?.kind === 'answered' ? softwareHealth(answer.probe, instance.id) : undefined;
+  const services = answer?.kind === 'answered' ? judgeMachineSoftware(answer.probe, instance.id) : undefined;
   if (services?.kind === 'starting') draft.wait(services.awaits, logicalId);
   if (services?.kind === 'broken')
     draft.hold(services.symptom, logicalId, `${services.reason}; fix them on the machine`);

@@ -58,7 +58,7 @@ export function planStartRepairs(cluster: ClusterWithQuorum, draft: Draft): void
  * Returns reports for the status about the machines that can't start tasks and that the plan's reports (`held`) don't
  * mention yet. These reports aren't part of the plan, so the cluster may still count as healthy.
  */
-export function unplannedStartFaults(cluster: Cluster, held: readonly Held[]): readonly Held[] {
+export function findUnreportedStartFaults(cluster: Cluster, held: readonly Held[]): readonly Held[] {
   return listStartFaults(cluster)
     .filter(({ name }) => !held.some(({ rule, subject }) => rule === TASKS_FAIL && subject === name))
     .map(({ name, reason }) => ({ rule: TASKS_FAIL, subject: name, reason, until: undefined }));

@@ -3,7 +3,7 @@ import { describeFailedAmi, findFailedAmis } from '../../../cluster/trials/faile
 import type { Held } from '../action.ts';
 
 /** Tells people that a new AMI has failed. These reports are only in the status, because no action waits for them. */
-export function failedAmiHolds(cluster: Cluster): readonly Held[] {
+export function findFailedAmiHolds(cluster: Cluster): readonly Held[] {
   return findFailedAmis(cluster).map((failed) => ({
     rule: 'ami-failed',
     subject: failed.group,

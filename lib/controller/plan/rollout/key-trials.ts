@@ -4,8 +4,8 @@ import { type Group, isLive } from '../../../cluster/groups/groups.ts';
 import {
   customerKey,
   describeKeyProblem,
+  hashKeyTrialSubject,
   hasKeyTrialPassed,
-  keyTrialSubject,
   lastKeyTrial,
 } from '../../../cluster/launches/key-trials.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -54,7 +54,7 @@ function tryKey(cluster: Cluster, draft: Draft, { group, key }: { group: Group; 
     kind: 'tryKey',
     group: group.name,
     version: group.version,
-    subject: keyTrialSubject(cluster, key),
+    subject: hashKeyTrialSubject(cluster, key),
     after: lastKeyTrial(cluster)?.id,
     subnetIds: subnetIds.filter((id) => used.length === 0 || used.includes(id)),
     reason: `before a healthy machine of ${group.name} ends, an empty instance tries ${key}`,

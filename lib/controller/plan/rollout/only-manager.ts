@@ -1,13 +1,13 @@
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import {
   allowsOutage,
+  explainWhyWindowIsNotEnough,
   findCheckedOutage,
   findOutageConsent,
   isOnlyManager,
   nextConfigHash,
   type OutageConsent,
   outageChecksExpiry,
-  whyNotInWindow,
 } from '../../../cluster/groups/only-manager.ts';
 import { explainReplacement } from '../../../cluster/groups/replacement.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -34,7 +34,7 @@ export function holdWithoutConsent(cluster: Cluster, draft: Draft, machine: Mach
   const order = cluster.records.orders?.get(instance.id);
   const why = whyOutageIsDue(cluster, machine);
   const command = `run "everswarm machine replace ${machineNameOf(machine)}"`;
-  const obstacle = allowsOutage(group.spec) ? whyNotInWindow(cluster, machine) : undefined;
+  const obstacle = allowsOutage(group.spec) ? explainWhyWindowIsNotEnough(cluster, machine) : undefined;
   if (allowsOutage(group.spec) && obstacle === undefined) {
     const when = `the controller replaces the only manager in the window, ${windowText(cluster.committed.spec)}`;
     draft.hold('window', group.name, `${why}; ${when}; to do it now, ${command}`);

@@ -38,7 +38,7 @@ function judgeRollout(cluster: ClusterWithQuorum, draft: Draft, group: Group): v
     draft.act({ kind: 'settleRollout', record, reason });
     return;
   }
-  // `planWayBack` judges the rollout of an only manager, because that must also work without a quorum.
+  // `planOnlyManagerRollback` judges the rollout of an only manager, because that must also work without a quorum.
   if (isOnlyManager(group.spec)) return;
   const isUnderWay = rollout.good !== undefined && rollout.good.hash !== hash;
   const failure = isUnderWay || members.some(isOutdated) ? findRolloutFailure(cluster, group) : undefined;

@@ -6,11 +6,11 @@ import { hasBeenHealthyLongEnough } from '../../../cluster/groups/healthy-second
 import type { Manager } from '../../../cluster/groups/managers.ts';
 import {
   changesProcessor,
+  findOngoingOutage,
   findOutageConsent,
   isOnlyManager,
   nextConfigHash,
   type Outage,
-  openOutage,
   outageChecksExpiry,
 } from '../../../cluster/groups/only-manager.ts';
 import { isReplacementDue } from '../../../cluster/groups/replacement.ts';
@@ -44,7 +44,7 @@ interface Failure {
  * controller pauses the rollout, so that the next launch has that configuration, and then terminates the machine. It
  * never terminates a machine whose successor would have the same configuration, so it rolls back only once.
  */
-export function planWayBack(cluster: Cluster, draft: Draft): void {
+export function planOnlyManagerRollback(cluster: Cluster, draft: Draft): void {
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   if (group === undefined) return;
   const [only] = isOnlyManager(group.spec) ? sortedLogicalIdsOf(group.spec) : [];
@@ -66,7 +66,7 @@ export function planWayBack(cluster: Cluster, draft: Draft): void {
 
 function planRollback(cluster: Cluster, draft: Draft, group: Group, { why, hash, instanceId }: Failure): void {
   const { name, rollout } = group;
-  const outage = openOutage(cluster);
+  const outage = findOngoingOutage(cluster);
   if (hash !== nextConfigHash(cluster, group)) {
     const reason = `${why}; a machine with ${group.pause ? 'the last good' : 'the declared'} configuration replaces it`;
     if (instanceId !== undefined) draft.act({ kind: 'terminate', instanceIds: [instanceId], reason });
@@ -132,7 +132,7 @@ function orderFormerAmi(cluster: Cluster, draft: Draft, machine: Machine): boole
 function findFailedMachine(cluster: Cluster, draft: Draft, { machine, health }: Manager): Failure | undefined {
   if (machine === undefined) return undefined;
   const { id: instanceId, configHash: hash } = machine.instance;
-  const outage = openOutage(cluster);
+  const outage = findOngoingOutage(cluster);
   if (instanceId === outage?.instanceId) return undefined;
   if (health.kind === 'broken' && NEVER_BOOTED.has(health.symptom)) return { why: health.reason, hash };
   // True if no other manager has Raft state. Otherwise the failing machine isn't terminated, because that other manager

@@ -1,6 +1,6 @@
 import { LOGICAL_ID_LABEL } from '../../../base/names.ts';
 import type { Home } from '../../../cluster/disks/homes.ts';
-import { followedVolume } from '../../../cluster/disks/labels.ts';
+import { parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import type { Machine } from '../../../cluster/machine.ts';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
@@ -61,7 +61,10 @@ export function certainlyMeetsConstraints(constraints: readonly string[], facts:
  * Finds the first placement constraint that a disk's machine can't meet for good. The machine's replacement has another
  * hostname, and may have another node, without the labels that people have set by hand.
  */
-export function unmetConstraint(constraints: readonly string[], { spec, zone, logicalId }: Home): string | undefined {
+export function findUnmetConstraint(
+  constraints: readonly string[],
+  { spec, zone, logicalId }: Home,
+): string | undefined {
   const facts = new Map([
     ...predictMachineFacts(spec),
     ['node.id', ''],
@@ -72,6 +75,6 @@ export function unmetConstraint(constraints: readonly string[], { spec, zone, lo
     [`engine.labels.${LOGICAL_ID_LABEL}`, logicalId],
   ]);
   return constraints.find(
-    (constraint) => followedVolume(constraint) === undefined && !certainlyMeetsConstraints([constraint], facts),
+    (constraint) => parseDiskConstraint(constraint) === undefined && !certainlyMeetsConstraints([constraint], facts),
   );
 }

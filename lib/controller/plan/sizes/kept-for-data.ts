@@ -32,7 +32,7 @@ export function mayHaveLocalData(cluster: Cluster): boolean {
  * @param spare the machines that can be removed
  * @param regardless the machines that could be removed if no machine had local data
  */
-export function keptGroups(
+export function listGroupsKeptForData(
   cluster: Cluster,
   spare: readonly Unneeded[],
   regardless: readonly Unneeded[],

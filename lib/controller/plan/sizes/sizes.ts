@@ -11,7 +11,7 @@ import type { LoadsSeen } from '../../../cluster/seen/loads-seen.ts';
 import { rangeOf } from '../../../spec/groups/groups.ts';
 import { allVotersWork } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
-import { hasLocalData, keptGroups, mayHaveLocalData } from './kept-for-data.ts';
+import { hasLocalData, listGroupsKeptForData, mayHaveLocalData } from './kept-for-data.ts';
 import { type HomelessTasks, type LaunchableMachine, type PackingMachine, packTasks } from './packing.ts';
 import {
   addRunningTasks,
@@ -22,7 +22,7 @@ import {
   reservesNothing,
   toTaskLoad,
 } from './places.ts';
-import { spareMachines } from './spare-machines.ts';
+import { findUnneededMachines } from './spare-machines.ts';
 
 const NOTHING: LoadsNoted = { unplaced: [], spare: [], unreserved: [] };
 
@@ -61,7 +61,7 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
   const spare = mayShrink ? findSpareMachines(cluster, before, capacity, (id) => hasLocalData(cluster, id)) : [];
   const mayKeep = mayShrink && mayHaveLocalData(cluster);
   const spareWithoutData = mayKeep ? findSpareMachines(cluster, before, capacity, () => false) : [];
-  const kept = keptGroups(cluster, spare, spareWithoutData);
+  const kept = listGroupsKeptForData(cluster, spare, spareWithoutData);
   draft.noteLoads({
     unplaced,
     spare: spare.map(({ group, since }) => ({ group, since })),
@@ -164,7 +164,7 @@ function findSpareMachines(
     const machines = addRunningTasks(cluster, loads, groupPlaces).map((machine) =>
       fixed.has(machine.id) ? { ...machine, isFixed: true } : machine,
     );
-    const ids = spareMachines(machines, others, size - range.min - missing);
+    const ids = findUnneededMachines(machines, others, size - range.min - missing);
     const count = Math.min(size - range.min, missing + ids.length);
     const earlierTimes = before.spare.find(({ group }) => group === name)?.since.slice(0, count) ?? [];
     const since = [...earlierTimes, ...Array.from({ length: count - earlierTimes.length }, () => cluster.now)];

@@ -16,7 +16,7 @@ export interface OccupiedMachine extends PackingMachine {
  * @param others the machines of other groups
  * @param max how many machines may leave
  */
-export function spareMachines(
+export function findUnneededMachines(
   machines: readonly OccupiedMachine[],
   others: readonly PackingMachine[],
   max: number,

@@ -1,6 +1,6 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../../base/time.ts';
-import type { FollowingService, PlacedTask, ReplicaList } from '../../../cluster/seen/replica-list.ts';
+import type { ListedAutoscaledService, PlacedTask, ReplicaList } from '../../../cluster/seen/replica-list.ts';
 import type { UsageReport } from '../../observe/reports/usage-report.ts';
 
 /** The services and the CPU use that one autoscaling check has read. */
@@ -46,7 +46,10 @@ export function isWarm({ state, age }: PlacedTask): boolean {
 }
 
 /** Collects the CPU use of a service's tasks. A machine's figure counts only for a task that the manager sees there. */
-export function collectTaskFigures(service: FollowingService, { machines, usage }: ReplicaReadings): TaskFigures {
+export function collectTaskFigures(
+  service: ListedAutoscaledService,
+  { machines, usage }: ReplicaReadings,
+): TaskFigures {
   const maxCpus = Math.min(service.limit || Infinity, MAX_TIMES_RESERVED * service.reserved);
   const warm = service.tasks.filter(isWarm);
   const measured = warm.flatMap(({ slot, nodeId = '', age }) => {

@@ -2,11 +2,11 @@ import { compareText } from '../../../base/text/text-order.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../../base/time.ts';
 import { describeReplicaProblem, type ReplicaWish, readReplicaLabels } from '../../../cluster/replicas/labels.ts';
 import type { QuietPeriod, ReplicaReason, ScaledService, ScalingRecord } from '../../../cluster/replicas/records.ts';
-import type { FollowingService, ReplicaList } from '../../../cluster/seen/replica-list.ts';
+import type { ListedAutoscaledService, ReplicaList } from '../../../cluster/seen/replica-list.ts';
 import { canonicalJson } from '../../../spec/canonical-json.ts';
 import { IpAddresses } from './ip-addresses.ts';
 import { collectTaskFigures, isWarm, type ReplicaReadings, type TaskFigures } from './readings.ts';
-import { largestStep, usedPercent, wantedReplicas } from './wanted-replicas.ts';
+import { computeNeededReplicas, largestStep, usedPercent } from './wanted-replicas.ts';
 
 /** A request to scale a service to `replicas`, which applies only if the service still has this version in Swarm. */
 export interface ScaleOrder {
@@ -80,7 +80,7 @@ interface Decision extends Pick<ScaledService, 'wish' | 'used' | 'why' | 'quiet'
 const SCALING: ReplicaReason = { kind: 'scaling' };
 
 function decideReplicas(
-  service: FollowingService,
+  service: ListedAutoscaledService,
   old: ScaledService | undefined,
   readings: ReplicaReadings,
 ): Decision | undefined {
@@ -96,7 +96,7 @@ function decideReplicas(
 
   const figures = collectTaskFigures(service, readings);
   const seen = { wish: policy, used: usedPercent(policy, figures) };
-  const needed = wantedReplicas(replicas, policy, figures);
+  const needed = computeNeededReplicas(replicas, policy, figures);
   const wanted = clampToRange(policy, Math.min(needed, largestStep(replicas)));
   if (wanted > replicas && figures.unplaced === 0) return { ...seen, why: SCALING, to: wanted };
   if (wanted >= replicas) return { ...seen, why: explainNoChange(needed - replicas, figures) };
@@ -113,7 +113,7 @@ function decideReplicas(
 /** Limits a service's growth, so that its networks keep their reserve of free IP addresses. */
 function limitToFreeAddresses(
   decision: Decision,
-  { replicas, networks }: FollowingService,
+  { replicas, networks }: ListedAutoscaledService,
   addresses: IpAddresses,
 ): Decision {
   const { to = replicas, ...verdict } = decision;
@@ -132,7 +132,7 @@ function findReasonNotToScale({
   replicas,
   update,
   deployedFor = Infinity,
-}: FollowingService): ReplicaReason | undefined {
+}: ListedAutoscaledService): ReplicaReason | undefined {
   if (replicas === 0) return { kind: 'off' };
   if (update === 'updating' || update === 'rollback_started') return { kind: 'updating' };
   if (update === 'paused' || update === 'rollback_paused') return { kind: 'paused' };

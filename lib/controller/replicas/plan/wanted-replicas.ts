@@ -6,7 +6,7 @@ import type { TaskFigures } from './readings.ts';
  * Source: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details
  * Why it differs: docs/decisions/0026-replicas-follow-cpu-by-kubernetes-rule.md
  */
-export function wantedReplicas(replicas: number, policy: ReplicaWish, figures: TaskFigures): number {
+export function computeNeededReplicas(replicas: number, policy: ReplicaWish, figures: TaskFigures): number {
   const { measured, silent, unplaced } = figures;
   if (measured.length === 0) return replicas;
   // Divide only once, at the end, so that a use exactly at the target is never rounded up.

@@ -3,7 +3,7 @@ import type { CfnLifecyclePolicy } from 'aws-cdk-lib/aws-dlm';
 import type { Construct } from 'constructs';
 import { BACKUP_SCHEDULES, TAG } from '../../../base/names.ts';
 import { backupIntervalHours } from '../../../spec/settings/backup.ts';
-import { copyDaysOf } from '../../../spec/settings/disk-backup.ts';
+import { computeCopyRetentionDays } from '../../../spec/settings/disk-backup.ts';
 import type { DiskBackupSpec } from '../../../spec/spec.ts';
 
 const HOURS = Array.from({ length: 24 }, (_, hour) => hour);
@@ -45,7 +45,7 @@ function crossRegionCopyRule(scope: Construct, backup: DiskBackupSpec): CfnLifec
     Target: backup.copyTo,
     Encrypted: true,
     CopyTags: true,
-    RetainRule: { Interval: copyDaysOf(backup), IntervalUnit: 'DAYS' },
+    RetainRule: { Interval: computeCopyRetentionDays(backup), IntervalUnit: 'DAYS' },
   };
   return {
     tagsToAdd: [{ key: TAG.region, value: Aws.REGION }],

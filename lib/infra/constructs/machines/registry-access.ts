@@ -3,7 +3,7 @@ import type * as iam from 'aws-cdk-lib/aws-iam';
 import { StringParameter } from 'aws-cdk-lib/aws-ssm';
 import { Construct } from 'constructs';
 import { registriesParameterName } from '../../../base/names.ts';
-import { ecrRegistryOf, OWN_ECR } from '../../../spec/settings/registries.ts';
+import { OWN_ECR, parseEcrRegistryHost } from '../../../spec/settings/registries.ts';
 import type { ClusterSpec, RegistrySpec } from '../../../spec/spec.ts';
 import type { Wildcard } from '../acknowledge.ts';
 import { ownRegistry, PULL, repositoryArn, signInStatements } from './image-repository.ts';
@@ -63,7 +63,7 @@ export function registryWildcards(scope: Construct, { registries }: Pick<Cluster
 
 function repositoryArns(scope: Construct, registries: readonly RegistrySpec[]): string[] {
   return registries.flatMap(({ host }) => {
-    const accountAndRegion = host === OWN_ECR ? {} : ecrRegistryOf(host);
+    const accountAndRegion = host === OWN_ECR ? {} : parseEcrRegistryHost(host);
     if (accountAndRegion === undefined) return [];
     return [
       Stack.of(scope).formatArn({ service: 'ecr', ...accountAndRegion, resource: 'repository', resourceName: '*' }),

@@ -1,6 +1,6 @@
 import { Token } from 'aws-cdk-lib';
 import { EverswarmError } from '../../../base/errors.ts';
-import { type AdoptedStateVolumes, adoptionProblems } from '../../../spec/groups/adoption.ts';
+import { type AdoptedStateVolumes, findAdoptionProblems } from '../../../spec/groups/adoption.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 
 /** The property `adoptVolumes`, which gives existing EBS volumes to a new cluster's machines, is invalid. */
@@ -21,7 +21,7 @@ export function checkAdoptedStateVolumes(spec: ClusterSpec, adopted: AdoptedStat
   const invalidIds = Object.values(adopted).filter((id) => !Token.isUnresolved(id) && !VOLUME_ID.test(id));
   const problems = [
     ...invalidIds.map((id) => `"${id}" is not a volume id such as vol-0123456789abcdef0`),
-    ...adoptionProblems(spec, adopted),
+    ...findAdoptionProblems(spec, adopted),
   ];
   if (problems.length > 0) throw new AdoptVolumesError(problems);
 }

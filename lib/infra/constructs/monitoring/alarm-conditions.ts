@@ -3,7 +3,7 @@ import { HttpCodeElb, HttpCodeTarget, type IApplicationLoadBalancer } from 'aws-
 import { METRIC, type MetricName } from '../../../base/metrics.ts';
 import type { AlarmKey } from '../../../base/names.ts';
 import { SILENCE_ALARM_SECONDS } from '../../../cluster/diagnosis/alarm-texts.ts';
-import { alarmsOf } from '../../../spec/settings/alarms.ts';
+import { listClusterAlarms } from '../../../spec/settings/alarms.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { Controller } from '../controller/controller.ts';
 import { PERIOD, swarmMetric } from './swarm-metrics.ts';
@@ -176,7 +176,7 @@ export function alarmConditions({ spec, controller, balancer }: AlarmConditionsP
     },
     ...(balancer === undefined ? [] : [buildFailingRequestsCondition(balancer)]),
   ];
-  const enabledKeys = alarmsOf(spec);
+  const enabledKeys = listClusterAlarms(spec);
   return all.filter(({ key }) => enabledKeys.includes(key));
 }
 

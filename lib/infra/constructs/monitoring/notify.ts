@@ -16,7 +16,7 @@ import {
   TEST_EVENT,
 } from '../../../base/notify-names.ts';
 import { SWARM_EVENT, SWARM_EVENT_SOURCE } from '../../../cluster/swarm-events.ts';
-import { alarmsOf } from '../../../spec/settings/alarms.ts';
+import { listClusterAlarms } from '../../../spec/settings/alarms.ts';
 import type { ClusterSpec, NotifySpec } from '../../../spec/spec.ts';
 import { LambdaFunction } from '../lambda-function.ts';
 import { allow, secretStatements } from '../machines/secret-access.ts';
@@ -111,7 +111,7 @@ export class SwarmNotify extends Construct {
    */
   private listen(spec: ClusterSpec): void {
     const { account, region } = Stack.of(this);
-    const alarms = alarmsOf(spec).map((key) => alarmName(spec.cluster, key));
+    const alarms = listClusterAlarms(spec).map((key) => alarmName(spec.cluster, key));
     new events.Rule(this, 'Trouble', {
       description: 'News about a service, a job or an alarm, or a test message',
       eventPattern: {

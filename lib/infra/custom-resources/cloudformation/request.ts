@@ -136,7 +136,7 @@ const WITH_INGRESS = z.object({ Deployment: z.object({ ingress: z.object({}) }) 
  * Reads the previous `swarm.yaml` and resource IDs from an Update request, without the settings that this version of
  * Everswarm doesn't know. Returns `undefined` if they can't be parsed.
  */
-export function previouslyDeclared({ OldResourceProperties }: DeploymentRequest): DeclaredCluster | undefined {
+export function readPreviousDeclaration({ OldResourceProperties }: DeploymentRequest): DeclaredCluster | undefined {
   const { data } = PROPERTIES.safeParse(OldResourceProperties);
   try {
     return (

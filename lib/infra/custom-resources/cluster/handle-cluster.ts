@@ -10,7 +10,7 @@ import {
   hasIngress,
   parseDeclared,
   physicalIdOf,
-  previouslyDeclared,
+  readPreviousDeclaration,
 } from '../cloudformation/request.ts';
 import { awaitRemoval } from './delete/await-removal.ts';
 import { handleDelete } from './delete/delete.ts';
@@ -114,7 +114,7 @@ async function serve(
   const { declared, text, profiles, retainsVolumes } = parseDeclared(request, tools.cluster, verified.isRollback);
   await refuseOtherSpec({ spec: declared.spec, text }, verified, tools);
   const context = {
-    former: previouslyDeclared(request),
+    former: readPreviousDeclaration(request),
     hadIngress: hasIngress(request.OldResourceProperties),
     isRollback: verified.isRollback,
     retainsVolumes,

@@ -16,8 +16,8 @@ import {
 } from '../../../cluster/disks/backups.ts';
 import { describeDeniedRegion, findTooManyCopies } from '../../../cluster/disks/copy-risks.ts';
 import { describeUnrestored, findUnrestoredVolumes } from '../../../cluster/disks/unrestored.ts';
-import { keyRisk } from '../../../spec/settings/backup-risks.ts';
-import { ownRegionRisk } from '../../../spec/settings/disk-backup.ts';
+import { describeBackupKeyRisk } from '../../../spec/settings/backup-risks.ts';
+import { describeOwnRegionRisk } from '../../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import { observedProtection, protectionsInWords, unknownsInWords } from '../../disks/backup-protection.ts';
 import { describeFirstProtection } from '../../disks/first-protection.ts';
@@ -49,9 +49,9 @@ export function protectionFindings(facts: DoctorFacts): readonly Finding[] {
     .flatMap(({ backupTroubles }) => backupTroubles)
     .map(({ what }): BackupFinding => ({ severity: 'error', what, remedy: `Follow ${RUNBOOK}.` }));
   findings.push(...reportObservedProblems(facts));
-  const risk = keyRisk(spec, deployment);
+  const risk = describeBackupKeyRisk(spec, deployment);
   if (risk !== undefined) findings.push({ severity: 'warning', ...risk });
-  const what = ownRegionRisk(diskBackupOf(spec), facts.region);
+  const what = describeOwnRegionRisk(diskBackupOf(spec), facts.region);
   if (what !== undefined)
     findings.push({ severity: 'warning', what, remedy: 'Edit swarm.yaml, and run `npx cdk deploy`.' });
   return findings.map((finding) => ({ check: 'backups', ...finding }));

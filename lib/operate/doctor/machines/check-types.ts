@@ -1,4 +1,4 @@
-import { groupZonesOf, missingFallbackTypes } from '../../../aws/ec2/instance-types.ts';
+import { listGroupZones, listUnofferedFallbackTypes } from '../../../aws/ec2/instance-types.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { type Group, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
@@ -52,9 +52,11 @@ function reportTypesNotOffered({ cluster, offerings }: DoctorFacts, { name, spec
     ];
   }
   const hasNone = (zone: string) => types.every((type) => !offerings.value.has(`${type} ${zone}`));
-  const zones = groupZonesOf(spec, cluster.committed).filter(hasNone);
+  const zones = listGroupZones(spec, cluster.committed).filter(hasNone);
   if (zones.length === 0) {
-    const missing = missingFallbackTypes(cluster.committed, offerings.value).filter(({ group }) => group === name);
+    const missing = listUnofferedFallbackTypes(cluster.committed, offerings.value).filter(
+      ({ group }) => group === name,
+    );
     return missing.map(({ what, remedy }) => ({ check, severity: 'warning', what, remedy }));
   }
   const what = `none of the fallbackTypes of ${name} (${types.join(', ')}) is offered in ${zones.join(', ')}`;

@@ -1,4 +1,4 @@
-import { denialIn } from '../../../aws/errors.ts';
+import { parseDenialFromReason } from '../../../aws/errors.ts';
 import { askForPolicy } from '../../../base/team-policies.ts';
 import { counted, formatAge } from '../../../base/text/words.ts';
 import { MINUTE } from '../../../base/time.ts';
@@ -23,10 +23,10 @@ export function checkAccess(facts: DoctorFacts): CheckResult {
     findings.push({ check: 'access', severity: 'warning', what, remedy: askForPolicy('operate', place) });
   }
   for (const read of [alarms, images, missing]) {
-    if (read.seen || denialIn(read.reason) === undefined) continue;
+    if (read.seen || parseDenialFromReason(read.reason) === undefined) continue;
     findings.push({ check: 'access', severity: 'warning', what: `a check is skipped: ${read.reason}`, remedy });
   }
-  const denied = [...silent].filter(([, reason]) => denialIn(reason));
+  const denied = [...silent].filter(([, reason]) => parseDenialFromReason(reason));
   const [first] = denied;
   if (first !== undefined) {
     findings.push({ check: 'access', severity: 'error', what: `can't ask the machines: ${first[1]}`, remedy });

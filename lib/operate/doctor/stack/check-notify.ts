@@ -1,4 +1,4 @@
-import { denialIn } from '../../../aws/errors.ts';
+import { parseDenialFromReason } from '../../../aws/errors.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import { RESTORE_STACK } from '../../../controller/notify/channel.ts';
 import type { Listener } from '../../../controller/notify/questions.ts';
@@ -21,7 +21,7 @@ export function checkListeners({ listeners: seen, cluster }: ListenerFacts): Che
     case 'broken':
       return toResult(warning(`you get no messages: ${seen.why}`, RESTORE_STACK));
     case 'unknown': {
-      const said = `can't check who gets messages: ${denialIn(seen.why)?.name ?? seen.why}`;
+      const said = `can't check who gets messages: ${parseDenialFromReason(seen.why)?.name ?? seen.why}`;
       return { check, said, looked: false, findings: [] };
     }
     case 'seen': {

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import { describeSnapshots, readSnapshots, snapshotFacts } from '../../../aws/ec2/state-volume-snapshots.ts';
+import { describeSnapshots, readCommonSnapshotFields, readSnapshots } from '../../../aws/ec2/state-volume-snapshots.ts';
 import { errorMessage } from '../../../aws/errors.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { RECOVERY_RECORD_KINDS } from '../../../cluster/unreadable.ts';
@@ -78,7 +78,7 @@ async function readBackups(
   // copy's volume ID, so no entry of that history is applied to the copy.
   const Values = [...new Set([...volumes, ...tagged.flatMap(({ volumeId }) => volumeId ?? [])])];
   const others = Values.length === 0 ? [] : await describeSnapshots(ec2, [{ Name: 'volume-id', Values }]);
-  const snapshots = [...tagged, ...others.flatMap((one) => snapshotFacts(one) ?? [])];
+  const snapshots = [...tagged, ...others.flatMap((one) => readCommonSnapshotFields(one) ?? [])];
   const byId = new Map(snapshots.filter(({ state }) => state !== 'error').map((one) => [one.id, one]));
   return [...byId.values()].map(({ id, volumeId, takenAt }) => ({ id, volumeId, takenAt }));
 }

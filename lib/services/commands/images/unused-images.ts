@@ -13,7 +13,7 @@ import type { RegionAccess } from '../../../aws/leftovers/leftover.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
-import { ecrRegistryOf, OWN_ECR } from '../../../spec/settings/registries.ts';
+import { OWN_ECR, parseEcrRegistryHost } from '../../../spec/settings/registries.ts';
 import { type ImageFacts, type ImagesVerdict, type ImageUse, judgeImages, withImageCheck } from './judge-images.ts';
 import { createUnknownUseError, readImageUse } from './read-use.ts';
 
@@ -62,7 +62,7 @@ export async function planImages(access: ImageAccess): Promise<ImagePlan> {
  */
 async function mayPull(other: Operator, region: string): Promise<boolean> {
   const { registries } = (await loadSpecAndRecords(other)).committed.spec;
-  return registries.some(({ host }) => host === OWN_ECR || ecrRegistryOf(host)?.region === region);
+  return registries.some(({ host }) => host === OWN_ECR || parseEcrRegistryHost(host)?.region === region);
 }
 
 function mergeUses(all: readonly ImageUse[]): ImageUse {

@@ -1,6 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { socketOf } from '../../compose/proxies/recognise.ts';
-import { fieldAt, itemsOf, textsOf, unsetIn } from '../../compose/values/tree.ts';
+import { fieldAt, findUnsetVariables, itemsOf, textsOf } from '../../compose/values/tree.ts';
 import {
   APPLICATION_NAMES,
   FRONT_END_NAMES,
@@ -150,7 +150,7 @@ function findUpstreams(
  */
 function describeUnknownPort(all: readonly ServiceFacts[]): string | undefined {
   return all.flatMap((service) => {
-    const [unset] = itemsOf(fieldAt(service.tree, 'ports')).flatMap(unsetIn);
+    const [unset] = itemsOf(fieldAt(service.tree, 'ports')).flatMap(findUnsetVariables);
     const counts = unset !== undefined && service.published.length === 0 && findPrivateKind(service) === undefined;
     return counts && service.hasOtherPorts ? [`the port of ${service.name} needs the variable ${unset}`] : [];
   })[0];

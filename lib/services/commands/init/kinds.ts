@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { socketOf } from '../../compose/proxies/recognise.ts';
 import { fieldAt, textsOf } from '../../compose/values/tree.ts';
-import { anyDatabase } from '../../docker/programs.ts';
+import { joinDatabasePatterns } from '../../docker/programs.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
 /** Builds a pattern that finds one of the names as a whole word: `dns` in `my-dns_1`, but not in `dnsimple`. */
@@ -36,7 +36,7 @@ const PRIVATE_PROGRAMS: Readonly<Record<string, RegExp>> = {
     bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy
     komodo rclone code-server gluetun selenium browserless localstack azurite
     ${TOOL_COMMANDS}`),
-  [DATABASE]: createWordPattern(`${anyDatabase('names', 'words')} db database`),
+  [DATABASE]: createWordPattern(`${joinDatabasePatterns('names', 'words')} db database`),
   [DNS]: createWordPattern('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
   'a configuration server': createWordPattern(
     'config-(server|service)? consul etcd vault eureka nacos discovery registry',

@@ -2,11 +2,11 @@ import { posix } from 'node:path';
 import { readBuilds } from '../../compose/build/read-builds.ts';
 import { isNamedByDockerfile } from '../../compose/leaks/contexts.ts';
 import { isInGit } from '../../compose/leaks/copied-secrets.ts';
-import { readBuildCopies, sentPaths } from '../../compose/leaks/file-leaks.ts';
+import { findPathsAllowedToSend, readBuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { findProjectTree } from '../../compose/leaks/project-tree.ts';
-import { findSecretFiles, namedFiles, secretValuesIn } from '../../compose/leaks/secret-files.ts';
+import { findSecretFiles, listEnvAndSecretFiles, secretValuesIn } from '../../compose/leaks/secret-files.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
-import { ignoreLine } from '../../compose/mounts/evidence/ignore-file.ts';
+import { formatDockerignoreLine } from '../../compose/mounts/evidence/ignore-file.ts';
 import { findPathOrigin } from '../../compose/mounts/gather.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import type { TreeFields } from '../../compose/values/tree.ts';
@@ -27,7 +27,7 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
   const { results } = readBuilds.translate(tree, { ...files, stack: '', results: {} }, undefined);
   const project = await findProjectTree(origin, files, [root]);
   const copies = await readBuildCopies(tree, results?.builds ?? new Map(), { files, project });
-  const sent = sentPaths(tree, origin);
+  const sent = findPathsAllowedToSend(tree, origin);
   const lines = new Map<string, readonly string[]>();
   const add = (file: string, line: string): void => {
     const relativePath = pathBelow(normalizeMountPath(root), file);
@@ -40,8 +40,8 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
   for (const path of await listPrivateFiles(tree, files)) {
     const relativePath = pathBelow(normalizeMountPath(root), path);
     if (!relativePath) continue;
-    add(`${normalizeMountPath(root)}/.gitignore`, ignoreLine(relativePath));
-    if (!isNeeded(path)) add(`${normalizeMountPath(root)}/.dockerignore`, ignoreLine(relativePath));
+    add(`${normalizeMountPath(root)}/.gitignore`, formatDockerignoreLine(relativePath));
+    if (!isNeeded(path)) add(`${normalizeMountPath(root)}/.dockerignore`, formatDockerignoreLine(relativePath));
   }
   if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`))
     add(`${normalizeMountPath(root)}/.dockerignore`, '.git');
@@ -56,7 +56,7 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
  * left out, because it belongs in Git.
  */
 async function listPrivateFiles(tree: TreeFields, files: LocalFiles): Promise<readonly string[]> {
-  const named = namedFiles(tree, files);
+  const named = listEnvAndSecretFiles(tree, files);
   const others = (await findSecretFiles(named, [], files)).map(({ path }) => path);
   const paths: string[] = [];
   for (const path of new Set([...named.variables, ...named.secrets, ...others])) {

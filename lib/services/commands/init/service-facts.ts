@@ -4,7 +4,7 @@ import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { labelPublishes } from '../../compose/loopback-ports.ts';
 import { readBuildEvidence } from '../../compose/mounts/evidence/built.ts';
-import { knownImage } from '../../compose/mounts/unnamed/known-images.ts';
+import { findKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import { readNeeds } from '../../compose/order/needs.ts';
 import { LOOPBACK, parsePortEntry, splitAddress } from '../../compose/ports.ts';
 import { listProxyMembers } from '../../compose/proxies/proxies.ts';
@@ -73,7 +73,10 @@ export async function readServiceFacts(project: TreeFields, files: LocalFiles): 
   const built = await readBuildEvidence(builds, [...(builds?.keys() ?? [])], files);
   return services.map((service) => {
     const image = built.get(service.name)?.image;
-    return { ...service, isBuiltWithoutVolume: image?.volumes.length === 0 && knownImage(image.base) === undefined };
+    return {
+      ...service,
+      isBuiltWithoutVolume: image?.volumes.length === 0 && findKnownImage(image.base) === undefined,
+    };
   });
 }
 

@@ -5,7 +5,7 @@ import { createComposeProblems } from '../../compose/problems.ts';
 import { mergeFiles } from '../../compose/read/merge.ts';
 import { parseFiles } from '../../compose/read/parse-files.ts';
 import { type ProjectOptions, readProject, readVariables } from '../../compose/read/project.ts';
-import { nameOfStack, writtenName } from '../../compose/read/stack-name.ts';
+import { chooseStackName, writtenName } from '../../compose/read/stack-name.ts';
 import type { EnvFileReading } from '../../compose/results.ts';
 import { fieldsTree, servicesOfTree, type TreeFields } from '../../compose/values/tree.ts';
 import { chooseReadingOfNewProject } from '../../compose/variables/env-reading.ts';
@@ -102,7 +102,7 @@ export async function surveyProject({
       allProfilesTree &&
       (await chooseReadingOfNewProject(allProfilesTree, { ...files, variables }).catch(unlessMistake)),
     name: writtenName(namedFilesTree),
-    usualName: nameOfStack([], { ...files, variables }),
+    usualName: chooseStackName([], { ...files, variables }),
     choice: active === undefined ? { service: undefined, doubt: unread } : chooseEntryService(deployed),
     notes:
       allProfilesTree === undefined

@@ -5,9 +5,9 @@ import { runName } from '../../../spec/jobs/run-name.ts';
 import { describeScheduleProblem, nextTimes, readSchedule, type Schedule } from '../../../spec/jobs/schedule.ts';
 import type { ServiceState, ServicesRead } from '../../swarm/stack-state.ts';
 import { readExitCode } from '../../swarm/task-exit.ts';
-import { createTimetable, type JobTimetable, timetableData } from './planned-jobs.ts';
+import { createTimetable, formatTimetableAsJson, type JobTimetable } from './planned-jobs.ts';
 import { shortenTaskError } from './runs.ts';
-import { dueAsText } from './times.ts';
+import { formatDueTimeAsIso } from './times.ts';
 
 /** A job as the Swarm has it now, with what the controller remembers about it. */
 export interface JobOverview {
@@ -85,24 +85,24 @@ function describeFailure(error: string | undefined) {
 }
 
 /** How long a run took, or has taken so far. */
-export function runDurationOf(run: RunRecord, now: Timestamp): Milliseconds | undefined {
+export function calculateRunDuration(run: RunRecord, now: Timestamp): Milliseconds | undefined {
   const end = isRunOpen(run) ? now : run.endedAt;
   return run.startedAt === undefined || end === undefined ? undefined : Math.max(0, end - run.startedAt);
 }
 
 /** Formats a job for `-o json`. */
-export function jobData({ name, stack, timetable, problem, runs }: JobOverview, now: number) {
+export function formatJobAsJson({ name, stack, timetable, problem, runs }: JobOverview, now: number) {
   const textOf = (at: number | undefined) => (at === undefined ? undefined : new Date(at).toISOString());
   return {
     name,
     stack,
-    ...(timetable && timetableData(timetable)),
+    ...(timetable && formatTimetableAsJson(timetable)),
     problem,
     runs: runs.map((run) => {
       const { due, outcome, exitCode, why, count = 1, startedAt, endedAt } = run;
-      const length = runDurationOf(run, now);
+      const length = calculateRunDuration(run, now);
       return {
-        due: dueAsText(due, timetable?.schedule.timezone ?? 'UTC'),
+        due: formatDueTimeAsIso(due, timetable?.schedule.timezone ?? 'UTC'),
         outcome,
         exitCode,
         why,

@@ -3,7 +3,7 @@ import { nextTimes, readSchedule, type Schedule } from '../../../spec/jobs/sched
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import type { StackPlan } from '../../model/stack-plan.ts';
 import { jobLabelsOf } from '../../swarm/specs/job-template.ts';
-import { dueAsText, lengthInWords } from './times.ts';
+import { formatDueTimeAsIso, formatJobDuration } from './times.ts';
 
 /** A job's schedule with its next three due times. */
 export interface JobTimetable {
@@ -38,11 +38,11 @@ export function listPlannedJobs(
 
 /** Describes a schedule, e.g. `"30 2 * * *" in Europe/Berlin, time limit 1 h`. */
 export function describeJobSchedule({ expression, timezone, timeout }: Schedule): string {
-  return `"${expression}" in ${timezone}, time limit ${lengthInWords(timeout)}`;
+  return `"${expression}" in ${timezone}, time limit ${formatJobDuration(timeout)}`;
 }
 
 /** Formats a timetable for `-o json`. */
-export function timetableData({ schedule: { expression, timezone, timeout }, next }: JobTimetable) {
-  const times = next.map((at) => dueAsText(at, timezone));
+export function formatTimetableAsJson({ schedule: { expression, timezone, timeout }, next }: JobTimetable) {
+  const times = next.map((at) => formatDueTimeAsIso(at, timezone));
   return { schedule: expression, timezone, timeoutSeconds: timeout / SECOND, next: times };
 }

@@ -15,7 +15,7 @@ export function isRunUnderWay({ tasks, desired }: ServiceState): boolean {
 }
 
 /** The runs whose job has been removed. */
-export function runsWithoutJob({ services, runs }: ServicesRead): readonly ServiceState[] {
+export function findRunsWithoutJob({ services, runs }: ServicesRead): readonly ServiceState[] {
   return runs.filter(({ runOf }) => !services.some(({ name }) => name === runOf));
 }
 

@@ -18,13 +18,13 @@ function splitIntoDateParts(at: Timestamp, timeZone: string): Partial<Record<Int
 }
 
 /** Formats a due time for people, e.g. `Sun 2026-12-27 02:30`. */
-export function dueInWords(at: Timestamp, timezone: string): string {
+export function formatDueTime(at: Timestamp, timezone: string): string {
   const { weekday, year, month, day, hour, minute } = splitIntoDateParts(at, timezone);
   return `${weekday} ${year}-${month}-${day} ${hour}:${minute}`;
 }
 
 /** Formats a due time as ISO 8601 with the zone's offset, e.g. `2026-12-27T02:30:00+01:00`. */
-export function dueAsText(at: Timestamp, timezone: string): string {
+export function formatDueTimeAsIso(at: Timestamp, timezone: string): string {
   const { year, month, day, hour, minute, timeZoneName = '' } = splitIntoDateParts(at, timezone);
   return `${year}-${month}-${day}T${hour}:${minute}:00${timeZoneName.replace(/^GMT(\+00:00)?/, '') || 'Z'}`;
 }
@@ -37,7 +37,7 @@ const UNITS = [
 ] as const;
 
 /** Formats a duration with its two largest units, e.g. `42 s`, `1 min 30 s` or `2 h`. */
-export function lengthInWords(milliseconds: number): string {
+export function formatJobDuration(milliseconds: number): string {
   const seconds = Math.max(0, Math.round(milliseconds / SECOND));
   const counts = UNITS.map(([unit, size, limit]) => ({ unit, count: Math.floor(seconds / size) % limit }));
   const first = counts.findIndex(({ count }) => count > 0);

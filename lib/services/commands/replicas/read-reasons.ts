@@ -27,6 +27,6 @@ export async function readScalingReasons(
 }
 
 /** The field `scaling` in the JSON of a service. */
-export function scalingData({ name, scaling }: ServiceState, reasons: ScalingReasons) {
+export function formatScalingAsJson({ name, scaling }: ServiceState, reasons: ScalingReasons) {
   return reasons.has(name) ? { scaling: { ...scaling, ...reasons.get(name) } } : {};
 }

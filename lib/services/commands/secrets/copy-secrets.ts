@@ -2,7 +2,7 @@ import { errorMessage } from '../../../aws/errors.ts';
 import { resultOrError, SIDE_WORK_MS } from '../../model/side-work.ts';
 import {
   type CopiedStore,
-  copyStack,
+  copyStackSecrets,
   type SecretsAccess,
   type SecretsCopied,
   secretCopiesOf,
@@ -25,6 +25,6 @@ export async function copySecrets(access: SecretsAccess, only?: string): Promise
   if (stores instanceof Error) {
     return { said: [], warnings: [`can't tell whether stored secrets need a copy: ${errorMessage(stores)}`] };
   }
-  const results = await Promise.all(stores.map(copyStack));
+  const results = await Promise.all(stores.map(copyStackSecrets));
   return { said: results.flatMap(({ said }) => said), warnings: results.flatMap(({ warnings }) => warnings) };
 }

@@ -4,7 +4,7 @@ import type { Dialogue } from '../../model/dialogue.ts';
 import { createSecretsRefusal, hasVariables } from '../../project/secrets/choose-files.ts';
 import { filesOfSecretsVersion } from '../../project/secrets/store.ts';
 import { fileOfVariables } from '../../project/secrets/stored-files.ts';
-import { mistakeIn, textIn } from '../../project/secrets/variables.ts';
+import { decodeVariablesFile, findEnvFileMistake } from '../../project/secrets/variables.ts';
 import { defaultVariablesKey, findStoredKey, type OpenStore, readLocalProject, withStoredFile } from './open-store.ts';
 import { type SecretsOutcome, storeSecretsChange } from './store-change.ts';
 
@@ -27,7 +27,7 @@ export async function editSecretFile(
     ...fileOfVariables(''),
     hasVariables: hasVariables(await readLocalProject(store), key),
   };
-  if (!isUtf8(file.content) && textIn(file.content) === undefined) {
+  if (!isUtf8(file.content) && decodeVariablesFile(file.content) === undefined) {
     throw createSecretsRefusal(
       `${key} is no text`,
       `Replace it with \`everswarm secrets import ${store.stack} ${key}\`.`,
@@ -64,5 +64,5 @@ type EditedFile = Pick<StoredFile, 'content' | 'hasVariables'>;
 
 function findMistake(file: EditedFile): string | undefined {
   if (file.content.length === 0) return 'it is empty';
-  return file.hasVariables ? mistakeIn(file.content) : undefined;
+  return file.hasVariables ? findEnvFileMistake(file.content) : undefined;
 }

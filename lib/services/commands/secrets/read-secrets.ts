@@ -24,7 +24,7 @@ export async function listSecrets(store: OpenStore) {
 }
 
 /** Returns the content of a stored file, for `secrets export`. @throws OperateError */
-export function storedContent({ stack, newest }: OpenStore, name: string | undefined): Uint8Array {
+export function readStoredSecretFile({ stack, newest }: OpenStore, name: string | undefined): Uint8Array {
   const files = filesOfSecretsVersion(newest);
   if (files.size === 0) throw createNoSecretsError(stack);
   const key = name === undefined ? defaultVariablesKey(files) : findStoredKey(files, name);

@@ -1,4 +1,4 @@
-import { denialIn } from '../../../aws/errors.ts';
+import { parseDenialFromReason } from '../../../aws/errors.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
@@ -73,6 +73,6 @@ function refuseIfAllAreRefused(answers: readonly MachineAnswer<unknown>[]): void
   }
   // A refusal for lack of IAM rights is thrown as such. It can also mean that the cluster is older than this command,
   // because the permissions of `grantOperate` cover only the SSM documents that were deployed with the cluster.
-  const denial = denialIn(`${first.code}: ${first.reason}`);
+  const denial = parseDenialFromReason(`${first.code}: ${first.reason}`);
   if (denial !== undefined) throw denial;
 }

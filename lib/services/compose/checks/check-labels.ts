@@ -2,7 +2,7 @@ import { ADDRESS_LABELS, NOTIFY_LABEL, PRIVATE_LABELS, RELEASE_LABEL, ROLE_LABEL
 import { NAME } from '../../../spec/read/fields.ts';
 import { labelsIn } from '../labels.ts';
 import type { ComposeProblems } from '../problems.ts';
-import { commandWords } from '../values/command-words.ts';
+import { splitCommandWords } from '../values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 import { ADDRESS_LABEL_NAMES, addressLabelsOf, wantsAddress } from './address-labels.ts';
 
@@ -35,7 +35,7 @@ function checkRelease([name, service]: Service, problems: ComposeProblems): void
   if (label === undefined) return;
   const path = ['services', name, 'deploy', 'labels', RELEASE_LABEL];
   const text = textOf(label) ?? '';
-  const split = commandWords(text);
+  const split = splitCommandWords(text);
   if ('found' in split) problems.add(label.place, path, text || undefined, split.found, split.remedy);
 }
 

@@ -17,7 +17,7 @@ export interface DeclaredPort extends PublishedPort {
 const MAX_PORTS = 3 * 65_535;
 
 /** Lists the fixed ports that the services publish, and reports the entries of `ports` that Docker can't read. */
-export function declaredPorts(tree: TreeFields, problems: ComposeProblems): readonly DeclaredPort[] {
+export function readDeclaredPorts(tree: TreeFields, problems: ComposeProblems): readonly DeclaredPort[] {
   let portsLeft = MAX_PORTS;
   return [...fieldsOf(tree.fields.get('services'))].flatMap(([service, fields]) => {
     const entries = itemsOf(fieldsOf(fields).get('ports'));

@@ -14,7 +14,7 @@ export interface DeclaredJob {
 }
 
 /** Finds the labels and fields that keep a service with a schedule from being a job. */
-export function problemsOfJob(job: DeclaredJob): readonly ComposeProblem[] {
+export function findJobProblems(job: DeclaredJob): readonly ComposeProblem[] {
   return [...findInvalidLabels(job), ...findServerOnlyFields(job)];
 }
 
@@ -57,7 +57,7 @@ function labelPath(name: string, label: string): TreePath {
  * Finds the labels for cron jobs that are misplaced, such as under `labels` instead of `deploy.labels`, or on a service
  * without a schedule.
  */
-export function strayLabels(name: string, service: TreeFields): readonly ComposeProblem[] {
+export function findMisplacedJobLabels(name: string, service: TreeFields): readonly ComposeProblem[] {
   const deployLabels = labelsIn(fieldAt(service, 'deploy', 'labels'));
   const ofContainers = labelsIn(fieldAt(service, 'labels'));
   const hasSchedule = deployLabels.has(JOB_LABELS.schedule) || ofContainers.has(JOB_LABELS.schedule);
@@ -84,7 +84,7 @@ export function strayLabels(name: string, service: TreeFields): readonly Compose
  * Returns a note for each label that resembles a job's label. With a typo in `everswarm.schedule`, the command would
  * run at once, and again and again.
  */
-export function misspeltLabels(name: string, service: TreeFields): readonly string[] {
+export function describeMisspeltJobLabels(name: string, service: TreeFields): readonly string[] {
   const withoutPrefix = (label: string): string => label.replace(/^everswarm[._-]/i, '');
   return [...labelsIn(fieldAt(service, 'deploy', 'labels')).keys()].flatMap((label) => {
     if (JOB_LABEL_NAMES.includes(label) || withoutPrefix(label) === label) return [];

@@ -13,7 +13,7 @@ import {
   withFields,
   withPath,
 } from '../values/tree.ts';
-import { misspeltLabels, problemsOfJob, strayLabels } from './check-job.ts';
+import { describeMisspeltJobLabels, findJobProblems, findMisplacedJobLabels } from './check-job.ts';
 
 /**
  * Turns each service with a cron schedule into a template that is copied for each scheduled run. A template has 0
@@ -26,11 +26,11 @@ export const jobTemplates: Translation = {
     return {
       tree: mapServices(tree, (service, name) => (jobs.has(name) ? asTemplate(service) : service)),
       problems: [
-        ...services.flatMap(([name, service]) => strayLabels(name, service)),
-        ...[...jobs].flatMap(([name, service]) => problemsOfJob({ name, service })),
+        ...services.flatMap(([name, service]) => findMisplacedJobLabels(name, service)),
+        ...[...jobs].flatMap(([name, service]) => findJobProblems({ name, service })),
       ],
       notes: [
-        ...services.flatMap(([name, service]) => misspeltLabels(name, service)),
+        ...services.flatMap(([name, service]) => describeMisspeltJobLabels(name, service)),
         ...[...jobs].flatMap(([name, service]) => [
           ...describeIgnoredRestart(name, service),
           ...describeIgnoredHealthcheck(name, service),

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
-import { ignoreLine } from '../mounts/evidence/ignore-file.ts';
+import { formatDockerignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
 import { type ContextFolder, isCopied, isNamedByDockerfile } from './contexts.ts';
 import type { SecretFile } from './secret-files.ts';
@@ -20,7 +20,7 @@ export interface CopiedSecret {
   readonly staysInStage: boolean;
 }
 
-export async function copiedSecrets(
+export async function findCopiedSecrets(
   context: ContextFolder,
   secrets: readonly SecretFile[],
   files: LocalFiles,
@@ -36,7 +36,7 @@ export async function copiedSecrets(
       kind,
       path: posix.join(context.path, reportedPath),
       ignoreFile: context.ignoreFile.path,
-      line: ignoreLine(reportedPath),
+      line: formatDockerignoreLine(reportedPath),
       isNamed: isNamedByDockerfile(context, file),
       staysInStage: context.moves !== undefined && !reachesStage(context.moves, context.name, file),
     });

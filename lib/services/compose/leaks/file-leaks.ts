@@ -9,11 +9,11 @@ import type { ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
-import { type CopiedSecret, copiedSecrets } from './copied-secrets.ts';
+import { type CopiedSecret, findCopiedSecrets } from './copied-secrets.ts';
 import type { Leak } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
-import { findSecretFiles, namedFiles } from './secret-files.ts';
-import { sentFiles } from './sent-files.ts';
+import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
+import { listOutgoingFiles } from './sent-files.ts';
 
 interface LeakSearch {
   readonly files: LocalFiles;
@@ -35,7 +35,7 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
   async gather(tree, given, { builds = new Map() }) {
     const files = { ...given, ...given.stored?.disk };
     const origin = await findPathOrigin(files);
-    const sent = sentPaths(tree, origin);
+    const sent = findPathsAllowedToSend(tree, origin);
     const search: LeakSearch = {
       files,
       origin,
@@ -56,7 +56,7 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
  * Finds the paths that the user allows to be uploaded with `x-everswarm PATH: send`. Each absolute path maps to the
  * name that the line uses for it, such as `../.env`.
  */
-export function sentPaths(tree: TreeFields, origin: PathOrigin): ReadonlyMap<string, string> {
+export function findPathsAllowedToSend(tree: TreeFields, origin: PathOrigin): ReadonlyMap<string, string> {
   const names = [...readMountAnswers(tree, origin).sent].filter((name) => !/^\w+$/.test(name));
   return new Map(names.map((name) => [locateMountSource(name, origin).path, name]));
 }
@@ -66,7 +66,7 @@ function listReferencedPaths(tree: TreeFields, builds: ServiceBuilds, files: Loc
     ...[recipe.context, ...recipe.contexts.map(([, path]) => path)].filter((path) => !isRemote(path)),
     ...secretFilesOf(recipe),
   ]);
-  return [...ofBuilds, ...sentFiles(tree, files).map(({ typed }) => resolve(files.folder, typed))];
+  return [...ofBuilds, ...listOutgoingFiles(tree, files).map(({ typed }) => resolve(files.folder, typed))];
 }
 
 function secretFilesOf({ secrets }: BuildRecipe): readonly string[] {
@@ -83,7 +83,7 @@ async function findFilesOutsideProject(
   { files, project, sent, nameOf }: LeakSearch,
 ): Promise<Leak[]> {
   const leaks: Leak[] = [];
-  for (const { typed, place, path, users } of sentFiles(tree, files)) {
+  for (const { typed, place, path, users } of listOutgoingFiles(tree, files)) {
     const absolute = normalizeMountPath(resolve(files.folder, typed));
     const entry = await files.inspect(absolute);
     const found = entry && describeOutsidePath(project, absolute, entry.realPath);
@@ -111,7 +111,7 @@ export async function readBuildCopies(
 ): Promise<readonly BuildCopies[]> {
   const ownedBuilds = [...builds].flatMap(([service, build]) => (service === build.owner ? [build] : []));
   const built = await readBuildEvidence(builds, [...builds.keys()], files);
-  const named = namedFiles(tree, files);
+  const named = listEnvAndSecretFiles(tree, files);
   // The secret files that only builds use come from the builds' settings, because `readBuilds` has already removed them
   // from the Compose files.
   const ofBuilds = ownedBuilds.flatMap(({ recipe }) => secretFilesOf(recipe));
@@ -122,7 +122,7 @@ export async function readBuildCopies(
       const dockerfile = built.get(build.owner)?.text ?? '';
       if (contexts.length === 0) return { build, dockerfile, contexts, secrets: [] };
       const found = await findSecretFiles(all, [...contexts.map(({ path }) => path), project.root], files);
-      const secrets = await Promise.all(contexts.map((context) => copiedSecrets(context, found, files)));
+      const secrets = await Promise.all(contexts.map((context) => findCopiedSecrets(context, found, files)));
       return { build, dockerfile, contexts, secrets: secrets.flat() };
     }),
   );
@@ -157,7 +157,7 @@ async function findLeaksOfBuild(
     found,
     remedy,
   });
-  const { variables } = namedFiles(tree, files);
+  const { variables } = listEnvAndSecretFiles(tree, files);
   const envFilePaths = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>
     normalizeMountPath(resolve(files.folder, textOf(fieldAt(one, 'path')) ?? '')),
   );

@@ -86,7 +86,7 @@ export function withSendLines(tree: TreeFields, leaks: readonly JudgedLeak[] = [
  * Returns a warning for each possible leak of a secret that no `x-everswarm` line allows. Services that get the same
  * file share one warning.
  */
-export function leakWarnings(leaks: readonly JudgedLeak[] = []): readonly string[] {
+export function describeLeakWarnings(leaks: readonly JudgedLeak[] = []): readonly string[] {
   const warnings = new Map<string, string>();
   for (const leak of leaks.filter(({ state }) => state !== 'allowed')) {
     const { path, value, found, remedy } = leakAsProblem(leak);

@@ -7,7 +7,7 @@ import { describeOutsidePath, type ProjectTree } from './project-tree.ts';
  * Finds the bind mounts that would upload files from outside the project. A mount that becomes an empty volume uploads
  * none.
  */
-export function mountLeaks(fated: readonly BindWithFate[], project: ProjectTree): readonly Leak[] {
+export function findMountLeaks(fated: readonly BindWithFate[], project: ProjectTree): readonly Leak[] {
   return fated.flatMap(({ service, index, entry, source: { name, path }, fate, isAdded }): Leak[] => {
     if (isAdded || !('sent' in fate) || fate.sent.length === 0) return [];
     const found = describeOutsidePath(project, path, fate.survey.realPath ?? path);

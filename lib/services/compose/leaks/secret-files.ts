@@ -21,7 +21,7 @@ export interface SecretFile {
 /**
  * The absolute paths of the project's files with variables, and of the files that `secrets` names. They may not exist.
  */
-export function namedFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles) {
+export function listEnvAndSecretFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles) {
   const absolute = (typed: readonly (string | undefined)[]): readonly string[] => [
     ...new Set(typed.flatMap((path) => (path ? [normalizeMountPath(resolve(folder, path))] : []))),
   ];
@@ -51,7 +51,7 @@ const CREDENTIALS = /^[ \t]*extraheader\s*=|:\/\/([^/\s@:]*:[^/\s@]+|(gh[a-z]_|g
  * @param folders where to look for further `.env` files, and for Git repositories
  */
 export async function findSecretFiles(
-  { variables, secrets }: ReturnType<typeof namedFiles>,
+  { variables, secrets }: ReturnType<typeof listEnvAndSecretFiles>,
   folders: readonly string[],
   { read, inspect }: LocalFiles,
 ): Promise<readonly SecretFile[]> {

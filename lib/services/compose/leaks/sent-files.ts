@@ -25,7 +25,7 @@ export interface OutgoingFile {
 }
 
 /** Lists the files whose contents go to the Swarm, except those of mounts, of builds and of `--env-file`. */
-export function sentFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles): readonly OutgoingFile[] {
+export function listOutgoingFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles): readonly OutgoingFile[] {
   const services = servicesOfTree(tree);
   const serviceNames = services.map(([name]) => name);
   const toOutgoingFile = (

@@ -68,7 +68,7 @@ export function isDiskless({ service, source }: BindMount, tree: TreeFields): bo
  * What a service would lose if this mounted folder got an EBS disk, as words for a message: `its replicas` or `its
  * updates without downtime`.
  */
-export function costOfDisk(bind: BindMount, tree: TreeFields): string | undefined {
+export function describeCostOfDisk(bind: BindMount, tree: TreeFields): string | undefined {
   if (isDiskless(bind, tree)) return 'its replicas';
   const service = fieldAt(tree, 'services', bind.service);
   const volumes = itemsOf(fieldAt(service, 'volumes')).map(parseMountEntry);

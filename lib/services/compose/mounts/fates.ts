@@ -16,7 +16,7 @@ import { type DeployedMount, isLasting, readDeployedMounts } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
 import { isHiddenInHome, locateMountSource, type MountSource, pathBelow } from './paths.ts';
 import { hasKnownData, isNamedAsScratch, isOnlyScratch } from './scratch-folders.ts';
-import { sharedFolders } from './shared-folders.ts';
+import { findSharedFolders } from './shared-folders.ts';
 
 /** What a bind mount becomes in the cluster: a path of the machine, nothing, an error, or a volume or uploaded copy. */
 export type MountFate =
@@ -46,7 +46,7 @@ export interface BindWithFate extends BindMount {
  * Decides whether a bind mount means a path of the cluster's machine, and returns `undefined` if it means a path of
  * this computer. A path that the running stack already mounts from the machine keeps that meaning.
  */
-export function fateOnMachine(
+export function decideMachineMount(
   { source }: BindMount,
   facts: Pick<MountFacts, 'answers' | 'running'>,
 ): MountFate | undefined {
@@ -87,7 +87,7 @@ export function decideMountFates(facts: MountFacts): readonly BindWithFate[] {
   const early = new Map(facts.binds.map((bind) => [bind, decideWithoutEvidence(bind, facts)]));
   const undecided = facts.binds.filter((bind) => early.get(bind) === undefined);
   const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
-  const shared = sharedFolders(leftOut, facts);
+  const shared = findSharedFolders(leftOut, facts);
   const joining = shared.filter(({ isApart }) => !isApart);
   const fates = withScratch(judgeSources([...undecided, ...joining], facts), [...undecided, ...joining], facts);
   const judged = facts.binds.flatMap((bind) => {
@@ -138,7 +138,7 @@ export function isInImage(fate: MountFate | undefined): boolean {
 function decideWithoutEvidence(bind: BindMount, facts: MountFacts): MountFate | undefined {
   const { source, service, target } = bind;
   const answer = facts.answers.given.get(source.name)?.answer;
-  const onMachine = fateOnMachine(bind, facts);
+  const onMachine = decideMachineMount(bind, facts);
   if (onMachine !== undefined) return onMachine;
   if (!target.startsWith('/') || target === '/') {
     return { kind: 'refused', found: `has the target "${target}"`, remedy: 'an absolute path below / as the target' };

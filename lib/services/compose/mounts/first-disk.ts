@@ -1,5 +1,5 @@
 import { fieldAt } from '../values/tree.ts';
-import { type BindMount, costOfDisk, isDisposable } from './binds.ts';
+import { type BindMount, describeCostOfDisk, isDisposable } from './binds.ts';
 import { holdsCode, NOTHING, type SurveyedFile } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { guessMountContent } from './judge.ts';
@@ -50,7 +50,9 @@ export function planFirstDisk(
     (one) => pathBelow(source.path, one.source.path) || (pathBelow(one.source.path, source.path) && !isSameView(one)),
   );
   const obstacle = [
-    ...binds.map((bind) => costOfDisk(bind, tree) && `a disk would cost ${bind.service} ${costOfDisk(bind, tree)}`),
+    ...binds.map(
+      (bind) => describeCostOfDisk(bind, tree) && `a disk would cost ${bind.service} ${describeCostOfDisk(bind, tree)}`,
+    ),
     (sent.length === 0 || copied.some(({ git }) => git !== 'tracked')) && "Git doesn't track all its files",
     facts.baked.has(source.path) && 'the build copies files of it that are not in Git, nor in .dockerignore',
     copied.length === 0 && isTooMuch && 'its files are too many or too large to send',

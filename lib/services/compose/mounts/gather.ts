@@ -5,10 +5,10 @@ import type { ProjectFiles, TranslationResults } from '../results.ts';
 import { type TreeFields, textOf } from '../values/tree.ts';
 import { hasCarrier } from './as-objects.ts';
 import { type BindMount, findBindMounts } from './binds.ts';
-import { pathInService, readMountAnswers } from './evidence/answers.ts';
+import { parseContainerPathKey, readMountAnswers } from './evidence/answers.ts';
 import { mountsContext, readBuildEvidence } from './evidence/built.ts';
-import { databasesIn, findLocalDataInImage } from './evidence/local-data.ts';
-import { projectFiles } from './evidence/project-files.ts';
+import { findDatabaseFiles, findLocalDataInImage } from './evidence/local-data.ts';
+import { createProjectFileLookup } from './evidence/project-files.ts';
 import {
   holdsCode,
   NOTHING,
@@ -18,7 +18,7 @@ import {
   withoutLeftovers,
 } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
-import { type BindWithFate, decideMountFates, fateOnMachine, isInImage } from './fates.ts';
+import { type BindWithFate, decideMachineMount, decideMountFates, isInImage } from './fates.ts';
 import { findExceededFileLimit } from './limits.ts';
 import { createPathOrigin, type MountSource, normalizeMountPath, type PathOrigin, pathBelow } from './paths.ts';
 
@@ -59,7 +59,7 @@ export async function gatherMounts(
     running,
     keptVolumes,
   };
-  const local = known.binds.filter((one) => fateOnMachine(one, known) === undefined);
+  const local = known.binds.filter((one) => decideMachineMount(one, known) === undefined);
   const built = await readBuildEvidence(
     builds,
     local.map(({ service }) => service),
@@ -77,7 +77,7 @@ export async function gatherMounts(
     contents,
     databases,
     project,
-    projectFiles: projectFiles(local, files),
+    projectFiles: createProjectFileLookup(local, files),
     configs: files.configs ?? [],
     stored: (files.stored?.paths ?? []).map(normalizeMountPath),
   };
@@ -124,7 +124,7 @@ async function findLeftOutDatabases(
 ): Promise<GatheredMounts['databases']> {
   const databases = new Map<string, readonly string[]>();
   for (const { source } of bindsWithFate.filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)) {
-    if (!databases.has(source.path)) databases.set(source.path, await databasesIn(source.path, files));
+    if (!databases.has(source.path)) databases.set(source.path, await findDatabaseFiles(source.path, files));
   }
   return databases;
 }
@@ -147,7 +147,7 @@ function createLineFinder(tree: TreeFields): MountFacts['hasLine'] {
   return (service, path, answer) =>
     [...tree.fields]
       .filter(([, value]) => answer === undefined || textOf(value) === answer)
-      .flatMap(([key]) => pathInService(key, tree) ?? [])
+      .flatMap(([key]) => parseContainerPathKey(key, tree) ?? [])
       .some((line) => line.service === service && pathBelow(line.target, path) !== undefined);
 }
 

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { anyDatabase, FORMERLY } from '../../docker/programs.ts';
+import { FORMERLY, joinDatabasePatterns } from '../../docker/programs.ts';
 import type { MountKind } from './labels.ts';
 
 /**
@@ -55,7 +55,9 @@ const OF_A_PROGRAM = words(`${CODE} c cpp h swift scala clj dart r jar war dll e
 const BESIDE_SOURCE_FILES = words(
   'json txt md lock map svg png ico jpg gif webp woff woff2 ttf example sample pem crt key',
 );
-const DATABASE = new RegExp(`\\.${anyDatabase('extensions')}(-wal|-shm)?$|^${anyDatabase('files', 'serverFiles')}$`);
+const DATABASE = new RegExp(
+  `\\.${joinDatabasePatterns('extensions')}(-wal|-shm)?$|^${joinDatabasePatterns('files', 'serverFiles')}$`,
+);
 
 function extensionOf(path: string): string {
   return posix.basename(path).split('.').slice(1).at(-1)?.toLowerCase() ?? '';

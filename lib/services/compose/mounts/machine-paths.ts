@@ -15,7 +15,7 @@ const SYSTEM_PATHS = [
 /** Debian has this file, and Amazon Linux doesn't. No task starts with a mount whose source is missing. */
 export const TIME_ZONE_FILE = '/etc/timezone';
 
-export function timeZoneNote(services: readonly string[]): string {
+export function describeTimeZoneMount(services: readonly string[]): string {
   return (
     `${shortList(services)}: the mount of ${TIME_ZONE_FILE} is left out, because Amazon Linux has no such file. ` +
     'For a time zone other than UTC, set the variable TZ'

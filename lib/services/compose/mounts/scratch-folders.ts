@@ -4,7 +4,7 @@
  */
 
 import { posix } from 'node:path';
-import { anyDatabase } from '../../docker/programs.ts';
+import { joinDatabasePatterns } from '../../docker/programs.ts';
 import { labelsIn } from '../labels.ts';
 import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
 import { type BindMount, isDiskless, parseMountEntry } from './binds.ts';
@@ -13,11 +13,14 @@ import type { MountFacts } from './facts.ts';
 import { guessFolderContent, isDatabaseFile } from './hints.ts';
 import { scratchPaths } from './labels.ts';
 import { type MountSource, pathBelow, volumeKeyOf } from './paths.ts';
-import { knownImage } from './unnamed/known-images.ts';
+import { findKnownImage } from './unnamed/known-images.ts';
 
 const SCRATCH_NAME = /^(logs?|te?mp|(\.|\w+[-_])?caches?)$/i;
-const DATABASE_NAME = new RegExp(`(?<![a-z])(${anyDatabase('names', 'words')}|db|database|broker)(?![a-z])`, 'i');
-const DATABASE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+const DATABASE_NAME = new RegExp(
+  `(?<![a-z])(${joinDatabasePatterns('names', 'words')}|db|database|broker)(?![a-z])`,
+  'i',
+);
+const DATABASE_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
 /**
  * Matches a variable or option that tells a server where to store its data. `log.dirs` is among them, because that is
  * Kafka's name for its data folder.
@@ -109,7 +112,7 @@ function mayHoldDatabase({ service, target }: BindMount, { tree, built }: MountF
   const others = mounts.filter((one) => !one.isReadOnly && !isNamedAsScratch(one.target)).map((one) => one.target);
   const folders = [
     ...others.filter((one) => guessFolderContent(one) === 'data'),
-    knownImage(image)?.folder ?? [],
+    findKnownImage(image)?.folder ?? [],
   ].flat();
   const isElsewhere = folders.length > 0 && folders.every((folder) => pathBelow(folder, target) === undefined);
   return settings.length > 0 || !isElsewhere || !/\/logs?(\/|$)/.test(target);

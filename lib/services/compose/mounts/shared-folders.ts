@@ -1,12 +1,12 @@
 import { fieldAt, type TreeFields, textOf } from '../values/tree.ts';
-import { type BindMount, costOfDisk } from './binds.ts';
+import { type BindMount, describeCostOfDisk } from './binds.ts';
 import { isForUploads, isScratch } from './evidence/signs.ts';
 import type { SourceSurvey } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { type FolderNameHint, guessFolderContent, isPlaceholder } from './hints.ts';
 import { isLasting, readDeployedMounts } from './labels.ts';
 import { pathBelow } from './paths.ts';
-import { knownImage } from './unnamed/known-images.ts';
+import { findKnownImage } from './unnamed/known-images.ts';
 
 /**
  * A subfolder of mounted source code that an application writes to and another service also mounts, such as `./media`
@@ -26,7 +26,7 @@ export interface SharedFolder extends BindMount {
  * tied to that disk.
  * @param leftOut the mounts of sources that are left out because the images have them
  */
-export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts): readonly SharedFolder[] {
+export function findSharedFolders(leftOut: readonly BindMount[], facts: MountFacts): readonly SharedFolder[] {
   const bySource = Map.groupBy(
     facts.binds.filter((bind) => !leftOut.includes(bind)),
     ({ source }) => source.path,
@@ -44,7 +44,7 @@ export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts):
       const running = facts.running.find(({ name }) => name === `${facts.stack}_${outer.service}`);
       const isApart =
         running === undefined
-          ? writes === 'likely' && costOfDisk({ ...outer, source }, facts.tree) !== undefined
+          ? writes === 'likely' && describeCostOfDisk({ ...outer, source }, facts.tree) !== undefined
           : !readDeployedMounts(running.labels).some((one) => one.target === target);
       return [{ ...outer, source, target, isApart }];
     }),
@@ -88,5 +88,5 @@ function looksLikeOutput({ files }: SourceSurvey, binds: readonly BindMount[]): 
 function mayOnlyRead(bind: BindMount, hint: FolderNameHint | undefined, tree: TreeFields): boolean {
   const image = textOf(fieldAt(tree, 'services', bind.service, 'image')) ?? '';
   if (bind.isReadOnly || BACKUP.test(`${bind.service} ${image} ${bind.target}`)) return true;
-  return hint === 'data' && guessFolderContent(bind.target) === undefined && knownImage(image) === undefined;
+  return hint === 'data' && guessFolderContent(bind.target) === undefined && findKnownImage(image) === undefined;
 }

@@ -1,4 +1,4 @@
-import { mountLeaks } from '../leaks/mount-leaks.ts';
+import { findMountLeaks } from '../leaks/mount-leaks.ts';
 import type { ComposeProblem } from '../problems.ts';
 import type { LeftOut } from '../results.ts';
 import type { Translation } from '../translation.ts';
@@ -15,14 +15,14 @@ import { describeMachineMounts } from './machine-paths.ts';
 import { pathBelow, volumeKeyOf } from './paths.ts';
 import { rewriteServiceMounts, withDeclarations } from './rewrite.ts';
 import {
-  apartWarnings,
   collectMountNotes,
   describeMount,
-  ignoredNotes,
-  noDiskWarnings,
-  scratchNotes,
-  separateTempWarnings,
+  describeScratchMounts,
+  describeSentIgnoredFiles,
   skippedDatabaseWarning,
+  warnOfFoldersWithoutDisk,
+  warnOfSeparateTempFolders,
+  warnOfUnsharedFolders,
 } from './words.ts';
 import { withCopySteps } from './writable/steps.ts';
 
@@ -56,22 +56,22 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ],
       notes: [
         ...collectMountNotes(rewritten),
-        ...scratchNotes(findNewScratchMounts(fated, facts)),
-        ...ignoredNotes(fated, facts),
+        ...describeScratchMounts(findNewScratchMounts(fated, facts)),
+        ...describeSentIgnoredFiles(fated, facts),
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
       problems: [...facts.answers.problems, ...findRefusals(fated, facts)],
       warnings: [
         ...describeMachineMounts(fated).warnings,
-        ...fated.flatMap((one) => apartWarnings(one, project.stack)),
-        ...noDiskWarnings(fated),
-        ...separateTempWarnings(fated),
+        ...fated.flatMap((one) => warnOfUnsharedFolders(one, project.stack)),
+        ...warnOfFoldersWithoutDisk(fated),
+        ...warnOfSeparateTempFolders(fated),
         ...findSkippedDatabases(fated, facts).map(skippedDatabaseWarning),
       ],
       wasRefused: fated.some(
         ({ entry }) => parseMountEntry(entry).type === 'bind' && !parseMountEntry(entry).source.startsWith('/'),
       ),
-      leaks: mountLeaks(fated, facts.project),
+      leaks: findMountLeaks(fated, facts.project),
       allows: [...facts.answers.sent, ...copied.map(({ source }) => source.name)],
       results: fated.some(({ fate }) => fate.kind !== 'machine')
         ? { needsSwarm: true, ...collectResults(fated, facts) }

@@ -10,11 +10,11 @@ import { guessFolderContent, isLeftover, isPlaceholder, mayBeHandWritten } from 
 import { adviseFolderMount } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { describeMountSize } from './limits.ts';
-import { describeMachineMounts, timeZoneNote } from './machine-paths.ts';
+import { describeMachineMounts, describeTimeZoneMount } from './machine-paths.ts';
 import { volumeKeyOf } from './paths.ts';
 import type { RewrittenService } from './rewrite.ts';
 import { findTempSharers } from './scratch-folders.ts';
-import { unnamedLine } from './unnamed/names.ts';
+import { formatContainerPathLine } from './unnamed/names.ts';
 
 /**
  * Describes what a bind mount becomes in the cluster, such as a volume or a copy, as a line for the deployment's plan.
@@ -50,7 +50,7 @@ export function collectMountNotes(all: ReadonlyMap<string, RewrittenService>): r
   const timeZoneMounts = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
     ...describeMachineMounts(fated).notes,
-    ...(timeZoneMounts.length === 0 ? [] : [timeZoneNote(timeZoneMounts.map(({ service }) => service))]),
+    ...(timeZoneMounts.length === 0 ? [] : [describeTimeZoneMount(timeZoneMounts.map(({ service }) => service))]),
     ...describeLeftOutMounts(all),
     ...describePrecautionDisks(fated),
     ...fated.flatMap((one) => ('sent' in one.fate ? describeFolderDifferences(one, one.fate) : [])),
@@ -68,7 +68,7 @@ export function collectMountNotes(all: ReadonlyMap<string, RewrittenService>): r
  * Warns that other services don't see what a service writes to a subfolder of its source code, such as `./media`. That
  * happens if its mount of the source code is left out, and it has no volume for the subfolder.
  */
-export function apartWarnings({ service, apart = [] }: BindWithFate, stack: string): readonly string[] {
+export function warnOfUnsharedFolders({ service, apart = [] }: BindWithFate, stack: string): readonly string[] {
   return apart.map(
     ({ source, target }) =>
       `the services that mount ${source.name} don't see what ${service} writes to ${target}. ` +
@@ -82,7 +82,7 @@ function listSourceNames(mounts: readonly BindWithFate[]): readonly string[] {
 }
 
 /** Returns one warning for all folders of new services that should get a disk, but can't. */
-export function noDiskWarnings(bindsWithFate: readonly BindWithFate[]): readonly string[] {
+export function warnOfFoldersWithoutDisk(bindsWithFate: readonly BindWithFate[]): readonly string[] {
   const mounts = bindsWithFate.filter(({ obstacle, isReadOnly }) => obstacle !== undefined && !isReadOnly);
   const [first] = mounts;
   if (first === undefined) return [];
@@ -103,7 +103,7 @@ function describePrecautionDisks(fated: readonly BindWithFate[]): readonly strin
   return [`${found}, in case a service writes there. If none does, mount with \`:ro\` before you deploy`];
 }
 
-export function scratchNotes(mounts: readonly BindWithFate[]): readonly Note[] {
+export function describeScratchMounts(mounts: readonly BindWithFate[]): readonly Note[] {
   const names = listSourceNames(mounts);
   const [first] = names;
   if (first === undefined) return [];
@@ -116,7 +116,7 @@ export function scratchNotes(mounts: readonly BindWithFate[]): readonly Note[] {
 }
 
 /** Warns about services that mount the same folder for temporary files, and can't share it. */
-export function separateTempWarnings(fated: readonly BindWithFate[]): readonly string[] {
+export function warnOfSeparateTempFolders(fated: readonly BindWithFate[]): readonly string[] {
   const scratch = fated.filter(({ fate }) => fate.kind === 'scratch');
   const separate = scratch.filter((one) => findTempSharers(one, scratch).length > 0);
   return listSourceNames(separate).map(
@@ -130,12 +130,15 @@ export function skippedDatabaseWarning(mount: BindWithFate): string {
   const { service, target } = mount;
   return (
     `the database ${target} of ${service} has no disk, and is lost when the task ends, because its mount is skipped. ` +
-    `Use ${adviseFolderMount(mount)}. If it may be lost, add the line ${unnamedLine(service, target, 'skip')}`
+    `Use ${adviseFolderMount(mount)}. If it may be lost, add the line ${formatContainerPathLine(service, target, 'skip')}`
   );
 }
 
 /** Notes the sent files that Git ignores. Once a service has such a file, a fresh clone can't deploy without it. */
-export function ignoredNotes(fated: readonly BindWithFate[], { answers, stored }: GatheredMounts): readonly string[] {
+export function describeSentIgnoredFiles(
+  fated: readonly BindWithFate[],
+  { answers, stored }: GatheredMounts,
+): readonly string[] {
   const files = fated.flatMap(({ source, fate }) => {
     if (fate.kind !== 'files' || fate.survey.kind !== 'folder' || answers.given.has(source.name)) return [];
     return fate.sent

@@ -30,7 +30,7 @@ function findHostMentions(command: string): readonly Mention[] {
 }
 
 /** The words of a command that stand where a host would. Compare them with the names that you look for. */
-export function hostsIn(command: string): readonly string[] {
+export function findHostsInCommand(command: string): readonly string[] {
   return findHostMentions(command).map(({ host }) => host);
 }
 
@@ -47,6 +47,6 @@ export function withHost(words: readonly string[], host: string, other: string):
 
 /** Returns the given names that settings or commands use as a host, such as `DB_HOST=db` or `redis://cache`. */
 export function hostsAmong(names: readonly string[], texts: readonly string[]): readonly string[] {
-  const found = new Set(texts.flatMap(hostsIn));
+  const found = new Set(texts.flatMap(findHostsInCommand));
   return names.filter((name) => found.has(name));
 }

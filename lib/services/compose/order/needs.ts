@@ -80,7 +80,7 @@ function findImpliedDependencies({ fields }: TreeFields): readonly string[] {
 }
 
 /** Returns these services and all services that they wait for, directly or indirectly. */
-export function reachedFrom(needs: ServiceNeeds, names: Iterable<string>): ReadonlySet<string> {
+export function findTransitiveDependencies(needs: ServiceNeeds, names: Iterable<string>): ReadonlySet<string> {
   const reached = new Set(names);
   // Follows `depends_on` transitively: the loop also visits the services that it adds to the set.
   for (const name of reached) for (const { service } of needs.get(name) ?? []) reached.add(service);
@@ -101,7 +101,7 @@ export function withoutCycles(allNeeds: ServiceNeeds): {
   for (const until of ['completed', 'healthy', 'started', 'written']) {
     for (const [name, serviceNeeds] of allNeeds) {
       for (const need of serviceNeeds.filter((one) => one.until === until)) {
-        if (reachedFrom(needs, [need.service]).has(name)) dropped.push([name, need.service]);
+        if (findTransitiveDependencies(needs, [need.service]).has(name)) dropped.push([name, need.service]);
         else needs.get(name)?.push(need);
       }
     }

@@ -62,7 +62,7 @@ export function hasHealthcheck(service: TreeFields): boolean {
  * Whether a service runs a database server. `newly` means that earlier versions didn't recognise it, and may have run
  * it once.
  */
-export function knownDatabase({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
+export function recogniseDatabaseServer({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
   const image = textOf(fields.get('image')) ?? '';
   const [command = '-'] = textsOf(fields.get('command'));
   if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;

@@ -4,7 +4,14 @@ import type { StartOrder, TranslationResults } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
 import { fieldAt, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
 import { readNeeds, type ServiceNeed, withoutCycles } from './needs.ts';
-import { hasHealthcheck, knownDatabase, ONCE_LABEL, type RunOnceWish, readRunOnceWish, whyServer } from './once.ts';
+import {
+  hasHealthcheck,
+  ONCE_LABEL,
+  type RunOnceWish,
+  readRunOnceWish,
+  recogniseDatabaseServer,
+  whyServer,
+} from './once.ts';
 
 export const NO_ORDER: StartOrder = { needs: new Map(), once: new Map(), servers: new Set(), unchecked: new Set() };
 
@@ -77,7 +84,7 @@ interface RestartDecisions {
 
 function describeWaiting(service: string, needs: readonly ServiceNeed[], isJob: boolean): readonly ServiceLine[] {
   if (needs.length === 0) return [];
-  const waits = `waits until ${needsInWords(needs)}`;
+  const waits = `waits until ${describeServiceNeeds(needs)}`;
   return [{ service, line: isJob ? `its deployment ${waits}` : remark('waitsForDependency', waits) }];
 }
 
@@ -121,7 +128,7 @@ function whyKeptRunning(
 ) {
   if (wish?.isAwaited !== false) return { server: undefined, dependsOnSwarm: false };
   const hasLoopback = (results.loopback?.get(name) ?? []).length > 0;
-  const database = knownDatabase(service, results.builds?.has(name) === true);
+  const database = recogniseDatabaseServer(service, results.builds?.has(name) === true);
   // A database that an earlier version of Everswarm deployed as a run-once service is not treated as a server now,
   // because changing its restart policy would restart it.
   const isDatabase = database === 'always' || (database === 'newly' && !ranOnce);
@@ -132,14 +139,14 @@ function whyKeptRunning(
  * Returns the run-once services, such as migrations, that another service waits for with
  * `service_completed_successfully`.
  */
-export function endingServices({ once }: StartOrder = NO_ORDER): ReadonlySet<string> {
+export function findAwaitedRunOnceServices({ once }: StartOrder = NO_ORDER): ReadonlySet<string> {
   return new Set([...once].flatMap(([name, { isAwaited }]) => (isAwaited ? [name] : [])));
 }
 
 const VERBS = { started: ['runs', 'run'], healthy: ['is healthy', 'are healthy'], completed: ['is done', 'are done'] };
 
 /** Describes what a service waits for, e.g. `db and cache are healthy, and migrate is done`. */
-export function needsInWords(needs: readonly ServiceNeed[]): string {
+export function describeServiceNeeds(needs: readonly ServiceNeed[]): string {
   const clauses = Object.entries(VERBS).flatMap(([until, [one, several]]) => {
     const names = needs.flatMap((need) => (need.until === until ? [need.service] : []));
     const last = names.pop();

@@ -1,7 +1,7 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { parsePortEntry } from '../ports.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
-import { isPublicHost, type ProxyRoute, portIn } from './route.ts';
+import { isPublicHost, type ProxyRoute, parseProxyPort } from './route.ts';
 
 /** A service that needs a URL, and the requests that a proxy sends to it. */
 export interface WantedAddress {
@@ -66,7 +66,7 @@ function writeServiceEntry(
   { name, service, routes }: WantedAddress,
   { hosts, path, port: declared, protocol }: SinglePathRoute,
 ): string[] {
-  const exposed = textsOf(fieldAt(service, 'expose')).flatMap((one) => portIn(one.replace('/tcp', '')) ?? []);
+  const exposed = textsOf(fieldAt(service, 'expose')).flatMap((one) => parseProxyPort(one.replace('/tcp', '')) ?? []);
   const known = declared ?? [...exposed, ...publishedTargets(service)].toSorted((a, b) => a - b)[0];
   const port = known ?? 80;
   const published = publishedTargets(service, ['ingress']);

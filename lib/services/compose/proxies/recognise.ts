@@ -3,9 +3,9 @@ import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
 import { publishedTargets } from './address-lines.ts';
 import { isPublicHost, type ProxyName, type ProxySettings, splitProxyList } from './route.ts';
-import { CADDY_GUARDS, type labelsOfAll, settingsIn } from './routes.ts';
-import { clientCertificates, middlewaresIn } from './traefik-routes.ts';
-import { isTraefikSettingOn, traefikSettings } from './traefik-settings.ts';
+import { CADDY_GUARDS, type labelsOfAll, readProxySettings } from './routes.ts';
+import { classifyMiddlewares, describeClientCertificates } from './traefik-routes.ts';
+import { isTraefikSettingOn, readTraefikSettings } from './traefik-settings.ts';
 
 /**
  * What the Compose files and mounted settings show about a service that is a reverse proxy, such as Traefik, Caddy or
@@ -74,13 +74,14 @@ export function recogniseProxy(
 ): OwnProxy | undefined {
   const program = (image.split('@')[0]?.split('/').at(-1) ?? '').replace(/:.*/, '');
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
-  const variables = settingsIn(fieldAt(service, 'environment'));
+  const variables = readProxySettings(fieldAt(service, 'environment'));
   const paths = [...texts.keys()].join(' ');
   // A mounted `traefik.yml` marks the service as Traefik, unless its image is another web server, which may just mount
   // the whole project.
   const hasItsFile = /\/traefik\.(ya?ml|toml)\b/.test(paths) && !/nginx|openresty|caddy|frankenphp/.test(program);
   const isTraefik = /--providers\.(docker|swarm)\b/i.test(line) || hasItsFile;
-  if (program === 'traefik' || isTraefik) return readTraefik(service, traefikSettings(service, texts), projectFacts);
+  if (program === 'traefik' || isTraefik)
+    return readTraefik(service, readTraefikSettings(service, texts), projectFacts);
   if (program === 'caddy-docker-proxy' || /(^|caddy )docker-proxy\b/.test(line)) {
     return readCaddyDockerProxy(service, [...texts.values(), ...caddyfileFromLabels(projectFacts.labels)], variables);
   }
@@ -167,8 +168,10 @@ function readTraefik(
     certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
     hosts: findValues(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
     guards: [
-      ...middlewaresIn(onEntry, new Map([...middlewares, ...labels])).guards,
-      ...findValues(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) => clientCertificates(one, middlewares)),
+      ...classifyMiddlewares(onEntry, new Map([...middlewares, ...labels])).guards,
+      ...findValues(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) =>
+        describeClientCertificates(one, middlewares),
+      ),
     ],
     ipLists: names.flatMap((name) => {
       const [, list, middleware] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];

@@ -33,7 +33,7 @@ export function splitProxyList(text: string | undefined): readonly string[] {
   return (text ?? '').split(/[\s,]+/).filter((word) => word !== '');
 }
 
-export function portIn(text: string | undefined): number | undefined {
+export function parseProxyPort(text: string | undefined): number | undefined {
   const port = /^\d{1,5}$/.test(text ?? '') ? Number(text) : 0;
   return port >= 1 && port <= 65_535 ? port : undefined;
 }

@@ -1,7 +1,7 @@
 import { labelsIn } from '../labels.ts';
 import { fieldAt, type Tree, textOf } from '../values/tree.ts';
-import { type DeclaredRoute, type ProxyRoute, type ProxySettings, portIn, splitProxyList } from './route.ts';
-import { traefikRoutes } from './traefik-routes.ts';
+import { type DeclaredRoute, type ProxyRoute, type ProxySettings, parseProxyPort, splitProxyList } from './route.ts';
+import { readTraefikRoutes } from './traefik-routes.ts';
 
 /**
  * The HTTP routes that a service's labels and variables declare for Traefik, nginx-proxy or caddy-docker-proxy.
@@ -10,10 +10,10 @@ import { traefikRoutes } from './traefik-routes.ts';
  */
 export function readProxyRoutes(service: Tree, middlewares: ProxySettings = new Map()): readonly ProxyRoute[] {
   const everywhere = new Map([...middlewares, ...labelsOfAll([service])]);
-  const inLabels = (labels: ProxySettings) => [...traefikRoutes(labels, everywhere), ...readCaddyRoutes(labels)];
+  const inLabels = (labels: ProxySettings) => [...readTraefikRoutes(labels, everywhere), ...readCaddyRoutes(labels)];
   const onContainers = [
     ...inLabels(labelsOf(service)),
-    ...readNginxRoutes(settingsIn(fieldAt(service, 'environment'))),
+    ...readNginxRoutes(readProxySettings(fieldAt(service, 'environment'))),
   ];
   return [
     ...inLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
@@ -22,7 +22,7 @@ export function readProxyRoutes(service: Tree, middlewares: ProxySettings = new 
 }
 
 /** Reads labels or variables, with their names in lower case. */
-export function settingsIn(given: Tree | undefined): ProxySettings {
+export function readProxySettings(given: Tree | undefined): ProxySettings {
   return new Map([...labelsIn(given)].map(([name, value]) => [name.trim().toLowerCase(), textOf(value)?.trim() ?? '']));
 }
 
@@ -32,7 +32,7 @@ export function labelsOfAll(services: readonly Tree[]): readonly (readonly [name
 }
 
 function labelsOf(service: Tree, ...below: readonly string[]): ProxySettings {
-  return settingsIn(fieldAt(service, ...below, 'labels'));
+  return readProxySettings(fieldAt(service, ...below, 'labels'));
 }
 
 /** Reads the variables for nginx-proxy. Source: github.com/nginx-proxy/nginx-proxy, docs/README.md */
@@ -46,7 +46,7 @@ function readNginxRoutes(variables: ProxySettings): readonly DeclaredRoute[] {
       proxy: 'nginx-proxy',
       hosts: splitProxyList(hosts),
       paths: path.startsWith('/') ? [path] : [],
-      port: portIn(variables.get('virtual_port')),
+      port: parseProxyPort(variables.get('virtual_port')),
       protocol: protocol.toLowerCase() || 'http',
       guards: [
         ...(variables.get('network_access') === 'internal' ? ['the IP list of NETWORK_ACCESS'] : []),
@@ -89,7 +89,7 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
         paths: named('reverse_proxy', 'handle', 'handle_path', 'route').flatMap(
           ({ value }) => /^\/[^\s*]*/.exec(value)?.[0] ?? [],
         ),
-        port: portIn(/[\s:](\d+)\s*(?:\}\})?"?$/.exec(target.value)?.[1]),
+        port: parseProxyPort(/[\s:](\d+)\s*(?:\}\})?"?$/.exec(target.value)?.[1]),
         protocol: /\bhttps\b/.test(target.value) ? 'https' : 'http',
         guards: [
           ...Object.entries(CADDY_GUARDS).flatMap(([word, guard]) => (words.includes(word) ? [guard] : [])),

@@ -1,4 +1,4 @@
-import { type DeclaredRoute, type ProxySettings, portIn, splitProxyList } from './route.ts';
+import { type DeclaredRoute, type ProxySettings, parseProxyPort, splitProxyList } from './route.ts';
 
 /**
  * The kinds of Traefik's middlewares that restrict access. Source:
@@ -18,7 +18,7 @@ const REWRITES = /^(stripprefix|replacepath|addprefix)/;
  * Reads the labels for Traefik. Source: https://doc.traefik.io/traefik/routing/providers/docker/
  * @param everywhere the labels of all services
  */
-export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings): readonly DeclaredRoute[] {
+export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettings): readonly DeclaredRoute[] {
   if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
   const routers = namesBelow(labels, 'traefik.http.routers.');
   const services = namesBelow(labels, 'traefik.http.services.');
@@ -30,14 +30,14 @@ export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings):
     const server = (name: string) =>
       labels.get(`traefik.http.services.${service.replace(/@.*/, '')}.loadbalancer.server.${name}`);
     const { hosts, paths, guards } = readRule(field('rule') ?? '');
-    const used = middlewaresIn(field('middlewares'), everywhere);
+    const used = classifyMiddlewares(field('middlewares'), everywhere);
     const protocol = server('scheme') === 'https' ? 'https' : 'http';
-    const destination = { hosts, paths, port: portIn(server('port')), protocol };
+    const destination = { hosts, paths, port: parseProxyPort(server('port')), protocol };
     return [
       {
         proxy: 'Traefik',
         ...destination,
-        guards: [...guards, ...used.guards, ...clientCertificates(field('tls.options'), everywhere)],
+        guards: [...guards, ...used.guards, ...describeClientCertificates(field('tls.options'), everywhere)],
         rewrites: used.rewrites,
       },
     ];
@@ -57,7 +57,7 @@ export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings):
  * Finds which Traefik middlewares in a list restrict access (`guards`) or change the path (`rewrites`), including those
  * in chains.
  */
-export function middlewaresIn(
+export function classifyMiddlewares(
   list: string | undefined,
   labels: ProxySettings,
 ): Pick<DeclaredRoute, 'guards' | 'rewrites'> {
@@ -83,7 +83,7 @@ export function middlewaresIn(
  * Describes the client certificates that a router's TLS options require, or may require.
  * Source: https://doc.traefik.io/traefik/https/tls/#client-authentication-mtls
  */
-export function clientCertificates(options: string | undefined, labels: ProxySettings): readonly string[] {
+export function describeClientCertificates(options: string | undefined, labels: ProxySettings): readonly string[] {
   const name = options?.toLowerCase().replace(/@.*/, '') || 'default';
   const fields = namesBelow(labels, `traefik.tls.options.${name}@file.`);
   if (fields.includes('clientauth')) return [`the client certificates of the TLS options ${name}`];
@@ -125,7 +125,7 @@ function readVersion1Route(labels: ProxySettings, prefix: string): DeclaredRoute
     proxy: 'Traefik',
     hosts: valuesOf(/^Host$/i),
     paths: valuesOf(/^Path(Prefix)?(Strip)?$/i),
-    port: portIn(labels.get(`${prefix}port`) ?? labels.get('traefik.port')),
+    port: parseProxyPort(labels.get(`${prefix}port`) ?? labels.get('traefik.port')),
     protocol: labels.get(`${prefix}protocol`) === 'https' ? 'https' : 'http',
     guards: [
       ...(has('auth') ? ['the password of frontend.auth'] : []),

@@ -2,7 +2,7 @@ import { SpecError } from '../../../spec/error.ts';
 import { readCompose } from '../read/read-compose.ts';
 import { fieldAt, type Tree, textsOf } from '../values/tree.ts';
 import { type ProxySettings, splitProxyList } from './route.ts';
-import { settingsIn } from './routes.ts';
+import { readProxySettings } from './routes.ts';
 
 type Setting = readonly [name: string, value: string];
 
@@ -10,12 +10,12 @@ type Setting = readonly [name: string, value: string];
  * Collects Traefik's settings from options, variables and files, under names such as `providers.docker.network`.
  * Source: https://doc.traefik.io/traefik/getting-started/configuration-overview/
  */
-export function traefikSettings(service: Tree, texts: ReadonlyMap<string, string>): ProxySettings {
+export function readTraefikSettings(service: Tree, texts: ReadonlyMap<string, string>): ProxySettings {
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
   const options = [...line.matchAll(/--([\w.[\]-]+)(?:=(\S*))?/g)].map(
     ([, name = '', value = '']): Setting => [name, value.replace(/["']/g, '')],
   );
-  const variables = [...settingsIn(fieldAt(service, 'environment'))].flatMap(([name, value]): Setting[] =>
+  const variables = [...readProxySettings(fieldAt(service, 'environment'))].flatMap(([name, value]): Setting[] =>
     name.startsWith('traefik_') ? [[name.split('_').slice(1).join('.'), value]] : [],
   );
   const inFiles = [...texts].flatMap(([path, text]) =>

@@ -70,7 +70,11 @@ export function mergeMarks(former: OriginMarks, current: OriginMarks): OriginMar
 }
 
 /** Describes a project for messages, e.g. `the folder docker of team/shop (first commit 4f2a9c1)`. */
-export function marksInWords({ path, names: [name = 'a repository'] = [], roots: [root] = [] }: OriginMarks): string {
+export function describeProjectMarks({
+  path,
+  names: [name = 'a repository'] = [],
+  roots: [root] = [],
+}: OriginMarks): string {
   const repository = root === undefined ? name : `${name} (first commit ${root.slice(0, 7)})`;
   return path === '/' ? repository : `the folder ${path.slice(1, -1)} of ${repository}`;
 }

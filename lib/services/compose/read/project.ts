@@ -15,7 +15,7 @@ import {
   withVariables,
 } from './parse-files.ts';
 import { withProfiles } from './profiles.ts';
-import { findRivalName, isNamedByFolder, nameOfStack } from './stack-name.ts';
+import { chooseStackName, findRivalName, isNamedByFolder } from './stack-name.ts';
 
 /**
  * The parts of `LocalFiles` that the caller of `readProject` provides: how to read this computer's files, and what
@@ -74,7 +74,7 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   const local = { ...access, inspect, folder, problems: createComposeProblems(), notes: [], variableFiles: new Map() };
   const variables = await readVariables(envFiles, environment, local);
   const files: LocalFiles = { ...local, variables, isPiped: paths.includes(STANDARD_INPUT) };
-  const stack = chosenStack ?? nameOfStack(parsed, files);
+  const stack = chosenStack ?? chooseStackName(parsed, files);
   const loaded = await loadFiles(parsed, stack, files);
   const { COMPOSE_PROFILES = '' } = variables;
   const chosen = (profiles.length > 0 ? profiles : COMPOSE_PROFILES.split(',')).map((one) => one.trim());

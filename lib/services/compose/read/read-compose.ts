@@ -1,8 +1,8 @@
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments, Scalar, type YAMLMap } from 'yaml';
 import { SpecError } from '../../../spec/error.ts';
 import { formatPath } from '../../../spec/read/problems.ts';
-import { characterName, invisibleIn } from '../../../spec/yaml/characters.ts';
-import { syntaxProblems } from '../../../spec/yaml/syntax.ts';
+import { characterName, findInvisibleCharacterIndex } from '../../../spec/yaml/characters.ts';
+import { describeYamlSyntaxErrors } from '../../../spec/yaml/syntax.ts';
 import { createSizeCounter, measureTree } from '../limits.ts';
 import { problemAt } from '../problems.ts';
 import {
@@ -44,7 +44,7 @@ export function readCompose(text: string, file: string): TreeFields {
   const errors = document?.errors ?? [];
   if (errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) throw createDepthError(start);
   if (errors.length > 0) {
-    const problems = syntaxProblems(text, errors).map(({ offset, found, remedy }) =>
+    const problems = describeYamlSyntaxErrors(text, errors).map(({ offset, found, remedy }) =>
       problemAt(placeOf(offset), [], undefined, found, remedy),
     );
     throw new SpecError(problems, file);
@@ -149,7 +149,7 @@ function createReader(placeOf: (offset: number) => FilePlace) {
       const remedy = 'text as the key, or quotes around a value that begins with { or [';
       throw createFileError(keyPlace, path, 'has a key that is not text', remedy);
     }
-    const invisible = invisibleIn(key);
+    const invisible = findInvisibleCharacterIndex(key);
     if (invisible !== -1) {
       const found = `contains ${characterName(key.charAt(invisible))}, perhaps copied from a web page`;
       throw createFileError(keyPlace, [...path, key], found, 'a normal space, or delete it');

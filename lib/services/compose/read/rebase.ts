@@ -1,6 +1,6 @@
 import { isAbsolute, join, normalize, sep } from 'node:path';
 import { boundFolder } from '../mounts/binds.ts';
-import { ANSWER_PREFIX, isAboutSource, variableIn } from '../mounts/evidence/answers.ts';
+import { ANSWER_PREFIX, isAboutSource, parseSentVariable } from '../mounts/evidence/answers.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import {
   fieldAt,
@@ -54,7 +54,7 @@ export function rebaseRelativePaths(file: TreeFields, folder: string): TreeField
     return MOUNT.test(where) ? moveMountSource(text, path) : text;
   };
   const rebaseKey = (key: string): string =>
-    isAboutSource(key, file) && variableIn(key, file) === undefined
+    isAboutSource(key, file) && parseSentVariable(key, file) === undefined
       ? ANSWER_PREFIX + rebasePath(key.slice(ANSWER_PREFIX.length).trim())
       : key;
   const changed = mapTexts(file, (value, path) => ({ ...value, text: change(value, path) }));

@@ -24,7 +24,7 @@ export function stackLine(name: string): string {
  * stacks already run under such names.
  * @returns an empty text if the folder's name has no usable character
  */
-export function nameOfStack(
+export function chooseStackName(
   files: readonly TreeFields[],
   { folder, variables, notes }: { readonly folder: string; readonly variables: Variables; readonly notes: string[] },
 ): string {
@@ -54,7 +54,7 @@ export function nameOfStack(
 /** The name that COMPOSE_PROJECT_NAME gives the project, if the files give the stack another one. */
 export function findRivalName(files: readonly TreeFields[], variables: Variables): string | undefined {
   const { COMPOSE_PROJECT_NAME: name = '' } = variables;
-  return name === '' || name === nameOfStack(files, { folder: '', variables, notes: [] }) ? undefined : name;
+  return name === '' || name === chooseStackName(files, { folder: '', variables, notes: [] }) ? undefined : name;
 }
 
 /**

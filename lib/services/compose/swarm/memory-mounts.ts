@@ -2,7 +2,7 @@ import type { Note } from '../../../base/text/remarks.ts';
 import { leftOutNote } from '../fates/apply.ts';
 import type { SpecAddition } from '../results.ts';
 import { type Translation, withSpecAdditions } from '../translation.ts';
-import { bytesOf } from '../values/field-types.ts';
+import { parseByteSize } from '../values/field-types.ts';
 import { mountTarget } from '../values/mount-entry.ts';
 import {
   type FilePlace,
@@ -115,7 +115,7 @@ function readTmpfsSettings(target: string, options: readonly string[], { place, 
   const hasOwner = options.some((option) => /^[ug]id=/.test(option));
   for (const option of options) {
     const [, name, value = ''] = /^(size|mode|uid|gid)=(.*)/.exec(option) ?? [];
-    const bytes = bytesOf(value);
+    const bytes = parseByteSize(value);
     if (name === 'size' && bytes !== undefined) settings.set('size', text(`${bytes}`));
     else if (name === 'mode' && /^[0-7]{1,5}$/.test(value)) settings.set('mode', text(`0${value}`));
     else if (name === 'uid' || name === 'gid') note('uid', `every user of the container may write to ${target}`);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { DNS_NAME } from '../checks/check-names.ts';
-import { ANSWER_PREFIX, pathInService } from '../mounts/evidence/answers.ts';
+import { ANSWER_PREFIX, parseContainerPathKey } from '../mounts/evidence/answers.ts';
 import type { Translation } from '../translation.ts';
 import {
   fieldsOf,
@@ -55,7 +55,7 @@ export const names: Translation = {
       return fieldsTree([...fieldsOf(network), ['name', textTree(`${stack}_${name}`, network.place)]], network.place);
     };
     const renamePathLine = (key: string): string => {
-      const path = pathInService(key, original);
+      const path = parseContainerPathKey(key, original);
       return path && renamed.has(path.service) ? `${ANSWER_PREFIX}${nameOf(path.service)}:${path.target}` : key;
     };
     const fields = new Map([...aliased.fields].map(([key, one]) => [renamePathLine(key), one]));

@@ -10,7 +10,7 @@ const QUOTED = /\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/gs;
 const FOR_SHELLS = /^(?:&&?|\|\|?|\d?[<>].*)$|;$|\$[\w{(].*/;
 
 /** Splits a command line into words as a shell does, and refuses what needs a real shell. */
-export function commandWords(line: string): CommandWords {
+export function splitCommandWords(line: string): CommandWords {
   const words: string[] = [];
   let rest = line.trim();
   while (rest !== '') {

@@ -1,7 +1,7 @@
 import type { ComposeProblems } from '../problems.ts';
 import { describeMissingVariable } from '../variables/interpolate.ts';
 import { isBoolean, isValue } from './scalars.ts';
-import { isNothing, mapTexts, type TreeFields, type TreePath, type TreeText, unsetIn } from './tree.ts';
+import { findUnsetVariables, isNothing, mapTexts, type TreeFields, type TreePath, type TreeText } from './tree.ts';
 
 /**
  * The type that Swarm needs for a field. Docker refuses any other type there.
@@ -107,7 +107,7 @@ const BOOLEANS: Readonly<Record<string, string>> = {
 };
 
 /** Reads a size such as 64m. */
-export function bytesOf(text: string): number | undefined {
+export function parseByteSize(text: string): number | undefined {
   const [, amount, unit = ''] = BYTES.exec(text) ?? [];
   if (amount === undefined) return undefined;
   return Math.trunc(Number(amount) * 1024 ** ['', 'k', 'm', 'g', 't', 'p'].indexOf(unit.toLowerCase()));
@@ -125,7 +125,7 @@ function convertToType(
 ): TreeText {
   const text = value.text.trim();
   const refuse = (remedy: string): TreeText => {
-    const [unset] = unsetIn(value);
+    const [unset] = findUnsetVariables(value);
     const mistake = unset === undefined ? { found: 'has the wrong type', remedy } : describeMissingVariable(unset);
     problems.add(value.place, path, value.text, mistake.found, mistake.remedy);
     return value;
@@ -136,7 +136,7 @@ function convertToType(
     return known === 'true' || known === 'false' ? { ...value, text: known, plain: true } : refuse('true or false');
   }
   if (type === 'bytes' && !INTEGER.test(text)) {
-    const bytes = bytesOf(text);
+    const bytes = parseByteSize(text);
     return bytes === undefined ? refuse('a size such as 64m') : { ...value, text: `${bytes}`, plain: true };
   }
   if (type === 'integer' && !INTEGER.test(text)) return refuse('a whole number');

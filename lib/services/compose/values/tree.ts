@@ -102,7 +102,7 @@ export function textsIn(tree: Tree): readonly TreeText[] {
  * Returns the names of the unset variables that were replaced by an empty text in this value, such as `TAG` in
  * `app:${TAG}`.
  */
-export function unsetIn(tree: Tree): readonly string[] {
+export function findUnsetVariables(tree: Tree): readonly string[] {
   const uses = (tree.kind === 'text' && tree.uses) || [];
   return uses.flatMap(({ name, gives, isBare }) => (gives === 'unset' && !isBare ? [name] : []));
 }

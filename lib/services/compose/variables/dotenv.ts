@@ -1,7 +1,14 @@
 import { EverswarmError } from '../../../base/errors.ts';
 import { MAX_COMPOSE_FILE_SIZE, MAX_COMPOSE_VALUE_LENGTH, TOO_LONG } from '../limits.ts';
 import type { ComposeProblem } from '../problems.ts';
-import { bareUses, usesOfLine, usesOfText, type Variables, type VariableUse, withUses } from './use.ts';
+import {
+  attributeUsesToLine,
+  describeBareVariableUse,
+  describeLiteralLineUse,
+  type Variables,
+  type VariableUse,
+  withUses,
+} from './use.ts';
 import { substitute } from './variables.ts';
 
 export interface DotEnv {
@@ -149,12 +156,13 @@ export function parseDotEnv(source: string, environment: Variables, earlier: Var
   };
   const inherit = (name: string): string | undefined => {
     const value = environment[name];
-    if (value !== undefined || fileVariables[name] === undefined) uses.set(name, bareUses(environment, name));
+    if (value !== undefined || fileVariables[name] === undefined)
+      uses.set(name, describeBareVariableUse(environment, name));
     return value;
   };
   const takeAssignment = (name: string): string => {
     const { value, used } = takeValue();
-    uses.set(name, used === undefined ? usesOfText(name, value === '') : usesOfLine(name, used));
+    uses.set(name, used === undefined ? describeLiteralLineUse(name, value === '') : attributeUsesToLine(name, used));
     return value;
   };
 

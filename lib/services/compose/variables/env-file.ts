@@ -1,6 +1,6 @@
 import { MAX_COMPOSE_VALUE_LENGTH, TOO_LONG } from '../limits.ts';
 import { MAX_REPORTS_PER_ENV_FILE, parseDotEnv } from './dotenv.ts';
-import { bareUses, usesOfText, type Variables, type VariableUse } from './use.ts';
+import { describeBareVariableUse, describeLiteralLineUse, type Variables, type VariableUse } from './use.ts';
 
 interface Mistake {
   readonly line: number;
@@ -62,8 +62,8 @@ export function parseEnvFile(text: string, environment: Variables): EnvFile {
     }
     const isNameAlone = name === entry;
     const value = isNameAlone ? environment[name] : removeOwnQuotes(entry.slice(name.length + 1));
-    if (!isNameAlone) uses.set(name, usesOfText(name, /^(""|'')?$/.test(value ?? '')));
-    else if (value !== undefined || !values.has(name)) uses.set(name, bareUses(environment, name));
+    if (!isNameAlone) uses.set(name, describeLiteralLineUse(name, /^(""|'')?$/.test(value ?? '')));
+    else if (value !== undefined || !values.has(name)) uses.set(name, describeBareVariableUse(environment, name));
     if (value === undefined) return;
     if (value.length <= MAX_COMPOSE_VALUE_LENGTH) values.set(name, value);
     else mistakes.push({ line, found: 'has a value that is too long', remedy: TOO_LONG.remedy });

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { READING_LABEL } from '../../../base/names.ts';
+import { ENV_FILE_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { hasSecretName } from '../leaks/secret-values.ts';
 import { createSizeCounter } from '../limits.ts';
@@ -60,7 +60,7 @@ export function chooseEnvFileReading(
 }
 
 export function readingOfServices(services: LabelledServices): EnvFileReading {
-  return services.some(({ labels }) => labels[READING_LABEL] === 'compose') ? 'compose' : 'literal';
+  return services.some(({ labels }) => labels[ENV_FILE_LABEL] === 'compose') ? 'compose' : 'literal';
 }
 
 interface Facts extends ReadingEvidence {

@@ -18,7 +18,7 @@ import {
 } from '../values/tree.ts';
 import { DotEnvError, parseDotEnv, TooLongError } from './dotenv.ts';
 import { parseEnvFile } from './env-file.ts';
-import { bareUses, mergeVariables, type Variables, type VariableUse, valueIn } from './use.ts';
+import { describeBareVariableUse, mergeVariables, type Variables, type VariableUse, valueIn } from './use.ts';
 
 /** Makes a mapping of `environment`. A name without a value takes it from the variables, and stays unset without one. */
 export function withEnvironmentMapping(service: TreeFields, variables: Variables): TreeFields {
@@ -28,7 +28,7 @@ export function withEnvironmentMapping(service: TreeFields, variables: Variables
     if (value.kind !== 'text' || !isNothing(value)) return [name, value] as const;
     const inherited = valueIn(variables, name);
     const text = inherited === undefined ? value : textTree(inherited, value.place);
-    return [name, { ...text, uses: bareUses(variables, name) }] as const;
+    return [name, { ...text, uses: describeBareVariableUse(variables, name) }] as const;
   });
   const { place, merging } = environment;
   return withFields(service, { environment: { ...fieldsTree(values, place), ...(merging && { merging }) } });

@@ -15,7 +15,7 @@ import {
   textOf,
   textsIn,
 } from '../values/tree.ts';
-import { bareUses, type Variables } from './use.ts';
+import { describeBareVariableUse, type Variables } from './use.ts';
 
 /** A marker for the beginning and the end of a text, in `ServiceUse.around`. */
 export const EDGE = '\0';
@@ -73,9 +73,13 @@ const MAPPINGS = /^(labels|deploy\/labels)$/;
  * Lists the variables that a service uses, except in its `environment`, whose variables depend on which syntax
  * `env_file` is parsed with.
  */
-export function usesOfService(service: string, tree: TreeFields, variables: Variables): readonly ServiceUse[] {
+export function listServiceVariableUses(
+  service: string,
+  tree: TreeFields,
+  variables: Variables,
+): readonly ServiceUse[] {
   const named = (name: string, { place }: Tree, path: TreePath): readonly ServiceUse[] =>
-    bareUses(variables, name).map((use) => ({ ...use, service, path, place }));
+    describeBareVariableUse(variables, name).map((use) => ({ ...use, service, path, place }));
   const argument = (value: Tree, key: string | number, path: TreePath): readonly ServiceUse[] => {
     const isAlone = typeof key === 'string' ? isNothing(value) : textOf(value)?.includes('=') === false;
     return isAlone ? named(typeof key === 'string' ? key : (textOf(value) ?? ''), value, path) : visit(value, path);

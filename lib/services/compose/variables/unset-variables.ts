@@ -1,6 +1,6 @@
 import type { Translation } from '../translation.ts';
-import { fieldAt, mapTexts, servicesOfTree, unsetIn } from '../values/tree.ts';
-import { usesOfService } from './service-uses.ts';
+import { fieldAt, findUnsetVariables, mapTexts, servicesOfTree } from '../values/tree.ts';
+import { listServiceVariableUses } from './service-uses.ts';
 
 /**
  * Records which services use each variable, and warns about variables without a value, which become empty texts as in
@@ -8,12 +8,12 @@ import { usesOfService } from './service-uses.ts';
  */
 export const unsetVariables: Translation = {
   translate(tree, { variables }) {
-    const results = { uses: servicesOfTree(tree).flatMap(([name]) => usesOfService(name, tree, variables)) };
+    const results = { uses: servicesOfTree(tree).flatMap(([name]) => listServiceVariableUses(name, tree, variables)) };
     const places = new Map<string, string>();
     mapTexts(tree, (value, [section, service = '', field]) => {
       const isPulled = field === 'build' && fieldAt(tree, 'services', service, 'image') !== undefined;
       if (isPulled || (section === 'services' && String(field).startsWith('x-'))) return value;
-      for (const unset of unsetIn(value)) {
+      for (const unset of findUnsetVariables(value)) {
         if (!places.has(unset)) places.set(unset, `${value.place.file}:${value.place.line}`);
       }
       return value;

@@ -75,7 +75,7 @@ export function usesOf(variables: Variables, name: string): readonly VariableUse
  * Describes the use of a variable that a file names without `=value`, as in `environment: [TOKEN]`: whether it has a
  * value, is empty or is unset.
  */
-export function bareUses(variables: Variables, name: string): readonly VariableUse[] {
+export function describeBareVariableUse(variables: Variables, name: string): readonly VariableUse[] {
   return usesOf(variables, name).map((use) => ({ ...use, isBare: true }));
 }
 
@@ -83,7 +83,7 @@ export function bareUses(variables: Variables, name: string): readonly VariableU
  * Reports the `$…` references in a line of a `.env` file under the name of the variable that the line sets. A
  * reference's own name must not be printed, because it may be the end of a password with a `$`.
  */
-export function usesOfLine(name: string, uses: readonly VariableUse[]): readonly VariableUse[] {
+export function attributeUsesToLine(name: string, uses: readonly VariableUse[]): readonly VariableUse[] {
   return uses.map((use) => ({ ...use, name, gives: ['unset', 'empty'].includes(use.gives) ? 'part' : use.gives }));
 }
 
@@ -91,7 +91,7 @@ export function usesOfLine(name: string, uses: readonly VariableUse[]): readonly
  * Records whether a line of a `.env` file without any `$` reference is empty. A script that writes `TOKEN=$TOKEN` into
  * the file can leave it empty by accident.
  */
-export function usesOfText(name: string, isEmpty: boolean): readonly VariableUse[] {
+export function describeLiteralLineUse(name: string, isEmpty: boolean): readonly VariableUse[] {
   return isEmpty ? [{ name, gives: 'empty', rest: 0 }] : [];
 }
 

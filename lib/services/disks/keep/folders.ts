@@ -6,7 +6,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { nameAnonymousVolume, withVolumes } from '../../rules/unnamed/mounts.ts';
 import { stayWithDisk } from '../../rules/unnamed/stay-with-disk.ts';
 import { copyOut } from '../../swarm/manager.ts';
@@ -122,7 +122,7 @@ export async function planCopyOut(
     ([, volume]) => !facts.orders.has(volume) && !(user && volumeMountOf(user, volume)),
   );
   if (uncopied.length === 0) return undefined;
-  for (const [path, volume] of uncopied.filter(([, one]) => recordedDisk(facts, one) !== undefined)) {
+  for (const [path, volume] of uncopied.filter(([, one]) => findRecordedDisk(facts, one) !== undefined)) {
     const remedy = `If you don't need its data, run \`everswarm volumes delete ${volume}\` first.`;
     throw new OperateError(
       'UnfitDisk',

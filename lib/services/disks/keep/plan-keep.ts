@@ -5,9 +5,9 @@ import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import { describeDiskOrder } from '../../../operate/disks/disk-orders.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { shortName } from '../../docker/service-spec.ts';
-import { type HomeNow, type MachineNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { findRecordedDisk, type HomeNow, type MachineNow, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeRivalWriter, findRivalWriters } from '../../rules/data/one-writer.ts';
-import { fittingHomes, type HomeRequirements, whyNoHome } from '../../rules/disks/fit.ts';
+import { explainWhyNoMachineFits, type HomeRequirements, listMachinesForDisks } from '../../rules/disks/fit.ts';
 import { findServicesMounting } from '../../rules/disks/services.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { diskWishOf, isDisposableMount, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
@@ -79,11 +79,12 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
   const hasDisk = (one: string) => facts.orders.has(one) || (facts.records.get(one)?.state ?? 'wanted') !== 'wanted';
   const sources = volumes.filter((one) => !hasDisk(one)).map((one) => chooseSource(one, request, users, facts));
   for (const one of sources) refuseWritersOfTwoStacks(one.volume, request, users);
-  const fixed = volumes.filter(hasDisk).flatMap((one) => recordedDisk(facts, one)?.home ?? []);
+  const fixed = volumes.filter(hasDisk).flatMap((one) => findRecordedDisk(facts, one)?.home ?? []);
   const need = { constraints: users.flatMap((user) => user.constraints), architectures: [], disks: sources.length };
   const home = chooseHome(request, { need, fixed, volumes, near: sources[0]?.from }, facts);
   const wishes = volumes.map((one) => {
-    const sizeGiB = (hasDisk(one) ? recordedDisk(facts, one)?.sizeGiB : undefined) ?? chooseSize(one, request, users);
+    const sizeGiB =
+      (hasDisk(one) ? findRecordedDisk(facts, one)?.sizeGiB : undefined) ?? chooseSize(one, request, users);
     return { volume: one, home: home.logicalId, sizeGiB };
   });
   const fresh = wishes.flatMap((wish) =>
@@ -96,7 +97,7 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
 
 function refuseUnknownVolumeName({ volume, from }: KeepRequest, all: readonly VolumeUser[], facts: VolumeFacts): void {
   const known = volumesOf(all);
-  if (known.includes(volume) || recordedDisk(facts, volume) !== undefined || from !== undefined) return;
+  if (known.includes(volume) || findRecordedDisk(facts, volume) !== undefined || from !== undefined) return;
   const suggestion = known.find((one) => one.endsWith(`_${volume}`)) ?? suggest(volume, known);
   const remedy =
     suggestion === undefined ? 'If a machine still has it, name that one with --from.' : `Did you mean ${suggestion}?`;
@@ -218,9 +219,9 @@ function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: DiskPl
   // or if all volumes have their disks already. The services then lose the constraints that the machine doesn't meet.
   const isForced = request.home !== undefined || need.disks === 0;
   const asked = isForced ? { ...need, constraints: [] } : need;
-  const [best, ...more] = fittingHomes(homes, asked, taken);
+  const [best, ...more] = listMachinesForDisks(homes, asked, taken);
   if (best === undefined) {
-    const { found, remedy } = whyNoHome(homes, asked);
+    const { found, remedy } = explainWhyNoMachineFits(homes, asked);
     const forced = 'name a home with --home: the services then lose the constraints that it does not meet';
     throw new OperateError('UnfitHome', `${request.volume} has no home: ${found}`, `Either ${remedy}, or ${forced}.`);
   }

@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { MINUTE, SECOND } from '../../../base/time.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { CONSTRAINTS, containerOf, HOSTNAME, withValue } from '../../docker/service-spec.ts';
 import { findHostNameInUse } from '../../rules/data/at-risk.ts';
-import { restartNotes, withDisks } from '../../rules/disks/with-disks.ts';
+import { describeRestartCondition, withDisks } from '../../rules/disks/with-disks.ts';
 import { withStartPeriod } from '../../rules/start/disk-defaults.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import { writeService } from '../../swarm/manager.ts';
@@ -26,7 +26,7 @@ export function buildSpecWithDisks(user: VolumeUser, { wishes, home, seen }: Dis
   const serviceDisks = wishes
     .filter(({ volume }) => volumeMountOf(user, volume))
     .map((wish) => diskWishOf(user, wish.volume) ?? wish);
-  const dropped = user.constraints.filter((one) => unmetConstraint([one], home) !== undefined);
+  const dropped = user.constraints.filter((one) => findUnmetConstraint([one], home) !== undefined);
   const constraints = user.constraints.filter((one) => !dropped.includes(one));
   const lockPort = mayShare(user) ? undefined : user.lockPort;
   const { spec, notes } = withDisks(withValue(user.service.Spec, CONSTRAINTS, constraints), serviceDisks, lockPort);
@@ -42,7 +42,7 @@ export function buildSpecWithDisks(user: VolumeUser, { wishes, home, seen }: Dis
       : withValue(spec, HOSTNAME, hostNameInUse.hostname);
   return {
     spec: image ? withStartPeriod(specWithHostName, image) : specWithHostName,
-    notes: [...notes, ...restartNotes(spec)],
+    notes: [...notes, ...describeRestartCondition(spec)],
     dropped,
   };
 }

@@ -11,7 +11,7 @@ import type { KeepPlan, NewCopy } from './plan-keep.ts';
 import { buildSpecWithDisks, needsDiskRewrite } from './rewrite.ts';
 
 /** Describes for the person what `everswarm volumes keep` will do. */
-export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan {
+export function describeKeepPlan(plan: KeepPlan, facts: VolumeFacts): VolumePlan {
   const { home, fresh, aside, open, wishes, users } = plan;
   const services = users.map(({ name }) => name).join(', ');
   const [stop, start, stay] = users.length === 1 ? ['stops', 'starts', 'stays'] : ['stop', 'start', 'stay'];

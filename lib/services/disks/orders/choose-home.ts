@@ -5,14 +5,14 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { liveMachineAt } from '../../../cluster/disks/disks.ts';
 import { type Home, listHomes } from '../../../cluster/disks/homes.ts';
 import { listTakenHomes } from '../../../cluster/disks/homes-in-use.ts';
-import { DISK_LIMITS, findTiedVolumes, followedVolume } from '../../../cluster/disks/labels.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { DISK_LIMITS, findTiedVolumes, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { listServicesUsingVolume } from '../../../operate/disks/volume-overview.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { ONE_COMMAND_LABEL } from '../../docker/service-spec.ts';
-import { copiedBy } from '../../rules/disks/copy-steps.ts';
-import { fittingHomes, whyNoHome } from '../../rules/disks/fit.ts';
+import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
+import { explainWhyNoMachineFits, listMachinesForDisks } from '../../rules/disks/fit.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readSwarmInventory } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
@@ -70,16 +70,16 @@ export function listStepsNearVolume(
   all: SwarmInventory['services'],
   volume: string,
 ): NonNullable<ConnectedVolumes['steps']> {
-  const users = all.filter(({ constraints }) => constraints.some((one) => followedVolume(one) === volume));
+  const users = all.filter(({ constraints }) => constraints.some((one) => parseDiskConstraint(one) === volume));
   return all
     .filter(({ labels }) => users.some((user) => user.labels[STACK_LABEL] === labels[STACK_LABEL]))
-    .filter(({ labels: Labels }) => RELEASE_LABEL in Labels || (runsOnce({ Labels }) && !copiedBy({ Labels })))
+    .filter(({ labels: Labels }) => RELEASE_LABEL in Labels || (runsOnce({ Labels }) && !copiedFolderOf({ Labels })))
     .map(({ name, labels: Labels }) => ({ name, runsOnce: runsOnce({ Labels }) }));
 }
 
 export function findConnectedVolumes(all: ConnectedVolumes['services'], volume: string): ConnectedVolumes {
   const listDiskVolumes = ({ constraints }: ConnectedVolumes['services'][number]) =>
-    constraints.flatMap((one) => followedVolume(one) ?? []);
+    constraints.flatMap((one) => parseDiskConstraint(one) ?? []);
   const volumes = findTiedVolumes(volume, all.map(listDiskVolumes));
   const services = all
     .filter((service) => listDiskVolumes(service).some((one) => volumes.has(one)))
@@ -100,7 +100,7 @@ export function requireNamedHome(cluster: Cluster, logicalId: string, connected:
   const refuse = (found: string) => new OperateError('UnfitHome', found, remedy);
   if (home === undefined) throw refuse(`"${logicalId}" is not the logical ID of a machine that runs services`);
   for (const { name, constraints } of connected.services) {
-    const unmet = unmetConstraint(constraints, home);
+    const unmet = findUnmetConstraint(constraints, home);
     if (unmet !== undefined) throw refuse(`${name} can't run at ${logicalId}, because of its constraint ${unmet}`);
   }
   const disks =
@@ -118,12 +118,16 @@ export function listFittingHomes(cluster: Cluster, connected: ConnectedVolumes):
     ...home,
     instanceId: liveMachineAt(cluster, home.logicalId)?.id,
   }));
-  return fittingHomes(homes, describeMachineNeeds(connected), listTakenHomes(cluster.records, connected.volumes));
+  return listMachinesForDisks(
+    homes,
+    describeMachineNeeds(connected),
+    listTakenHomes(cluster.records, connected.volumes),
+  );
 }
 
 /** Explains why no machine can take these volumes, as the remedy of an error. */
 export function explainNoFittingHome(homes: readonly Home[], connected: ConnectedVolumes): string {
-  const { found, remedy } = whyNoHome(homes, describeMachineNeeds(connected));
+  const { found, remedy } = explainWhyNoMachineFits(homes, describeMachineNeeds(connected));
   return `No home fits: ${found}. First ${remedy}.`;
 }
 

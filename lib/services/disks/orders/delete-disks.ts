@@ -10,7 +10,7 @@ import { diskRecordOf } from '../../../operate/disks/disk-situation.ts';
 import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
-import { backupsToRetire, type VolumeDeletion } from './propose-deletion.ts';
+import { chooseBackupsToRetire, type VolumeDeletion } from './propose-deletion.ts';
 import { awaitSnapshots, type SnapshotWatcher, takeSnapshot } from './take-snapshots.ts';
 
 /** How many snapshots are tagged in one request. AWS recommends fewer than the 1,000 IDs that CreateTags takes. */
@@ -121,7 +121,7 @@ async function refuseReusedVolume(
  */
 async function retireBackups({ aws: { ec2 }, cluster }: Operator, deletion: VolumeDeletion): Promise<void> {
   const current = (await readDiskSnapshots(ec2, cluster, deletion.volume)).filter(isCurrentBackup);
-  const ids = backupsToRetire(current, deletion).map(({ id }) => id);
+  const ids = chooseBackupsToRetire(current, deletion).map(({ id }) => id);
   for (let from = 0; from < ids.length; from += IDS_PER_CALL) {
     await retireSnapshots(ec2, ids.slice(from, from + IDS_PER_CALL));
   }

@@ -3,7 +3,7 @@ import { counted, formatAge } from '../../../base/text/words.ts';
 import { SECOND } from '../../../base/time.ts';
 import { pollUntilDecided } from '../../../base/waiting.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { disksNamed } from '../../../cluster/disks/disks.ts';
+import { listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { openOrder, refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
 import {
@@ -100,13 +100,13 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
   if (needsRelease) refuseVolumeInUse(cluster, volume);
   const rankByNewestData = ({ id, mark }: EbsVolumeSeen) =>
     id === record?.diskId ? 2 : Number((mark ?? 'retired') === 'retired');
-  const disks = (isWhole ? disksNamed(cluster, volume) : [findUnusedDisk(cluster, volume, only)]).toSorted(
-    (a, b) => rankByNewestData(a) - rankByNewestData(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0),
-  );
+  const disks = (
+    isWhole ? listDisksTaggedWithVolume(cluster, volume) : [findUnusedDisk(cluster, volume, only)]
+  ).toSorted((a, b) => rankByNewestData(a) - rankByNewestData(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0));
   for (const one of disks) refuseUndeletableDisk(one, needsRelease && one.id === record?.diskId);
   const isAwaited = record?.state === 'wanted';
   const current = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
-  const backups = backupsToRetire(current, { disks, isAwaited });
+  const backups = chooseBackupsToRetire(current, { disks, isAwaited });
   if (!needsRelease && !isLost && disks.length === 0 && backups.length === 0) return undefined;
   const scope = { volume, isWhole, needsRelease, isLost, isAwaited, disks, backups };
   const spared = current.find((one) => !backups.includes(one));
@@ -181,7 +181,7 @@ function listWarnings(cluster: Cluster, scope: DeletionScope): readonly string[]
  * they block a new disk: the deleted disk may be from a test of disaster recovery, while the real cluster in that
  * Region still needs its copies.
  */
-export function backupsToRetire(
+export function chooseBackupsToRetire(
   current: readonly DiskSnapshot[],
   { disks, isAwaited }: Pick<VolumeDeletion, 'disks' | 'isAwaited'>,
 ): readonly DiskSnapshot[] {
@@ -213,7 +213,7 @@ function refuseVolumeInUse(cluster: Cluster, volume: string): void {
 }
 
 function findUnusedDisk(cluster: Cluster, volume: string, id: string): EbsVolumeSeen {
-  const disk = disksNamed(cluster, volume).find((one) => one.id === id);
+  const disk = listDisksTaggedWithVolume(cluster, volume).find((one) => one.id === id);
   if (disk === undefined) {
     throw new OperateError(
       'UnfitDisk',

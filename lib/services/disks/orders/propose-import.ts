@@ -1,5 +1,5 @@
 import {
-  backupToRestore,
+  chooseBackupToRestore,
   type DiskSnapshot,
   isCurrentBackup,
   readDiskSnapshots,
@@ -83,7 +83,7 @@ function parseSource(from: string, ownCluster: string): ForeignVolume {
 function chooseBackup(snapshots: readonly DiskSnapshot[], source: ForeignVolume, id: string | undefined): DiskSnapshot {
   const { cluster, volume } = source;
   const named = snapshots.find((one) => one.id === id && one.volume === volume && one.state === 'completed');
-  const backup = id === undefined ? backupToRestore(snapshots, { volume }) : named;
+  const backup = id === undefined ? chooseBackupToRestore(snapshots, { volume }) : named;
   if (backup !== undefined) return backup;
 
   const volumes = listRestorableVolumes(snapshots).join(', ');

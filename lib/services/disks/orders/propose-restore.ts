@@ -2,9 +2,9 @@ import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { TAG } from '../../../base/names.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { disksNamed, listDisks } from '../../../cluster/disks/disks.ts';
+import { listDisks, listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
 import { type Home, listHomes } from '../../../cluster/disks/homes.ts';
-import { DISK_LIMITS, followedVolume } from '../../../cluster/disks/labels.ts';
+import { DISK_LIMITS, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import { describeLocalVolume } from '../../../cluster/disks/local-data.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
@@ -25,7 +25,7 @@ import {
 } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { describeOldDiskCost } from './propose-move.ts';
-import { refuseOnlySuspects, warnOfSuspects } from './suspect-backups.ts';
+import { refuseOnlyDamagedSnapshots, warnOfDamagedSnapshots } from './suspect-backups.ts';
 import { refuseOutdatedDisk, refuseRivalBackup } from './two-regions.ts';
 
 export interface RestoreRequest {
@@ -93,7 +93,7 @@ export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: 
     (one) => one.volume === volume && one.seen !== undefined && one.seen.id !== disk?.id,
   );
   const services = household.services.filter(({ constraints }) =>
-    constraints.some((one) => followedVolume(one) === volume),
+    constraints.some((one) => parseDiskConstraint(one) === volume),
   );
   const { steps: runs = [] } = household;
   const servers = services.filter(({ name }) => !runs.some((one) => one.runsOnce && one.name === name));
@@ -162,7 +162,7 @@ function chooseSource(situation: DiskSituation, { volume, backup, disk }: Restor
     throw new OperateError('UnfitDisk', problem, `Choose one with --disk. ${see}`);
   }
   const newest = newestBackup(situation, volume);
-  if (newest === undefined) refuseOnlySuspects(situation, volume);
+  if (newest === undefined) refuseOnlyDamagedSnapshots(situation, volume);
   if (newest === undefined) throw new OperateError('NoBackup', `${volume} has no complete backup`, see);
   refuseRivalBackup(situation, newest);
   return { backup: newest };
@@ -174,7 +174,7 @@ function chooseSource(situation: DiskSituation, { volume, backup, disk }: Restor
  */
 function findLastDisks(cluster: Cluster, volume: string): readonly EbsVolumeSeen[] {
   if (diskRecordOf(cluster, volume)?.diskId !== undefined) return [];
-  return disksNamed(cluster, volume).filter(
+  return listDisksTaggedWithVolume(cluster, volume).filter(
     ({ mark, state }) => (mark ?? 'retired') === 'retired' && state !== 'error',
   );
 }
@@ -191,7 +191,7 @@ export function requireNamedBackup({ snapshots }: DiskSituation, volume: string,
 }
 
 function requireNamedDisk(cluster: Cluster, volume: string, id: string): EbsVolumeSeen {
-  const disk = disksNamed(cluster, volume).find((one) => one.id === id);
+  const disk = listDisksTaggedWithVolume(cluster, volume).find((one) => one.id === id);
   const refuse = (problem: string, remedy = `\`everswarm volumes ${volume}\` lists its disks.`) =>
     new OperateError('UnfitDisk', problem, remedy);
   if (disk === undefined) throw refuse(`"${id}" is no disk of ${volume}, or lacks its tags`);
@@ -303,7 +303,7 @@ function listWarnings(
     ...(newest === undefined || newest.takenAt <= backup.takenAt
       ? []
       : [`There is a newer backup: ${describeDiskBackup(newest, cluster.now)}.`]),
-    ...warnOfSuspects(situation, backup),
+    ...warnOfDamagedSnapshots(situation, backup),
     ...findLastDisks(cluster, volume).map(
       ({ id }) => `The disk ${id} may have newer data. To use it, run ${formatRestoreDiskCommand(volume, id)}.`,
     ),

@@ -12,7 +12,7 @@ function findPossiblyDamagedSnapshots({ cluster, snapshots }: DiskSituation, vol
 }
 
 /** Warns if the chosen backup may be damaged, and names the newer snapshots that were passed over for that reason. */
-export function warnOfSuspects(situation: DiskSituation, chosen: DiskSnapshot): readonly string[] {
+export function warnOfDamagedSnapshots(situation: DiskSituation, chosen: DiskSnapshot): readonly string[] {
   const suspects = findPossiblyDamagedSnapshots(situation, chosen.volume);
   if (suspects.some(({ id }) => id === chosen.id)) {
     return [
@@ -33,7 +33,7 @@ export function warnOfSuspects(situation: DiskSituation, chosen: DiskSnapshot): 
  * its disk and so may be damaged (suspect).
  * @throws OperateError `NoBackup` if the volume has such snapshots
  */
-export function refuseOnlySuspects(situation: DiskSituation, volume: string): void {
+export function refuseOnlyDamagedSnapshots(situation: DiskSituation, volume: string): void {
   const suspects = findPossiblyDamagedSnapshots(situation, volume).map(({ id }) => id);
   if (suspects.length === 0) return;
   throw new OperateError(

@@ -1,8 +1,8 @@
 import { assignServiceAddresses } from '../../../cluster/addresses/addresses.ts';
 import { findSiteProblems } from '../../../cluster/addresses/labels.ts';
 import { findRedirectedHosts } from '../../../cluster/addresses/redirected.ts';
-import { howToCover, NOT_COVERED } from '../../../cluster/addresses/secure-hosts.ts';
-import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
+import { explainHowToCoverHost, NOT_COVERED } from '../../../cluster/addresses/secure-hosts.ts';
+import { listSitePorts } from '../../../cluster/addresses/sites.ts';
 import type { AddressedService } from '../../../cluster/seen/services-seen.ts';
 import { NO_BALANCER } from '../../../operate/addresses/ingress-overview.ts';
 import type { Bundle } from '../../compose/bundle.ts';
@@ -12,7 +12,7 @@ import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/val
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { addressLabels, toAddressedService } from '../../swarm/addressed-service.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
-import { privateProblems } from './check-private.ts';
+import { findPrivateHostProblems } from './check-private.ts';
 
 /** A stand-in for a published port that Swarm has yet to choose. Swarm chooses ports from 30000 on. */
 const CHOSEN_BY_SWARM = 30_000;
@@ -51,14 +51,14 @@ export function checkAddresses(
     balancer?.seen === true ? balancer.value : undefined,
     secureHosts,
   );
-  const hasSites = sitePortsOf(cluster.spec).length > 0;
+  const hasSites = listSitePorts(cluster.spec).length > 0;
   const found = hasSites
     ? own.flatMap(findSiteProblems)
     : [...assignment.problems, ...findRedirectedHosts(assignment.addresses, redirects)];
   const balancerProblems = balancer === undefined && !hasSites ? [NO_BALANCER] : [];
   for (const one of servicesWithUrl) {
     const mistakes = found.filter((problem) => problem.service === one.name);
-    const obstacles = privateProblems(one.service, cluster);
+    const obstacles = findPrivateHostProblems(one.service, cluster);
     const reported = obstacles.length > 0 ? obstacles : [...balancerProblems, ...mistakes];
     for (const problem of reported) reportAtLabel(problems, one, withCoverAdvice(problem, secureHosts));
   }
@@ -69,7 +69,7 @@ type LabelProblem = Record<'place' | 'value' | 'found' | 'remedy', string>;
 /** If no certificate covers a host, adds the lines for swarm.yaml that would cover it. */
 function withCoverAdvice(problem: LabelProblem, secureHosts: readonly string[] = []): LabelProblem {
   if (problem.found !== NOT_COVERED) return problem;
-  return { ...problem, remedy: `${problem.remedy}${howToCover(problem.value, secureHosts)}` };
+  return { ...problem, remedy: `${problem.remedy}${explainHowToCoverHost(problem.value, secureHosts)}` };
 }
 
 /** Reports a problem at the label that it names, or else at the service's field of that name. */

@@ -1,4 +1,4 @@
-import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
+import { listSitePorts } from '../../../cluster/addresses/sites.ts';
 import { outsidePorts } from '../../../spec/flavors/outside-ports.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CertificateIssuer } from '../../compose/results.ts';
@@ -34,6 +34,6 @@ export function correctIssuerWarnings(
  * Returns a note for each proxy in the Compose files that would get its own certificates, if the cluster has its own
  * proxy. The note names the label that the project lacks.
  */
-export function siteNotes(issuers: readonly CertificateIssuer[], cluster: ClusterSpec): readonly string[] {
-  return sitePortsOf(cluster).length === 0 ? [] : issuers.flatMap(({ note }) => note ?? []);
+export function listOwnProxyNotes(issuers: readonly CertificateIssuer[], cluster: ClusterSpec): readonly string[] {
+  return listSitePorts(cluster).length === 0 ? [] : issuers.flatMap(({ note }) => note ?? []);
 }

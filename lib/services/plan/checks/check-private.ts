@@ -24,7 +24,7 @@ const CADDY_ADVICE = [
 ].join('\n  ');
 
 /** Safety 44: finds the reasons why this cluster can't keep a service private. A public service has none. */
-export function privateProblems(service: Tree, { ingress, spec }: ClusterFacts): readonly LabelProblem[] {
+export function findPrivateHostProblems(service: Tree, { ingress, spec }: ClusterFacts): readonly LabelProblem[] {
   const place = Object.values(PRIVATE_LABELS).find((name) => addressLabelsOf(service).has(name));
   if (place === undefined) return [];
   if (ingress === undefined) {

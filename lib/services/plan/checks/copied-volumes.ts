@@ -2,15 +2,15 @@ import { errorMessage } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
-import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import type { ClusterAccess } from '../../model/tools.ts';
-import { type VolumeFacts, volumesWithData } from '../../model/volume-facts.ts';
+import { collectVolumesWithData, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 
 /** The volumes that a plan mounts, and that have neither a disk nor a backup in the cluster's own Region. */
 export function listNewVolumes(plan: StackPlan, facts: VolumeFacts): readonly string[] {
-  const withData = volumesWithData(facts);
-  const mounts = writtenServices(plan).flatMap(({ spec = {} }) => outlineOf(spec).mounts);
+  const withData = collectVolumesWithData(facts);
+  const mounts = listWrittenServiceChanges(plan).flatMap(({ spec = {} }) => outlineOf(spec).mounts);
   return [
     ...new Set(
       mounts.filter(({ kind, volume }) => kind === 'disk' && !withData.has(volume)).map(({ volume }) => volume),

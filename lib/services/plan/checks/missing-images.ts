@@ -49,7 +49,10 @@ export function refuseMissingImage(service: PlannedService, missing: ReadonlySet
  * Returns notes that say why the manager got no digest from the registry for the images of these services. Images with
  * the same reason share a note.
  */
-export function unresolvedNotes(services: readonly PlannedService[], { unresolved }: SwarmFacts): readonly string[] {
+export function describeUnresolvedImages(
+  services: readonly PlannedService[],
+  { unresolved }: SwarmFacts,
+): readonly string[] {
   const images = new Set(services.map(({ spec }) => imageOf(spec)));
   const failed = Object.entries(unresolved).filter(([image]) => images.has(image) && !isNotBuilt(image));
   const reasons = Map.groupBy(failed, ([, answer]) => describeRegistryAnswer(answer));

@@ -1,5 +1,5 @@
 import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
-import { nextScheduledRun } from '../../../cluster/disks/backups.ts';
+import { computeNextBackupTime } from '../../../cluster/disks/backups.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { copyRegionOf } from '../../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../../spec/settings/disks.ts';
@@ -83,5 +83,5 @@ async function readCopies({ operator, region }: ClusterAccess, spec: ClusterSpec
  */
 function isOfDeletedVolume(copy: DiskSnapshot, localSnapshots: readonly DiskSnapshot[], declared: BackupSpec): boolean {
   const dailies = localSnapshots.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
-  return dailies.some(({ isRetired, takenAt }) => isRetired && nextScheduledRun(takenAt, declared) > copy.takenAt);
+  return dailies.some(({ isRetired, takenAt }) => isRetired && computeNextBackupTime(takenAt, declared) > copy.takenAt);
 }

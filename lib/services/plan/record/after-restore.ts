@@ -1,6 +1,6 @@
 /** Finds the migrations and release steps whose work a restored disk lacks. */
 import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
-import { reachedFrom, type ServiceNeeds } from '../../compose/order/needs.ts';
+import { findTransitiveDependencies, type ServiceNeeds } from '../../compose/order/needs.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
@@ -64,7 +64,7 @@ export async function readRestoredSteps(
     // The migration may have nothing to do with the restored volume: its `depends_on` may lead only to services with
     // other volumes. Running it again could then repeat its work on those volumes, so its work counts as `unknown` and
     // not as `missing`.
-    const reached = reachedFrom(needs, [short(spec)]);
+    const reached = findTransitiveDependencies(needs, [short(spec)]);
     const used = listDiskVolumes(specs.filter((one) => reached.has(short(one))));
     const usesOtherVolumes = work === 'missing' && used.length > 0 && !used.includes(volume);
     return { name: short(spec), spec, volume, work: usesOtherVolumes ? 'unknown' : work };

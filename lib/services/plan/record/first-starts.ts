@@ -9,9 +9,9 @@ import { SECOND } from '../../../base/time.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
-import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
+import { pickTaskReplacingFields, replicasOf } from '../../docker/spec-parts.ts';
 import type { DiskRecords } from '../../model/plan-input.ts';
-import { type StackNow, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackNow, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { FirstStart } from '../../swarm/about.ts';
 import { readStoredReleases, runDocker } from '../../swarm/manager.ts';
@@ -108,8 +108,8 @@ async function readStage(
  * Lists the first starts of services on new disks that the release of this plan records: those that it begins, and the
  * earlier starts that have not finished.
  */
-export function nextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): FirstStart[] {
-  const written = writtenServices(plan);
+export function listNextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): FirstStart[] {
+  const written = listWrittenServiceChanges(plan);
   const fresh = written.flatMap((change) => {
     const { spec = {}, watch: { newDisks = [] } = {} } = change;
     if (newDisks.length === 0 || !staysUp(spec)) return [];
@@ -142,7 +142,8 @@ export function warnOfInterruptedStarts(
     if (stage !== 'starting' || change === undefined) return [];
     const { name, verb, spec = {} } = change;
     const present = before.services.find((one) => nameOf(one) === service)?.Spec ?? {};
-    const keepsTask = compareSpecs(forTasks(present), forTasks(spec), before.networks).length === 0;
+    const keepsTask =
+      compareSpecs(pickTaskReplacingFields(present), pickTaskReplacingFields(spec), before.networks).length === 0;
     if (keepsTask && verb !== 'remove' && replicasOf(spec) !== 0) return [];
     return describeInterruptedStart(name, volumes);
   });
@@ -156,7 +157,7 @@ function describeInterruptedStart(name: string, volumes: readonly string[]): str
  * Before `remove`, finds the disks whose service has not finished setting them up. They must be marked as incomplete
  * with a Docker config, because the stack's history is removed with the stack.
  */
-export async function startsBeforeRemoval(reader: Reader & Pick<DeployContext, 'operator'>, stack: string) {
+export async function readStartsBeforeRemoval(reader: Reader & Pick<DeployContext, 'operator'>, stack: string) {
   const [{ kept }, { records }] = await Promise.all([
     readStoredReleases(reader.session, stack),
     loadSpecAndRecords(reader.operator),
@@ -184,7 +185,7 @@ export function nameIncompleteMark(records: DiskRecords, volume: string): string
   return disk && `everswarm-incomplete-${disk}`;
 }
 
-export function incompleteWarning(volume: string): string {
+export function describeIncompleteDisk(volume: string): string {
   return (
     `the data in ${volume} may be incomplete, ` +
     `because its service was interrupted while it set up the new disk. To begin again, remove that ` +

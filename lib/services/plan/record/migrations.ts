@@ -2,7 +2,7 @@
  * Safety 43: the one definition of "a migration is running", for all commands. The Swarm's tasks decide it, however the
  * release that started the migration has ended.
  */
-import { reachedFrom } from '../../compose/order/needs.ts';
+import { findTransitiveDependencies } from '../../compose/order/needs.ts';
 import {
   nameOf,
   ONE_COMMAND_LABEL,
@@ -92,7 +92,7 @@ export async function readRunningMigrations(
 }
 
 /** The warning of a command that stops services without making a release, and so doesn't wait for a migration. */
-export function describeCutMigration({ what }: RunningMigration): string {
+export function describeInterruptedMigration({ what }: RunningMigration): string {
   return `${what} is still running, and this command would interrupt it. Half a migration can harm the data`;
 }
 
@@ -100,7 +100,7 @@ export function describeCutMigration({ what }: RunningMigration): string {
  * Warns of the running migrations that need one of the services that a command is about to stop.
  * @param stopped the full names of these services
  */
-export async function warnOfCutMigrations(
+export async function warnOfInterruptedMigrations(
   session: ManagerSession,
   stacks: readonly string[],
   stopped: readonly string[],
@@ -109,7 +109,9 @@ export async function warnOfCutMigrations(
   for (const stack of new Set(stacks)) {
     const isInterrupted = ({ name, needed }: RunningMigration): boolean =>
       stopped.some((service) => service === name || needed.includes(shortName(service, stack)));
-    warnings.push(...(await readRunningMigrations(session, stack)).filter(isInterrupted).map(describeCutMigration));
+    warnings.push(
+      ...(await readRunningMigrations(session, stack)).filter(isInterrupted).map(describeInterruptedMigration),
+    );
   }
   return warnings;
 }
@@ -136,7 +138,7 @@ function isEndless(spec: ServiceSpec, tasks: readonly RunTask[]): boolean {
 /** Lists the services that a migration needs. Without `depends_on`, any service with a disk may be its database. */
 function listNeededServices(owner: string, { stack, kept, services }: StackWithTasks): readonly string[] {
   const order = kept.find(({ about }) => about?.order && about.from === undefined)?.about?.order;
-  const reached = [...reachedFrom(serviceNeedsOf(order), [owner])];
+  const reached = [...findTransitiveDependencies(serviceNeedsOf(order), [owner])];
   const stores = services
     .filter((one) => nameOf(one).startsWith(`${stack}_`) && servesDisk(one.Spec))
     .map((one) => shortName(nameOf(one), stack));
@@ -144,7 +146,7 @@ function listNeededServices(owner: string, { stack, kept, services }: StackWithT
 }
 
 /** Warns of the running tasks that a plan ends without waiting for them, because they may be servers or never end. */
-export function cutRunWarnings(
+export function warnOfInterruptedRuns(
   before: StackNow,
   changes: readonly Pick<StackChange, 'kind' | 'name'>[],
 ): readonly string[] {

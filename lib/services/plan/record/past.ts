@@ -3,14 +3,14 @@
  * the facts that the command passes on in the record of its own release.
  */
 import type { StackPlanInput } from '../../model/plan-input.ts';
-import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { planPrivateMarks } from '../../rules/access/private-marks.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import {
-  incompleteWarning,
+  describeIncompleteDisk,
+  listNextFirstStarts,
   nameIncompleteMark,
-  nextFirstStarts,
   readFirstStarts,
   warnOfInterruptedStarts,
 } from './first-starts.ts';
@@ -34,7 +34,7 @@ export async function readPast(
   const starts = await readFirstStarts(deployment, before, records);
   const specs = [
     ...before.services.map(({ Spec }) => Spec),
-    ...writtenServices(plan).flatMap(({ spec }) => spec ?? []),
+    ...listWrittenServiceChanges(plan).flatMap(({ spec }) => spec ?? []),
   ];
   const volumes = listDiskVolumes(specs);
   const hasSteps =
@@ -47,7 +47,7 @@ export async function readPast(
   const incomplete = planIncompleteMarks({ volumes, cut }, before, { records, skip: intent.skip });
   const marks = new Map([...planPrivateMarks(plan), ...incomplete.marks]);
   const warnings = [...warnOfInterruptedStarts(plan, starts), ...incomplete.warnings];
-  const firstStarts = nextFirstStarts(plan, starts);
+  const firstStarts = listNextFirstStarts(plan, starts);
   const passed = before.kept.find(({ about }) => about?.firstStarts)?.about?.firstStarts?.filter(({ since }) => since);
   const hasNews = settled.settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
   return { volumes, facts, marks, warnings, forRelease: { ...settled, firstStarts, runs, hasNews } };
@@ -70,7 +70,7 @@ function planIncompleteMarks(
     const isMarked = configs?.includes(mark) === true;
     const isIncomplete = (isMarked || cut.includes(volume)) && !skip.includes(volume);
     if (isIncomplete !== isMarked) marks.set(mark, isIncomplete);
-    if (isIncomplete) warnings.push(incompleteWarning(volume));
+    if (isIncomplete) warnings.push(describeIncompleteDisk(volume));
   }
   return { marks, warnings };
 }

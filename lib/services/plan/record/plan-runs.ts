@@ -1,9 +1,9 @@
 import { OperateError } from '../../../operate/errors.ts';
-import { endingServices, NO_ORDER } from '../../compose/order/start-order.ts';
+import { findAwaitedRunOnceServices, NO_ORDER } from '../../compose/order/start-order.ts';
 import type { StartOrder } from '../../compose/results.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import type { DeployOptions } from '../../model/options.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { isCopyStep } from '../../rules/disks/copy-steps.ts';
 import type { StepRun } from '../../swarm/about.ts';
@@ -109,8 +109,8 @@ export function describeRepeatedSteps(volumes: readonly string[], steps: readonl
 }
 
 function listStartedSteps(plan: StackPlan, order: StartOrder | undefined): readonly StackChange[] {
-  const ending = endingServices(order);
-  return writtenServices(plan)
+  const ending = findAwaitedRunOnceServices(order);
+  return listWrittenServiceChanges(plan)
     .filter((change) => !isCopyStep(change))
     .filter(({ name, spec = {} }) => hasReleaseStep(spec) || runsOnce(spec) || ending.has(name));
 }
@@ -119,7 +119,7 @@ function listStartedSteps(plan: StackPlan, order: StartOrder | undefined): reado
  * Lists the runs of migrations and release steps that a release is about to start, for its record. A stack without
  * disks needs no such record.
  */
-export function comingRuns(plan: StackPlan, release: string, { past, order }: RunOptions): readonly StepRun[] {
+export function listComingRuns(plan: StackPlan, release: string, { past, order }: RunOptions): readonly StepRun[] {
   const disks = currentDiskIdsOf(past.volumes, past.facts);
   return (past.volumes.length === 0 ? [] : listStartedSteps(plan, order)).map(({ spec = {} }) => ({
     ...hashStepVersion(spec),

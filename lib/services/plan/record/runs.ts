@@ -6,7 +6,7 @@ import { shortHash } from '../../compose/mounts/paths.ts';
 import { containerOf, imageOf, nameOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
-import { copiedBy } from '../../rules/disks/copy-steps.ts';
+import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
 import type { StepRun } from '../../swarm/about.ts';
 import type { ReleaseRecord } from '../../swarm/answers.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
@@ -42,7 +42,7 @@ export const hasReleaseStep = (spec: ServiceSpec): boolean => spec.Labels?.[RELE
 export function listSucceededSteps({ stack, services, conditions }: StackNow): readonly Service[] {
   return services.filter((one) => {
     const isFinished = conditions.get(shortName(nameOf(one), stack)) === 'finished';
-    return copiedBy(one.Spec) === undefined && (isFinished || (hasReleaseStep(one.Spec) && !runsOnce(one.Spec)));
+    return copiedFolderOf(one.Spec) === undefined && (isFinished || (hasReleaseStep(one.Spec) && !runsOnce(one.Spec)));
   });
 }
 

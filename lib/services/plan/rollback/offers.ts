@@ -1,6 +1,6 @@
 import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
 import { compareText } from '../../../base/text/text-order.ts';
-import { reachedFrom } from '../../compose/order/needs.ts';
+import { findTransitiveDependencies } from '../../compose/order/needs.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { DataOffer } from '../../model/data-return.ts';
 import { runSideWork } from '../../model/side-work.ts';
@@ -14,7 +14,7 @@ import { formatRollbackCommand, type RollbackTarget, type TargetChoice } from '.
 import { findSkippedRelease, targetNumberOf } from './unknown-versions.ts';
 
 /** Lists the services of a rollback's target that mount a disk, by their names without the stack's prefix. */
-export function servicesWithDisks(
+export function listTargetServicesWithDisks(
   { stack, services }: RollbackTarget,
   plan?: Pick<ReturnPlan, 'untouched'>,
 ): readonly string[] {
@@ -53,7 +53,7 @@ export async function readRestoreOffers(
   target: RollbackTarget,
   choice: TargetChoice,
 ): Promise<readonly DataOffer[]> {
-  if (servicesWithDisks(target).length === 0) return [];
+  if (listTargetServicesWithDisks(target).length === 0) return [];
   const { aws, cluster } = deployment.operator;
   const loss = "can't list the snapshots that --restore could use";
   const all = (await runSideWork(deployment, loss, () => readDiskSnapshots(aws.ec2, cluster))) ?? [];
@@ -83,7 +83,7 @@ function listMigratedVolumes({ stack, history, undone, services }: RollbackTarge
     if (!undone.includes(id)) return [];
     const steps = unpackAskedSpecs(release).flatMap((spec) => (hasReleaseStep(spec) ? (spec.Name ?? []) : []));
     const starts = [...migrations, ...steps].map((name) => shortName(name, stack));
-    const reached = reachedFrom(serviceNeedsOf(order), starts);
+    const reached = findTransitiveDependencies(serviceNeedsOf(order), starts);
     // If the migrations have no `depends_on`, any service with a disk may be their database, so no volume is singled
     // out.
     if (reached.size === starts.length) return [];

@@ -15,7 +15,7 @@ import type { RollbackTarget, TargetChoice } from './target.ts';
 import { refuseOlderData } from './unknown-versions.ts';
 
 /** The ids of the disks that a restore replaces, by volume. */
-export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
+export function collectReplacedDiskIds(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
   const entries = volumes.flatMap((one) => (one.stage === 'new' ? [[one.volume, one.diskId] as const] : []));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

@@ -15,14 +15,14 @@ import {
 import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { hasServed, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
-import { copiedBy } from '../../rules/disks/copy-steps.ts';
+import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
 import { findUnsafeMount } from '../../rules/updates/safe-updates.ts';
 import { type DockerWrite, networkNames, type PlanAnswer } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { classifyServices, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
-import { publishedPorts } from '../order-changes.ts';
+import { listFixedPublishedPorts } from '../order-changes.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from '../plan-answer.ts';
 import { planFromWrites } from '../plan-stack.ts';
 import { withCurrentObjectIds } from '../record/content.ts';
@@ -70,7 +70,7 @@ export async function planReturn(
     conditions.get(short(spec)) === 'finished' && (neverRestarts(spec) || portsOf(spec).length === 0);
   const oneOffServices = target.services.filter(
     ({ spec, isFinished }) =>
-      copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
+      copiedFolderOf(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
   const wantedWrites = answer.writes.flatMap((write): readonly DockerWrite[] => {
     const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
@@ -171,7 +171,7 @@ function listMissingNeeds(spec: ServiceSpec, { stack }: RollbackTarget, { known 
   const networks = networksOf(spec)
     .map((one) => one.Target ?? '')
     .flatMap((name) => (present.has(name) ? [] : [`the network ${name}`]));
-  const wantedPorts = publishedPorts(spec);
+  const wantedPorts = listFixedPublishedPorts(spec);
   const ports = known.ports
     .filter(
       ({ service, published, protocol }) =>

@@ -1,16 +1,16 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import {
-  deploymentsAfter,
   findHolderRelease,
   findReplacedRelease,
   findSuccessorRelease,
   isUnfinishedRollback,
+  judgeReplacedVersion,
   type LateVerdicts,
+  listDeploymentsAfter,
   listRollbackHolders,
   type NumberedRelease,
   numberReleases,
-  verdictOnReplacedVersion,
 } from '../../swarm/history.ts';
 import { type PreviousSpecs, readStoredReleases } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
@@ -133,7 +133,7 @@ function findResumedHolder(history: readonly NumberedRelease[], choice: TargetCh
   const { to, earlier } = targetChoiceOf(choice.stack, unfinished);
   if (to !== choice.to || earlier !== (choice.earlier ?? false)) return undefined;
   const holder = history.find(({ number }) => number === unfinished.about?.from);
-  return holder && verdictOnReplacedVersion(history, holder) !== 'failed' ? holder : undefined;
+  return holder && judgeReplacedVersion(history, holder) !== 'failed' ? holder : undefined;
 }
 
 /**
@@ -159,7 +159,7 @@ function listHarmlessReleases(undone: readonly NumberedRelease[], before: readon
   return all.slice(0, end).flatMap(({ about }) => about?.id ?? []);
 }
 
-export function asksForSame(a: NumberedRelease, b: NumberedRelease): boolean {
+export function asksForSameServices(a: NumberedRelease, b: NumberedRelease): boolean {
   const [own, other] = [unpackAskedSpecs(a), unpackAskedSpecs(b)];
   const hasTwin = own.every((spec) => other.some((one) => one.Name === spec.Name && isSameVersion(one, spec)));
   return hasTwin && own.length === other.length;
@@ -181,9 +181,9 @@ function listUndoableReleases(history: readonly NumberedRelease[]): readonly Num
 function isDeployedAgain(history: readonly NumberedRelease[], holder: NumberedRelease): boolean {
   const interrupted = isUnfinishedRollback(holder) ? findReplacedRelease(history, holder) : undefined;
   if (interrupted === undefined) return false;
-  return deploymentsAfter(history, holder)
+  return listDeploymentsAfter(history, holder)
     .filter(({ verdict }, index) => verdict === 'served' || index === 0)
-    .some((deployment) => asksForSame(deployment, interrupted));
+    .some((deployment) => asksForSameServices(deployment, interrupted));
 }
 
 function createNoReleaseError(stack: string, history: readonly NumberedRelease[], to: number): OperateError {

@@ -6,10 +6,10 @@ import { OperateError } from '../../../operate/errors.ts';
 import {
   findHolderRelease,
   findSuccessorRelease,
+  judgeReplacedVersion,
   type NumberedRelease,
-  verdictOnReplacedVersion,
 } from '../../swarm/history.ts';
-import { asksForSame, formatRollbackCommand, type RollbackTarget, type TargetChoice } from './target.ts';
+import { asksForSameServices, formatRollbackCommand, type RollbackTarget, type TargetChoice } from './target.ts';
 
 /**
  * Finds the newest release that a rollback would skip because no command has seen whether it works. Such a release may
@@ -25,7 +25,7 @@ export function findSkippedRelease({ history, holder, harmless }: RollbackTarget
     if (findSuccessorRelease(history, number)?.about?.command === undefined) return false;
     const later = undone.filter((one) => one.number > number);
     const isJudgedLater = later.some(
-      (one) => (one === later[0] || one.verdict !== 'unknown') && asksForSame(one, release),
+      (one) => (one === later[0] || one.verdict !== 'unknown') && asksForSameServices(one, release),
     );
     return later.length > 0 && !isJudgedLater;
   });
@@ -39,7 +39,7 @@ export const targetNumberOf = ({ release, holder }: RollbackTarget): number => r
 export function warnOfUnknownVersions(target: RollbackTarget, { stack, to }: TargetChoice): readonly string[] {
   const { history, holder, isResumed } = target;
   const isChosen = to !== undefined || isResumed;
-  if (verdictOnReplacedVersion(history, holder) !== 'served') {
+  if (judgeReplacedVersion(history, holder) !== 'served') {
     const lead = isChosen ? '' : `${stack} has no earlier version that is known to work: `;
     return [`${lead}it is unknown whether release ${targetNumberOf(target)} has ever served`];
   }

@@ -6,7 +6,7 @@ import type { PlannedDeployment } from '../../model/planned.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { RecordedUseError, recordedUse, recordUse, type StoredSecretsUse } from './swarm-record.ts';
-import { valuesIn } from './variables.ts';
+import { readVariableValues } from './variables.ts';
 
 function findSecretsUse({ stack, results }: Bundle): StoredSecretsUse | undefined {
   const stored = results.secrets?.stored;
@@ -63,7 +63,9 @@ export async function recordSecretSource(
  */
 export function buildsWithLocalValues({ results: { secrets, builds } }: Bundle): boolean {
   if (secrets === undefined || secrets.stored !== undefined) return false;
-  const values = secrets.local.flatMap(({ file }) => (file?.hasVariables ? [...valuesIn(file.content).values()] : []));
+  const values = secrets.local.flatMap(({ file }) =>
+    file?.hasVariables ? [...readVariableValues(file.content).values()] : [],
+  );
   const usesLocalValue = ({ args, secrets: buildSecrets }: BuildRecipe): boolean =>
     buildSecrets.length > 0 || args.some(([, arg]) => values.some((value) => value !== '' && arg.includes(value)));
   return [...(builds?.values() ?? [])].some(({ recipe }) => usesLocalValue(recipe));

@@ -11,7 +11,7 @@ import { bundleStack } from '../read-stack.ts';
 import { folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
 import type { LocalFileReader } from './overlay.ts';
 import { fileOfVariables, type StoredFiles, storedFileKeyOf } from './stored-files.ts';
-import { mistakeIn } from './variables.ts';
+import { findEnvFileMistake } from './variables.ts';
 
 /** What the Compose files of this computer say about secrets. */
 export interface SecretsProject extends LocalFileReader {
@@ -161,7 +161,7 @@ async function readChosen(project: SecretsProject, path: string, hasVariables: b
   // Empty input probably means that the program before the pipe has failed.
   if (file.content.length === 0 && (piped || !hasVariables))
     throw createSecretsRefusal(`${piped ? 'standard input' : path} is empty`, 'A secret needs at least one byte.');
-  const mistake = hasVariables ? mistakeIn(file.content) : undefined;
+  const mistake = hasVariables ? findEnvFileMistake(file.content) : undefined;
   if (mistake !== undefined)
     throw createSecretsRefusal(`${path}: ${mistake}`, 'Write NAME=value, or # before a comment.');
   return file;

@@ -111,7 +111,7 @@ const RULE: HeldRule = 'secrets-copy';
  * Copies a stack's stored secrets to the other Region. A failure doesn't stop the command: it becomes a warning, and a
  * message to the team.
  */
-export async function copyStack(store: CopiedStore): Promise<SecretsCopied> {
+export async function copyStackSecrets(store: CopiedStore): Promise<SecretsCopied> {
   const { stack, operator, copyTo } = store;
   const { clock } = operator;
   const result = await resultOrError(clock, () => copyMissingVersions(store), SIDE_WORK_MS);

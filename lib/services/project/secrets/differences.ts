@@ -1,7 +1,7 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import type { StoredFile } from '../../compose/secret-source.ts';
 import type { StoredFiles } from './stored-files.ts';
-import { entriesIn } from './variables.ts';
+import { readTypedVariables } from './variables.ts';
 
 export type ChangeVerb = 'added' | 'changed' | 'removed';
 
@@ -25,7 +25,7 @@ export function changesBetween(before: StoredFiles, after: StoredFiles): readonl
 }
 
 export function variablesOfStoredFile(file: StoredFile | undefined): ReadonlyMap<string, string> {
-  return file?.hasVariables ? entriesIn(file.content) : new Map();
+  return file?.hasVariables ? readTypedVariables(file.content) : new Map();
 }
 
 const isSame = (a: StoredFile, b: StoredFile): boolean => Buffer.compare(a.content, b.content) === 0;
@@ -63,7 +63,7 @@ export function losesValues(changes: readonly SecretFileChange[]): boolean {
 }
 
 /** Describes the changed variables of a file, e.g. `A, B added; C changed`. */
-export function variablesInWords(
+export function describeChangedVariables(
   { variables }: SecretFileChange,
   words: Readonly<Record<ChangeVerb, string>> = { changed: 'changed', added: 'added', removed: 'removed' },
 ): string {
@@ -74,10 +74,10 @@ export function variablesInWords(
 }
 
 /** Describes changed files, e.g. `.env: A changed, key.pem added`. */
-export function changesInWords(changes: readonly SecretFileChange[]): string {
+export function describeSecretChanges(changes: readonly SecretFileChange[]): string {
   const inWords = (one: SecretFileChange): string =>
     one.verb === 'changed' && one.variables.length > 0
-      ? `${one.file}: ${variablesInWords(one)}`
+      ? `${one.file}: ${describeChangedVariables(one)}`
       : `${one.file} ${one.verb}`;
   return changes.map(inWords).join(', ');
 }

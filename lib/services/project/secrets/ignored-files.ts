@@ -13,7 +13,7 @@ import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { containerOf, fileOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import { splitFiles } from '../../swarm/specs/compare-files.ts';
 import type { LocalFileReader } from './overlay.ts';
 import { storedFileKeyOf } from './stored-files.ts';
@@ -53,7 +53,7 @@ export async function keepIgnoredFiles(
   { folder, inspect, skip }: Folder & { readonly skip: readonly string[] },
 ): Promise<readonly string[]> {
   const skipped = skip.map((one) => storedFileKeyOf(folder, one.replaceAll('\\', '/')));
-  const removed = writtenServices(plan)
+  const removed = listWrittenServiceChanges(plan)
     .flatMap(({ spec = {} }) =>
       findRemovedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
     )

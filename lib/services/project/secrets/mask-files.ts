@@ -5,11 +5,11 @@ import { maskSecret, maskVariable } from '../../compose/leaks/secret-values.ts';
 import type { StoredFile } from '../../compose/secret-source.ts';
 import { servicesOfTree } from '../../compose/values/tree.ts';
 import { MAX_STORED_SECRETS_BYTES } from './stored-files.ts';
-import { valuesIn } from './variables.ts';
+import { readVariableValues } from './variables.ts';
 
 export function maskFiles(mask: Mask, files: Iterable<Pick<StoredFile, 'content' | 'hasVariables'>>): void {
   for (const { content, hasVariables } of files) {
-    if (hasVariables) for (const [name, value] of valuesIn(content)) maskVariable(mask, name, value);
+    if (hasVariables) for (const [name, value] of readVariableValues(content)) maskVariable(mask, name, value);
     else if (content.length <= MAX_STORED_SECRETS_BYTES && isUtf8(content))
       maskSecret(mask, Buffer.from(content).toString());
   }

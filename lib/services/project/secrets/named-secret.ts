@@ -12,7 +12,7 @@ import { readSwarmInventory } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import { createSecretsRefusal, type SecretsProject } from './choose-files.ts';
 import { variablesOfStoredFile } from './differences.ts';
-import { unreadInWords, unreadVariables } from './readers.ts';
+import { describeUnreadVariables, unreadVariables } from './readers.ts';
 import type { StackStore } from './store.ts';
 import { type StoredFiles, storedFileKeyOf } from './stored-files.ts';
 
@@ -116,5 +116,5 @@ export function whyUnread(project: SecretsProject, key: string, variable?: strin
   const isRead = file
     ? !unreadVariables(file, { ...project, bundle }).includes(variable)
     : [...touched].some((path) => storedFileKeyOf(folder, path) === key);
-  return isRead ? undefined : unreadInWords(file ?? { key, uses: new Set() }, [variable]);
+  return isRead ? undefined : describeUnreadVariables(file ?? { key, uses: new Set() }, [variable]);
 }

@@ -18,7 +18,7 @@ import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readState } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { selectUntrackedSecrets } from './local-secrets.ts';
-import { valuesIn } from './variables.ts';
+import { readVariableValues } from './variables.ts';
 
 /**
  * The minimum length from which equal values suggest a shared secret. Shorter ones, such as `true` or a port, are equal
@@ -99,7 +99,7 @@ function findSharedSecrets(
         mounted.includes(versionedName(other.stack, name.slice('secrets-'.length), 'secrets', content)),
     );
   if (!file.hasVariables) return isMounted(file.content) ? [key] : [];
-  return [...valuesIn(file.content)].flatMap(([name, value]) => {
+  return [...readVariableValues(file.content)].flatMap(([name, value]) => {
     const hasSecretName = looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
     // A variable counts as a secret if its name says so, or if its value is long and its file isn't in Git. A long
     // value alone isn't enough in a file that Git tracks, because such a file is meant for all stacks.

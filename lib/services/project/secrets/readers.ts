@@ -48,7 +48,10 @@ export function unreadVariables({ path, uses: fileUses, file }: LocalSecrets, re
   return [...variablesOfStoredFile(file).keys()].filter((name) => !reached.has(name) && !name.startsWith('COMPOSE_'));
 }
 
-export function unreadInWords({ key, uses }: Pick<LocalSecrets, 'key' | 'uses'>, names: readonly string[]): string {
+export function describeUnreadVariables(
+  { key, uses }: Pick<LocalSecrets, 'key' | 'uses'>,
+  names: readonly string[],
+): string {
   const [these, it] = names.length === 1 ? ['this variable', 'it'] : ['these variables', 'them'];
   const found = `no service gets ${these} of ${key}: ${shortList(names)}`;
   return uses.has('env_file')
@@ -64,6 +67,6 @@ export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): 
     // need no note, because an app that reads `.env` itself prefers the value from its environment, as it does under
     // Compose.
     const names = unreadVariables(one, read).filter((name) => one.uses.has('env_file') || !isSet(name));
-    return names.length === 0 ? [] : [unreadInWords(one, names)];
+    return names.length === 0 ? [] : [describeUnreadVariables(one, names)];
   });
 }

@@ -11,7 +11,7 @@ import { SpecError } from '../../../spec/error.ts';
 import { createComposeProblems } from '../../compose/problems.ts';
 import { parseFiles } from '../../compose/read/parse-files.ts';
 import { readVariables } from '../../compose/read/project.ts';
-import { nameOfStack } from '../../compose/read/stack-name.ts';
+import { chooseStackName } from '../../compose/read/stack-name.ts';
 import type { ComposeFiles, SourceOptions } from '../../model/options.ts';
 import type { DeployTools } from '../../model/tools.ts';
 import { readSwarmInventory } from '../../swarm/manager.ts';
@@ -133,7 +133,7 @@ async function findStackName(files: ComposeFiles): Promise<string> {
   const silentFiles = { ...diskOf(files), folder: folderOf(files), problems: createComposeProblems(), notes: [] };
   const envFiles: string[] = [];
   for (const name of files.envFiles ?? []) if ((await files.read(resolve(name))) !== undefined) envFiles.push(name);
-  return nameOfStack(parsed, {
+  return chooseStackName(parsed, {
     ...silentFiles,
     variables: await readVariables(envFiles, files.environment, silentFiles),
   });

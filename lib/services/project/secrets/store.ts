@@ -7,7 +7,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import type { Dialogue } from '../../model/dialogue.ts';
-import { changesBetween, changesInWords, type SecretFileChange, secretChangesOverlap } from './differences.ts';
+import { changesBetween, describeSecretChanges, type SecretFileChange, secretChangesOverlap } from './differences.ts';
 import { packSecretsVersion, type SecretsVersion, type StoredFiles, unpackSecretsVersion } from './stored-files.ts';
 
 /** The stored secrets of one stack. */
@@ -170,7 +170,7 @@ export async function writeChange(
   }
   const version = await writeNextVersion(store, { apply, leaves }, { seen, latest, changes });
   await secrets.putRecord(stack, { isUsed: !leaves, version });
-  const reason = `version ${version}: ${leaves ? 'left the store' : changesInWords(changes)}`;
+  const reason = `version ${version}: ${leaves ? 'left the store' : describeSecretChanges(changes)}`;
   await logDecision(operator, { name: 'change-secrets', subject: stack, reason });
   return { version, changes };
 }
@@ -216,7 +216,7 @@ function createConflictError(
   colleagueVersion: SecretsVersion | undefined,
   theirs: readonly SecretFileChange[],
 ): OperateError {
-  const what = theirs.length === 0 ? '' : ` (${changesInWords(theirs)})`;
+  const what = theirs.length === 0 ? '' : ` (${describeSecretChanges(theirs)})`;
   const found = `${colleagueVersion?.by ?? 'somebody'} has changed the secrets of ${stack} meanwhile${what}`;
   return new OperateError('SecretsChanged', found, 'Your change is not stored. Run the command again.');
 }

@@ -13,7 +13,7 @@ const ENTRY =
   /^([ \t]*(?:export[ \t]+)?)([\p{L}\p{N}_.[\]-]+)[ \t]*[=:][ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*')?[^\n]*)(\n|$)/gmu;
 
 /** Decodes a file and gives it Unix line ends. Returns `undefined` if the file is not text. */
-export function textIn(content: Uint8Array): string | undefined {
+export function decodeVariablesFile(content: Uint8Array): string | undefined {
   try {
     return decodeComposeText(content, '')
       .replace(/^\uFEFF/, '')
@@ -25,25 +25,28 @@ export function textIn(content: Uint8Array): string | undefined {
 }
 
 /** Returns the variables of a file such as `.env` by name, with each value exactly as typed, including its quotes. */
-export function entriesIn(content: Uint8Array): ReadonlyMap<string, string> {
-  const entries = [...(textIn(content) ?? '').matchAll(ENTRY)].map(([, , name = '', typed = '']) => ({ name, typed }));
+export function readTypedVariables(content: Uint8Array): ReadonlyMap<string, string> {
+  const entries = [...(decodeVariablesFile(content) ?? '').matchAll(ENTRY)].map(([, , name = '', typed = '']) => ({
+    name,
+    typed,
+  }));
   // The last line of an unquoted key in Base64 also ends with `=`, and must not be taken for a variable's name.
   const named = entries.filter(({ name, typed }) => !/^=?$/.test(typed) || /^[A-Z\d]*_\w*$|^[A-Z]+$/.test(name));
   return new Map(named.map(({ name, typed }) => [name, typed]));
 }
 
 /** Reads the values of a file as `docker compose` does. If Compose can't read the file, the values stay as typed. */
-export function valuesIn(content: Uint8Array): ReadonlyMap<string, string> {
-  const values = parseAsCompose(textIn(content) ?? '');
-  return new Map([...entriesIn(content)].map(([name, typed]) => [name, values?.[name] ?? typed]));
+export function readVariableValues(content: Uint8Array): ReadonlyMap<string, string> {
+  const values = parseAsCompose(decodeVariablesFile(content) ?? '');
+  return new Map([...readTypedVariables(content)].map(([name, typed]) => [name, values?.[name] ?? typed]));
 }
 
 /**
  * Describes the first invalid line of an `env_file`, but only if neither our parser for `docker stack deploy`'s syntax
  * nor that for Compose's accepts the file.
  */
-export function mistakeIn(content: Uint8Array): string | undefined {
-  const text = textIn(content);
+export function findEnvFileMistake(content: Uint8Array): string | undefined {
+  const text = decodeVariablesFile(content);
   if (text === undefined) return 'it is no text in UTF-8';
   const [mistake] = parseEnvFile(text, {}).mistakes;
   return mistake === undefined || parseAsCompose(text) !== undefined
@@ -66,7 +69,7 @@ function parseAsCompose(text: string) {
  * @throws OperateError `SecretsRefused` if other lines of the file would change the value
  */
 export function withVariable(content: Uint8Array, name: string, value: string | undefined): Uint8Array {
-  const before = textIn(content);
+  const before = decodeVariablesFile(content);
   const line = value === undefined ? '' : `${formatEnvFileLine(name, value)}\n`;
   let isThere = false;
   // The variable keeps its position in the file, because later lines may refer to it.

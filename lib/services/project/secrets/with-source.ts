@@ -13,12 +13,12 @@ import type { JudgedLeak } from '../../compose/leaks/leak.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
-import { changesBetween, variablesInWords } from './differences.ts';
+import { changesBetween, describeChangedVariables } from './differences.ts';
 import { diskOf, folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
 import { type LocalFileReader, overlayStoredSecrets } from './overlay.ts';
 import { unreadNotes } from './readers.ts';
 import type { SecretsVersion } from './stored-files.ts';
-import { valuesIn } from './variables.ts';
+import { readVariableValues } from './variables.ts';
 
 export function withLocalSecrets(files: ComposeFiles, secretFiles: SecretFiles): ComposeFiles {
   return {
@@ -139,7 +139,7 @@ function findSecretsInBuildArguments(
   files: readonly StoredFile[],
   shell: Variables,
 ): readonly JudgedLeak[] {
-  const stored = new Map(files.flatMap(({ content }) => [...valuesIn(content)]));
+  const stored = new Map(files.flatMap(({ content }) => [...readVariableValues(content)]));
   return (results.uses ?? [])
     .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
     .filter(({ name, value }) => stored.has(name) && (shell[name] === undefined || stored.get(name) === value))
@@ -190,12 +190,12 @@ async function describeLocalDifferences(
   const local = await readLocal(disk, { folder, path: resolve(folder, name), hasVariables: stored.hasVariables });
   const [change] = local === undefined ? [] : changesBetween(new Map([[key, stored]]), new Map([[key, local]]));
   if (change === undefined || (stored.hasVariables && change.variables.length === 0)) return [];
-  const names = change.variables.length === 0 ? '' : `: ${variablesInWords(change, LOCAL_DIFFERENCE_WORDS)}`;
+  const names = change.variables.length === 0 ? '' : `: ${describeChangedVariables(change, LOCAL_DIFFERENCE_WORDS)}`;
   return [`${name} on this computer is ignored, and differs from the stored file${names}`];
 }
 
 function describeOverriddenVariables(files: readonly StoredFile[], environment: Variables): readonly string[] {
-  const values = files.flatMap(({ content }) => [...valuesIn(content)]);
+  const values = files.flatMap(({ content }) => [...readVariableValues(content)]);
   const names = values
     .filter(([name, value]) => Object.hasOwn(environment, name) && (environment[name] ?? value) !== value)
     .map(([name]) => name);

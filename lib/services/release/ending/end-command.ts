@@ -20,11 +20,11 @@ import type { WriteLog } from '../../swarm/write-log.ts';
 import { type Lockable, withReleaseLock } from '../lock.ts';
 import { logFailure, logSuccess, reportOutage } from './log-end.ts';
 import {
+  adviseAfterUndo,
   type CommandFailure,
   chooseRescueCommand,
   inspectStack,
   isOvertaken,
-  stepsAfterUndo,
   type UndoResult,
 } from './next-steps.ts';
 import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
@@ -103,7 +103,7 @@ async function endWithFailure(
     const next = down.length > 0 ? chooseRescueCommand(nextSteps) : undefined;
     if (release !== undefined) await logFailure(deployment, release, { ...ending, outcome: failure.outcome, next });
     undone = undoes ? await undo() : undefined;
-    if (undone !== undefined) nextSteps = stepsAfterUndo(undone, stack, writes.migrations.length > 0);
+    if (undone !== undefined) nextSteps = adviseAfterUndo(undone, stack, writes.migrations.length > 0);
     return undone;
   } finally {
     const undoWrites = summarizeWrites(log.entries.slice(entries.length), stack);

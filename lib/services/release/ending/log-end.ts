@@ -6,7 +6,7 @@ import { startPass } from '../../../operate/reconcile-now.ts';
 import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
 import type { NextRelease } from '../../model/planned.ts';
 import type { DeployContext } from '../../model/tools.ts';
-import { releaseEventFields } from '../../swarm/about.ts';
+import { selectReleaseEventFields } from '../../swarm/about.ts';
 import type { CommandEnd } from '../../swarm/release-end.ts';
 
 /**
@@ -26,7 +26,7 @@ export async function logSuccess({ operator }: DeployContext, release: NextRelea
     subject: stack,
     reason,
     correlationId: about.id,
-    release: releaseEventFields(about),
+    release: selectReleaseEventFields(about),
   });
 }
 

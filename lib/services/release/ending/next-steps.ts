@@ -61,7 +61,7 @@ function offerRestore(offers: readonly DataOffer[]): readonly NextStep[] {
   return offers.length === 0 ? [] : [{ kind: 'restore', offers }];
 }
 
-export function stepsAfterDeploy(
+export function adviseAfterDeploy(
   failure: CommandFailure,
   { stack, writes }: { readonly stack: string; readonly writes: WriteSummary },
   { canRollBack, offers }: WayBack,
@@ -88,7 +88,7 @@ export function stepsAfterDeploy(
  * Chooses the next steps after the automatic rollback of `deploy --rollback`.
  * @param hasMigrated whether the failed release has started a migration, whose work the undo can't reverse
  */
-export function stepsAfterUndo(undo: UndoResult, stack: string, hasMigrated: boolean): readonly NextStep[] {
+export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: boolean): readonly NextStep[] {
   // Restoring the volumes is offered only if a migration has run, and not if the backups belong to an older version
   // than the one that is back. Such a restore would throw away the data written by a version that works.
   const offers = hasMigrated && !undo.hasBetterTarget ? undo.offers : [];
@@ -110,7 +110,7 @@ export interface RollbackCommands extends Pick<WayBack, 'offers'> {
   readonly further: string | undefined;
 }
 
-export function stepsAfterRollback(
+export function adviseAfterRollback(
   failure: CommandFailure,
   { command, further, offers }: RollbackCommands,
 ): readonly NextStep[] {
@@ -122,7 +122,7 @@ export function stepsAfterRollback(
   return [...offerRestore(offers), otherVersion];
 }
 
-export function stepsAfterRestartOrScale(
+export function adviseAfterRestartOrScale(
   failure: CommandFailure,
   stack: string,
   changes: readonly ServiceChange[],

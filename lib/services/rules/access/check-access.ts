@@ -5,7 +5,7 @@ import { shellWord } from '../../../base/text/shell-words.ts';
 import { findUnknownLabels } from '../../compose/checks/unknown-labels.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
-import { hasPrivateHost, hostsAndPathsOf } from '../../swarm/specs/private-host.ts';
+import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 import { checkEachService, type ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { mergeVerdicts } from '../verdicts.ts';
@@ -53,8 +53,8 @@ const ACCESS_LABELS: readonly string[] = Object.values(PRIVATE_LABELS);
  */
 function checkSpelling({ spec, current = {} }: PlannedService, { intent }: RuleContext): RuleResult {
   if (intent.command !== 'deploy' || hasPrivateHost(spec)) return {};
-  const publicNow = hasPrivateHost(current) ? [] : hostsAndPathsOf(current);
-  const places = hostsAndPathsOf(spec).filter((place) => !publicNow.includes(place));
+  const publicNow = hasPrivateHost(current) ? [] : listHostsAndPaths(current);
+  const places = listHostsAndPaths(spec).filter((place) => !publicNow.includes(place));
   if (places.length === 0) return {};
   const sections = [
     { path: ['deploy', 'labels'], labels: spec.Labels },

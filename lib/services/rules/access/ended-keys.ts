@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '../../docker/service-spec.ts';
-import { admittedTo, hasPrivateHost, hostsAndPathsOf } from '../../swarm/specs/private-host.ts';
+import { admittedTo, hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 import type { StackVersion } from './last-access.ts';
 
 /**
@@ -40,5 +40,5 @@ function findReplacements(key: string, older: StackVersion, newer: StackVersion)
 }
 
 function isSameHost(one: ServiceSpec, other: ServiceSpec): boolean {
-  return one.Name === other.Name || hostsAndPathsOf(one).some((place) => hostsAndPathsOf(other).includes(place));
+  return one.Name === other.Name || listHostsAndPaths(one).some((place) => listHostsAndPaths(other).includes(place));
 }

@@ -8,14 +8,14 @@ import { admittedBy, admittedInWords } from '../../../operate/addresses/address-
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { hasAddress } from '../../swarm/addressed-service.ts';
 import {
-  accessIn,
   admittedTo,
   findNewRanges,
   hasPrivateHost,
   hasSameAccess,
-  hostsAndPathsOf,
   intersectRanges,
+  listHostsAndPaths,
   NO_ACCESS,
+  readServiceAccess,
   withAccessOf,
   withAdmitted,
 } from '../../swarm/specs/private-host.ts';
@@ -32,9 +32,9 @@ export const keepPrivate: ServiceRule = (service, context) => {
 };
 
 function describeAccess({ spec, current = {} }: PlannedService): RuleResult {
-  const access = accessIn(spec);
+  const access = readServiceAccess(spec);
   if (access === undefined) return {};
-  const former = accessIn(current)?.key;
+  const former = readServiceAccess(current)?.key;
   const ends = former !== undefined && former !== access.key ? '; the former key ends' : '';
   return { lines: [`admits only ${admittedInWords(admittedBy(access))}${ends}`] };
 }
@@ -87,7 +87,7 @@ function stayPrivate({ name, spec }: PlannedService, context: RuleContext): Rule
  * asked.
  */
 function restrictAccess({ name, spec }: PlannedService, context: RuleContext): RuleResult {
-  const former = accessIn(spec);
+  const former = readServiceAccess(spec);
   if (former === undefined) return {};
   const { isUnasked, canAsk } = context.intent;
   const pasts = findPrivatePasts(spec, context);
@@ -102,7 +102,7 @@ function restrictAccess({ name, spec }: PlannedService, context: RuleContext): R
 
   const restricted = withAdmitted(spec, { key, ranges });
   const added = findNewRanges(wanted, stillAdmitted);
-  const opening = `opens ${hostsAndPathsOf(spec).join(', ')} to ${added.join(' and ')}`;
+  const opening = `opens ${listHostsAndPaths(spec).join(', ')} to ${added.join(' and ')}`;
   const rangeWarning = canAsk
     ? `${name}: this ${opening}. It is private now`
     : `${name} stays as private as it is now, because its former version ${opening}`;

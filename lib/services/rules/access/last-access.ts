@@ -2,7 +2,7 @@
 
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { hasAddress } from '../../swarm/addressed-service.ts';
-import { hasPrivateHost, hostsAndPathsOf } from '../../swarm/specs/private-host.ts';
+import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 import type { RuleContext } from '../rule.ts';
 import { markForPlace, markForService } from './private-marks.ts';
 
@@ -32,14 +32,14 @@ export function listStackVersions({ before, inventory }: AccessContext): readonl
 export function findPrivatePasts(
   spec: ServiceSpec,
   context: AccessContext,
-  places: readonly string[] = hostsAndPathsOf(spec),
+  places: readonly string[] = listHostsAndPaths(spec),
 ): readonly PrivatePast[] {
   const servicePast = findPast(markForService(spec.Name ?? ''), (one) => one.Name === spec.Name, context);
   const placePasts = places.map((place) => {
     // A path such as `a.example.com/b/c` may never have been served by itself, but a private host also covers the paths
     // below it. So its parents are looked up too, and the longest path with a known past decides.
     const pasts = withParentPaths(place).map((outer) =>
-      findPast(markForPlace(outer), (one) => hostsAndPathsOf(one).includes(outer), context),
+      findPast(markForPlace(outer), (one) => listHostsAndPaths(one).includes(outer), context),
     );
     return pasts.find((past) => past !== 'unknown') ?? 'unknown';
   });
@@ -54,8 +54,8 @@ export function findPrivatePasts(
 export function findOpenedPlaces(spec: ServiceSpec, context: AccessContext): readonly string[] {
   if (!hasAddress(spec) || hasPrivateHost(spec)) return [];
   const current = context.before.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec ?? {};
-  const publicNow = hasPrivateHost(current) ? [] : hostsAndPathsOf(current);
-  return hostsAndPathsOf(spec).filter(
+  const publicNow = hasPrivateHost(current) ? [] : listHostsAndPaths(current);
+  return listHostsAndPaths(spec).filter(
     (place) => !publicNow.includes(place) && findPrivatePasts(spec, context, [place]).length > 0,
   );
 }

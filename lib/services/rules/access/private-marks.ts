@@ -8,9 +8,9 @@ import { createHash } from 'node:crypto';
 import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../../base/names.ts';
 import type { AddressedService } from '../../../cluster/seen/services-seen.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
-import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import { hasAddress } from '../../swarm/addressed-service.ts';
-import { hasPrivateHost, hostsAndPathsOf } from '../../swarm/specs/private-host.ts';
+import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 
 /**
  * Names the Docker config that marks a service or a host (the subject) as "was private". Docker allows 64 characters,
@@ -27,7 +27,7 @@ export const markForPlace = (place: string): string => nameMark(`place ${place}`
  * Lists the Docker configs that must mark these services as "was private" before the services are removed, because an
  * earlier version of Everswarm may have deployed a private host without such a config.
  */
-export function marksBeforeRemoval(
+export function listPrivateMarksBeforeRemoval(
   services: readonly { readonly id: string }[],
   addressed: readonly AddressedService[],
 ): ReadonlyMap<string, boolean> {
@@ -46,7 +46,7 @@ export function marksBeforeRemoval(
 function decideMarks(specs: readonly ServiceSpec[]): ReadonlyMap<string, boolean> {
   return new Map(
     specs.filter(hasAddress).flatMap((spec) => {
-      const marks = [markForService(spec.Name ?? ''), ...hostsAndPathsOf(spec).map(markForPlace)];
+      const marks = [markForService(spec.Name ?? ''), ...listHostsAndPaths(spec).map(markForPlace)];
       return marks.map((mark) => [mark, hasPrivateHost(spec)] as const);
     }),
   );
@@ -59,7 +59,7 @@ function decideMarks(specs: readonly ServiceSpec[]): ReadonlyMap<string, boolean
 export function planPrivateMarks(plan: Pick<StackPlan, 'changes' | 'before'>): ReadonlyMap<string, boolean> {
   if (plan.changes.length === 0) return new Map();
   const running = plan.before.services.map(({ Spec }) => Spec);
-  const written = writtenServices(plan).flatMap(({ spec }) => spec ?? []);
+  const written = listWrittenServiceChanges(plan).flatMap(({ spec }) => spec ?? []);
   const existing = new Set(plan.before.configs);
   return new Map([...decideMarks([...running, ...written])].filter(([mark, isSet]) => existing.has(mark) !== isSet));
 }

@@ -9,7 +9,7 @@ import { guessFolderContent } from '../../compose/mounts/hints.ts';
 import { findMarkedPaths, isCopyAt, scratchPaths } from '../../compose/mounts/labels.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
@@ -209,7 +209,7 @@ export function findStorageDriverWarning(name: string, tasks: readonly TaskSeen[
  * @param name the service's name without the stack's prefix
  */
 export function formatSkipLines(name: string, risks: readonly DataRisk[]): string {
-  return risks.flatMap(({ parts }) => parts.map((part) => unnamedLine(name, part, 'skip'))).join(' and ');
+  return risks.flatMap(({ parts }) => parts.map((part) => formatContainerPathLine(name, part, 'skip'))).join(' and ');
 }
 
 /** Formats the command that gives these folders disks. One command must name all folders, because it ends the task. */

@@ -7,7 +7,7 @@ import { containerOf, type ServiceSpec, shortName } from '../../docker/service-s
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, outlineOf } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, whyNoHome } from '../disks/fit.ts';
+import { explainWhyNoMachineFits, listMachinesForDisks } from '../disks/fit.ts';
 import type { RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import type { TaskChange } from '../task-change.ts';
@@ -148,7 +148,9 @@ function explainWhyNoDisk(
   if (facts === undefined || servesDisk(spec)) return undefined;
   const need = { constraints: outlineOf(spec).constraints, architectures: [], disks: risks.length };
   const taken = [...facts.records.values()].map(({ home }) => home);
-  return fittingHomes(facts.homes, need, taken).length === 0 ? whyNoHome(facts.homes, need).found : undefined;
+  return listMachinesForDisks(facts.homes, need, taken).length === 0
+    ? explainWhyNoMachineFits(facts.homes, need).found
+    : undefined;
 }
 
 /** Warns about a service that was deployed without a fixed host name, but stores its data under its host name. */

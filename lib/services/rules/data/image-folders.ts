@@ -21,7 +21,7 @@ function withoutCopy(spec: ServiceSpec, paths: readonly string[]): ServiceSpec {
 }
 
 /**
- * Makes the user that a service runs as the owner of the files on a new disk. `giveDisks` passes the owner on to the
+ * Makes the user that a service runs as the owner of the files on a new disk. `noteDiskOwners` passes the owner on to the
  * machine that the disk is attached to.
  */
 export const diskOwners: ServiceDefault = {

@@ -3,7 +3,7 @@ import { hasCodeAt, type InspectedImage } from '../../compose/mounts/evidence/im
 import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath, pathBelow, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { unnamedKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { formatContainerPathLine, unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
@@ -17,7 +17,7 @@ import {
 } from '../../swarm/specs/mounts.ts';
 import { subpathOf } from '../inventory/describe-service.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
-import { keptPaths } from '../unnamed/mounts.ts';
+import { listAnonymousDiskPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 
@@ -27,7 +27,7 @@ export const keepDisks: ServiceRule = (service, context) => {
   const mountsWithData = before.mounts.filter(
     (mount) => hasData(mount, context) && (mount.kind === 'disk' || !isDisposableMount(before, mount)),
   );
-  const kept = keptPaths(context.stack, { ...service, current: service.current ?? service.spec });
+  const kept = listAnonymousDiskPaths(context.stack, { ...service, current: service.current ?? service.spec });
   return mergeVerdicts([
     ...mountsWithData.map((mount) => judgeMount(mount, service, context)),
     ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
@@ -225,7 +225,7 @@ function judgeInnerPaths(service: PlannedService, context: RuleContext): readonl
   const { evidence, results } = context;
   const containers = (evidence.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
   const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
-  return newInnerPaths(service, evidence.images.get(name)).flatMap((path) => {
+  return listNewPathsInsideDisks(service, evidence.images.get(name)).flatMap((path) => {
     const above = outlineOf(current).mounts.findLast(({ kind, target }) => kind === 'disk' && pathBelow(target, path));
     const index = mountTargetsOf(spec).indexOf(path);
     const isFilled = containers.some(({ filled }) => filled.includes(path));
@@ -264,7 +264,7 @@ function refuseHiddenPath(
   return refusedUnlessSkipped(outerVolume, context, accepted, {
     path: isOfImage ? ['image'] : ['volumes', index],
     found: `would hide the ${hidden} that ${name} has at ${path} in ${outerVolume}, below ${what}`,
-    remedy: isFilled ? remedy : `the line ${unnamedLine(name, path, 'volume')} at the top level`,
+    remedy: isFilled ? remedy : `the line ${formatContainerPathLine(name, path, 'volume')} at the top level`,
   });
 }
 
@@ -296,7 +296,10 @@ export function mountTargetsOf(spec: ServiceSpec | undefined): readonly string[]
 }
 
 /** Lists the paths inside a service's disks at which the plan adds a mount, or the new image has a `VOLUME`. */
-export function newInnerPaths({ spec, current }: PlannedService, image: InspectedImage | undefined): readonly string[] {
+export function listNewPathsInsideDisks(
+  { spec, current }: PlannedService,
+  image: InspectedImage | undefined,
+): readonly string[] {
   const before = outlineOf(current ?? {}).mounts;
   const after = [...mountTargetsOf(spec), ...(image?.volumes ?? [])];
   return [...new Set(after)].filter(

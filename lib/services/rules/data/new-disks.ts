@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
-import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
+import { warnOfDatabaseInSources } from '../../compose/mounts/unnamed/words.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { stackLine } from '../../compose/read/stack-name.ts';
 import type { LocalDataFile } from '../../compose/results.ts';
@@ -32,7 +32,7 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
       judgeLocalData(mount, fresh.includes(mount), findLocalDataInImage(mount, service, context)),
     ),
     ...fresh.map((mount) => judgeFormerFolder(mount, service, context)),
-    { warnings: sources.flatMap(databaseWarnings) },
+    { warnings: sources.flatMap(warnOfDatabaseInSources) },
   ]);
   const written = fresh.filter(({ isReadOnly }) => !isReadOnly);
   return { ...verdict, newDisks: written.map(({ volume }) => volume) };

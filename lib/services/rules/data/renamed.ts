@@ -1,13 +1,13 @@
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import { takesDiskOf } from '../../swarm/specs/mounts.ts';
-import { copiedBy } from '../disks/copy-steps.ts';
+import { copiedFolderOf } from '../disks/copy-steps.ts';
 import type { ServiceRule } from '../rule.ts';
 import { mergeVerdicts } from '../verdicts.ts';
 import { judgeHostName } from './before-task-ends.ts';
 
 /** Checks the host name of a renamed service, whose program may have stored its data under the old host name. */
 export const keepHostNameAfterRename: ServiceRule = ({ spec, current }, context) => {
-  if (current !== undefined || context.tree === undefined || copiedBy(spec) !== undefined) return {};
+  if (current !== undefined || context.tree === undefined || copiedFolderOf(spec) !== undefined) return {};
   const replaced = context.pruned.filter((former) => takesDiskOf(spec, former));
   return mergeVerdicts(
     replaced.map((former) => {

@@ -1,5 +1,5 @@
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
-import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
+import { compareMarks, describeProjectMarks, mergeMarks, readMarks } from '../../compose/read/origin.ts';
 import { stackLine } from '../../compose/read/stack-name.ts';
 import { withValue } from '../../docker/service-spec.ts';
 import type { ServiceRule } from '../rule.ts';
@@ -28,7 +28,7 @@ export const checkSameProject: ServiceRule = ({ name, spec }, { stack, results, 
   }
   const found =
     `would go into the stack ${stack}, only because the folder has that name. That stack came from ` +
-    `${marksInWords(former)}, and this is ${marksInWords(marks)}`;
+    `${describeProjectMarks(former)}, and this is ${describeProjectMarks(marks)}`;
   const remedy = `${another}. If it is the same project, run \`everswarm deploy ${stack}\``;
   return { ...labelled, problems: [{ path: [], found, remedy }] };
 };

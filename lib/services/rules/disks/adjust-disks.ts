@@ -1,21 +1,21 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
-import { endingServices } from '../../compose/order/start-order.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { findAwaitedRunOnceServices } from '../../compose/order/start-order.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { releaseLockPort } from '../../swarm/specs/lock-port.ts';
 import { diskWishOf, isTemplate, outlineOf, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { findLastingPolicy } from '../settings/outlast-repairs.ts';
-import { adjustCopies, copiedBy } from './copy-steps.ts';
+import { adjustCopies, copiedFolderOf } from './copy-steps.ts';
 import { describeFoundDisk } from './kinds.ts';
 import { placeVolumes, type VolumeDecisions } from './place.ts';
-import { type DiskMount, diskMounts, findDiskRefusals } from './refusals.ts';
+import { type DiskMount, findDiskRefusals, listDiskMountsOfService } from './refusals.ts';
 import { collectSwarmServices, findServicesMounting, isOfStack, type WrittenService } from './services.ts';
 import { findStayingDisks } from './staying.ts';
-import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';
+import { describeRestartCondition, withDisks, withRunningSizes } from './with-disks.ts';
 import { describeBackupCost, describeTotalDiskCost, formatDiskCost } from './words.ts';
 
 /** Caches the decisions about volumes. All services of a deployment get the same context, and so share them. */
@@ -27,7 +27,7 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, co
   if (decided === undefined) return { notes: noteLeftDisks(current) };
   const service = decided.services.written.find(({ short }) => short === name);
   if (service === undefined) return {};
-  const disks = [...new Map(diskMounts(service, decided).map((disk) => [disk.volume, disk])).values()];
+  const disks = [...new Map(listDiskMountsOfService(service, decided).map((disk) => [disk.volume, disk])).values()];
   const diskRequests = disks.map((disk) => chooseDiskWish(service, disk));
   const sized = withRunningSizes(spec, current);
   const changed =
@@ -59,13 +59,13 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, co
  * condition. A service whose completion other services wait for is no server, so it gets no note.
  */
 function listRestartNotes({ planned, results }: RuleContext, decided: VolumeDecisions): readonly string[] {
-  const ending = endingServices(results.order);
-  const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
+  const ending = findAwaitedRunOnceServices(results.order);
+  const withDisk = decided.services.written.filter((service) => listDiskMountsOfService(service, decided).length > 0);
   const all = planned
-    .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && copiedBy(spec) === undefined)
+    .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && copiedFolderOf(spec) === undefined)
     .filter(({ name }) => withDisk.some(({ short }) => short === name))
     .filter((service) => findLastingPolicy(service, { results }) === undefined)
-    .flatMap(({ name, spec }) => restartNotes(spec).map((note) => ({ name, note })));
+    .flatMap(({ name, spec }) => describeRestartCondition(spec).map((note) => ({ name, note })));
   const groups = Map.groupBy(all, ({ note }) => note);
   return [...groups].map(([note, same]) => `${shortList(same.map(({ name }) => name))}: ${note}`);
 }
@@ -145,7 +145,7 @@ function listDiskNotes(
   const { volume, placed, sizeGiB: asked } = disk;
   const present = findPresentSize(placed) ?? 0;
   const home = facts.homes.find(({ logicalId }) => logicalId === placed.home);
-  const unmet = home && unmetConstraint(constraints, home);
+  const unmet = home && findUnmetConstraint(constraints, home);
   return [
     ...(asked !== undefined && asked < present
       ? [`${volume} keeps its ${present} GiB, because a disk can't shrink to ${asked}`]
@@ -174,7 +174,7 @@ function warnOfLocalVolume(volume: string, { placed, services }: VolumeDecisions
   const [hint = ''] = users.flatMap((user) =>
     user.multiTaskConflict === undefined
       ? []
-      : user.mounts.flatMap((one) => (one.volume === volume ? uploadsHint(user, one) : [])),
+      : user.mounts.flatMap((one) => (one.volume === volume ? suggestSharedLabel(user, one) : [])),
   );
   return (
     `${volume} stays a local volume, because ${local.found}. Its data is lost when a task of ` +
@@ -202,7 +202,9 @@ const MANY_DISKS = 4;
 function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
   const { services, facts } = decided;
   const diskRequests = services.written.flatMap((service) =>
-    diskMounts(service, decided).flatMap((disk) => (disk.placed.kind === 'new' ? chooseDiskWish(service, disk) : [])),
+    listDiskMountsOfService(service, decided).flatMap((disk) =>
+      disk.placed.kind === 'new' ? chooseDiskWish(service, disk) : [],
+    ),
   );
   const sizes = [...new Map(diskRequests.map(({ volume, sizeGiB }) => [volume, sizeGiB])).values()];
   return sizes.length < MANY_DISKS ? [] : [describeTotalDiskCost(sizes, facts)];

@@ -22,12 +22,12 @@ import { predictTaskChange } from '../task-change.ts';
  * If the service is a one-off service that copies a folder of the project into a volume (a copy step), returns that
  * folder. Returns `undefined` for any other service.
  */
-export function copiedBy(spec: ServiceSpec | undefined): string | undefined {
+export function copiedFolderOf(spec: ServiceSpec | undefined): string | undefined {
   return spec?.Labels?.[STEP_LABEL];
 }
 
 export function isCopyStep({ kind, verb, spec }: StackChange): boolean {
-  return kind === 'service' && verb !== 'remove' && copiedBy(spec) !== undefined;
+  return kind === 'service' && verb !== 'remove' && copiedFolderOf(spec) !== undefined;
 }
 
 /** Lists the paths at which a container has its configs and secrets. */
@@ -40,7 +40,7 @@ export function listConfigAndSecretPaths(spec: ServiceSpec | undefined): readonl
  * volume. The service's spec must already have its disks.
  */
 export function adjustCopies(service: PlannedService, context: RuleContext): RuleResult {
-  return (copiedBy(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, context);
+  return (copiedFolderOf(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, context);
 }
 
 const RESTORED_LABEL = 'everswarm.restored';
@@ -73,7 +73,7 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
   if (tree === undefined || lacking.length === 0) return {};
   let spec = given;
   for (const { name: folder, target } of lacking) {
-    const step = planned.find((one) => copiedBy(one.spec) === folder)?.spec;
+    const step = planned.find((one) => copiedFolderOf(one.spec) === folder)?.spec;
     const targets = mountsOf(spec).map((mount) => mount.Target ?? '');
     const taken = [...targets, ...listConfigAndSecretPaths(spec)].filter((other) => pathBelow(target, other));
     const moveToTarget = (reference: ObjectReference): readonly ObjectReference[] => {
@@ -98,7 +98,7 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
  * Lists the project files that a copying service (copy step) put into its volume in the previous release, and that are
  * missing now. The paths are relative to the copied folder.
  */
-export function droppedFiles({ spec, current }: PlannedService): readonly string[] {
+export function listDroppedProjectFiles({ spec, current }: PlannedService): readonly string[] {
   const remainingFiles = new Set(listConfigAndSecretPaths(spec));
   return listConfigAndSecretPaths(current).flatMap((file) =>
     remainingFiles.has(file) ? [] : (pathBelow(STEP_FOLDERS.project, file) ?? []),
@@ -110,7 +110,7 @@ export function droppedFiles({ spec, current }: PlannedService): readonly string
  * unless another service has changed them.
  */
 export function listDeletedFiles(spec: ServiceSpec | undefined): readonly string[] {
-  return copiedBy(spec) === undefined ? [] : (containerOf(spec).Args ?? []).slice(STEP_WORDS);
+  return copiedFolderOf(spec) === undefined ? [] : (containerOf(spec).Args ?? []).slice(STEP_WORDS);
 }
 
 const COMMAND = [...CONTAINER, 'Args'] as const;
@@ -128,15 +128,15 @@ const formatFolderSettings = (spec: ServiceSpec): string =>
 export const copyCommand: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ spec, current }) {
-    const isSame = copiedBy(spec) !== undefined && formatFolderSettings(spec) === formatFolderSettings(current);
+    const isSame = copiedFolderOf(spec) !== undefined && formatFolderSettings(spec) === formatFolderSettings(current);
     return isSame ? withValue(spec, COMMAND, containerOf(current).Args) : spec;
   },
   add(service, context) {
     const { tree, evidence } = context;
     const { name, spec } = service;
-    if (copiedBy(spec) === undefined) return {};
+    if (copiedFolderOf(spec) === undefined) return {};
     const { asked } = predictTaskChange(service, context);
-    const dropped = droppedFiles(service);
+    const dropped = listDroppedProjectFiles(service);
     // A rollback, which has no Compose files (`tree`), deletes all copied files that the later releases have added.
     const deleted = tree === undefined ? dropped : (evidence.deletions?.get(name) ?? []);
     const spared = dropped.filter((file) => !deleted.includes(file));

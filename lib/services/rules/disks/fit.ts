@@ -1,6 +1,6 @@
 import type { Home } from '../../../cluster/disks/homes.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
 
@@ -33,7 +33,7 @@ export function runsImages({ spec }: Home, { architectures }: HomeRequirements, 
  * disks.
  * @param taken the home of each disk that the cluster has
  */
-export function fittingHomes(
+export function listMachinesForDisks(
   homes: readonly HomeNow[],
   need: HomeRequirements,
   taken: readonly string[],
@@ -41,7 +41,7 @@ export function fittingHomes(
   const countDisks = ({ logicalId }: Home): number => taken.filter((home) => home === logicalId).length;
   const isManager = ({ spec }: Home): boolean => spec.flavor === 'swarm-manager';
   return homes
-    .filter((home) => unmetConstraint(need.constraints, home) === undefined)
+    .filter((home) => findUnmetConstraint(need.constraints, home) === undefined)
     .filter((home) => countDisks(home) + need.disks <= DISK_LIMITS.atOneHome)
     .toSorted(
       (a, b) =>
@@ -59,14 +59,14 @@ export const TOO_MANY_TOGETHER = {
 } as const;
 
 /** Explains why no machine can take these disks, and what would help. */
-export function whyNoHome(
+export function explainWhyNoMachineFits(
   homes: readonly Home[],
   { constraints, disks }: HomeRequirements,
 ): { found: string; remedy: string } {
   const group = 'a group of workers with `logicalIds`';
   if (homes.length === 0)
     return { found: 'no logical ID runs services on a Nitro instance type', remedy: `add ${group} to swarm.yaml` };
-  const unmet = homes.map((home) => unmetConstraint(constraints, home));
+  const unmet = homes.map((home) => findUnmetConstraint(constraints, home));
   if (unmet.includes(undefined)) {
     if (disks > DISK_LIMITS.atOneHome) return TOO_MANY_TOGETHER;
     return {

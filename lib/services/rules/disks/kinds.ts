@@ -1,7 +1,7 @@
 import { formatAge } from '../../../base/text/words.ts';
 import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
 import { findLaterCopy } from '../../model/copied-backups.ts';
-import { type DiskFound, findNewestSnapshot, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { type DiskFound, findNewestSnapshot, findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { diskWishOf, isDisposableMount, isTemplate, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { findServicesMounting, type SwarmServices, type WrittenService } from './services.ts';
 
@@ -42,7 +42,7 @@ export function describeCrowdedHome({ short, multiTaskConflict }: WrittenService
 
 export function classifyVolume(volume: string, services: SwarmServices, facts: VolumeFacts): VolumeKind {
   const diskRequest = services.running.flatMap((service) => diskWishOf(service, volume) ?? [])[0];
-  const recorded = recordedDisk(facts, volume);
+  const recorded = findRecordedDisk(facts, volume);
   const runsLocally =
     diskRequest === undefined && services.running.some((one) => volumeMountOf(one, volume)?.kind === 'local');
   // If the controller's record still requests a disk (state `wanted`) for a volume that runs as a local volume, the

@@ -1,10 +1,16 @@
 import { DRAINED_LABEL } from '../../../base/names.ts';
-import { DISK_LIMITS, findTiedVolumes, followedVolume } from '../../../cluster/disks/labels.ts';
+import { DISK_LIMITS, findTiedVolumes, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import { isNamedAsScratch } from '../../compose/mounts/scratch-folders.ts';
-import { anyDatabase } from '../../docker/programs.ts';
-import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { joinDatabasePatterns } from '../../docker/programs.ts';
+import { type DiskFound, findRecordedDisk, type HomeNow, type VolumeFacts } from '../../model/volume-facts.ts';
 import { isDisposableMount, type ServiceOutline, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, type HomeRequirements, runsImages, TOO_MANY_TOGETHER, whyNoHome } from './fit.ts';
+import {
+  explainWhyNoMachineFits,
+  type HomeRequirements,
+  listMachinesForDisks,
+  runsImages,
+  TOO_MANY_TOGETHER,
+} from './fit.ts';
 import {
   classifyVolume,
   describeFoundDisk,
@@ -57,7 +63,7 @@ export function placeVolumes(services: SwarmServices, facts: VolumeFacts): Reado
  * placement constraint of the service demands.
  */
 function listTiedVolumes(service: ServiceOutline): readonly string[] {
-  return [...volumesOf([service]), ...service.constraints.flatMap((one) => followedVolume(one) ?? [])];
+  return [...volumesOf([service]), ...service.constraints.flatMap((one) => parseDiskConstraint(one) ?? [])];
 }
 
 /**
@@ -155,7 +161,7 @@ function chooseSurplusVolumes(
   return leastFirst.slice(0, last + 1);
 }
 
-const DATABASE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+const DATABASE_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
 
 /** Ranks how much a volume needs a disk: databases first, then what most services share, and logs and caches last. */
 function rankVolume(volume: string, { written }: SwarmServices): number {
@@ -185,7 +191,7 @@ function chooseHome(
     return { found: `its services have disks at ${[...fixed].join(' and ')}`, remedy };
   }
   const taken = [...placed].flatMap(([name, one]) =>
-    'home' in one ? one.home : (recordedDisk(facts, name)?.home ?? []),
+    'home' in one ? one.home : (findRecordedDisk(facts, name)?.home ?? []),
   );
   if (taken.length + disks > DISK_LIMITS.inCluster) {
     const remedy = 'delete a disk with `everswarm volumes delete`';
@@ -200,8 +206,8 @@ function chooseHome(
   const homes = facts.homes.filter(
     ({ logicalId, zone }) => (fixed.size === 0 || fixed.has(logicalId)) && found.every((disk) => disk.zone === zone),
   );
-  const fitting = fittingHomes(homes, need, taken);
-  if (fitting.length === 0) return whyNoHome(homes, need);
+  const fitting = listMachinesForDisks(homes, need, taken);
+  if (fitting.length === 0) return explainWhyNoMachineFits(homes, need);
   const home = chooseWorkingHome(fitting, { need, isUser }, decisions);
   // If the group already has a disk, it gets the best machine even if that machine can't run the tasks now. A disk with
   // data must be attached somewhere, and the tasks can wait.

@@ -1,11 +1,11 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
-import { diskLabel, followedVolume } from '../../../cluster/disks/labels.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { diskLabel, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import { type VolumeMount, volumeMountOf } from '../../swarm/specs/mounts.ts';
-import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
 import { describeCrowdedHome, formatKeepVolumeCommand, type VolumeTrouble } from './kinds.ts';
 import { findLocalVolumeLeftBehind, type VolumeDecisions, type VolumePlacement } from './place.ts';
 import { isOfStack, type WrittenService } from './services.ts';
@@ -13,7 +13,10 @@ import { isOfStack, type WrittenService } from './services.ts';
 /** A service's mount of a volume that has a disk or gets one. */
 export type DiskMount = VolumeMount & { readonly placed: Extract<VolumePlacement, { home: string }> };
 
-export function diskMounts({ mounts }: WrittenService, { placed: all }: VolumeDecisions): readonly DiskMount[] {
+export function listDiskMountsOfService(
+  { mounts }: WrittenService,
+  { placed: all }: VolumeDecisions,
+): readonly DiskMount[] {
   return mounts.flatMap((mount) => {
     const placed = all.get(mount.volume);
     return placed !== undefined && 'home' in placed ? [{ ...mount, placed }] : [];
@@ -22,7 +25,7 @@ export function diskMounts({ mounts }: WrittenService, { placed: all }: VolumeDe
 
 /** Finds the mounts with which a service would start without its data, never start, or write beside another service. */
 export function findDiskRefusals(service: WrittenService, decided: VolumeDecisions): readonly ServiceProblem[] {
-  const disks = diskMounts(service, decided);
+  const disks = listDiskMountsOfService(service, decided);
   const findTrouble = (mount: VolumeMount): VolumeTrouble | undefined => {
     const placed = decided.placed.get(mount.volume);
     if (placed?.kind === 'refused') return placed;
@@ -47,7 +50,7 @@ function checkDiskSettings(service: WrittenService, disk: DiskMount): VolumeTrou
   const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
   if (multiTaskConflict !== undefined) {
     if (isShared) return describeCrowdedHome(service);
-    const remedy = `one replica${uploadsHint(service, disk)}. ${giveUp}`;
+    const remedy = `one replica${suggestSharedLabel(service, disk)}. ${giveUp}`;
     return { found: `has a disk, which serves one task, but ${short} ${multiTaskConflict}`, remedy };
   }
   if (kind === 'other') {
@@ -77,7 +80,7 @@ function checkDiskMachine(
   // Only a new mount is refused for having its disk on another machine than the service's other disks, because the
   // disks of a running service are apart while they are moved one after the other.
   const isNew = before === undefined || volumeMountOf(before, volume)?.kind !== 'disk';
-  const apart = diskMounts(service, decided).find((other) => other.placed.home !== placed.home);
+  const apart = listDiskMountsOfService(service, decided).find((other) => other.placed.home !== placed.home);
   if (isNew && apart !== undefined) {
     const found = `is at ${placed.home}, but ${short} also needs ${apart.volume} at ${apart.placed.home}`;
     return { found, remedy: move.replace('IP_ADDRESS', apart.placed.home) };
@@ -85,9 +88,9 @@ function checkDiskMachine(
   const home = decided.facts.homes.find(({ logicalId }) => logicalId === placed.home);
   const added = constraints.filter((one) => isNew || !before.constraints.includes(one));
   const contradictingConstraint = added.find(
-    (one) => followedVolume(one) !== volume && one.split(/[=!]/)[0]?.trim() === `node.labels.${diskLabel(volume)}`,
+    (one) => parseDiskConstraint(one) !== volume && one.split(/[=!]/)[0]?.trim() === `node.labels.${diskLabel(volume)}`,
   );
-  const unmet = contradictingConstraint ?? (home && unmetConstraint(added, home));
+  const unmet = contradictingConstraint ?? (home && findUnmetConstraint(added, home));
   if (unmet === undefined) return undefined;
   const found = `has its disk at ${placed.home}, which doesn't meet the constraint ${unmet} of ${short}`;
   return { found, remedy: `constraints that its group in swarm.yaml meets, or ${move}` };

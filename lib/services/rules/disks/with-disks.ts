@@ -1,10 +1,10 @@
-import { REPLICA_LABELS, SCALES_AT_HOME_LABEL, SERVICE_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
+import { REPLICA_LABELS, SCALES_ON_DISK_MACHINE_LABEL, SERVICE_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
 import {
   type DiskWish,
   diskConstraint,
   diskLabel,
-  followedVolume,
   formatDiskWish,
+  parseDiskConstraint,
 } from '../../../cluster/disks/labels.ts';
 import {
   CONSTRAINTS,
@@ -37,7 +37,7 @@ export function withDisks(
 ): OverriddenSpec {
   const volumes = diskRequests.map(({ volume }) => volume);
   const otherConstraints = constraintsOf(given).filter((constraint) => {
-    const volume = followedVolume(constraint);
+    const volume = parseDiskConstraint(constraint);
     return volume === undefined || !volumes.includes(volume);
   });
   const constraints = [...otherConstraints, ...volumes.toSorted().map(diskConstraint)];
@@ -51,7 +51,7 @@ export function withDisks(
 }
 
 const MAX_REPLICAS = ['TaskTemplate', 'Placement', 'MaxReplicas'] as const;
-const SCALES_AT_HOME = ['Labels', SCALES_AT_HOME_LABEL] as const;
+const SCALES_AT_HOME = ['Labels', SCALES_ON_DISK_MACHINE_LABEL] as const;
 
 /** Safety 22: no two tasks of the service use its disks together. */
 function restrictToOneTask(given: ServiceSpec, lockPort: number): OverriddenSpec {
@@ -97,7 +97,7 @@ function withOverrides(given: ServiceSpec): OverriddenSpec {
  * Warns of a restart condition that would leave a server down. The condition is not overridden, because only the user
  * knows whether the task is a migration, which must not start again.
  */
-export function restartNotes(spec: ServiceSpec): readonly string[] {
+export function describeRestartCondition(spec: ServiceSpec): readonly string[] {
   const condition = spec.TaskTemplate?.RestartPolicy?.Condition || 'any';
   if (condition === 'any' || typeof spec.Mode?.ReplicatedJob?.MaxConcurrent === 'number') return [];
   const when = condition === 'none' ? 'ends' : 'ends with exit code 0';

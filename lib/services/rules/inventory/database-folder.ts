@@ -4,9 +4,9 @@ import { posix } from 'node:path';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { databaseServer, keepsDataIn, startsServer } from '../../docker/programs.ts';
+import { findServerExecutable, keepsDataIn, startsServer } from '../../docker/programs.ts';
 import { containerOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
-import { versionOfImage } from '../updates/database-change.ts';
+import { readDatabaseImageVersion } from '../updates/database-change.ts';
 
 /** A service's spec, and what an engine has said about its image. */
 export interface ServiceWithImage {
@@ -36,7 +36,7 @@ const FOLDER_OPTIONS: Readonly<Record<string, RegExp>> = {
 };
 
 /** Describes the setting with which a person can tell a database server where its data is. */
-export function folderSetting(server: string, path: string): string {
+export function describeDataFolderSetting(server: string, path: string): string {
   if (server === 'postgres') return `\`PGDATA: ${path}\` in its environment`;
   const option = FOLDER_OPTIONS[server]?.source.match(/--\w+/)?.[0];
   return `\`${option} ${path}\` in its command`;
@@ -61,7 +61,7 @@ export function findDatabaseFolder(service: ServiceWithImage): DatabaseFolder | 
 function findServer({ spec, image }: ServiceWithImage): string | undefined {
   const known = recogniseKnownImage(imageOf(spec), image);
   const isNamedAs = (server: string): boolean => keepsDataIn(server, '', { image: imageOf(spec), command: undefined });
-  const server = (known && databaseServer(known)) ?? Object.keys(FOLDER_OPTIONS).find(isNamedAs);
+  const server = (known && findServerExecutable(known)) ?? Object.keys(FOLDER_OPTIONS).find(isNamedAs);
   if (server !== undefined) return Object.hasOwn(FOLDER_OPTIONS, server) ? server : undefined;
   return image?.paths['PGDATA'] === undefined ? undefined : 'postgres';
 }
@@ -80,7 +80,7 @@ function findDefaultFolder(server: string, service: ServiceWithImage): string | 
   if (declared !== undefined || known?.inner === undefined) return declared ?? known?.folder;
   // The image doesn't say where its data is, so the folder is derived from the version. From PostgreSQL 18 on, each
   // major version has its own folder, such as `/var/lib/postgresql/18/docker`.
-  const version = versionOfImage(service);
+  const version = readDatabaseImageVersion(service);
   return version === undefined ? undefined : `${known.folder}/${version}/docker`;
 }
 

@@ -9,8 +9,8 @@ import { withoutDigest } from '../../docker/spec-parts.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import { copiedBy } from '../disks/copy-steps.ts';
-import { versionOfImage } from '../updates/database-change.ts';
+import { copiedFolderOf } from '../disks/copy-steps.ts';
+import { readDatabaseImageVersion } from '../updates/database-change.ts';
 import { findDatabaseFolder, type ServiceWithImage } from './database-folder.ts';
 
 /** A service as it runs, or as a plan would leave it. */
@@ -52,8 +52,8 @@ export function hashProgram(spec: ServiceSpec, build: ServiceBuild | undefined):
  * Lists the mounts of disks in which a service keeps data that must last. A service that only copies project files onto
  * another service's disk has no such mounts.
  */
-export function dataMountsOf(spec: ServiceSpec): readonly VolumeMount[] {
-  if (copiedBy(spec) !== undefined) return [];
+export function listDataDiskMounts(spec: ServiceSpec): readonly VolumeMount[] {
+  if (copiedFolderOf(spec) !== undefined) return [];
   const outline = outlineOf(spec);
   return outline.mounts.filter(
     (mount) => mount.kind === 'disk' && !mount.isReadOnly && !isDisposableMount(outline, mount),
@@ -104,7 +104,7 @@ export function describeDatabase(
   const image = shortHash(imageOf(service.spec));
   const remembered = previous?.image === image ? previous.version : undefined;
   const inData = readVersionFiles(service.tasks)?.[`${path}/PG_VERSION`];
-  return { server, folder, image, version: inData ?? versionOfImage(service) ?? remembered };
+  return { server, folder, image, version: inData ?? readDatabaseImageVersion(service) ?? remembered };
 }
 
 /** The files that name the version of a database's data, by their paths. `undefined` if no machine has listed them. */

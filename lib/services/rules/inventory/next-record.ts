@@ -19,7 +19,10 @@ const MAX_DISKS = 200;
 /**
  * Creates the record of a stack's services and of how they use their disks, for a stack that is about to be removed.
  */
-export function recordAtRemoval(running: DeployedStack, previous: InventoryRecord | undefined): InventoryRecord {
+export function createInventoryAtRemoval(
+  running: DeployedStack,
+  previous: InventoryRecord | undefined,
+): InventoryRecord {
   const services = describeRunning(running, previous);
   const disks = addUses(new Map(previous?.disks.map((disk) => [disk.volume, disk])), services, undefined);
   return {
@@ -33,7 +36,7 @@ export function recordAtRemoval(running: DeployedStack, previous: InventoryRecor
  * Creates the record of a stack's services and of how they use their disks, as a plan would leave them. If the release
  * fails, the next plan corrects the record from the services that still run.
  */
-export function recordAfterPlan(state: PlannedState): InventoryRecord {
+export function createInventoryAfterPlan(state: PlannedState): InventoryRecord {
   const { stack, before, evidence, inventory, cluster, owned } = state;
   const planned = describePlanned(state);
   const replaced = new Set([...state.planned.map(({ spec }) => spec.Name), ...state.pruned.map(({ Name }) => Name)]);

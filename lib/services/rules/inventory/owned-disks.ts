@@ -8,13 +8,19 @@ import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/stor
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackInventory } from '../../model/inventory.ts';
-import { type VolumeFacts, volumesWithData } from '../../model/volume-facts.ts';
+import { collectVolumesWithData, type VolumeFacts } from '../../model/volume-facts.ts';
 import { type EngineEvidence, imageOfTasks } from '../../swarm/look.ts';
 import { isRun } from '../../swarm/specs/job-template.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { RuleContext } from '../rule.ts';
 import { findDatabaseFolder } from './database-folder.ts';
-import { dataMountsOf, describeDatabase, describeUse, hashProgram, type InventoryService } from './describe-service.ts';
+import {
+  describeDatabase,
+  describeUse,
+  hashProgram,
+  type InventoryService,
+  listDataDiskMounts,
+} from './describe-service.ts';
 
 /** Where each disk was last used, by the name of its volume. */
 export type RememberedDisks = ReadonlyMap<string, RememberedDisk>;
@@ -55,7 +61,7 @@ export function listOwnedDisks(context: RuleContext): OwnedDisks {
 /** Lists the volumes with a disk or a backup. A disk that a restore has replaced doesn't count. */
 export function listVolumesWithData({ cluster, inventory }: Pick<RuleContext, 'cluster' | 'inventory'>) {
   const facts = cluster.volumes;
-  const here = facts && volumesWithData({ ...facts, disks: facts.disks.filter(({ isCurrent }) => isCurrent) });
+  const here = facts && collectVolumesWithData({ ...facts, disks: facts.disks.filter(({ isCurrent }) => isCurrent) });
   return new Set([...(here ?? []), ...listCopiedVolumes(inventory)]);
 }
 
@@ -147,7 +153,7 @@ function markAbandoned(databases: RememberedDisk['databases'], users: readonly I
  */
 function mergeUses({ volume, uses }: RememberedDisk, users: readonly InventoryService[]): readonly DiskUse[] {
   const present = users.flatMap((service) =>
-    dataMountsOf(service.spec)
+    listDataDiskMounts(service.spec)
       .filter((mount) => mount.volume === volume)
       .map((mount) => {
         const previous = uses.find(

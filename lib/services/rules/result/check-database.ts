@@ -12,16 +12,16 @@ import type { VolumeMount } from '../../swarm/specs/mounts.ts';
 import { describeEditThatKeepsVolume } from '../data/keep-disks.ts';
 import {
   type DatabaseFolder,
+  describeDataFolderSetting,
   findDatabaseFolder,
-  folderSetting,
   locateInVolume,
 } from '../inventory/database-folder.ts';
-import { dataMountsOf, readVersionFiles, subpathOf } from '../inventory/describe-service.ts';
+import { listDataDiskMounts, readVersionFiles, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedService, RuleResult } from '../rule.ts';
 import { judgeVersionChange } from '../updates/check-database-versions.ts';
 import { getsImage } from '../updates/check-processor.ts';
-import { findDataFormat, versionOfImage } from '../updates/database-change.ts';
+import { findDataFormat, readDatabaseImageVersion } from '../updates/database-change.ts';
 import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 import type { PlannedState } from './planned-state.ts';
 
@@ -35,7 +35,7 @@ interface ServerOnDisk {
 
 export function checkDatabase(service: PlannedService, state: PlannedState): RuleResult {
   const { intent, evidence, owned } = state;
-  const mounts = dataMountsOf(service.spec).filter(({ volume }) => owned.withData.has(volume));
+  const mounts = listDataDiskMounts(service.spec).filter(({ volume }) => owned.withData.has(volume));
   // Before the build, no engine has described the image or the data.
   if (intent.isBeforeBuild || mounts.length === 0) return {};
   const looksAt = findDatabaseFolder({ spec: service.spec, image: evidence.images.get(service.name) });
@@ -58,7 +58,7 @@ function judgeDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
   if (databaseInFolder === undefined && data.isAbandoned) return {};
   if (databaseInFolder === undefined && hasDatabaseThere(server, state)) return warnOfSecondDatabase(server, state);
 
-  const version = versionOfImage({ spec: service.spec, image: state.evidence.images.get(service.name) });
+  const version = readDatabaseImageVersion({ spec: service.spec, image: state.evidence.images.get(service.name) });
   const isOtherVersion = data.version !== undefined && version !== undefined && version !== data.version;
   if (databaseInFolder === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
   return keepsDisk ? {} : judgeVersion(server, data, state);
@@ -95,7 +95,7 @@ function judgeVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | u
   const { name, spec } = service;
   if (data?.image === shortHash(imageOf(spec))) return {};
   const side = { spec, image: state.evidence.images.get(name) };
-  const versions = { data: data?.version, from: data?.version, to: versionOfImage(side) };
+  const versions = { data: data?.version, from: data?.version, to: readDatabaseImageVersion(side) };
   const isKnown = versions.data !== undefined && versions.to !== undefined;
   // A rollback returns to an image that has run before, so an unknown version is not worth a warning.
   if (!isKnown && state.intent.command !== 'deploy') return {};
@@ -155,11 +155,13 @@ function findRemedy({ service, looksAt, mount }: ServerOnDisk, data: DatabaseOnD
   const path = posix.join(mount.target, inMount ?? '');
   const visible = locateInVolume(path, { spec, image: state.evidence.images.get(name) });
   const uses = state.owned.remembered.get(volume)?.uses ?? [];
-  const targets = dataMountsOf(spec).flatMap((one) => (one.volume === volume ? [normalizeMountPath(one.target)] : []));
+  const targets = listDataDiskMounts(spec).flatMap((one) =>
+    one.volume === volume ? [normalizeMountPath(one.target)] : [],
+  );
   const [previous] = uses;
   if (previous !== undefined && !uses.some((use) => targets.includes(use.path))) {
     return describeEditThatKeepsVolume({ former: { volume, target: previous.path }, next: undefined }, service, state);
   }
   if (inMount === undefined) return `a mount of ${volume} without \`subpath\``;
-  return visible.volume === volume ? folderSetting(looksAt.server, path) : `no other mount above ${path}`;
+  return visible.volume === volume ? describeDataFolderSetting(looksAt.server, path) : `no other mount above ${path}`;
 }

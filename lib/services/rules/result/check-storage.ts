@@ -6,7 +6,7 @@ import { answerLine } from '../../compose/mounts/evidence/answers.ts';
 import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath, pathBelow, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { isNamedAsScratch } from '../../compose/mounts/scratch-folders.ts';
-import { isKeyOf, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { formatContainerPathLine, isKeyOf } from '../../compose/mounts/unnamed/names.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import { isInTable } from '../../model/inventory.ts';
 import {
@@ -19,13 +19,13 @@ import {
 import { describeEditThatKeepsVolume, describeMovedDisk, mayMoveDiskMount } from '../data/keep-disks.ts';
 import { isOfStack } from '../disks/services.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
-import { dataMountsOf, subpathOf } from '../inventory/describe-service.ts';
+import { listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedService, RuleResult } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
-import { mountAt } from '../unnamed/mounts.ts';
+import { findFixedMountAt } from '../unnamed/mounts.ts';
 import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
-import { type ExpectedData, findExpectedData, findMountFor } from './expected-data.ts';
+import { type ExpectedData, findExpectedData, findMountForPath } from './expected-data.ts';
 import { findFolderVolumes } from './folder-volumes.ts';
 import type { PlannedState } from './planned-state.ts';
 
@@ -52,7 +52,9 @@ export function checkStorage(service: PlannedService, state: PlannedState): Rule
 }
 
 function listEmptyDisks({ spec }: PlannedService, { cluster, owned }: PlannedState): readonly VolumeMount[] {
-  return cluster.volumes === undefined ? [] : dataMountsOf(spec).filter(({ volume }) => !owned.withData.has(volume));
+  return cluster.volumes === undefined
+    ? []
+    : listDataDiskMounts(spec).filter(({ volume }) => !owned.withData.has(volume));
 }
 
 function judgeExpectedData(data: ExpectedData, service: PlannedService, state: PlannedState): RuleResult {
@@ -72,7 +74,8 @@ function judgeExpectedData(data: ExpectedData, service: PlannedService, state: P
       return { warnings: [`${service.name} starts without ${volume}, which ${writer} still uses`] };
     return refusedUnlessSkipped(volume, state, {}, describeMissingData(data, service, state));
   }
-  const runsWithoutKeptFolder = isOwnKeptFolder(data, state) && mountAt(service, use.path, state) === undefined;
+  const runsWithoutKeptFolder =
+    isOwnKeptFolder(data, state) && findFixedMountAt(service, use.path, state) === undefined;
   return { warnings: runsWithoutKeptFolder ? [describeUnusedKeptFolder(data)] : [] };
 }
 
@@ -96,14 +99,14 @@ function mustHaveData(data: ExpectedData, service: PlannedService, state: Planne
   if (use.successors?.includes(name)) {
     return current === undefined || state.pruned.some(({ Name }) => Name === `${state.stack}_${use.service}`);
   }
-  const storage = findMountFor(use.path, service);
+  const storage = findMountForPath(use.path, service);
   const isEmptyDisk = storage?.kind === 'disk' && !state.owned.withData.has(storage.volume);
   if (isEmptyDisk && !mountsVolume(current, storage.volume)) return true;
   if (isWrittenByOthers(volume, service, state) && storage === undefined) return false;
   // A record without an image was only guessed from the volume's name. The name doesn't tell whether the user has
   // mounted something else at that path on purpose.
   const isKnownByNameOnly = use.image === undefined;
-  if (isKnownByNameOnly && owner === 'itself' && mountAt(service, use.path, state) !== undefined) return false;
+  if (isKnownByNameOnly && owner === 'itself' && findFixedMountAt(service, use.path, state) !== undefined) return false;
   return isOwnKeptFolder(data, state) ? mayHaveForgottenDisks(service, state) : current === undefined;
 }
 
@@ -113,7 +116,9 @@ function findWriterInOtherStack(volume: string, { stack, known }: PlannedState):
 }
 
 function isWrittenByOthers(volume: string, service: PlannedService, { planned }: PlannedState): boolean {
-  return planned.some((other) => other !== service && dataMountsOf(other.spec).some((one) => one.volume === volume));
+  return planned.some(
+    (other) => other !== service && listDataDiskMounts(other.spec).some((one) => one.volume === volume),
+  );
 }
 
 function judgeMovedDisk(
@@ -127,7 +132,7 @@ function judgeMovedDisk(
   if (known.some(({ server }) => server === database?.server)) return {};
   const move = { from: use.path, to: mount.target };
   const { warning, problem } = describeMovedDisk(volume, move, service);
-  const isCovered = mountAt(service, use.path, state) !== undefined;
+  const isCovered = findFixedMountAt(service, use.path, state) !== undefined;
   if (!isCovered && mayMoveDiskMount(move, service, state)) return { warnings: [warning] };
   const remedy = describeEditThatKeepsVolume({ former: { volume, target: use.path }, next: undefined }, service, state);
   return refusedUnlessSkipped(volume, state, { warnings: [warning] }, { ...problem, remedy });
@@ -141,7 +146,7 @@ function describeMissingData(data: ExpectedData, service: PlannedService, state:
   // A rename can take two deployments: the first adds the new service, and the second removes the old one. By then the
   // new service has its own volume with data at that path. Only one volume can be mounted there, so the advice says how
   // to give up the newer one.
-  const newerVolume = use.successors?.includes(service.name) ? findMountFor(use.path, service)?.volume : undefined;
+  const newerVolume = use.successors?.includes(service.name) ? findMountForPath(use.path, service)?.volume : undefined;
   const hasOwnData = newerVolume !== undefined && state.owned.withData.has(newerVolume);
   const consent = hasOwnData
     ? `, and \`--skip ${newerVolume}\` in the command, which gives up what ${service.name} has written`
@@ -153,7 +158,7 @@ function findRemedy(data: ExpectedData, service: PlannedService, state: PlannedS
   const { volume, use } = data;
   const { name, spec } = service;
   if (use.path === '')
-    return `the line ${unnamedLine(name, '/PATH', 'volume')} at the top level, with the path of that folder`;
+    return `the line ${formatContainerPathLine(name, '/PATH', 'volume')} at the top level, with the path of that folder`;
   const next = outlineOf(spec).mounts.find(({ target }) => normalizeMountPath(target) === use.path);
   const folder = readDeployedMounts(spec.Labels).find(({ target }) => target === use.path);
   if (next === undefined && isOwnKeptFolder(data, state) && describeSeveralTasks(spec))
@@ -173,7 +178,7 @@ function describeOrphan({ volume, use }: ExpectedData, { name }: PlannedService)
 }
 
 function describeUnusedKeptFolder({ volume, use: { service, path } }: ExpectedData): string {
-  const line = `the line ${unnamedLine(service, path || '/PATH', 'volume')} at the top level`;
+  const line = `the line ${formatContainerPathLine(service, path || '/PATH', 'volume')} at the top level`;
   const remedy = `To use that data, add ${line}. Or else run \`everswarm volumes delete ${volume}\``;
   return `${service} runs without ${volume}, which has its data of ${path || 'a folder'}. ${remedy}`;
 }
@@ -185,7 +190,7 @@ function describeUnusedKeptFolder({ volume, use: { service, path } }: ExpectedDa
 function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: PlannedState): RuleResult {
   const { name, spec, current } = service;
   const path = normalizeMountPath(inner.target);
-  const [outer] = dataMountsOf(spec)
+  const [outer] = listDataDiskMounts(spec)
     .filter(({ target }) => pathBelow(normalizeMountPath(target), path))
     .toSorted((a, b) => b.target.length - a.target.length);
   if (outer === undefined || !state.owned.withData.has(outer.volume) || mountsVolume(current, outer.volume)) return {};

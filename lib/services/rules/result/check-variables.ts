@@ -1,6 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { describeReadingChoice } from '../../compose/variables/env-reading.ts';
-import { dataMountsOf } from '../inventory/describe-service.ts';
+import { listDataDiskMounts } from '../inventory/describe-service.ts';
 import type { PlannedState, ResultVerdict } from './planned-state.ts';
 
 /**
@@ -11,7 +11,7 @@ export function checkVariables({ stack, results, before, planned, owned }: Plann
   const { chosen, previous, ambiguous = [], hasSettings = false } = results.reading ?? {};
   const isKnown = chosen !== undefined || before.services.length > 0 || previous !== undefined;
   if (isKnown || ambiguous.length === 0) return {};
-  const mounted = new Set(planned.flatMap(({ spec }) => dataMountsOf(spec).map(({ volume }) => volume)));
+  const mounted = new Set(planned.flatMap(({ spec }) => listDataDiskMounts(spec).map(({ volume }) => volume)));
   const volumes = [...mounted].filter((volume) => owned.withData.has(volume));
   if (volumes.length === 0) return {};
   const { line, place } = describeReadingChoice(hasSettings);

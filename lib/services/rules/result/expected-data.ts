@@ -3,15 +3,15 @@
 import type { DiskUse } from '../../../aws/store/inventory.ts';
 import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
-import { isKeyOf, pathOfKey } from '../../compose/mounts/unnamed/names.ts';
+import { isKeyOf, recoverPathFromVolumeKey } from '../../compose/mounts/unnamed/names.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import { copiedBy } from '../disks/copy-steps.ts';
+import { copiedFolderOf } from '../disks/copy-steps.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
-import { dataMountsOf, hashProgram, imageNameOf } from '../inventory/describe-service.ts';
+import { hashProgram, imageNameOf, listDataDiskMounts } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedService } from '../rule.ts';
 import type { PlannedState } from './planned-state.ts';
@@ -35,7 +35,7 @@ export interface ExpectedData extends UsedVolume {
 
 /** Finds the data that belongs to a service, except for the volumes that it mounts now (see `keep-disks.ts`). */
 export function findExpectedData(service: PlannedService, state: PlannedState): readonly ExpectedData[] {
-  if (copiedBy(service.spec) !== undefined) return [];
+  if (copiedFolderOf(service.spec) !== undefined) return [];
   return listUsedVolumes(service, state).flatMap((used): readonly ExpectedData[] => {
     if (mountsVolume(service.current, used.volume)) return [];
     if (used.use.service === service.name)
@@ -62,7 +62,7 @@ function readUseFromName(volume: string, service: PlannedService, state: Planned
   const owner = isKeyOf(service.name, key) ? service.name : /^unnamed\.([^.]+)\./.exec(key)?.[1];
   if (owner === undefined) return [];
   const skipped = state.results.unnamed?.get(service.name)?.skipped ?? [];
-  const path = pathOfKey(owner, key, [...listStoragePaths(service, state), ...skipped]) ?? '';
+  const path = recoverPathFromVolumeKey(owner, key, [...listStoragePaths(service, state), ...skipped]) ?? '';
   return [{ volume, use: { service: owner, path } }];
 }
 
@@ -103,9 +103,9 @@ function resemblesOwner({ volume, use }: UsedVolume, service: PlannedService, st
   const { name, spec } = service;
   if (use.successors?.includes(name)) return true;
   if (!hasMatchingImage({ volume, use }, service, state)) return false;
-  if (dataMountsOf(spec).some((mount) => mount.volume === volume)) return true;
+  if (listDataDiskMounts(spec).some((mount) => mount.volume === volume)) return true;
 
-  const storage = findMountFor(use.path, service);
+  const storage = findMountForPath(use.path, service);
   if (storage?.kind === 'disk' && state.owned.withData.has(storage.volume)) return false;
   const getsEmptyStorage = storage !== undefined && !mountsVolume(service.current, storage.volume);
   if (getsEmptyStorage) return !hadOwnDisk(service, use.path, state);
@@ -119,7 +119,7 @@ function resemblesOwner({ volume, use }: UsedVolume, service: PlannedService, st
  * data. If the volume has no record and is known only by its name, a mount at any path counts.
  */
 function isTakenOver({ volume, use }: UsedVolume, service: PlannedService, { planned }: PlannedState): boolean {
-  const mounts = planned.flatMap((other) => (other === service ? [] : dataMountsOf(other.spec)));
+  const mounts = planned.flatMap((other) => (other === service ? [] : listDataDiskMounts(other.spec)));
   return mounts.some(
     (mount) => mount.volume === volume && (normalizeMountPath(mount.target) === use.path || use.image === undefined),
   );
@@ -158,7 +158,7 @@ function isNewcomer({ name, current }: PlannedService, { inventory }: PlannedSta
  * Finds the service's mount of a named volume that stores what the service writes at this path. That is the deepest
  * mount at or above the path, or else a mount below the path.
  */
-export function findMountFor(path: string, { spec }: PlannedService): VolumeMount | undefined {
+export function findMountForPath(path: string, { spec }: PlannedService): VolumeMount | undefined {
   const deepestFirst = outlineOf(spec).mounts.toSorted((a, b) => b.target.length - a.target.length);
   const above = deepestFirst.find(({ target }) => pathBelow(normalizeMountPath(target), path) !== undefined);
   return above ?? deepestFirst.find(({ target }) => overlaps(normalizeMountPath(target), path));

@@ -2,7 +2,7 @@ import { JOB_LABELS } from '../../../base/names.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { findUntouchedServices } from '../disks/services.ts';
-import { eligibleGroups, eligibleNodes } from '../places.ts';
+import { listEligibleGroups, listEligibleNodes } from '../places.ts';
 import type { RuleContext, ServiceRule } from '../rule.ts';
 
 export const JOBS_PAUSED_WARNING =
@@ -15,7 +15,7 @@ export const JOBS_PAUSED_WARNING =
 export const checkJobs: ServiceRule = ({ name, spec, current }, context) => {
   if (!isScheduled(spec)) return {};
   const { nodes, cluster } = context;
-  const hasPlace = eligibleNodes(spec, nodes).length > 0 || eligibleGroups(spec, cluster.spec).length > 0;
+  const hasPlace = listEligibleNodes(spec, nodes).length > 0 || listEligibleGroups(spec, cluster.spec).length > 0;
   const count = countJobs(context);
   const isTooMany = count > JOB_LIMITS.inCluster && !(current !== undefined && isScheduled(current));
   const tooMany = {

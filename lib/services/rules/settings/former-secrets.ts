@@ -10,14 +10,14 @@ import { readVariablesLabel } from './keep-variable-values.ts';
 /** Warns of the secrets that a rollback brings back, because people often replace a secret after it has leaked. */
 export const checkFormerSecrets: ServiceRule = ({ name, spec, current }, { stack, known, intent }) => {
   if (intent.command !== 'rollback' || current === undefined) return {};
-  return { warnings: formerSecretWarnings(name, { former: spec, newer: current }, { stack, known }) };
+  return { warnings: warnOfFormerSecretValues(name, { former: spec, newer: current }, { stack, known }) };
 };
 
 /**
  * Warns if rolling a service back from its `newer` spec to its `former` spec brings back an earlier value of a secret,
  * in a variable, a secret file or the command. That value may have been replaced because it had leaked.
  */
-export function formerSecretWarnings(
+export function warnOfFormerSecretValues(
   service: string,
   specs: { readonly former: ServiceSpec; readonly newer: ServiceSpec },
   { stack, known }: { readonly stack: string; readonly known: SwarmInventory | undefined },

@@ -12,7 +12,7 @@ import {
   type RoleAccess,
   withRole,
 } from '../../swarm/specs/role-variables.ts';
-import { eligibleNodes } from '../places.ts';
+import { listEligibleNodes } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 
 const path = ['deploy', 'labels', ROLE_LABEL];
@@ -51,7 +51,7 @@ export const giveRole: ServiceRule = (service, context) => {
 export const checkRoleMachines: ServiceRule = ({ name, spec, entry }, { nodes, roles, intent, cluster }) => {
   const role = spec.Labels?.[ROLE_LABEL];
   if (role === undefined || !roles.has(role) || intent.approved !== undefined) return {};
-  const old = eligibleNodes(spec, nodes).filter((one) => one.isReady && !(SERVES_ROLES_LABEL in one.engineLabels));
+  const old = listEligibleNodes(spec, nodes).filter((one) => one.isReady && !(SERVES_ROLES_LABEL in one.engineLabels));
   if (old.length === 0) return {};
   const machines = old.map(({ hostname, role }) => ({ id: hostname, isManager: role === 'manager' }));
   const which = `${shortList(machines.map(({ id }) => id))} can't serve roles yet`;

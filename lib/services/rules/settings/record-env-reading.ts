@@ -1,4 +1,4 @@
-import { READING_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { ENV_FILE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import type { EnvFileReading } from '../../compose/results.ts';
 import { chooseEnvFileReading, readingOfServices } from '../../compose/variables/env-reading.ts';
 import { withValue } from '../../docker/service-spec.ts';
@@ -8,7 +8,7 @@ import type { RuleContext, ServiceRule } from '../rule.ts';
 /** Labels the services of a stack whose `env_file`s are parsed as Compose parses them, and not literally. */
 export const recordEnvReading: ServiceRule = ({ spec }, context) => {
   if (context.results.reading === undefined || decideEnvReadingAfterPlan(context) === 'literal') return {};
-  return { spec: withValue(spec, ['Labels', READING_LABEL], 'compose') };
+  return { spec: withValue(spec, ['Labels', ENV_FILE_LABEL], 'compose') };
 };
 
 /**

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
-import { evidentData } from '../../compose/mounts/evidence/signs.ts';
+import { classifyDataPath } from '../../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { anyDatabase, databaseServer } from '../../docker/programs.ts';
+import { findServerExecutable, joinDatabasePatterns } from '../../docker/programs.ts';
 import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
@@ -30,7 +30,7 @@ export interface DatabaseSign {
   readonly isServer: boolean;
 }
 
-const SERVER_FILE = new RegExp(`/${anyDatabase('serverFiles')}$`);
+const SERVER_FILE = new RegExp(`/${joinDatabasePatterns('serverFiles')}$`);
 
 const overlaps = (one: string, other: string): boolean =>
   (pathBelow(one, other) ?? pathBelow(other, one)) !== undefined;
@@ -57,12 +57,12 @@ function findSignsInFolder(
     value: one.replace(/^[^=]*=?/, ''),
   }));
   const folder = variables.find(({ name }) => name === known?.variable)?.value ?? known?.folder ?? '';
-  const server = known && overlaps(target, folder) ? databaseServer(known) : undefined;
+  const server = known && overlaps(target, folder) ? findServerExecutable(known) : undefined;
   // Whether a text names a database file inside the mounted folder. Only the folder's last name is compared, because
   // the path can be relative, as in `file:./data/app.db`.
   const namesDatabaseFile = (text: string): boolean =>
     (text.match(/[\w./-]+/g) ?? []).some(
-      (word) => `/${word}`.includes(`/${posix.basename(target)}/`) && evidentData(word) === 'database',
+      (word) => `/${word}`.includes(`/${posix.basename(target)}/`) && classifyDataPath(word) === 'database',
     );
   const named = variables.filter(({ value }) => namesDatabaseFile(value)).map(({ name }) => `the variable ${name}`);
   const commandWords = [...(Command ?? []), ...(Args ?? [])];

@@ -8,9 +8,9 @@ import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { describeSeveralTasks, outlineOf, type VolumeMount, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import {
   findUnlabelledWriter,
+  formatSharedVolumeLine,
   isSharing,
   SHARED_WORDS,
-  sharingLine,
   unsharedMounts,
 } from '../../swarm/specs/sharing.ts';
 import { findUntouchedServices } from '../disks/services.ts';
@@ -186,7 +186,7 @@ function suggestSharing(
   if (!mounts.every(isForFiles)) return [];
   const volumes = [...new Set(mounts.map(({ volume }) => volume))];
   const have = `${shortList(volumes)} ${volumes.length > 1 ? 'have' : 'has'}`;
-  const lines = volumes.map((volume) => sharingLine(volume, context)).join(' and ');
+  const lines = volumes.map((volume) => formatSharedVolumeLine(volume, context)).join(' and ');
   return [
     `${name} pauses in each update, and a bad version stays. If ${have} ` +
       `only files such as uploads, and no database, avoid both with ${lines} below the top-level \`volumes\``,

@@ -1,5 +1,5 @@
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
-import { hostsIn, withHost } from '../../compose/order/hosts.ts';
+import { findHostsInCommand, withHost } from '../../compose/order/hosts.ts';
 import {
   containerOf,
   HOSTNAME,
@@ -35,7 +35,7 @@ function findOwnNameInCheck(service: PlannedService, image: InspectedImage | und
     .join(' ')
     .replace(/\$(?:(\w+)|\{(\w+)[^{}]*\})/g, (match, plain, braced) => variableOf(spec, plain ?? braced) ?? match);
   const names = listDnsNames(service);
-  return hostsIn(command).find((host) => names.includes(host));
+  return findHostsInCommand(command).find((host) => names.includes(host));
 }
 
 function withCheckOnLoopback(spec: ServiceSpec, name: string): ServiceSpec {

@@ -1,13 +1,19 @@
 import { splitNotes } from '../../../base/text/remarks.ts';
-import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
-import { adviseVolumeLine, describeDisklessPaths, lossWarning } from '../../compose/mounts/unnamed/words.ts';
+import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
+import { adviseVolumeLine, describeDataLossAtPath, describeDisklessPaths } from '../../compose/mounts/unnamed/words.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
-import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, diskWishOf, outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
-import { inRunningOrder, keptPaths, mountAt, nameAnonymousVolume, withVolumes } from './mounts.ts';
+import {
+  findFixedMountAt,
+  listAnonymousDiskPaths,
+  nameAnonymousVolume,
+  sortMountsAsRunning,
+  withVolumes,
+} from './mounts.ts';
 import { findConflictWithDisk, findPlacementTrouble, simulatePlacement } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
 
@@ -60,27 +66,32 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
     mayHaveForgottenDisks(service, context) &&
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
   const forgottenPaths = isPossible ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
-  const former = [...keptPaths(stack, service), ...forgottenPaths].filter((target) => !skipped.includes(target));
+  const former = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths].filter(
+    (target) => !skipped.includes(target),
+  );
   const mounted = volumesOf([outlineOf(service.spec)]);
-  const kept = former.filter((target) => !mountAt(service, target, context) && !mounted.includes(volumeOf(target)));
+  const kept = former.filter(
+    (target) => !findFixedMountAt(service, target, context) && !mounted.includes(volumeOf(target)),
+  );
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
   const warnings: string[] = [];
   const [first] = kept;
   if (first === undefined) return { service, kept, open, warnings };
   const home = findDiskMachine(volumeOf(first), service, cluster.volumes);
-  const withKept = inRunningOrder(withVolumes(service, kept, context), current);
+  const withKept = sortMountsAsRunning(withVolumes(service, kept, context), current);
   const { spec, ignored } = stayWithDisk(withKept, { home, current });
   if (ignored.length > 0) {
+    const skipLines = kept.map((target) => formatContainerPathLine(name, target, 'skip'));
     warnings.push(
       `${name} keeps its one task at the disk of ${volumeOf(first)}, so \`deploy\` ignores ${ignored.join(' and ')}. ` +
-        `If the data may be lost, add the line ${kept.map((target) => unnamedLine(name, target, 'skip')).join(' and ')}`,
+        `If the data may be lost, add the line ${skipLines.join(' and ')}`,
     );
   }
   return { service: { ...service, spec }, kept, open, warnings };
 }
 
 function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
-  const { home } = (facts && recordedDisk(facts, volume)) ?? diskWishOf(outlineOf(current ?? {}), volume) ?? {};
+  const { home } = (facts && findRecordedDisk(facts, volume)) ?? diskWishOf(outlineOf(current ?? {}), volume) ?? {};
   return facts?.homes.find(({ logicalId }) => logicalId === home);
 }
 
@@ -117,7 +128,7 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
       trouble === RUNS_WITHOUT_DISK
         ? `${rescue} ${adviseVolumeLine(name, target)}`
         : [trouble.remedy, adviseVolumeLine(name, target)].filter(Boolean).join(', and ');
-    return lossWarning(name, target, { found: trouble.found, remedy });
+    return describeDataLossAtPath(name, target, { found: trouble.found, remedy });
   });
   return { ...choice, warnings: [...choice.warnings, ...warnings] };
 }
@@ -130,7 +141,7 @@ function toRuleResult(
   const lost = describeDisklessPaths(name, rest);
   const lines = kept.flatMap((target) => [
     `${target} is the volume ${nameAnonymousVolume(stack, name, target)}, so that its data lasts`,
-    `if it may be lost, add the line ${unnamedLine(name, target, 'skip')}`,
+    `if it may be lost, add the line ${formatContainerPathLine(name, target, 'skip')}`,
   ]);
   return { spec, lines, ...splitNotes(lost.notes), warnings: [...warnings, ...lost.warnings] };
 }

@@ -4,9 +4,9 @@
  * DynamoDB table (docs/decisions/0050).
  */
 
-import { isKeyOf, pathOfKey } from '../../compose/mounts/unnamed/names.ts';
+import { isKeyOf, recoverPathFromVolumeKey } from '../../compose/mounts/unnamed/names.ts';
 import { mountsOf, shortName } from '../../docker/service-spec.ts';
-import { volumesWithData } from '../../model/volume-facts.ts';
+import { collectVolumesWithData } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import { listCopiedVolumes } from '../inventory/owned-disks.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
@@ -18,7 +18,7 @@ export interface LeftDisk {
 }
 
 function collectStoredVolumes({ cluster: { volumes }, inventory }: RuleContext): ReadonlySet<string> {
-  return new Set([...(volumes === undefined ? [] : volumesWithData(volumes)), ...listCopiedVolumes(inventory)]);
+  return new Set([...(volumes === undefined ? [] : collectVolumesWithData(volumes)), ...listCopiedVolumes(inventory)]);
 }
 
 /**
@@ -38,7 +38,7 @@ export function findLeftDisks({ name, spec, current = {} }: PlannedService, cont
   return [...collectStoredVolumes(context)]
     .filter((volume) => volume.startsWith(`${stack}_`) && isKeyOf(name, shortName(volume, stack)))
     .filter((volume) => !mounted.includes(volume) && !givenUp.includes(volume))
-    .map((volume) => ({ volume, path: pathOfKey(name, shortName(volume, stack), known) }))
+    .map((volume) => ({ volume, path: recoverPathFromVolumeKey(name, shortName(volume, stack), known) }))
     .filter(({ path = '' }) => !skipped.includes(path));
 }
 

@@ -14,7 +14,10 @@ export function nameAnonymousVolume(stack: string, service: string, target: stri
 }
 
 /** Lists the paths at which a running service's anonymous volumes have got disks. The volumes' names show that. */
-export function keptPaths(stack: string, { name, current }: Pick<PlannedService, 'name' | 'current'>): string[] {
+export function listAnonymousDiskPaths(
+  stack: string,
+  { name, current }: Pick<PlannedService, 'name' | 'current'>,
+): string[] {
   return outlineOf(current ?? {})
     .mounts.filter(({ kind, volume, target }) => kind === 'disk' && volume === nameAnonymousVolume(stack, name, target))
     .map(({ target }) => target);
@@ -28,7 +31,11 @@ function isAt(mount: Mount, target: string): boolean {
  * Returns what a service mounts at a path, except for mounts that a disk can replace: an anonymous volume, or a copied
  * folder.
  */
-export function mountAt({ name, spec }: PlannedService, target: string, { results }: RuleContext): Mount | undefined {
+export function findFixedMountAt(
+  { name, spec }: PlannedService,
+  target: string,
+  { results }: RuleContext,
+): Mount | undefined {
   const found = mountsOf(spec).find((mount) => isAt(mount, target));
   if (!found?.Source && isCopyAt(spec.Labels, target)) return found?.ReadOnly ? found : undefined;
   // A `tmpfs` with the option `exec` reaches Swarm as an anonymous volume. It is treated as a real mount, because it
@@ -43,7 +50,7 @@ export function mountAt({ name, spec }: PlannedService, target: string, { result
  * Sorts the mounts as in the running spec, because Swarm replaces a task if only their order changes. The orders can
  * differ, since `volumes keep` adds each mount at the end.
  */
-export function inRunningOrder(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
+export function sortMountsAsRunning(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
   const mounts = mountsOf(spec);
   const ordered = mountsOf(current).flatMap((former) => mounts.filter((one) => one.Target === former.Target));
   return ordered.length === mounts.length ? withValue(spec, MOUNTS, ordered) : spec;

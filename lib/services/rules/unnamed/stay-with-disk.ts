@@ -1,5 +1,5 @@
 import { REPLICA_LABELS } from '../../../base/names.ts';
-import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
+import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { CONSTRAINTS, constraintsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
@@ -29,7 +29,7 @@ export function stayWithDisk(
   }
   const constraints = constraintsOf(spec);
   const added = constraints.filter((one) => !constraintsOf(current).includes(one));
-  const unmet = added.filter((one) => home !== undefined && unmetConstraint([one], home) !== undefined);
+  const unmet = added.filter((one) => home !== undefined && findUnmetConstraint([one], home) !== undefined);
   if (unmet.length === 0) return { spec, ignored };
   return {
     spec: withValue(

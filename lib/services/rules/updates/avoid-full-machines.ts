@@ -9,7 +9,7 @@ import { CONSTRAINTS, constraintsOf, imageOf, type ServiceSpec, withValue } from
 import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import { eligibleNodes, nodesAtHome } from '../places.ts';
+import { listEligibleNodes, selectDiskNodes } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { getsImage, hasNewImage } from './check-processor.ts';
 
@@ -55,7 +55,7 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent
   const withoutSpace = (evidence.failedPulls ?? []).flatMap(({ machine, image }) =>
     image === imageOf(spec) ? [machine] : [],
   );
-  const eligible = eligibleNodes(spec, nodesAtHome(spec, nodes)).filter(({ isReady }) => isReady);
+  const eligible = listEligibleNodes(spec, selectDiskNodes(spec, nodes)).filter(({ isReady }) => isReady);
   const full = eligible.filter(({ hostname }) => withoutSpace.includes(hostname));
   if (full.length === 0) return { spec };
   const machines = shortList(full.map(addressOf));

@@ -1,4 +1,4 @@
-import { movingImage, movingNote } from '../../compose/moving-tags.ts';
+import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '../../compose/moving-tags.ts';
 import type { DataFormat } from '../../docker/data-formats.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import type { RuleContext, RuleResult, ServiceRule } from '../rule.ts';
@@ -75,11 +75,12 @@ function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChan
  */
 const checkMovingTag: ServiceRule = (service, { results, evidence }) => {
   const { name, entry, current } = service;
-  const image = movingImage(name, entry, { results, volumes: evidence.images.get(name)?.volumes });
+  const image = findUnversionedDatabaseImage(name, entry, { results, volumes: evidence.images.get(name)?.volumes });
   if (image === undefined || !getsImage(service)) return {};
   // An image that `deploy` builds gets only a note and no warning, because each change of its sources gives it another
   // digest.
-  if (current === undefined || results.builds?.has(name)) return { notes: [movingNote(name, image, results)] };
+  if (current === undefined || results.builds?.has(name))
+    return { notes: [describeUnversionedDatabaseImage(name, image, results)] };
   const found = `the database ${name} gets another image, and ${image} names no major version`;
   const risk = 'Another one can refuse the data, or convert it so that no rollback helps';
   const present = imageOf(current);

@@ -42,7 +42,7 @@ const FIELDS: readonly (readonly [RegExp, ...string[]])[] = [
 ];
 
 /** Turns the engine's reason for refusing a service into a problem at a field of the Compose file. */
-export function refusalProblem(message: string): ServiceProblem {
+export function parseEngineRefusal(message: string): ServiceProblem {
   const reason = message.replace(/^rpc error: .*? desc = /, '');
   if (reason.startsWith('expanding env')) {
     // Docker's message is not passed on, because it quotes the variable's whole value, which may hold a password. Only
@@ -66,7 +66,7 @@ type Engine = NonNullable<SwarmFacts['engine']>;
  * Predicts what the engine would refuse in a new network, secret or config. The paths of the problems begin at the
  * object's entry in the Compose files.
  */
-export function objectProblems(
+export function predictObjectRefusals(
   { kind, spec }: { readonly kind: string; readonly spec: ObjectSpec },
   stack: string,
   engine: Engine,

@@ -6,7 +6,7 @@ import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import { eligibleGroups, eligibleNodes } from '../places.ts';
+import { listEligibleGroups, listEligibleNodes } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /** Maps the names that engines and EC2 have for processors to the names that images have. */
@@ -32,11 +32,13 @@ export function listEligiblePlatforms(
   all: readonly NodeFacts[],
   cluster: ClusterSpec | undefined,
 ): string[] {
-  const nodes = eligibleNodes(spec, all).filter(({ architecture }) => architecture !== '');
+  const nodes = listEligibleNodes(spec, all).filter(({ architecture }) => architecture !== '');
   // The instance types in swarm.yaml are used only if no eligible node exists, and for groups that are set to zero
   // machines. Otherwise the nodes decide, because a node reports its processor more reliably than the name of an
   // instance type does.
-  const coming = eligibleGroups(spec, cluster).filter(([, group]) => nodes.length === 0 || machineCount(group) === 0);
+  const coming = listEligibleGroups(spec, cluster).filter(
+    ([, group]) => nodes.length === 0 || machineCount(group) === 0,
+  );
   const processors = [
     ...nodes.map(({ architecture }) => architecture),
     ...coming.map(([, { instanceType }]) => architectureOf(instanceType)),
@@ -55,7 +57,7 @@ export function checkProcessor(service: PlannedService, { nodes, cluster }: Rule
   if (!hasNewImage(service) || built.length === 0 || built.includes('linux/')) return {};
   const present = listEligiblePlatforms(spec, nodes, cluster.spec);
   if (present.length === 0 || built.some((platform) => present.includes(platform))) return {};
-  const groups = eligibleGroups(spec, cluster.spec);
+  const groups = listEligibleGroups(spec, cluster.spec);
   const machines = groups.length === 0 ? 'its machines' : `the machines of ${groups.map(([name]) => name).join(', ')}`;
   const found = `is built for ${describePlatforms(built)}, but ${machines} are ${describePlatforms(present)}`;
   const remedy =

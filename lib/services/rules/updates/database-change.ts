@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
-import { knownImage } from '../../compose/mounts/unnamed/known-images.ts';
+import { findKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import { DATA_FORMATS, type DataFormat } from '../../docker/data-formats.ts';
 import { startsDatabase, startsServer } from '../../docker/programs.ts';
 import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
@@ -57,7 +57,7 @@ export function findDatabaseChange(
 
   const formerTag = readVersionInTag(format, before);
   // The tag of a team's own image may be the version of something other than the database.
-  const tagsTell = data === undefined || formerTag === data.version || knownImage(imageOf(spec)) !== undefined;
+  const tagsTell = data === undefined || formerTag === data.version || findKnownImage(imageOf(spec)) !== undefined;
   const from = readVersionInVariables(format, before) ?? formerTag;
   const to = readVersionInVariables(format, after) ?? (tagsTell ? readVersionInTag(format, after) : undefined);
   return { format, volume, data: data?.version, from, to, isServer };
@@ -74,10 +74,10 @@ const listWritableMounts = (spec: ServiceSpec) => outlineOf(spec).mounts.filter(
 const splitNameAndTag = ({ spec }: Side) => posix.basename(withoutDigest(imageOf(spec))).split(':');
 
 /** The major version of a database's image. The tag of a team's own image may count something else, so it is ignored. */
-export function versionOfImage(side: Side): string | undefined {
+export function readDatabaseImageVersion(side: Side): string | undefined {
   const format = findDataFormat(side);
   const [, tag = ''] = splitNameAndTag(side);
-  const tagTells = knownImage(imageOf(side.spec)) !== undefined || /pg\d/.test(tag);
+  const tagTells = findKnownImage(imageOf(side.spec)) !== undefined || /pg\d/.test(tag);
   return readVersionInVariables(format, side) ?? (tagTells ? readVersionInTag(format, side) : undefined);
 }
 

@@ -1,4 +1,4 @@
-import { reachedFrom } from '../../compose/order/needs.ts';
+import { findTransitiveDependencies } from '../../compose/order/needs.ts';
 import { nameOf, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
 import { FORCE_UPDATE } from '../../docker/spec-parts.ts';
 import type { StackChange } from '../../model/stack-plan.ts';
@@ -69,7 +69,7 @@ function findRestartedDependency(name: string, context: RuleContext): PlannedSer
   const { planned, results, intent } = context;
   const needs = [...(results.order?.needs ?? [])];
   const restarting = new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)]));
-  const followed = reachedFrom(restarting, [name]);
+  const followed = findTransitiveDependencies(restarting, [name]);
   const getsTasks = (one: PlannedService): boolean =>
     changesSingleRun(one, context) ||
     changesTasks(one, context) ||

@@ -5,7 +5,7 @@ import { replicasOf } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { scalingOf, withReplicasInBounds } from '../../swarm/specs/scaling-of.ts';
 import { changesSpecPart } from '../defaults.ts';
-import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
+import { hasRoomForAnother, isTiedToDiskMachine, listEligibleGroups, listEligibleNodes } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /**
@@ -34,7 +34,7 @@ export function makeRoomForUpdate(
 }
 
 function mayGetMachine(spec: ServiceSpec, nodes: readonly NodeFacts[], cluster: ClusterSpec): boolean {
-  if (hasHome(spec)) return false;
-  const most = eligibleGroups(spec, cluster).reduce((sum, [, group]) => sum + maxMachineCount(group), 0);
-  return eligibleNodes(spec, nodes).filter(({ isReady }) => isReady).length < most;
+  if (isTiedToDiskMachine(spec)) return false;
+  const most = listEligibleGroups(spec, cluster).reduce((sum, [, group]) => sum + maxMachineCount(group), 0);
+  return listEligibleNodes(spec, nodes).filter(({ isReady }) => isReady).length < most;
 }

@@ -1,6 +1,6 @@
 import { remark, splitLines } from '../../../base/text/remarks.ts';
-import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
-import { endingServices } from '../../compose/order/start-order.ts';
+import { listSitePorts } from '../../../cluster/addresses/sites.ts';
+import { findAwaitedRunOnceServices } from '../../compose/order/start-order.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
@@ -79,7 +79,7 @@ function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResu
 export function getsRollback(service: PlannedService, { results, before }: RuleContext): boolean {
   const { name, spec } = service;
   if (!staysUp(spec) || spec.UpdateConfig?.FailureAction || findUnsafeMount(spec) !== undefined) return false;
-  return !endingServices(results.order).has(name) && mayRollBack(service, before);
+  return !findAwaitedRunOnceServices(results.order).has(name) && mayRollBack(service, before);
 }
 
 /** Adds these settings to a spec's `UpdateConfig` and `RollbackConfig`, except those that the spec already has. */
@@ -109,7 +109,7 @@ function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }:
 
   // A volume with the label `shared`, or a cluster that serves its sites with its own proxy, asks for `order:
   // start-first`. So even a running service gets that order.
-  const isAskedFor = isSharing(spec) || sitePortsOf(cluster.spec).length > 0;
+  const isAskedFor = isSharing(spec) || listSitePorts(cluster.spec).length > 0;
   if (!isNew && !isAskedFor) return { notes: hasRoom ? [suggestStartFirst(name)] : [] };
   if (hasRoom) return { startsFirst: true };
   return chooseStopFirst(`${isSharing(spec) ? "the disk's machine has no" : 'no machine has'} room for another one`);

@@ -1,5 +1,5 @@
 import type { Milliseconds } from '../../../base/time.ts';
-import { anyDatabase } from '../../docker/programs.ts';
+import { joinDatabasePatterns } from '../../docker/programs.ts';
 import { mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import {
   EARLY_CHECK_INTERVAL,
@@ -20,9 +20,9 @@ export interface CheckState {
   readonly asksDatabase: boolean;
 }
 
-const CLIENT = new RegExp(`(^|[\\s;&|(]|bin/)${anyDatabase('clients')}(\\s|$)`);
+const CLIENT = new RegExp(`(^|[\\s;&|(]|bin/)${joinDatabasePatterns('clients')}(\\s|$)`);
 /** Matches the folders of database sockets. A database that shares its socket may never open a port. */
-const SOCKETS = new RegExp(`${anyDatabase('sockets')}/?$`);
+const SOCKETS = new RegExp(`${joinDatabasePatterns('sockets')}/?$`);
 
 /** Describes a service's health check, or returns `undefined` if the spec shows none. */
 export function describeHealthCheck(spec: ServiceSpec): CheckState | undefined {

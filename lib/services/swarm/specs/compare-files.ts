@@ -63,7 +63,10 @@ function locateFile(reference: ObjectReference, copiedFolder: string | undefined
 type Split = ReturnType<typeof splitFiles>;
 
 /** Lists the mounted files that differ between two specs. Only paths are shown, because a content can be a secret. */
-export function fileChanges({ files: old }: Split, { files: fresh, rest }: Split): readonly SpecDifference[] {
+export function listMountedFileChanges(
+  { files: old }: Split,
+  { files: fresh, rest }: Split,
+): readonly SpecDifference[] {
   const isIn = (folder: string) => (path: string) => pathBelow(folder, path) !== undefined;
   const copied = readDeployedMounts(rest.Labels).filter(
     ({ kind, target }) =>

@@ -13,8 +13,8 @@ import {
   withNamedNetworks,
   withoutDigest,
 } from '../../docker/spec-parts.ts';
-import { fileChanges, splitFiles } from './compare-files.ts';
-import { scheduleChanges } from './job-template.ts';
+import { listMountedFileChanges, splitFiles } from './compare-files.ts';
+import { listScheduleChanges } from './job-template.ts';
 import { lockPortOf, withoutLock } from './lock-port.ts';
 
 /** Maps the paths in a service's spec to their names in Compose files. The first path that matches decides. */
@@ -88,7 +88,7 @@ export function compareSpecs(
     differences.push({ kind: 'replicas', what: 'replicas', from: `${oldReplicas}`, to: `${newReplicas}` });
   }
   differences.push(...listVariableChanges(before, after));
-  differences.push(...fileChanges(oldParts, newParts), ...scheduleChanges(before, after));
+  differences.push(...listMountedFileChanges(oldParts, newParts), ...listScheduleChanges(before, after));
   const old = flatten(withoutLock(before));
   const fresh = flatten(withoutLock(after));
   const changed = [...new Set([...old.keys(), ...fresh.keys()])].filter(

@@ -1,5 +1,5 @@
 import { JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
-import { dueOfRun } from '../../../spec/jobs/run-name.ts';
+import { parseRunDueTime } from '../../../spec/jobs/run-name.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import type { SpecDifference } from '../../docker/spec-parts.ts';
 
@@ -18,7 +18,7 @@ export function isRun(spec: ServiceSpec): boolean {
  * services that have no labels.
  */
 export function isNamedAsRun(name: string, others: readonly { readonly name: string }[]): boolean {
-  return /-\d{12}$/.test(name) && others.some((job) => dueOfRun(job.name, name) !== undefined);
+  return /-\d{12}$/.test(name) && others.some((job) => parseRunDueTime(job.name, name) !== undefined);
 }
 
 /** The labels that describe a job; `undefined` for any other service. */
@@ -39,7 +39,7 @@ const WORDS = [
 ] as const;
 
 /** How the labels of a job differ between two specs. */
-export function scheduleChanges(before: ServiceSpec, after: ServiceSpec): readonly SpecDifference[] {
+export function listScheduleChanges(before: ServiceSpec, after: ServiceSpec): readonly SpecDifference[] {
   return WORDS.flatMap(([label, what]): readonly SpecDifference[] => {
     const [from, to] = [before, after].map((spec) => spec.Labels?.[label]);
     if (from === to) return [];

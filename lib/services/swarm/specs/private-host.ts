@@ -15,7 +15,7 @@ export function hasPrivateHost(spec: ServiceSpec | undefined): boolean {
 }
 
 /** Reads the key and the IP ranges that a private service admits. Returns `undefined` if it admits no request. */
-export function accessIn(spec: ServiceSpec): PrivateAccess | undefined {
+export function readServiceAccess(spec: ServiceSpec): PrivateAccess | undefined {
   return readPrivateAccess(readAddressLabels(spec));
 }
 
@@ -40,13 +40,13 @@ export const NO_ACCESS: PrivateAccess = { key: undefined, ranges: [] };
 
 /** Whom a private service admits. It admits no request if its labels are invalid. */
 export function admittedTo(spec: ServiceSpec): PrivateAccess {
-  const { key, ranges } = accessIn(spec) ?? NO_ACCESS;
+  const { key, ranges } = readServiceAccess(spec) ?? NO_ACCESS;
   return { key, ranges: ranges.filter((range) => range !== UNUSED_RANGE) };
 }
 
 /** Makes the host of a spec private, with this key and these ranges. A label that already says so keeps its spelling. */
 export function withAdmitted(spec: ServiceSpec, { key, ranges }: PrivateAccess): ServiceSpec {
-  const currentAccess = accessIn(spec);
+  const currentAccess = readServiceAccess(spec);
   const { host, privateHost = host, key: keyLabel, allow } = readAddressLabels(spec);
   const allowed = key === undefined && ranges.length === 0 ? [UNUSED_RANGE] : ranges;
   const labels = {
@@ -83,7 +83,7 @@ function covers(...ranges: readonly [wide: string, narrow: string]): boolean {
 }
 
 /** The URLs of a service without their scheme, such as `shop.example.com/admin`. */
-export function hostsAndPathsOf(spec: ServiceSpec): readonly string[] {
+export function listHostsAndPaths(spec: ServiceSpec): readonly string[] {
   if (!hasAddress(spec)) return [];
   const { host, privateHost = host, path } = readAddressLabels(spec);
   return privateHost.split(',').map((name) => `${name.trim().toLowerCase()}${path.trim().replace(/\/$/, '')}`);

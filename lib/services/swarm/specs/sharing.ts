@@ -28,7 +28,7 @@ export function isSharing(spec: ServiceSpec | undefined): boolean {
 }
 
 /** Another service that writes to a shared volume, although its Compose files lack the label `shared`. */
-export interface DissentingWriter {
+export interface UnlabelledWriter {
   readonly volume: string;
   readonly other: string;
 }
@@ -40,7 +40,7 @@ export interface DissentingWriter {
 export function findUnlabelledWriter(
   service: ServiceOutline,
   others: readonly ServiceOutline[],
-): DissentingWriter | undefined {
+): UnlabelledWriter | undefined {
   const shared = service.mounts.flatMap(({ volume, isShared, isReadOnly }) =>
     isShared && !isReadOnly ? [volume] : [],
   );
@@ -54,7 +54,7 @@ export function findUnlabelledWriter(
 }
 
 /** Explains why a service's tasks can't all use a disk on one machine, as in `has 3 replicas`. */
-export function describeMultiTaskConflict(spec: ServiceSpec, dissent?: DissentingWriter): string | undefined {
+export function describeMultiTaskConflict(spec: ServiceSpec, dissent?: UnlabelledWriter): string | undefined {
   const several = describeSeveralTasks(spec);
   const service = outlineOf(spec);
   const { Global, GlobalJob, Replicated } = spec.Mode ?? {};
@@ -75,7 +75,10 @@ export function describeMultiTaskConflict(spec: ServiceSpec, dissent?: Dissentin
 }
 
 /** Formats the entry of the top-level `volumes` that gives a volume the label `shared`. */
-export function sharingLine(volume: string, { stack, tree }: { stack: string; tree: Tree | undefined }): string {
+export function formatSharedVolumeLine(
+  volume: string,
+  { stack, tree }: { stack: string; tree: Tree | undefined },
+): string {
   const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
   const [named] = declared.find(([, entry]) => textOf(fieldAt(entry, 'name')) === volume) ?? [];
   const key = named ?? (volume.startsWith(`${stack}_`) ? volume.slice(stack.length + 1) : volume);
@@ -87,7 +90,7 @@ export function sharingLine(volume: string, { stack, tree }: { stack: string; tr
  * Returns a sentence that suggests the label `shared`, to append to the error that a service with a disk has several
  * replicas. Only a service with a URL gets it, because its volume may hold nothing but uploads.
  */
-export function uploadsHint({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
+export function suggestSharedLabel({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
   if (!hasAddress({ Labels: labels }) || isShared || isExternal) return '';
   return `. If it has only files such as uploads, and no database, give the volume the label ${SHARED_WORDS}`;
 }

@@ -6,7 +6,7 @@ import { OperateError, refuseWithoutSwarm } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { runningManagers } from '../../../operate/running-managers.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
-import { noManager } from '../connection.ts';
+import { createNoManagerError } from '../connection.ts';
 import { type MachineTerminal, openTerminal } from './open-terminal.ts';
 
 /** If a manager hasn't answered after this time, the next one is asked, too. */
@@ -33,7 +33,7 @@ export async function openManager(operator: Operator, except: ReadonlySet<string
   const results = await Promise.allSettled(opening);
   const reasons = results.flatMap((result) => (result.status === 'rejected' ? [errorMessage(result.reason)] : []));
   const reason = reasons.join('; ') || 'no machine of a manager is running';
-  throw noManager(reason);
+  throw createNoManagerError(reason);
 }
 
 /** Lists the running managers, those with an online SSM agent first. Reads little, because a person is waiting. */

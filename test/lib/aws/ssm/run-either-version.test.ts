@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { createVirtualClock } from '../../../../lab/sim/clock.ts';
 import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { releasedDocuments } from '../../../../lib/aws/ssm/documents/released-documents.ts';
-import { runnerForEitherVersion } from '../../../../lib/aws/ssm/run-either-version.ts';
+import { createVersionTolerantRunner } from '../../../../lib/aws/ssm/run-either-version.ts';
 import { awsError, fakeSsm } from '../../../support/fake-aws.ts';
 
 /** Probes a machine in an account that has only one document, and refuses others with this error. */
@@ -14,7 +14,7 @@ async function probe(deployed: string, refusal: string) {
     return { Command: { CommandId: 'c1' }, $metadata: {} };
   });
   const clock = createVirtualClock(0);
-  const runner = runnerForEitherVersion({ ssm, clock, cluster: 'demo' });
+  const runner = createVersionTolerantRunner({ ssm, clock, cluster: 'demo' });
   const run = runner.run({ document: 'probe', parameters: {}, instanceIds: ['i-a'] });
   await clock.run(() => false, 60_000);
   return (await run).get('i-a');
@@ -41,7 +41,7 @@ describe('a command line that is newer than the cluster', () => {
       return { Command: { CommandId: 'c1' }, $metadata: {} };
     });
     const clock = createVirtualClock(0);
-    const runner = runnerForEitherVersion({ ssm, clock, cluster: 'demo' });
+    const runner = createVersionTolerantRunner({ ssm, clock, cluster: 'demo' });
     for (deployed of [former, former, own, own]) {
       const run = runner.run({ document: 'session', parameters: {}, instanceIds: ['i-a'] });
       await clock.run(() => false, 60_000);

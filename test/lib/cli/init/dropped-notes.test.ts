@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { droppedNotes } from '../../../../lib/cli/init/project-files.ts';
+import { describeFilesKeptOutOfImages } from '../../../../lib/cli/init/project-files.ts';
 
 it('init offers env_file when it takes .env out of the image', () => {
   const written = [{ path: '.dockerignore', before: '', after: 'key.txt\n.env\n' }];
-  const notes = droppedNotes(written, new Map([['.dockerignore', ['key.txt', '.env']]]), () => true);
+  const notes = describeFilesKeptOutOfImages(written, new Map([['.dockerignore', ['key.txt', '.env']]]), () => true);
   assert.match(notes.join(), /reads .env itself loses these settings.*`env_file: .env`/);
 });

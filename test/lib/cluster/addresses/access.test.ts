@@ -5,7 +5,7 @@ import { Conditions } from '../../../../lab/region/balancer/conditions.ts';
 import { assignServiceAddresses } from '../../../../lib/cluster/addresses/addresses.ts';
 import { buildRuleConditions, hasGate } from '../../../../lib/cluster/addresses/conditions.ts';
 import { buildGuards } from '../../../../lib/cluster/addresses/guards.ts';
-import { keyLink } from '../../../../lib/cluster/addresses/key-page.ts';
+import { buildKeyLink } from '../../../../lib/cluster/addresses/key-page.ts';
 import { toRuleConditions } from '../../../../lib/controller/act/balancer/rules.ts';
 import { addressed, gated, KEY, OFFICE, privately, route, targets } from '../../../support/balancer.ts';
 import { hostileText } from '../../../support/hostile-text.ts';
@@ -75,6 +75,9 @@ describe('the labels of a private host', () => {
   });
 
   it('have a link with the key and the path after the #', () => {
-    assert.equal(keyLink('https://a.example.com/admin/x', 'KEY'), 'https://a.example.com/.everswarm/key#KEY/admin/x');
+    assert.equal(
+      buildKeyLink('https://a.example.com/admin/x', 'KEY'),
+      'https://a.example.com/.everswarm/key#KEY/admin/x',
+    );
   });
 });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Cluster } from '../../../../lib/cluster/cluster.ts';
 import { slotOfZone } from '../../../../lib/cluster/groups/groups.ts';
 import type { SwarmNode } from '../../../../lib/cluster/seen/observation.ts';
-import { findStrangers } from '../../../../lib/cluster/swarm/strangers.ts';
+import { findForeignNodes } from '../../../../lib/cluster/swarm/strangers.ts';
 import { brokenCluster } from '../../../support/broken-cluster.ts';
 import {
   instanceOf,
@@ -22,7 +22,7 @@ import { kinds, M3, planned, W1 } from '../../controller/plan/planned.ts';
 import { down, relist } from '../../controller/plan/worlds.ts';
 
 function strangers(cluster: TestCluster): readonly string[] | undefined {
-  return findStrangers(new Cluster(planInput(cluster)))?.map(({ id }) => id);
+  return findForeignNodes(new Cluster(planInput(cluster)))?.map(({ id }) => id);
 }
 
 /** A whole cluster whose managers also list these nodes. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { z } from 'zod';
-import { discordPayload, slackPayload } from '../../../../lib/controller/notify/chat-payload.ts';
+import { buildDiscordPayload, buildSlackPayload } from '../../../../lib/controller/notify/chat-payload.ts';
 import { formatMail } from '../../../../lib/controller/notify/message.ts';
 import { messageFor, serviceEvent, WEB } from './samples.ts';
 
@@ -27,8 +27,8 @@ test('any names and reasons stay text, and fit the limits of each channel', () =
   const property = fc.property(services, (given) => {
     const message = messageFor(serviceEvent({ services: given.map((one) => ({ ...WEB, ...one })) }));
     assert.match(formatMail(message).subject, /^[ -~]{1,99}$/);
-    assert.doesNotMatch(JSON.stringify(SLACK.parse(slackPayload(message))), /[<>]|\\u[0-9a-f]{4}/);
-    const { content } = DISCORD.parse(discordPayload(message));
+    assert.doesNotMatch(JSON.stringify(SLACK.parse(buildSlackPayload(message))), /[<>]|\\u[0-9a-f]{4}/);
+    const { content } = DISCORD.parse(buildDiscordPayload(message));
     const [title = '', ...lines] = content.replace(/\\./g, '').split('\n');
     assert.doesNotMatch([title.slice(2, -2), ...lines.slice(0, -1)].join('\n'), /[`*_<@[]|^#/m);
   });
@@ -37,7 +37,7 @@ test('any names and reasons stay text, and fit the limits of each channel', () =
 
 test('a chat gets as many services as fit, and the number of the others', () => {
   const fifty = Array.from({ length: 50 }, (_, index) => ({ ...WEB, name: `shop-${index}` }));
-  const { content } = DISCORD.parse(discordPayload(messageFor(serviceEvent({ services: fifty, count: 70 }))));
+  const { content } = DISCORD.parse(buildDiscordPayload(messageFor(serviceEvent({ services: fifty, count: 70 }))));
   const named = content.match(/^shop-/gm)?.length ?? 0;
   assert.ok(named > 20 && named < 50);
   assert.match(content, new RegExp(`\\nAnd ${70 - named} more\\.\\nNext, run \`everswarm services`));

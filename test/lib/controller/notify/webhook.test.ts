@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { type ChatAnswer, type ChatServer, startChatServer } from '../../../../lab/chat-server.ts';
 import { findChannelProblem } from '../../../../lib/controller/notify/channel.ts';
-import { postMessage, readWebhook } from '../../../../lib/controller/notify/webhook.ts';
+import { parseWebhookSecret, postMessage } from '../../../../lib/controller/notify/webhook.ts';
 import { messageFor } from './samples.ts';
 
 describe('the secret of the chat', () => {
@@ -10,12 +10,12 @@ describe('the secret of the chat', () => {
 
   it('is a URL, or the JSON that the console makes of it', () => {
     for (const secret of [URL, `\ufeff${URL}\r\n`, `{"url":"${URL}"}`, `{ "a": "${URL.replaceAll('/', '\\/')}" }`]) {
-      assert.equal(readWebhook(secret, false)?.url.href, URL);
+      assert.equal(parseWebhookSecret(secret, false)?.url.href, URL);
     }
   });
 
   it('leads to Discord by its path, and keeps the thread', () => {
-    const read = readWebhook('https://chat.test/api/webhooks/12/to-ken/slack?thread_id=3', false);
+    const read = parseWebhookSecret('https://chat.test/api/webhooks/12/to-ken/slack?thread_id=3', false);
     assert.deepEqual(
       [read?.isDiscord, read?.url.href],
       [true, 'https://chat.test/api/webhooks/12/to-ken?thread_id=3&wait=true'],
@@ -24,9 +24,9 @@ describe('the secret of the chat', () => {
 
   it('is refused without HTTPS, but for this computer in the lab', () => {
     for (const secret of ['', 'xoxb-1', `${URL} ${URL}`, 'https://a:b@chat.test/', 'http://chat.test/', '{"a":1}']) {
-      assert.equal(readWebhook(secret, true), undefined, secret);
+      assert.equal(parseWebhookSecret(secret, true), undefined, secret);
     }
-    assert.equal(readWebhook('http://127.0.0.1:1/a', false), undefined);
+    assert.equal(parseWebhookSecret('http://127.0.0.1:1/a', false), undefined);
   });
 });
 
@@ -43,7 +43,7 @@ describe('a post to the chat', () => {
     const clock = { now: monotonic, monotonic, sleep: async (wait: number) => void waits.push(wait) };
     chat.failures.push(...failures);
     const problem = await findChannelProblem(() =>
-      postMessage(readWebhook(slackUrl, true) ?? assert.fail(), messageFor(), clock),
+      postMessage(parseWebhookSecret(slackUrl, true) ?? assert.fail(), messageFor(), clock),
     );
     return { what: problem?.what, waits, arrived: chat.messages.length - sent };
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { chooseCorrelationId } from '../../../../lib/controller/telemetry/correlation.ts';
-import { passLine } from '../../../../lib/controller/telemetry/pass-line.ts';
+import { buildPassLine } from '../../../../lib/controller/telemetry/pass-line.ts';
 import { instanceId, planInput, terminate, wholeCluster } from '../../../support/cluster.ts';
 import { performed, reportOf } from './passes.ts';
 
@@ -13,7 +13,7 @@ describe('the log line of a pass', () => {
       { kind: 'removeNodes', nodeIds: ['node-1'], via: instanceId(1), reason: 'its machine is gone' },
       { code: 'NoQuorum', retry: 'soon' },
     );
-    const { held, waiting, ...line } = passLine(reportOf(cluster, { performed: [action] }));
+    const { held, waiting, ...line } = buildPassLine(reportOf(cluster, { performed: [action] }));
     assert.deepEqual(line, {
       fence: 7,
       pass: 1,
@@ -37,7 +37,7 @@ describe('the log line of a pass', () => {
     const cluster = wholeCluster();
     cluster.agentsOnline = { seen: false, reason: 'ThrottlingException' };
     cluster.probes = undefined;
-    const { seen } = passLine(reportOf(cluster));
+    const { seen } = buildPassLine(reportOf(cluster));
     assert.deepEqual([seen.agentsOnline, seen.asked, seen.swarm, seen.voters], [undefined, 0, 'notAsked', undefined]);
   });
 
@@ -51,13 +51,13 @@ describe('the log line of a pass', () => {
     const report = reportOf(cluster, {}, planInput(cluster));
     const all = report.plan.actions.map((action) => performed(action));
     assert.ok(all.length > 0);
-    assert.doesNotMatch(JSON.stringify(passLine({ ...report, performed: all })), /SWMTKN/);
+    assert.doesNotMatch(JSON.stringify(buildPassLine({ ...report, performed: all })), /SWMTKN/);
   });
 
   it('stays short with a thousand held machines', () => {
     const report = reportOf(wholeCluster());
     const held = Array.from({ length: 1000 }, (_, at) => ({ rule: 'wave', subject: instanceId(at), reason: 'many' }));
-    const line = passLine({ ...report, status: { ...report.status, held } });
+    const line = buildPassLine({ ...report, status: { ...report.status, held } });
     assert.equal(line.held.length, 51);
     assert.equal(line.held.at(-1), 'and 950 more');
     assert.ok(JSON.stringify(line).length < 10_000);

@@ -2,7 +2,7 @@ import type { Measurement, MetricName } from '../../../../lib/base/metrics.ts';
 import { Cluster } from '../../../../lib/cluster/cluster.ts';
 import { isNetworkKnown } from '../../../../lib/cluster/health/tasks-network.ts';
 import type { PlanInput } from '../../../../lib/cluster/input.ts';
-import { findStrangers } from '../../../../lib/cluster/swarm/strangers.ts';
+import { findForeignNodes } from '../../../../lib/cluster/swarm/strangers.ts';
 import { noteMachines } from '../../../../lib/controller/loop/events/losses.ts';
 import type { PerformedAction } from '../../../../lib/controller/loop/pass.ts';
 import type { PassReport } from '../../../../lib/controller/loop/reconcile.ts';
@@ -27,7 +27,7 @@ export function reportOf(
     specVersion: 1,
     fence: 7,
     at: input.now,
-    strangers: findStrangers(seen),
+    strangers: findForeignNodes(seen),
     machines: noteMachines(seen, before?.machines),
     knowsNetwork: isNetworkKnown(seen),
     choosesSizes: false,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServiceAddress } from '../../../../lib/cluster/addresses/service-address.ts';
 import type { RouteSeen } from '../../../../lib/cluster/seen/balancer-seen.ts';
-import { addressOverview, formatServiceUrls } from '../../../../lib/operate/addresses/address-overview.ts';
+import { buildAddressOverview, formatServiceUrls } from '../../../../lib/operate/addresses/address-overview.ts';
 import { route, targets } from '../../../support/balancer.ts';
 import { INGRESS } from '../../../support/ingress.ts';
 
@@ -30,7 +30,10 @@ describe('the URLs of a service for every other host', () => {
 describe('a service that now speaks HTTPS', () => {
   const old = route('web', { targets: targets() });
   const seeing = (...routes: readonly RouteSeen[]) => {
-    const { state, reason } = addressOverview(WEB, INGRESS, { seen: true, value: { routes, foreignPriorities: [] } });
+    const { state, reason } = buildAddressOverview(WEB, INGRESS, {
+      seen: true,
+      value: { routes, foreignPriorities: [] },
+    });
     return `${state}: ${reason}`;
   };
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { repeatNotes } from '../../../../lib/services/compose/repeats.ts';
+import { describeRepeatedServices } from '../../../../lib/services/compose/repeats.ts';
 import { bundleOf } from '../samples.ts';
 
 const files = { Dockerfile: 'FROM tools\nENTRYPOINT []\nCMD ["/bin/bash"]' };
 const allOf = async (file: string) => {
   const { notes, results } = await bundleOf(file, { files });
-  return [...notes, ...repeatNotes(results.order)].join('\n');
+  return [...notes, ...describeRepeatedServices(results.order)].join('\n');
 };
 const notesOf = (fields: string) => allOf(`services: { a: { ${fields} } }`);
 

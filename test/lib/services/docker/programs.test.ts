@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { evidentData } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
+import { classifyDataPath } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
 import { IGNORED, onLaptop, web } from '../compose/mounts/laptop.ts';
 import { bundleOf } from '../samples.ts';
 
@@ -36,7 +36,7 @@ describe('a database with restart: "no"', () => {
 describe('the file of a database', () => {
   for (const file of ['app.sqlite', 'app.duckdb', 'schema.DAT', 'segments_2', 'PG_VERSION']) {
     it(`counts as data in a task, and is not sent unasked: ${file}`, async () => {
-      assert.equal(evidentData(`/srv/${file}`), 'database');
+      assert.equal(classifyDataPath(`/srv/${file}`), 'database');
       assert.equal((await onLaptop(web(`./${file}:/srv/${file}`), { files: { [file]: IGNORED } })).kind, 'asks');
     });
   }

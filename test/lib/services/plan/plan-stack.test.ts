@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { planStack, unspreadServices } from '../../../../lib/services/plan/plan-stack.ts';
+import { listUnspreadServices, planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import type { ManagerSession } from '../../../../lib/services/swarm/session.ts';
 import { SpecError } from '../../../../lib/spec/error.ts';
 import { inputWith } from '../plan-input.ts';
@@ -107,7 +107,7 @@ describe('the plan of a deployment', () => {
       ['add network default', 'change service web', 'add service new'],
     );
     assert.deepEqual([found.unchanged, found.orphans], [['api'], ['old']]);
-    assert.deepEqual(unspreadServices(found), ['web', 'new']);
+    assert.deepEqual(listUnspreadServices(found), ['web', 'new']);
   });
 
   it('reports what the Swarm lacks, and ports that others have, together with the mistakes in the file', async () => {

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are references of Compose
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { leakWarnings } from '../../../../lib/services/compose/leaks/leak.ts';
+import { describeLeakWarnings } from '../../../../lib/services/compose/leaks/leak.ts';
 import { fieldAt, fieldsOf, textOf } from '../../../../lib/services/compose/values/tree.ts';
 import type { ContainerSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { credentialsInUse } from '../../../../lib/services/project/check-credentials.ts';
@@ -63,7 +63,7 @@ describe('the credentials with which the command runs', () => {
       const { places, leaks } = await leaksOf(way);
       assert.deepEqual(places, [`services.web.${path}`]);
       assert.equal(leaks[0]?.isOfBuild ?? false, path.startsWith('build'));
-      assert.ok(!leakWarnings(leaks).join().includes(KEY));
+      assert.ok(!describeLeakWarnings(leaks).join().includes(KEY));
       const top = `${way.top ?? ''}\nx-everswarm AWS_SECRET_ACCESS_KEY: send`;
       assert.deepEqual((await leaksOf({ ...way, top })).places, []);
     });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { judgeLeaks, sentBy } from '../../../../lib/services/project/judge-leaks.ts';
+import { judgeLeaks, listSentLeakHashes } from '../../../../lib/services/project/judge-leaks.ts';
 import type { ReleaseMetadata } from '../../../../lib/services/swarm/about.ts';
 import { KEPT, type ReleaseRecord } from '../../../../lib/services/swarm/answers.ts';
 import { bundleOf, service } from '../samples.ts';
@@ -10,8 +10,8 @@ const bundleWith = (fields: string, more = '') =>
     files: { '../a.env': 'A=1', '../b.env': 'B=1' },
   });
 const LEAK = 'env_file: ../a.env';
-const CLEAN = { sent: sentBy(await bundleWith('')) };
-const ALLOWED = { sent: sentBy(await bundleWith(LEAK, 'x-everswarm ../a.env: send')) };
+const CLEAN = { sent: listSentLeakHashes(await bundleWith('')) };
+const ALLOWED = { sent: listSentLeakHashes(await bundleWith(LEAK, 'x-everswarm ../a.env: send')) };
 const EARLIER_VERSION = {};
 
 type Release = Partial<ReleaseMetadata> & { readonly end?: ReleaseRecord['end'] };
@@ -57,6 +57,6 @@ describe('a leak without a line', () => {
 
   it('stays a warning after a release that warned', async () => {
     const first = judgeLeaks(await bundleWith(LEAK), { services: [service('web')], kept: [] });
-    assert.equal(await verdictAfter([{ sent: sentBy(first) }]), 'warned');
+    assert.equal(await verdictAfter([{ sent: listSentLeakHashes(first) }]), 'warned');
   });
 });

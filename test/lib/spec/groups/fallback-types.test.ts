@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { SpecError } from '../../../../lib/spec/error.ts';
-import { fallbackTypesFor, fallbackTypesOf } from '../../../../lib/spec/groups/fallback-types.ts';
-import { memoryByName } from '../../../../lib/spec/groups/instance-type.ts';
+import { chooseFallbackInstanceTypes, fallbackTypesOf } from '../../../../lib/spec/groups/fallback-types.ts';
+import { deriveMemoryFromTypeName } from '../../../../lib/spec/groups/instance-type.ts';
 import { deserializeSpec, serializeSpec } from '../../../../lib/spec/json.ts';
 import { parseSpec } from '../../../../lib/spec/parse.ts';
 
@@ -35,14 +35,19 @@ describe('fallbackTypes', () => {
 
   it('knows the memory only of proportional families', () => {
     const types = ['t4g.nano', 'c7g.medium', 'm7i-flex.xlarge', 'c5.9xlarge', 'c5n.large', 'r4.large', 'm7g.metal'];
-    assert.deepEqual(types.map(memoryByName), [0.5, 2, 16, 72, undefined, undefined, undefined]);
+    assert.deepEqual(types.map(deriveMemoryFromTypeName), [0.5, 2, 16, 72, undefined, undefined, undefined]);
   });
 
   it('gives an earlier configuration the newest list, as far as it fits', () => {
     const newest = { instanceType: 't4g.small', fallbackTypes: ['t4g.medium', 'm7g.large'] };
-    assert.deepEqual(fallbackTypesFor({ ...newest, fallbackTypes: ['c6g.large'] }, newest), newest.fallbackTypes);
-    assert.deepEqual(fallbackTypesFor({ instanceType: 't4g.large' }, newest), ['m7g.large']);
-    assert.deepEqual(fallbackTypesFor({ instanceType: 't3.small', fallbackTypes: ['c5.large'] }, newest), ['c5.large']);
+    assert.deepEqual(
+      chooseFallbackInstanceTypes({ ...newest, fallbackTypes: ['c6g.large'] }, newest),
+      newest.fallbackTypes,
+    );
+    assert.deepEqual(chooseFallbackInstanceTypes({ instanceType: 't4g.large' }, newest), ['m7g.large']);
+    assert.deepEqual(chooseFallbackInstanceTypes({ instanceType: 't3.small', fallbackTypes: ['c5.large'] }, newest), [
+      'c5.large',
+    ]);
   });
 
   it('is refused, or survives its storage', () => {

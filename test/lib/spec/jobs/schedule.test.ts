@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { dueOfRun, runName, runPrefix } from '../../../../lib/spec/jobs/run-name.ts';
+import { parseRunDueTime, runName, runPrefix } from '../../../../lib/spec/jobs/run-name.ts';
 import { describeScheduleProblem, nextTimes, readSchedule } from '../../../../lib/spec/jobs/schedule.ts';
 
 const read = (schedule?: string, timezone?: string, timeout?: string) =>
@@ -89,9 +89,9 @@ describe('the name of a run', () => {
 
   it('has its job and its due minute', () => {
     assert.equal(runName('shop_report', DUE), 'shop_report-202612260230');
-    assert.equal(dueOfRun('shop_report', 'shop_report-202612260230'), DUE);
+    assert.equal(parseRunDueTime('shop_report', 'shop_report-202612260230'), DUE);
     for (const other of ['shop_report', 'shop_report-202613260230', 'shop-202612260230']) {
-      assert.equal(dueOfRun('shop_report', other), undefined);
+      assert.equal(parseRunDueTime('shop_report', other), undefined);
     }
   });
 

@@ -28,7 +28,7 @@ export const NOTHING_KEPT: KeptVolumes = { volumes: [], disks: undefined };
 const MAX_CHARACTERS = 1_000;
 
 /** Lists the volumes and disks that stay after the stack is deleted. @throws ObservationError */
-export async function keptEbsVolumes(
+export async function listKeptEbsVolumes(
   ec2: EC2Client,
   cluster: string,
   adopted: AdoptedStateVolumes,

@@ -11,7 +11,7 @@ import { isBusyResource } from '../../../../aws/errors.ts';
 import { TARGET_GROUP_PREFIX } from '../../../../base/names.ts';
 import { SECOND } from '../../../../base/time.ts';
 import { readRules } from '../../../../controller/observe/balancer/rules.ts';
-import { servicesByArn } from '../../../../controller/observe/balancer/tags.ts';
+import { readServiceIdsByArn } from '../../../../controller/observe/balancer/tags.ts';
 import { ifAvailable } from '../../if-available.ts';
 import { pollWithinLimit } from '../poll-within-limit.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
@@ -55,7 +55,7 @@ async function removeOnce(client: ElasticLoadBalancingV2Client, cluster: string)
     groups.push(...TargetGroups.filter(({ TargetGroupName }) => TargetGroupName?.startsWith(TARGET_GROUP_PREFIX)));
   }
   const arns = groups.map(({ TargetGroupArn = '' }) => TargetGroupArn);
-  const services = await servicesByArn(client, cluster, arns);
+  const services = await readServiceIdsByArn(client, cluster, arns);
   const clusterGroups = groups.filter(({ TargetGroupArn = '' }) => services.has(TargetGroupArn));
   // A target group can't be deleted before its rules.
   for (const balancer of new Set(clusterGroups.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns))) {

@@ -13,7 +13,7 @@ import { awaitLease, releaseDeploymentLease } from '../lease.ts';
 import { loadStored } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import { notTerminated, requestTermination } from './instances.ts';
-import { type KeptVolumes, keptEbsVolumes } from './kept-ebs-volumes.ts';
+import { type KeptVolumes, listKeptEbsVolumes } from './kept-ebs-volumes.ts';
 import { pendingLaunches } from './pending-launches.ts';
 
 const POLL_INTERVAL = 3 * SECOND;
@@ -99,7 +99,7 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
 
 async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: DeploymentTools): Promise<KeptVolumes> {
   const { committed, unreadable } = await loadStored(store);
-  const kept = await keptEbsVolumes(ec2, cluster, (committed ?? unreadable)?.deployment?.adoptedVolumes ?? {});
+  const kept = await listKeptEbsVolumes(ec2, cluster, (committed ?? unreadable)?.deployment?.adoptedVolumes ?? {});
   const event = { at: clock.now(), kind: 'action', subject: cluster, fence: lease.fence } as const;
   if (kept.volumes.length > 0) {
     const reason = `kept volumes that the stack did not create: ${kept.volumes.join(', ')}`;

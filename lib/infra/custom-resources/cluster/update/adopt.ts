@@ -3,7 +3,11 @@ import { TAG } from '../../../../base/names.ts';
 import { isVolumePresent } from '../../../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../../../cluster/seen/observation.ts';
 import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.ts';
-import { type AdoptedStateVolumes, adoptionProblems, partialAdoption } from '../../../../spec/groups/adoption.ts';
+import {
+  type AdoptedStateVolumes,
+  findAdoptionProblems,
+  findPartialAdoption,
+} from '../../../../spec/groups/adoption.ts';
 import { declaredLogicalIds } from '../../../../spec/groups/groups.ts';
 import { zoneOf } from '../../../../spec/settings/network.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
@@ -28,8 +32,8 @@ export async function refuseUnusableStateVolumes(
   const adopted = adoptedBy(declared);
   const volumes = (await readEbsVolumes(ec2, cluster)).filter(isVolumePresent);
   const problems = [
-    ...adoptionProblems(spec, adopted),
-    ...partialAdoption(spec, adopted),
+    ...findAdoptionProblems(spec, adopted),
+    ...findPartialAdoption(spec, adopted),
     ...Object.entries(adopted).flatMap(([logicalId, id]) =>
       explainUnusableVolume(declared, volumes, logicalId, id, cluster),
     ),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { newBootProblems } from '../../../../aws/boot/boot-problems.ts';
+import { findNewBootProblems } from '../../../../aws/boot/boot-problems.ts';
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { refuseMissingTypes } from '../../../../aws/ec2/instance-types.ts';
 import { pinImages } from '../../../../aws/ec2/pin-images.ts';
@@ -22,7 +22,7 @@ import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import { refuseAdoptionChange, refuseUnusableStateVolumes } from './adopt.ts';
 import { refuseDeniedCopyRegion } from './copy-region.ts';
 import { retireLeftStateVolumes } from './left-state-volumes.ts';
-import { type RemovedParts, removedFrom, undeclaredParts } from './removed-parts.ts';
+import { findRemovedClusterParts, type RemovedParts, undeclaredParts } from './removed-parts.ts';
 import { refuseHomeLoss, refuseOverlayChange, refuseResourceLoss } from './resource-loss.ts';
 import { refuseOtherSubnets } from './subnets.ts';
 import { runningImages, type TakenOver, takeOver } from './take-over.ts';
@@ -159,7 +159,7 @@ function findDroppedParts(spec: ClusterSpec, stored: StoredCluster, context: App
   if (context.isRollback && context.former === undefined) {
     return undeclaredParts(spec, launched, context.hadIngress || stored.committed?.spec.ingress !== undefined);
   }
-  return removedFrom(listPreviousSpecs(stored, context), spec, launched);
+  return findRemovedClusterParts(listPreviousSpecs(stored, context), spec, launched);
 }
 
 /**
@@ -212,7 +212,7 @@ async function refuseHarm(
         'Everswarm that has deployed them, or deploy without renewing the resource',
     );
   }
-  const problems = isRollback ? [] : newBootProblems(declared, committed);
+  const problems = isRollback ? [] : findNewBootProblems(declared, committed);
   if (problems.length > 0) throw new DeploymentError('InvalidBootScript', `${problems.join(' ')} Nothing was changed.`);
   await refuseOtherSubnets(before, declared, tools);
 }

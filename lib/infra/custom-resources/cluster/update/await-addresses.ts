@@ -5,7 +5,7 @@ import { MINUTE, SECOND } from '../../../../base/time.ts';
 import { pollUntilDecided } from '../../../../base/waiting.ts';
 import { haveSameConditions } from '../../../../cluster/addresses/conditions.ts';
 import { listRules, type OwnRule, separateOwnRules } from '../../../../controller/observe/balancer/rules.ts';
-import { servicesByArn } from '../../../../controller/observe/balancer/tags.ts';
+import { readServiceIdsByArn } from '../../../../controller/observe/balancer/tags.ts';
 import { INGRESS_DEPLOYMENT } from '../../../../spec/settings/ingress-deployment.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 import type { DeploymentRequest } from '../../cloudformation/request.ts';
@@ -98,5 +98,6 @@ async function findUnmovedRules(
   const left = old.filter(
     (rule) => !moved.some((movedRule) => movedRule.targetGroupArn !== undefined && haveSameConditions(movedRule, rule)),
   );
-  return (await ignoreNotFound(() => separateOwnRules(left, (arns) => servicesByArn(balancer, cluster, arns))))?.own;
+  return (await ignoreNotFound(() => separateOwnRules(left, (arns) => readServiceIdsByArn(balancer, cluster, arns))))
+    ?.own;
 }

@@ -1,6 +1,6 @@
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { readDiskSnapshots } from '../../../../aws/ec2/disk-snapshots.ts';
-import { backupsIn, readBackupCopies } from '../../../../aws/ec2/list-backups.ts';
+import { readBackupCopies, selectRegionBackups } from '../../../../aws/ec2/list-backups.ts';
 import { isAwsError } from '../../../../aws/errors.ts';
 import { awaitAtMost } from '../../../../base/clock.ts';
 import { SECOND } from '../../../../base/time.ts';
@@ -59,7 +59,7 @@ export async function askCopyRegion(spec: ClusterSpec, tools: DeploymentTools): 
 /** The backups and copies of the cluster's disks in its own Region. @returns `undefined` if EC2 doesn't say */
 export async function readOwnBackups({ ec2, cluster }: DeploymentTools): Promise<readonly DiskBackup[] | undefined> {
   try {
-    return backupsIn(await ec2.config.region(), await readDiskSnapshots(ec2, cluster)).backups;
+    return selectRegionBackups(await ec2.config.region(), await readDiskSnapshots(ec2, cluster)).backups;
   } catch (error) {
     if (!isAwsError(error)) throw error;
     return undefined;

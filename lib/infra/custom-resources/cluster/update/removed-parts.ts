@@ -20,7 +20,11 @@ export interface RemovedParts {
  * @param before the versions that it may replace: the one in CloudFormation's previous template, and the one stored in
  * DynamoDB. They differ if somebody else stored a version in between, or if a request arrives twice.
  */
-export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, launches: LaunchedSlots): RemovedParts {
+export function findRemovedClusterParts(
+  before: readonly ClusterSpec[],
+  after: ClusterSpec,
+  launches: LaunchedSlots,
+): RemovedParts {
   const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));
   const launched = new Set([...launches.values()].map(({ group }) => group));
   const logicalIds = before

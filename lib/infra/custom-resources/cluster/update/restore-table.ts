@@ -7,7 +7,7 @@ import {
   UpdateContinuousBackupsCommand,
   UpdateTimeToLiveCommand,
 } from '@aws-sdk/client-dynamodb';
-import { untilAccepted } from '../../../../aws/calls/until-accepted.ts';
+import { retryTableChange } from '../../../../aws/calls/until-accepted.ts';
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { isNotFound } from '../../../../aws/errors.ts';
 import { EXPIRES_AT } from '../../../../aws/store/keys.ts';
@@ -83,7 +83,7 @@ async function restoreSettings(lost: LostTable): Promise<void> {
     await dynamo.send(new UpdateTimeToLiveCommand({ TableName, TimeToLiveSpecification }));
   }
   const PointInTimeRecoverySpecification = { PointInTimeRecoveryEnabled: true };
-  await untilAccepted(lost.clock, 'ContinuousBackupsUnavailableException', () =>
+  await retryTableChange(lost.clock, 'ContinuousBackupsUnavailableException', () =>
     dynamo.send(new UpdateContinuousBackupsCommand({ TableName, PointInTimeRecoverySpecification })),
   );
   const { Table } = await dynamo.send(new DescribeTableCommand({ TableName }));

@@ -43,7 +43,7 @@ export interface MountAnswers {
 }
 
 /** Reads the service and the container path from a key such as `x-everswarm db:/data`. */
-export function pathInService(key: string, tree: TreeFields): { service: string; target: string } | undefined {
+export function parseContainerPathKey(key: string, tree: TreeFields): { service: string; target: string } | undefined {
   const rest = key.startsWith(ANSWER_PREFIX) ? key.slice(ANSWER_PREFIX.length).trim() : '';
   const [, service, target] = /^(\w[\w.-]*):(\/.+)$/.exec(rest) ?? [];
   if (service === undefined || target === undefined) return undefined;
@@ -56,11 +56,11 @@ export function pathInService(key: string, tree: TreeFields): { service: string;
  * about a path in a container, such as `x-everswarm db:/data`.
  */
 export function isAboutSource(key: string, tree: TreeFields): boolean {
-  return key.startsWith(ANSWER_PREFIX) && pathInService(key, tree) === undefined;
+  return key.startsWith(ANSWER_PREFIX) && parseContainerPathKey(key, tree) === undefined;
 }
 
 /** The variable that a line such as `x-everswarm AWS_SECRET_ACCESS_KEY: send` can name. */
-export function variableIn(key: string, tree: TreeFields): string | undefined {
+export function parseSentVariable(key: string, tree: TreeFields): string | undefined {
   const rest = key.slice(ANSWER_PREFIX.length).trim();
   return textOf(tree.fields.get(key)) === SEND && /^[A-Za-z_]\w*$/.test(rest) ? rest : undefined;
 }
@@ -75,7 +75,7 @@ export function readMountAnswers(tree: TreeFields, origin: PathOrigin): MountAns
     const answer = ANSWERS.find((one) => one === textOf(value));
     const { name } = locateMountSource(key.slice(ANSWER_PREFIX.length).trim(), origin);
     if (answer !== undefined) given.set(name, { answer, key, place });
-    else if (textOf(value) === SEND) sent.add(name).add(variableIn(key, tree) ?? name);
+    else if (textOf(value) === SEND) sent.add(name).add(parseSentVariable(key, tree) ?? name);
     else {
       const remedy = 'volume, files, writable, both, skip, machine or send';
       problems.push({ place, path: [key], value: textOf(value), found: 'is not a kind of mount', remedy });

@@ -29,7 +29,7 @@ export function createIgnoreMatcher(lines: readonly string[]): (path: string) =>
 }
 
 /** Returns the line for `.dockerignore` that matches exactly this path. */
-export function ignoreLine(path: string): string {
+export function formatDockerignoreLine(path: string): string {
   return path.replace(/^[!#]|\[/g, '[$&]').replace(/[*?^]/g, '\\$&');
 }
 

@@ -5,7 +5,7 @@ import { isHandWritten, isPlaceholder } from '../hints.ts';
 import { pathBelow } from '../paths.ts';
 import type { BuildEvidence } from './built.ts';
 import { readIgnoreFile } from './ignore-file.ts';
-import { evidentData, isScratch } from './signs.ts';
+import { classifyDataPath, isScratch } from './signs.ts';
 import { surveyLocalPath } from './survey.ts';
 
 /**
@@ -36,7 +36,7 @@ export async function findLocalDataInImage(
         const file = posix.join(from, path);
         const pathInImage = posix.join(to, path === '' ? posix.basename(from) : path);
         if (git === 'tracked' || bytes === 0 || isPlaceholder(file) || ignored.ignores(file)) return false;
-        const kind = evidentData(pathInImage);
+        const kind = classifyDataPath(pathInImage);
         // A file that isn't in Git counts as data if it is a database, or if it lies in a folder for data. Hand-written
         // files such as settings don't count, because in a project without Git they are untracked as well.
         return (
@@ -73,12 +73,12 @@ function findCopiesInto(target: string, { image }: BuildEvidence) {
 const MAX_FOLDERS = 100;
 
 /** Finds the database files, such as `app.sqlite`, in a local folder and in the folders directly inside it. */
-export async function databasesIn(folder: string, { inspect }: Pick<LocalFiles, 'inspect'>): Promise<string[]> {
+export async function findDatabaseFiles(folder: string, { inspect }: Pick<LocalFiles, 'inspect'>): Promise<string[]> {
   const top = (await inspect(folder))?.names ?? [];
   const folders = top.filter((name) => !/.\.\w+$/.test(name) && !/^(tests?|spec|fixtures)$/.test(name));
   const inner = folders.slice(0, MAX_FOLDERS).map(async (name) => {
     const names = (await inspect(`${folder}/${name}`))?.names ?? [];
     return names.map((one) => `${name}/${one}`);
   });
-  return [...top, ...(await Promise.all(inner)).flat()].filter((path) => evidentData(`/${path}`) === 'database');
+  return [...top, ...(await Promise.all(inner)).flat()].filter((path) => classifyDataPath(`/${path}`) === 'database');
 }

@@ -4,7 +4,7 @@ import type { BindMount } from '../binds.ts';
 import { normalizeMountPath, pathBelow } from '../paths.ts';
 import { hashFileContent } from './signs.ts';
 
-export function projectFiles(
+export function createProjectFileLookup(
   binds: readonly BindMount[],
   { inspect, read, folder: project }: LocalFiles,
 ): ProjectFiles {

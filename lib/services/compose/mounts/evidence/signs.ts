@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { DATA_FORMATS } from '../../../docker/data-formats.ts';
-import { anyDatabase } from '../../../docker/programs.ts';
+import { joinDatabasePatterns } from '../../../docker/programs.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
 
 /** The names of folders whose contents programs can create again. */
@@ -116,7 +116,7 @@ export const SIGNS = {
     '/nssdb(/|$)',
     '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
   ].join('|'),
-  database: `\\.${anyDatabase('extensions')}$|/${anyDatabase('files', 'serverFiles')}$`,
+  database: `\\.${joinDatabasePatterns('extensions')}$|/${joinDatabasePatterns('files', 'serverFiles')}$`,
   /** Matches logs, locks, source code and compiled code. */
   noise: [
     '[._]log([._-][\\w.-]+)?$|\\.(pid|lock|sock|te?mp|swp|out|err|tsbuildinfo|map)$|/\\.[^/]*$|/\\.tmp/',
@@ -131,7 +131,7 @@ export const SIGNS = {
 const matchesPattern = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);
 
 /** Whether the path of a file says that it is a database, or else that it lies in a folder for data. */
-export function evidentData(path: string): 'database' | 'file' | undefined {
+export function classifyDataPath(path: string): 'database' | 'file' | undefined {
   if (matchesPattern('scratch', path) || isPlaceholder(path)) return undefined;
   if (matchesPattern('database', path)) return 'database';
   return !matchesPattern('noise', path) && matchesPattern('folder', path) ? 'file' : undefined;

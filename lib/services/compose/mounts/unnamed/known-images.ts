@@ -4,7 +4,7 @@ import type { InspectedImage } from '../evidence/image.ts';
 /** Docker Hub, and the registries that have its images under the same names. */
 const HUB = /^((index\.|registry-1\.)?docker\.io\/|mirror\.gcr\.io\/|public\.ecr\.aws\/docker\/)?(library\/)?/;
 
-export function knownImage(image: string): KnownImage | undefined {
+export function findKnownImage(image: string): KnownImage | undefined {
   const [named = '', digest] = image.replace(HUB, '').split('@');
   const [name = '', tag = 'latest'] = named.split(':');
   const found = Object.hasOwn(IMAGES, name) ? IMAGES[name] : undefined;
@@ -28,7 +28,7 @@ const KNOWN_IMAGES = Object.values(IMAGES).flatMap((row) =>
  * another name.
  */
 export function recogniseKnownImage(name: string, image: InspectedImage | undefined): KnownImage | undefined {
-  const named = knownImage(name);
+  const named = findKnownImage(name);
   if (image === undefined || image.volumes.length === 0) return named;
   if (named !== undefined && !named.isUnsure && image.volumes.includes(named.folder)) return named;
   const command = image.command.join(' ');

@@ -39,7 +39,7 @@ const MAX_UNUSUAL_SEPARATORS = 2;
  * @param known paths to try first
  * @returns `undefined` for an unknown path that is very long, or has rare characters
  */
-export function pathOfKey(service: string, key: string, known: readonly string[]): string | undefined {
+export function recoverPathFromVolumeKey(service: string, key: string, known: readonly string[]): string | undefined {
   const words = key.replace(HASH, '').split('.').slice(2);
   const spelled = listPossiblePaths(words, isHashed(key) ? MAX_UNUSUAL_SEPARATORS : 0);
   return [...known, ...spelled].find((path) => unnamedKey(service, path) === key);
@@ -56,6 +56,6 @@ function listPossiblePaths([word, ...rest]: readonly string[], unusual: number):
  * Formats the `x-everswarm SERVICE:PATH` line with which the user keeps the data at a container path (`volume`), or
  * lets it be lost (`skip`).
  */
-export function unnamedLine(service: string, target: string, answer: 'volume' | 'skip'): string {
+export function formatContainerPathLine(service: string, target: string, answer: 'volume' | 'skip'): string {
   return answerLine(`${service}:${target}`, answer);
 }

@@ -18,7 +18,7 @@ import {
 } from '../../values/tree.ts';
 import { toMapping } from '../as-objects.ts';
 import { type ComposeMount, isDisposable, parseMountEntry } from '../binds.ts';
-import { pathInService } from '../evidence/answers.ts';
+import { parseContainerPathKey } from '../evidence/answers.ts';
 import { type BuildEvidence, readBuildEvidence } from '../evidence/built.ts';
 import type { InspectedImage } from '../evidence/image.ts';
 import { findLocalDataInImage } from '../evidence/local-data.ts';
@@ -82,7 +82,7 @@ export const unnamedVolumes: Translation<Gathered> = {
 
 function readPathLines(tree: TreeFields): readonly ContainerPathLine[] {
   return [...tree.fields].flatMap(([key, value]): ContainerPathLine[] => {
-    const path = pathInService(key, tree);
+    const path = parseContainerPathKey(key, tree);
     return path === undefined ? [] : [{ key, ...path, value }];
   });
 }

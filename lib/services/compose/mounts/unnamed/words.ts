@@ -3,7 +3,7 @@ import { shortList } from '../../../../base/text/few.ts';
 import { type Note, remark } from '../../../../base/text/remarks.ts';
 import type { LeftOut } from '../../results.ts';
 import type { UnnamedPath } from './find-data.ts';
-import { unnamedLine } from './names.ts';
+import { formatContainerPathLine } from './names.ts';
 
 /**
  * Two parts of the warning about a container path that gets no disk: `found` follows "because", and `remedy` follows
@@ -14,16 +14,16 @@ export interface NoDisk {
   readonly remedy: string;
 }
 
-export function lossWarning(service: string, target: string, { found, remedy }: NoDisk): string {
+export function describeDataLossAtPath(service: string, target: string, { found, remedy }: NoDisk): string {
   return (
     `${service} loses ${target} with each restart or update, because ${found}. To keep it, ${remedy}. ` +
-    `If it may be lost, add the line ${unnamedLine(service, target, 'skip')}`
+    `If it may be lost, add the line ${formatContainerPathLine(service, target, 'skip')}`
   );
 }
 
 /** Writes the advice to add the `x-everswarm` line that gives a path a volume. */
 export function adviseVolumeLine(service: string, target: string): string {
-  return `add the line ${unnamedLine(service, target, 'volume')}`;
+  return `add the line ${formatContainerPathLine(service, target, 'volume')}`;
 }
 
 /**
@@ -42,10 +42,14 @@ export function describeDisklessPaths(
       const text = `${service} starts each task with an empty ${target}, which suits a cache; for a disk, ${remedy}`;
       notes.push(remark('cacheStartsEmpty', text));
     } else if (kind === 'unclear') {
-      warnings.push(lossWarning(service, target, { found: "the files don't show that it needs a disk", remedy }));
+      warnings.push(
+        describeDataLossAtPath(service, target, { found: "the files don't show that it needs a disk", remedy }),
+      );
     } else if (kind === 'release') {
       const found = "its data's folder depends on the release, and the image's tag names none";
-      warnings.push(lossWarning(service, target, { found, remedy: "mount a named volume at that release's folder" }));
+      warnings.push(
+        describeDataLossAtPath(service, target, { found, remedy: "mount a named volume at that release's folder" }),
+      );
     }
   }
   return { notes, warnings };
@@ -72,7 +76,7 @@ export function forecastUnnamedData(all: ReadonlyMap<string, { readonly paths: r
 }
 
 /** Warns that a service loses a database which lies among its sources, because the mount of the sources is left out. */
-export function databaseWarnings({ service, target, databases }: LeftOut): readonly string[] {
+export function warnOfDatabaseInSources({ service, target, databases }: LeftOut): readonly string[] {
   const [first] = databases;
   if (first === undefined) return [];
   const folder = posix.dirname(first);
@@ -82,6 +86,7 @@ export function databaseWarnings({ service, target, databases }: LeftOut): reado
       : adviseVolumeLine(service, folder);
   return [
     `${service} loses what it writes to ${shortList(databases)} with each restart or update, because the mount of its ` +
-      `sources is left out. To keep it, ${remedy}. If it may be lost, add the line ${unnamedLine(service, folder, 'skip')}`,
+      `sources is left out. To keep it, ${remedy}. ` +
+      `If it may be lost, add the line ${formatContainerPathLine(service, folder, 'skip')}`,
   ];
 }

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { describe, it } from 'node:test';
 import type { CommandOutcome } from '../../../../../lib/aws/ssm/run-command.ts';
 import { widthOf } from '../../../../../lib/cli/terminal/style.ts';
-import { composeSize } from '../../../../../lib/cli/views/services/usage-table.ts';
+import { formatComposeSize } from '../../../../../lib/cli/views/services/usage-table.ts';
 import { estimateSurcharge } from '../../../../../lib/spec/cost/busy-machine.ts';
 import { givenIp, instanceId, wholeCluster } from '../../../../support/cluster.ts';
 import { IDLE_MACHINE, reportOf } from '../../../controller/observe/reports/usage-reports.ts';
@@ -150,7 +150,7 @@ describe('everswarm top', () => {
   }
 
   it('writes sizes as a Compose file does', () => {
-    const sizes = [0, 0.44, 9.96, 512, 999.6, 1_536, 2 ** 21].map((mib) => composeSize(mib * MIB));
+    const sizes = [0, 0.44, 9.96, 512, 999.6, 1_536, 2 ** 21].map((mib) => formatComposeSize(mib * MIB));
     assert.deepEqual(sizes, ['0.0M', '0.4M', '10M', '512M', '1.0G', '1.5G', '2.0T']);
   });
 });

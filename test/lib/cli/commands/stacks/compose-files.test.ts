@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { describe, it } from 'node:test';
-import { READING_LABEL } from '../../../../../lib/base/names.ts';
+import { ENV_FILE_LABEL } from '../../../../../lib/base/names.ts';
 import { NOTHING_KNOWN, planned } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld } from '../../services-world.ts';
 
@@ -69,7 +69,7 @@ describe('a stack that runs', () => {
 
   it('keeps its reading of env_file, also if its file gains or loses a field that was refused', async () => {
     assert.equal(await sent('scale: 1', [own]), `'"one"'`);
-    assert.equal(await sent('', [{ ...own, [READING_LABEL]: 'compose' }]), 'one');
+    assert.equal(await sent('', [{ ...own, [ENV_FILE_LABEL]: 'compose' }]), 'one');
     assert.equal(await sent('scale: 1', [{ 'com.docker.stack.namespace': 'other' }]), 'one');
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { buildLaunchRequest, runInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
+import { buildLaunchRequest, toRunInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
 import { performAction } from '../../../../../lib/controller/act/perform.ts';
 import type { LaunchAction } from '../../../../../lib/controller/plan/action.ts';
 import { configHash } from '../../../../../lib/spec/groups/config-hash.ts';
@@ -27,11 +27,11 @@ function launched(...ids: string[]) {
 
 describe('a launch of many', () => {
   it('accepts fewer machines than asked for, except with a logical ID', () => {
-    const many = runInstancesInput(buildLaunchRequest(committed(), batch));
+    const many = toRunInstancesInput(buildLaunchRequest(committed(), batch));
     assert.deepEqual([many.MinCount, many.MaxCount], [1, 3]);
     const order = { kind: 'interface', logicalId: '10.42.0.10', interfaceId: 'eni-1', volumeId: 'vol-1' } as const;
     const request = buildLaunchRequest(committed(), { ...batch, group: 'managers', slot: '10.42.0.10', order });
-    const addressed = runInstancesInput(request);
+    const addressed = toRunInstancesInput(request);
     assert.deepEqual([addressed.MinCount, addressed.MaxCount], [1, 1]);
     assert.deepEqual(request.placement, { kind: 'interface', interfaceId: 'eni-1', volumeId: 'vol-1' });
   });

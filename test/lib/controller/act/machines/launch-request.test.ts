@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { readLaunchToken } from '../../../../../lib/base/launch-token.ts';
-import { buildLaunchRequest, runInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
+import { buildLaunchRequest, toRunInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
 import type { LaunchAction } from '../../../../../lib/controller/plan/action.ts';
 import type { PinnedImage } from '../../../../../lib/spec/spec.ts';
 import { committed } from '../../../../support/cluster.ts';
@@ -10,7 +10,7 @@ import { addressed, batch } from './launch-actions.ts';
 
 describe('launch request', () => {
   it('uses the interface of a logical ID, without fields that EC2 refuses next to it', () => {
-    const input = runInstancesInput(buildLaunchRequest(committed(), addressed));
+    const input = toRunInstancesInput(buildLaunchRequest(committed(), addressed));
     assert.deepEqual(input.NetworkInterfaces, [
       { NetworkInterfaceId: 'eni-1', DeviceIndex: 0, DeleteOnTermination: false },
     ]);
@@ -30,7 +30,7 @@ describe('launch request', () => {
     const Ebs = { VolumeType: 'gp3', Encrypted: true, DeleteOnTermination: true };
     const image = { imageId: 'ami-1', rootDeviceName: '/dev/xvda', pinnedAt: 0 };
     const mappings = (managers: PinnedImage) =>
-      runInstancesInput(buildLaunchRequest({ ...committed(), images: { managers } }, addressed)).BlockDeviceMappings;
+      toRunInstancesInput(buildLaunchRequest({ ...committed(), images: { managers } }, addressed)).BlockDeviceMappings;
     assert.deepEqual(mappings({ ...image, rootSizeGiB: 8 }), [
       { DeviceName: '/dev/xvda', Ebs: { VolumeSize: 8, ...Ebs } },
     ]);
@@ -39,12 +39,12 @@ describe('launch request', () => {
   });
 
   it('repeats a request that an older version stored without a root volume', () => {
-    const input = runInstancesInput({ ...buildLaunchRequest(committed(), addressed), rootVolume: undefined });
+    const input = toRunInstancesInput({ ...buildLaunchRequest(committed(), addressed), rootVolume: undefined });
     assert.ok(!('BlockDeviceMappings' in input));
   });
 
   it('gives a sized group a subnet, a root volume and no logical ID', () => {
-    const input = runInstancesInput(buildLaunchRequest(committed(), batch));
+    const input = toRunInstancesInput(buildLaunchRequest(committed(), batch));
     assert.equal(input.SubnetId, 'subnet-0');
     assert.ok(!('NetworkInterfaces' in input));
     assert.equal(input.MaxCount, 3);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { buildLaunchRequest, runInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
+import { buildLaunchRequest, toRunInstancesInput } from '../../../../../lib/controller/act/machines/launch-request.ts';
 import { performAction } from '../../../../../lib/controller/act/perform.ts';
 import type { LaunchAction } from '../../../../../lib/controller/plan/action.ts';
 import { committed } from '../../../../support/cluster.ts';
@@ -33,7 +33,7 @@ const batch: LaunchAction = {
 function rootKeys(from: ReturnType<typeof committed>): unknown[] {
   return [addressed, batch].map((action) => {
     const stored: ReturnType<typeof buildLaunchRequest> = JSON.parse(JSON.stringify(buildLaunchRequest(from, action)));
-    return runInstancesInput(stored).BlockDeviceMappings?.[0]?.Ebs?.KmsKeyId;
+    return toRunInstancesInput(stored).BlockDeviceMappings?.[0]?.Ebs?.KmsKeyId;
   });
 }
 

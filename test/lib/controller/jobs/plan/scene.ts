@@ -3,7 +3,7 @@ import type { JobList, JobTemplate, ListedRun } from '../../../../../lib/cluster
 import type { JobCommand } from '../../../../../lib/controller/jobs/plan/commands.ts';
 import { type JobsInput, type JobsPlan, planJobs } from '../../../../../lib/controller/jobs/plan/jobs.ts';
 import type { JobMessage } from '../../../../../lib/controller/jobs/plan/when-to-notify.ts';
-import { dueOfRun } from '../../../../../lib/spec/jobs/run-name.ts';
+import { parseRunDueTime } from '../../../../../lib/spec/jobs/run-name.ts';
 
 export const MIDNIGHT = Date.parse('2026-06-01T00:00Z');
 
@@ -68,7 +68,7 @@ export class Scene {
     if (command.step === 'remove') this.runs = this.runs.filter(({ name }) => name !== command.run);
     if (command.step !== 'start') return;
     const { run: name, job, timeoutSeconds } = command;
-    const due = dueOfRun(job, name) ?? 0;
+    const due = parseRunDueTime(job, name) ?? 0;
     this.started.push((due - MIDNIGHT) / 60_000);
     const times = { due, createdAt: now, limitAt: now + timeoutSeconds * 1000, graceSeconds: 10 };
     this.runs.push({ name, job, ...times, isCancelled: false, phase: 'running', nodeId: 'n1' });

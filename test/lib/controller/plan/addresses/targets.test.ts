@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { Cluster } from '../../../../../lib/cluster/cluster.ts';
 import type { TargetSeen } from '../../../../../lib/cluster/seen/balancer-seen.ts';
 import type { Plan } from '../../../../../lib/controller/plan/action.ts';
-import { managersFor } from '../../../../../lib/controller/plan/addresses/targets.ts';
+import { chooseTargetManagers } from '../../../../../lib/controller/plan/addresses/targets.ts';
 import { addressed, balance, route, targets } from '../../../../support/balancer.ts';
 import { MANAGER_IPS, planInput, type TestCluster, terminate, wholeCluster } from '../../../../support/cluster.ts';
 import { inOperation, M1, M2, M3, ofKind, planned } from '../planned.ts';
@@ -72,7 +72,7 @@ it('a manager that is broken or silent keeps its port, but is not registered at 
     harm(cluster, M3);
     const web = route('web', { targets: targets() });
     balance(cluster, [addressed('web')], [web]);
-    const at = (port: number) => managersFor(new Cluster(planInput(cluster)), web, port);
+    const at = (port: number) => chooseTargetManagers(new Cluster(planInput(cluster)), web, port);
     assert.deepEqual([at(30_000), at(30_001)], [MANAGER_IPS, [FIRST, SECOND]]);
   }
 });

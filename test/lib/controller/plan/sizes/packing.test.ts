@@ -7,7 +7,7 @@ import {
   packTasks,
   type TaskLoad,
 } from '../../../../../lib/controller/plan/sizes/packing.ts';
-import { type OccupiedMachine, spareMachines } from '../../../../../lib/controller/plan/sizes/spare-machines.ts';
+import { findUnneededMachines, type OccupiedMachine } from '../../../../../lib/controller/plan/sizes/spare-machines.ts';
 
 const MACHINE = { cpus: 2000, memoryMiB: 4000 };
 const FACTS = new Map([['node.role', 'worker']]);
@@ -87,9 +87,9 @@ describe('machines that are not needed', () => {
       machine('i-3', [load('c', 1, 600)]),
       machine('i-4', []),
     ];
-    assert.deepEqual(spareMachines(machines, [], 9), ['i-4', 'i-2']);
-    assert.deepEqual(spareMachines(machines, [place('manager', 4100)], 9), ['i-4', 'i-2', 'i-3', 'i-1']);
-    assert.deepEqual(spareMachines(machines, [], 1), ['i-4']);
+    assert.deepEqual(findUnneededMachines(machines, [], 9), ['i-4', 'i-2']);
+    assert.deepEqual(findUnneededMachines(machines, [place('manager', 4100)], 9), ['i-4', 'i-2', 'i-3', 'i-1']);
+    assert.deepEqual(findUnneededMachines(machines, [], 1), ['i-4']);
   });
 
   it('never include one whose tasks fit only if Swarm chooses well', () => {
@@ -99,10 +99,12 @@ describe('machines that are not needed', () => {
       machine('i-2', [load('y', 1, 3000)]),
       machine('i-3', tasks),
     ];
-    assert.deepEqual(spareMachines(machines, [], 9), []);
+    assert.deepEqual(findUnneededMachines(machines, [], 9), []);
   });
 
   it('never include one with a task that must stay', () => {
-    assert.deepEqual(spareMachines([machine('i-1', [], true), machine('i-2', [load('a', 1, 10)])], [], 9), ['i-2']);
+    assert.deepEqual(findUnneededMachines([machine('i-1', [], true), machine('i-2', [load('a', 1, 10)])], [], 9), [
+      'i-2',
+    ]);
   });
 });

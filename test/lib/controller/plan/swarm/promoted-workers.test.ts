@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Cluster } from '../../../../../lib/cluster/cluster.ts';
 import type { SwarmNode } from '../../../../../lib/cluster/seen/observation.ts';
-import { findStrangers } from '../../../../../lib/cluster/swarm/strangers.ts';
+import { findForeignNodes } from '../../../../../lib/cluster/swarm/strangers.ts';
 import { raftAt } from '../../../../../lib/operate/preview/forecast/answers.ts';
 import {
   answered,
@@ -169,7 +169,7 @@ describe('a promoted worker', () => {
   it('is no stranger, dead or alive', () => {
     const cluster = withPromoted([W1, W2], [W2]);
     terminate(cluster, W2);
-    assert.deepEqual(findStrangers(new Cluster(planInput(cluster))), []);
+    assert.deepEqual(findForeignNodes(new Cluster(planInput(cluster))), []);
   });
 
   it('ends as a worker in a whole cluster', () => {

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { storable } from '../../../../../lib/aws/store/items.ts';
 import type { ScalingRecord } from '../../../../../lib/cluster/replicas/records.ts';
 import { SCALING } from '../../../../../lib/cluster/replicas/records.ts';
-import type { FollowingService } from '../../../../../lib/cluster/seen/replica-list.ts';
+import type { ListedAutoscaledService } from '../../../../../lib/cluster/seen/replica-list.ts';
 import type { ReplicaReadings } from '../../../../../lib/controller/replicas/plan/readings.ts';
 import { machinesToAsk, planReplicas } from '../../../../../lib/controller/replicas/plan/replicas.ts';
 import { networkUse } from '../../../../support/network-use.ts';
@@ -16,7 +16,7 @@ function first(readings: ReplicaReadings): number | string | undefined {
   const why = services[0]?.why;
   return orders[0]?.replicas ?? (why?.kind === 'quiet' ? `quiet ${why.to}` : why?.kind);
 }
-const decided = (uses: readonly Use[], change?: Partial<FollowingService>) => first(readingsOf(uses, change));
+const decided = (uses: readonly Use[], change?: Partial<ListedAutoscaledService>) => first(readingsOf(uses, change));
 
 /** Checks once a minute, and passes the record through the table's format. `undefined` skips a check. */
 function play(minutes: number, start: number, read: (minute: number, replicas: number) => ReplicaReadings | undefined) {

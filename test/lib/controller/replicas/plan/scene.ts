@@ -1,4 +1,4 @@
-import type { FollowingService, PlacedTask } from '../../../../../lib/cluster/seen/replica-list.ts';
+import type { ListedAutoscaledService, PlacedTask } from '../../../../../lib/cluster/seen/replica-list.ts';
 import type { UsageReport } from '../../../../../lib/controller/observe/reports/usage-report.ts';
 import type { ReplicaReadings } from '../../../../../lib/controller/replicas/plan/readings.ts';
 
@@ -8,7 +8,11 @@ export const MINUTE = 60_000;
 export type Use = number | 'silent' | 'young' | 'starting' | 'unplaced';
 
 /** The readings of the service `web`, with the range 2-20 and the target 60%. Its tasks are on three machines in turn. */
-export function readingsOf(uses: readonly Use[], change: Partial<FollowingService> = {}, now = 0): ReplicaReadings {
+export function readingsOf(
+  uses: readonly Use[],
+  change: Partial<ListedAutoscaledService> = {},
+  now = 0,
+): ReplicaReadings {
   const tasks = uses.map(
     (use, index): PlacedTask => ({
       slot: index + 1,
@@ -17,7 +21,7 @@ export function readingsOf(uses: readonly Use[], change: Partial<FollowingServic
       age: use === 'young' ? 10_000 : 3 * MINUTE,
     }),
   );
-  const service: FollowingService = {
+  const service: ListedAutoscaledService = {
     ...{ id: 'web1', name: 'web', version: 7, mode: 'replicated', replicas: uses.length, reserved: 1000, limit: 0 },
     labels: { 'everswarm.replicas': '2-20', 'everswarm.cpu': '60%' },
     ...{ update: 'none', deployedFor: undefined, tasks, networks: [], ...change },

@@ -5,7 +5,10 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { inspectLocal } from '../../../../../lib/cli/system/inspect-local.ts';
 import { isLeakRefused, leakAsProblem } from '../../../../../lib/services/compose/leaks/leak.ts';
-import { createIgnoreMatcher, ignoreLine } from '../../../../../lib/services/compose/mounts/evidence/ignore-file.ts';
+import {
+  createIgnoreMatcher,
+  formatDockerignoreLine,
+} from '../../../../../lib/services/compose/mounts/evidence/ignore-file.ts';
 import { printCompose } from '../../../../../lib/services/compose/print-compose.ts';
 import { assertNoProblems } from '../../../../../lib/services/compose/problems.ts';
 import type { ComposeFiles } from '../../../../../lib/services/model/options.ts';
@@ -125,7 +128,9 @@ secrets: { key: { file: key.txt }, npm: { file: .npmrc } }`;
     const name = fc.string({ unit: fc.constantFrom(...'ab.!#*?[]+()$^{}|-'), minLength: 1 });
     const property = fc.property(
       name.filter((one) => !/^\.+$/.test(one)),
-      (one) => createIgnoreMatcher([ignoreLine(one)])(one) && !createIgnoreMatcher([ignoreLine(one)])(`${one}x`),
+      (one) =>
+        createIgnoreMatcher([formatDockerignoreLine(one)])(one) &&
+        !createIgnoreMatcher([formatDockerignoreLine(one)])(`${one}x`),
     );
     fc.assert(property, { numRuns: 500, seed: 60 });
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { hostsIn, withHost } from '../../../../../lib/services/compose/order/hosts.ts';
+import { findHostsInCommand, withHost } from '../../../../../lib/services/compose/order/hosts.ts';
 
 describe('the hosts in a command', () => {
   it('are found as clients take them', () => {
@@ -18,7 +18,7 @@ describe('the hosts in a command', () => {
       'kafka-topics --bootstrap-server db:9092',
       'DB_HOST=db',
     ]) {
-      assert.ok(hostsIn(command).includes('db'), command);
+      assert.ok(findHostsInCommand(command).includes('db'), command);
     }
   });
 
@@ -31,7 +31,7 @@ describe('the hosts in a command', () => {
       'pgrep db',
       'db-cli ping',
     ]) {
-      assert.ok(!hostsIn(command).includes('db'), command);
+      assert.ok(!findHostsInCommand(command).includes('db'), command);
     }
   });
 
@@ -46,7 +46,7 @@ describe('the hosts in a command', () => {
           changed.map((word) => word.replaceAll('ZZZ', 'db')),
           given,
         );
-        assert.ok(!hostsIn(changed.join(' ')).includes('db'));
+        assert.ok(!findHostsInCommand(changed.join(' ')).includes('db'));
       }),
       { seed: 57 },
     );

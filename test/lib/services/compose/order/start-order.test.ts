@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { reachedFrom, type ServiceNeed, withoutCycles } from '../../../../../lib/services/compose/order/needs.ts';
+import {
+  findTransitiveDependencies,
+  type ServiceNeed,
+  withoutCycles,
+} from '../../../../../lib/services/compose/order/needs.ts';
 import { bundleOf } from '../../samples.ts';
 
 /** @param services the fields of each one beside its image */
@@ -85,8 +89,9 @@ describe('the order in Compose files', () => {
     const graph = fc.dictionary(name, fc.uniqueArray(need, { selector: ({ service }) => service, maxLength: 4 }));
     const holds = fc.property(graph, (given) => {
       const { needs, dropped } = withoutCycles(new Map(Object.entries(given)));
-      for (const [one, own] of needs) for (const { service } of own) assert.ok(!reachedFrom(needs, [service]).has(one));
-      for (const [one, other] of dropped) assert.ok(reachedFrom(needs, [other]).has(one));
+      for (const [one, own] of needs)
+        for (const { service } of own) assert.ok(!findTransitiveDependencies(needs, [service]).has(one));
+      for (const [one, other] of dropped) assert.ok(findTransitiveDependencies(needs, [other]).has(one));
       assert.equal([...needs.values()].flat().length + dropped.length, Object.values(given).flat().length);
     });
     fc.assert(holds, { seed: 48, numRuns: 300 });

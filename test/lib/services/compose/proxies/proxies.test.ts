@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { traefikSettings } from '../../../../../lib/services/compose/proxies/traefik-settings.ts';
+import { readTraefikSettings } from '../../../../../lib/services/compose/proxies/traefik-settings.ts';
 import { readCompose } from '../../../../../lib/services/compose/read/read-compose.ts';
 import { checkAddresses } from '../../../../../lib/services/plan/checks/check-addresses.ts';
 import { inputWith } from '../../plan-input.ts';
@@ -202,7 +202,7 @@ describe("Traefik's settings", () => {
     fc.assert(
       fc.property(word, word, word, (a, b, value) => {
         const read = (service: object, text?: string) =>
-          traefikSettings(readCompose(JSON.stringify(service), 'a'), new Map(text ? [['a', text]] : [])).get(
+          readTraefikSettings(readCompose(JSON.stringify(service), 'a'), new Map(text ? [['a', text]] : [])).get(
             `${a}.${b}`,
           );
         const all = [

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readCompose } from '../../../../../lib/services/compose/read/read-compose.ts';
-import { nameOfStack } from '../../../../../lib/services/compose/read/stack-name.ts';
+import { chooseStackName } from '../../../../../lib/services/compose/read/stack-name.ts';
 
 const SETTING = 'x-everswarm: { stack: shop }';
 
 function nameIn(texts: readonly string[], variables = {}): string {
   const notes: string[] = [];
   const files = texts.map((text) => readCompose(text, 'compose.yaml'));
-  return [nameOfStack(files, { folder: '/srv/app', variables, notes }), ...notes].join(': ');
+  return [chooseStackName(files, { folder: '/srv/app', variables, notes }), ...notes].join(': ');
 }
 
 describe('the name that init writes', () => {

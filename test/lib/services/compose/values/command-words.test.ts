@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { commandWords } from '../../../../../lib/services/compose/values/command-words.ts';
+import { splitCommandWords } from '../../../../../lib/services/compose/values/command-words.ts';
 
 describe('a command line', () => {
   for (const [line, words] of [
@@ -12,7 +12,7 @@ describe('a command line', () => {
     [`find -exec rm {} \\; ';' a\\&\\&b`, ['find', '-exec', 'rm', '{}', ';', ';', 'a&&b']],
     ['curl http://a/?b=1&c=2', ['curl', 'http://a/?b=1&c=2']],
   ] as const) {
-    it(`has the words of ${JSON.stringify(line)}`, () => assert.deepEqual(commandWords(line), { words }));
+    it(`has the words of ${JSON.stringify(line)}`, () => assert.deepEqual(splitCommandWords(line), { words }));
   }
 
   for (const [line, found] of [
@@ -29,7 +29,7 @@ describe('a command line', () => {
     ['a $B', /contains \$B,/],
   ] as const) {
     it(`is refused if it is ${JSON.stringify(line)}`, () => {
-      const split = commandWords(line);
+      const split = splitCommandWords(line);
       assert.match('found' in split ? split.found : `words: ${split.words}`, found);
     });
   }

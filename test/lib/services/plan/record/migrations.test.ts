@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ONCE_LABEL } from '../../../../../lib/services/compose/order/once.ts';
 import { type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
-import { cutRunWarnings, findRunningMigrations } from '../../../../../lib/services/plan/record/migrations.ts';
+import { findRunningMigrations, warnOfInterruptedRuns } from '../../../../../lib/services/plan/record/migrations.ts';
 import { KEPT } from '../../../../../lib/services/swarm/answers.ts';
 import { CREATED_AT, service, serviceSpec } from '../../samples.ts';
 
@@ -40,7 +40,7 @@ describe('a running migration', () => {
 
   it('is cut with a warning only if it may be a server, or fails without end', () => {
     const warnings = (...given: Parameters<typeof stackWith>) =>
-      cutRunWarnings(stackWith(...given), [{ kind: 'service', name: 'migrate' }]).join();
+      warnOfInterruptedRuns(stackWith(...given), [{ kind: 'service', name: 'migrate' }]).join();
     assert.equal(warnings(ONCE, [{}]), '');
     assert.match(warnings(ONCE, [{}], []), /migrate still runs, and this ends it/);
     assert.match(warnings(serviceSpec('migrate'), [{}, FAILED, FAILED, FAILED]), /this ends it/);

@@ -3,7 +3,11 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { parseDotEnv } from '../../../../../lib/services/compose/variables/dotenv.ts';
 import { parseEnvFile } from '../../../../../lib/services/compose/variables/env-file.ts';
-import { entriesIn, mistakeIn, withVariable } from '../../../../../lib/services/project/secrets/variables.ts';
+import {
+  findEnvFileMistake,
+  readTypedVariables,
+  withVariable,
+} from '../../../../../lib/services/project/secrets/variables.ts';
 
 const set = (text: string | Buffer, name: string, value: string | undefined): string =>
   Buffer.from(withVariable(Buffer.from(text), name, value)).toString();
@@ -39,12 +43,12 @@ describe('a variable that is set', () => {
 describe('the variables of a file', () => {
   it('are no lines of a key', () => {
     const text = 'KEY=-----BEGIN\nMIIEvQIBADANBgkq\nhkiG9w0BAQ==\nEMPTY=\nPEM="a\nb=c"\n';
-    assert.deepEqual([...entriesIn(Buffer.from(text)).keys()], ['KEY', 'EMPTY', 'PEM']);
+    assert.deepEqual([...readTypedVariables(Buffer.from(text)).keys()], ['KEY', 'EMPTY', 'PEM']);
   });
 
   it('have a mistake only if no reading understands them', () => {
-    assert.equal(mistakeIn(Buffer.from('export A=1\n')), undefined);
-    assert.equal(mistakeIn(Buffer.from('A="1\n')), undefined);
-    assert.equal(mistakeIn(Buffer.from('A=1\nmy secret=2\n')), 'line 2 has a space in the name before the =');
+    assert.equal(findEnvFileMistake(Buffer.from('export A=1\n')), undefined);
+    assert.equal(findEnvFileMistake(Buffer.from('A="1\n')), undefined);
+    assert.equal(findEnvFileMistake(Buffer.from('A=1\nmy secret=2\n')), 'line 2 has a space in the name before the =');
   });
 });

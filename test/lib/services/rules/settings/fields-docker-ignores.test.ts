@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { READING_LABEL, TRANSLATED_LABEL } from '../../../../../lib/base/names.ts';
+import { ENV_FILE_LABEL, TRANSLATED_LABEL } from '../../../../../lib/base/names.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ServiceRule } from '../../../../../lib/services/rules/rule.ts';
 import { addFieldsDockerIgnores } from '../../../../../lib/services/rules/settings/fields-docker-ignores.ts';
@@ -101,11 +101,11 @@ describe('the variables of a running service', () => {
       at(
         (await adjusted(recordEnvReading, fields, { spec: {}, ...(current && { current }) })).spec,
         'Labels',
-        READING_LABEL,
+        ENV_FILE_LABEL,
       );
     assert.equal(await stored('scale: 1'), 'compose');
     assert.equal(await stored(''), undefined);
     assert.equal(await stored('scale: 1', specOf({})), undefined);
-    assert.equal(await stored('', specOf({}, undefined, { [READING_LABEL]: 'compose' })), 'compose');
+    assert.equal(await stored('', specOf({}, undefined, { [ENV_FILE_LABEL]: 'compose' })), 'compose');
   });
 });

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { VARIABLES_LABEL } from '../../../../../lib/base/names.ts';
 import { labelsIn } from '../../../../../lib/services/compose/labels.ts';
-import { commandWords } from '../../../../../lib/services/compose/values/command-words.ts';
+import { splitCommandWords } from '../../../../../lib/services/compose/values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../lib/services/compose/values/tree.ts';
 import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { keepVariableValues } from '../../../../../lib/services/rules/settings/keep-variable-values.ts';
@@ -22,7 +22,7 @@ interface Files extends StackFolder {
 }
 
 function wordsOf(command: Tree | undefined): readonly string[] {
-  const split = commandWords(textOf(command) ?? '');
+  const split = splitCommandWords(textOf(command) ?? '');
   return 'words' in split ? split.words : textsOf(command);
 }
 

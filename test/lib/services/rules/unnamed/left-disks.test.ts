@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { isKeyOf, pathOfKey, unnamedKey } from '../../../../../lib/services/compose/mounts/unnamed/names.ts';
+import {
+  isKeyOf,
+  recoverPathFromVolumeKey,
+  unnamedKey,
+} from '../../../../../lib/services/compose/mounts/unnamed/names.ts';
 import { nameAnonymousVolume } from '../../../../../lib/services/rules/unnamed/mounts.ts';
 import { disksByPath } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import { containerSeen, deployed, mounted, plan } from '../data/samples.ts';
@@ -116,8 +120,8 @@ describe('the key of a path', () => {
     const property = fc.property(services, paths, (service, path) => {
       const key = unnamedKey(service, path);
       assert.ok(isKeyOf(service, key) && !isKeyOf(`0${service}`, key));
-      assert.equal(pathOfKey(service, key, []) ?? path, path);
-      assert.equal(pathOfKey(service, key, ['/0', path]), path);
+      assert.equal(recoverPathFromVolumeKey(service, key, []) ?? path, path);
+      assert.equal(recoverPathFromVolumeKey(service, key, ['/0', path]), path);
     });
     fc.assert(property, { seed: 1 });
   });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import {
-  accessIn,
   admittedTo,
   intersectRanges,
   NO_ACCESS,
+  readServiceAccess,
   withAdmitted,
 } from '../../../../../lib/services/swarm/specs/private-host.ts';
 
@@ -17,6 +17,6 @@ it('two lists of ranges have in common the narrower range of each pair that over
 
 it('a host that admits no request is private, and still has valid labels', () => {
   const closed = withAdmitted({ Labels: { 'everswarm.host': 'a.test' } }, NO_ACCESS);
-  assert.notEqual(accessIn(closed), undefined);
+  assert.notEqual(readServiceAccess(closed), undefined);
   assert.deepEqual(admittedTo(closed), NO_ACCESS);
 });
