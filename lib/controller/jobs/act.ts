@@ -17,7 +17,7 @@ export interface JobBatchResult {
   readonly refusals: ReadonlyMap<string, string>;
   /** Why the batch may not have been carried out. Absent after a success. */
   readonly failure?: string | undefined;
-  /** True if the machine itself has reported the failure. */
+  /** True if the script ran on the machine and ended with an error. Absent if it succeeded, or if no result arrived. */
   readonly isReported?: boolean;
 }
 

@@ -165,10 +165,12 @@ function createServiceMessage(
   );
   const advice = adviseOn(causes, place);
   const lines = explained.map(({ name, why, since, finding }) => {
-    // The stored diagnosis may have advice for this service. Add that advice only if the event doesn't recommend
-    // another command, because the event is newer and may know better, for example after a failed release.
-    const isCurrent = advice !== undefined || next === SEE_SERVICES || next === finding?.nextStep.command;
-    const serviceAdvice = finding?.kind === 'service-down' && isCurrent ? ` ${toSafeLine(finding.nextStep.text)}` : '';
+    // True if the advice from the controller's stored diagnosis may be added to the line about this service. It is left
+    // out if the message would end with a different command from the EventBridge event, because the event is newer and
+    // may know better, for example after a failed release.
+    const mayAddStoredAdvice = advice !== undefined || next === SEE_SERVICES || next === finding?.nextStep.command;
+    const serviceAdvice =
+      finding?.kind === 'service-down' && mayAddStoredAdvice ? ` ${toSafeLine(finding.nextStep.text)}` : '';
     return `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}${serviceAdvice}`;
   });
   if (advice === undefined)
@@ -197,14 +199,14 @@ function createPostponedActionMessage(
   place: ClusterInRegion,
   findings: Findings,
 ): NotifyMessage | undefined {
-  const known = HOLD_MESSAGES.get(rule);
-  if (known === undefined) return undefined;
-  const common = { id, kind: 'hold', title: `${place.cluster}: ${subject}: ${known.title}`, more: 0 } as const;
+  const messageTexts = HOLD_MESSAGES.get(rule);
+  if (messageTexts === undefined) return undefined;
+  const common = { id, kind: 'hold', title: `${place.cluster}: ${subject}: ${messageTexts.title}`, more: 0 } as const;
   const cause = findExplainingFinding(findings, SYMPTOM.hold(rule, subject));
   const advice = adviseOn(cause === undefined ? [] : [cause], place);
   if (advice !== undefined) return { ...common, ...advice };
   const reason = text.replace(formatEventLead(SWARM_EVENT.actionHeld, subject, place.cluster), '');
-  const next = addClusterFlags(known.next ?? 'everswarm status', place);
+  const next = addClusterFlags(messageTexts.next ?? 'everswarm status', place);
   return { ...common, lines: [toSentence(addClusterFlagsToVolumeMove(reason, place))], next };
 }
 

@@ -84,7 +84,7 @@ export type Action = {
       readonly managers: readonly string[];
       /** The healthy manager that encrypts the role's join token for these machines. */
       readonly via: string;
-      /** Id of the Swarm. A worker that is still in another one leaves it. */
+      /** The id of the Swarm to join. A worker that is still in another Swarm leaves that one first. */
       readonly clusterId?: string;
     }
   /** Has a manager rotate the Swarm's join tokens. */
@@ -133,7 +133,9 @@ export type Action = {
   | {
       readonly kind: 'applySettings';
       readonly group: string;
-      /** The hash of the settings, which the engines then show as a label. */
+      /**
+       * The hash of the engine labels to apply. Each Docker daemon then shows it as a label, which proves the change.
+       */
       readonly hash: string;
       readonly instanceIds: readonly string[];
     }
@@ -270,7 +272,10 @@ export interface LaunchAction {
   readonly version: number;
   /** How many launches in a row before this one, for the same IP address or zone, never gave a healthy machine. */
   readonly failures: number;
-  /** How many of the previous failed launches gave a machine that EC2 itself did not end. @default all of them */
+  /**
+   * How many of the earlier failed launches (`failures`) produced a machine that then failed without EC2 itself having
+   * ended it. @default all of them
+   */
   readonly failedMachines?: number;
   readonly order: LaunchOrder;
   /** Set if the launch tries one of the group's `fallbackTypes`. @default the group's first instance type */
@@ -281,7 +286,7 @@ export interface LaunchAction {
 export interface LabelSet {
   readonly group: string;
   readonly zone: string;
-  /** The hash of the labels, which the nodes then show. */
+  /** The hash of the node labels to set. Each node then shows it, so that the controller sees which nodes have them. */
   readonly hash: string;
   readonly nodeIds: readonly string[];
 }

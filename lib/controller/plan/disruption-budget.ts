@@ -126,9 +126,10 @@ export function rejoinRefusal(cluster: Cluster, draft: Draft, manager: Manager):
 
 /**
  * Says why a manager's Docker daemon must not restart now. A daemon that answers no request may still vote in Raft, and
- * a restart removes that vote for about 15 s. If any manager lists it as a working voter, that manager must list all
- * other voters as working too. If no manager can list the nodes, every other manager needs a machine that has booted
- * and answers, and daemons without a process come first. Restarts happen one at a time (Safety 2).
+ * a restart removes that vote for about 15 s. So a restart is allowed only one at a time (Safety 2), and only if:
+ * - Each manager that lists this one as a possible voter also lists all other voters as healthy.
+ * - Or, if no manager can list the nodes, every other manager that could vote has booted and answers. Daemons that
+ * aren't running at all are then started first.
  */
 export function restartRefusal(cluster: Cluster, draft: Draft, { logicalId, machine }: Manager): Refusal | undefined {
   // A dead machine may always be restarted, because it no longer contributes to the quorum.
@@ -144,8 +145,8 @@ export function restartRefusal(cluster: Cluster, draft: Draft, { logicalId, mach
   if (restarting.length > 0) {
     return { rule: 'one-at-a-time', reason: `the engine of ${formatIds(idsOf(restarting))} has just restarted` };
   }
-  const lists = reportedNodeLists(cluster).map((nodes) => nodes.filter((node) => node.raft !== undefined));
-  if (lists.length === 0) {
+  const voterLists = reportedNodeLists(cluster).map((nodes) => nodes.filter((node) => node.raft !== undefined));
+  if (voterLists.length === 0) {
     const unanswered = others.filter(({ logicalId: other, machine, health }) => {
       if (machine === undefined && isVoteless(cluster, draft, other)) return false;
       if (machine === undefined || health.kind === 'starting') return true;
@@ -156,15 +157,18 @@ export function restartRefusal(cluster: Cluster, draft: Draft, { logicalId, mach
     const reason = `the manager may still vote, and ${formatIds(idsOf(unanswered))} did not answer; fix that first`;
     return { rule: 'others-unhealthy', reason };
   }
-  const voting = lists.filter((voters) => voters.some((node) => isMemberOf(node, logicalId) && mayVote(node)));
+  const listsWithThisVoter = voterLists.filter((voters) =>
+    voters.some((node) => isMemberOf(node, logicalId) && mayVote(node)),
+  );
   const unhealthy = new Set(
-    voting.flatMap((voters) =>
+    listsWithThisVoter.flatMap((voters) =>
       voters.filter((node) => !isMemberOf(node, logicalId) && !isHealthyVoter(node)).map((node) => node.id),
     ),
   );
   // The Swarm may still list a manager as working whose machine is already gone.
-  const vacant = voting.length === 0 ? [] : others.filter(({ machine }) => machine === undefined);
-  for (const { logicalId: gone } of vacant) unhealthy.add(gone);
+  const managersWithoutMachine =
+    listsWithThisVoter.length === 0 ? [] : others.filter(({ machine }) => machine === undefined);
+  for (const { logicalId: gone } of managersWithoutMachine) unhealthy.add(gone);
   if (unhealthy.size === 0) return undefined;
   const reason = `the manager still votes, and ${formatIdsWithVerb([...unhealthy])} unhealthy; fix that first`;
   return { rule: 'others-unhealthy', reason };

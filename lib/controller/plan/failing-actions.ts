@@ -40,14 +40,17 @@ export function keepsFailingOn(cluster: Cluster, instanceId: string): boolean {
 
 /** Leaves out the actions that are waiting to be retried, and the actions queued after them, which depend on them. */
 export function dueActions(cluster: Cluster, actions: readonly Action[]): readonly Action[] {
-  const recent = listLastingFailures(cluster).filter(({ at }) => Math.abs(cluster.now - at) < LIMITS.failingPause);
-  if (recent.length === 0) return actions;
+  const recentFailures = listLastingFailures(cluster).filter(
+    ({ at }) => Math.abs(cluster.now - at) < LIMITS.failingPause,
+  );
+  if (recentFailures.length === 0) return actions;
   const pausedLanes = new Set<string>();
   return actions.filter((action) => {
-    // `beginOperation` is always retried at once, because actions that run in parallel depend on it, and are stopped
-    // only if it fails in the same round.
+    // Never pause `beginOperation`, which records that work such as a machine's replacement begins. The controller
+    // skips the other actions on that machine only if it fails in the same round. If it were left out, they would run
+    // without the record.
     if (action.kind === 'beginOperation') return true;
-    const pauses = !hasOwnBackoff(action) && recent.some((failure) => isFailureOf(action, failure));
+    const pauses = !hasOwnBackoff(action) && recentFailures.some((failure) => isFailureOf(action, failure));
     if (pauses) pausedLanes.add(laneOf(action));
     return !pausedLanes.has(laneOf(action));
   });

@@ -68,8 +68,8 @@ const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   // Wait for cron jobs before DNS names, because the names must resolve when the drain begins, and not minutes earlier.
   delayUntilJobsEnd,
   delayUntilNamesResolve,
-  // Moving start-first services comes last, because it replaces a drain with a restart of those services, and the
-  // filters above would not delay that restart.
+  // This filter replaces a drain with a restart of the services that have the label `everswarm.drain=start-first`. It
+  // comes last, because the other filters delay only drains, and would let that restart through.
   moveServicesBeforeDrains,
 ];
 
@@ -103,16 +103,16 @@ export function plan(input: PlanInput): Plan {
   return pause === undefined ? fullPlan : pausePlan(fullPlan, pause, cluster.name);
 }
 
-function planWithin(seen: Cluster, scope: PlanScope): Plan {
-  const cluster = scope.skipped.has('rollouts') ? withoutOperations(seen) : seen;
+function planWithin(realCluster: Cluster, scope: PlanScope): Plan {
+  const cluster = scope.skipped.has('rollouts') ? withoutOperations(realCluster) : realCluster;
   try {
-    return planAll(cluster, new Draft(cluster, scope), seen);
+    return planAll(cluster, new Draft(cluster, scope), realCluster);
   } catch (error) {
     if (!(error instanceof SideStepError)) throw error;
     // Plan again from scratch without the work that threw, because the half of its actions already planned may be
     // unsafe.
     const held = [...scope.held, holdForSideWork(`planning ${error.work}`, error.cause)];
-    return planWithin(seen, { ...scope, skipped: new Set([...scope.skipped, error.work]), held });
+    return planWithin(realCluster, { ...scope, skipped: new Set([...scope.skipped, error.work]), held });
   }
 }
 
@@ -126,19 +126,19 @@ function withoutOperations({ input }: Cluster): Cluster {
 
 /**
  * Makes the whole plan: runs every part of the planner, and then the filters that delay or remove actions.
- * @param seen the cluster as it really is. `cluster` differs only if rollouts are skipped, when it hides the
+ * @param realCluster the cluster as it really is. `cluster` differs only if rollouts are skipped, when it hides the
  * replacements and removals that have begun
  */
-function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
+function planAll(cluster: Cluster, draft: Draft, realCluster: Cluster): Plan {
   const isRecovering = cluster.records.recovery !== undefined;
   if (cluster.observation.isPartial) draft.wait(HOLDINGS_LISTED, cluster.name);
   planCluster(cluster, draft);
   // Disks and URLs are planned late, because their waits would otherwise block work that begins only in an empty plan.
   if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));
-  // Plan the load balancer from the real state (`seen`), even if this plan skips rollouts, because a skipped rollout
-  // may continue at any time. So a manager that is being replaced gets requests again only if no other manager serves
-  // them (Safety 20).
-  draft.side('addresses', () => planAddresses(servingManagers(seen).length > 0 ? seen : cluster, draft));
+  // Plan the load balancer from `realCluster`, even if this plan skips rollouts, because a skipped rollout may continue
+  // at any time. So a manager that is being replaced gets requests again only if no other manager serves them (Safety
+  // 20).
+  draft.side('addresses', () => planAddresses(servingManagers(realCluster).length > 0 ? realCluster : cluster, draft));
   // A postponed check of the backups and the deletion of expired snapshots are planned after everything else. They
   // begin only in an otherwise empty plan, so that no repair waits for them.
   if (!isRecovering) draft.side('backups', () => planPostponedBackupCheck(cluster, draft));
@@ -168,7 +168,8 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   // This must not run while the Swarm is being rebuilt, because it would discard the new EBS volumes of a restore.
   discardUnusedStateVolumes(cluster, draft);
 
-  // This step precedes the launches, which must not repeat a configuration that has just failed on the only manager.
+  // If a cluster's only manager has failed with a new configuration, plan its rollback before any launch. Otherwise
+  // this plan would launch the failed configuration again.
   draft.side('rollbacks of the only manager', () => planOnlyManagerRollback(cluster, draft));
   // Launches are planned before repairs. Otherwise the quorum checks would count a manager that is about to return as
   // gone, and would not see that a stopped machine is being terminated.
@@ -203,8 +204,9 @@ function planCluster(cluster: Cluster, draft: Draft): void {
 }
 
 function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
-  // Only one of these four calls changes the set of managers in a plan. Dead managers are removed first, because they
-  // can make adding a manager unsafe, so a promotion or a join that stood before them could wait forever.
+  // Make at most one kind of change to the Swarm's managers in a plan: remove a dead one, remove the old node of one
+  // that has lost its state, promote one, or join one. Removals come first, because a dead manager can make it unsafe
+  // to add another, so that a promotion or a join would wait forever.
   draft.side('votes', () => {
     const isBusy =
       removeDeadVote(cluster, draft) || planFormerMembers(cluster, draft) || planPromotions(cluster, draft);
@@ -231,15 +233,17 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
     planEngineLabels(cluster, draft);
   });
   draft.side('node labels', () => planNodeLabels(cluster, draft));
-  // This step follows `fillLogicalIds` and `fillSizedGroups`, whose launches replace the records that it confirms.
+  // Record launches as successful only after `fillLogicalIds` and `fillSizedGroups` have planned the new launches. A
+  // new launch overwrites the record of the previous one, which then must not be written again.
   planConfirmations(cluster, draft);
   planReturnedStateVolumes(cluster, draft);
   draft.side('rollouts', () => {
     draft.side('new AMIs', () => planTrials(cluster, draft));
     planRolloutOutcomes(cluster, draft);
 
-    // The next two calls terminate a machine only if the plan terminates none yet. The removal is first, because no
-    // replacement of a manager begins while a manager that is no longer declared still votes.
+    // Remove managers that are no longer in `swarm.yaml` before replacing outdated machines, because no manager is
+    // replaced while such a former manager still votes. Neither call terminates a machine if the plan already
+    // terminates one.
     removeFormerManagers(cluster, draft);
     rollLogicalIds(cluster, draft);
     // This follows `fillSizedGroups`: a plan can't launch twice for a group in one zone, and missing machines come
@@ -257,8 +261,8 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
   // begins in the middle of other work. For example, a machine that is joining would bring a join token that has just
   // been rotated.
   draft.side('join tokens', () => planRotation(cluster, draft));
-  // Autoscaling groups of machines grow even if the plan has other work. Their sizes are chosen before `rebalance`
-  // runs, so that it doesn't count on machines that are about to be removed.
+  // Choose how many machines each autoscaling group has. A group may grow even if the plan has other work. This
+  // precedes `rebalance`, so that services aren't restarted to spread onto machines that are about to be removed.
   draft.side('sizes of groups', () => planSizes(cluster, draft));
   draft.side('placement', () => rebalance(cluster, draft));
   // This precedes the update of AMIs, so that no rollout begins while the overlay networks need a repair.

@@ -89,8 +89,8 @@ function listHeldSubjects(
     case 'all logical IDs':
       return [...groups.flatMap(({ spec }) => sortedLogicalIdsOf(spec)), ...formerIds];
     case 'its paused group': {
-      // If the group's rollout is paused, launch none of its machines, because they would need the group's last good
-      // configuration, and that is the record that can't be read.
+      // The unreadable DynamoDB record holds a group's last working configuration. A group needs it for launches only
+      // while its rollout is paused. In that case, leave out all of the group's fixed IP addresses or zones.
       const spec = groups.find(({ name, pause }) => name === id && pause !== undefined)?.spec;
       if (spec?.allocation.kind !== 'size') return spec === undefined ? [] : sortedLogicalIdsOf(spec);
       return committed.deployment.subnets.map(({ zone }) => slotOfZone(id, zone));

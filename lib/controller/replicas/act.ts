@@ -14,7 +14,7 @@ export type ScaleOutcome =
   | { readonly kind: 'failed'; readonly reason: string };
 
 export interface ScaleCommand {
-  /** The instance id of a manager. */
+  /** The instance id of the manager that runs the command to scale the services. */
   readonly via: string;
   readonly orders: readonly ScaleOrder[];
   readonly signal?: AbortSignal | undefined;

@@ -84,16 +84,17 @@ function measureSecondsToRecover({ before, status: { whole, at } }: PassReport):
 }
 
 /**
- * Counts launches that EC2 refused, and machines that ended before they were healthy. Such a machine shows in the
- * launch of its replacement, which counts one more failure than the stored record of the previous launch.
+ * Counts the launches that have failed since the last round: those that EC2 refused, and those whose machine ended
+ * before it was healthy. The second kind is counted when the replacement is launched, because that launch's count of
+ * failures is then higher than the one stored for the previous launch.
  */
 function countFailedLaunches({ records }: Cluster, performed: readonly PerformedAction[]): number {
   return performed
     .map(({ action, outcome }) => {
       if (action.kind !== 'launch') return 0;
       const refused = !outcome.ok && outcome.retry === 'backoff' ? 1 : 0;
-      const known = records.launches.get(action.slot)?.failures ?? 0;
-      return refused + (action.replay ? 0 : Math.max(0, action.failures - known));
+      const storedFailures = records.launches.get(action.slot)?.failures ?? 0;
+      return refused + (action.replay ? 0 : Math.max(0, action.failures - storedFailures));
     })
     .reduce<number>((sum, failures) => sum + failures, 0);
 }

@@ -122,8 +122,9 @@ async function handleRefusal(
 ): Promise<ActionOutcome> {
   const code = errorCode(error);
   const message = errorMessage(error);
-  // After the next three kinds of error, EC2 has decided nothing or may have launched. So the launch stays stored as
-  // `intended`, and the controller's next round repeats the request.
+  // A network interface that is still in use, throttling and a transient error don't count as a failed launch, because
+  // EC2 has either decided nothing or may have launched the machines. So the launch stays stored as `intended`, and the
+  // controller's next round repeats the request.
   if (isBusyResource(error)) return failed(code, `${message} (the previous machine still uses it)`, 'soon');
   if (isThrottle(error)) {
     context.pace.refused();
@@ -132,8 +133,8 @@ async function handleRefusal(
   if (isTransient(error) && !isCapacity(error)) return failed(code, message, 'soon');
 
   const lastError = `${code}: ${message}`;
-  const ended = { ...intent, state: 'failed' } as const;
-  const { search: _, ...withoutSearch } = ended;
+  const failedLaunch = { ...intent, state: 'failed' } as const;
+  const { search: _, ...withoutSearch } = failedLaunch;
   // The client token is used up. Either its instance is terminated already, or an older version of Everswarm used the
   // token for a different request, whose instances the planner finds by their tags. Neither is a failed launch.
   if (isTokenOfTerminated(error) || isTokenMismatch(error)) {
@@ -141,9 +142,13 @@ async function handleRefusal(
     return failed(code, `${message}; the next pass launches again`, 'soon');
   }
   // If EC2 refuses the AMI, a fallback instance type won't help, so the search for one ends.
-  const record = recordRefusal(isImageRefused(error) ? { ...withoutSearch, refusedImage: true } : ended, lastError);
+  const record = recordRefusal(
+    isImageRefused(error) ? { ...withoutSearch, refusedImage: true } : failedLaunch,
+    lastError,
+  );
   await context.store.put(context.lease, 'launches', record);
-  const next = chooseNextFallback({ ...context, now: context.clock.now() }, action, record);
-  if (next !== undefined) return failed(code, `${message.replace(/\.$/, '')}; trying ${next.instanceType}`, 'soon');
+  const nextFallback = chooseNextFallback({ ...context, now: context.clock.now() }, action, record);
+  if (nextFallback !== undefined)
+    return failed(code, `${message.replace(/\.$/, '')}; trying ${nextFallback.instanceType}`, 'soon');
   return failed(code, addLaunchRemedy(message, code), 'backoff');
 }

@@ -83,9 +83,9 @@ async function adoptImage(
 ): Promise<ActionOutcome> {
   const { committed, records } = context;
   const { group: name, reason, hold, onlyIfGone } = action;
-  const before = records.imageChecks?.get(name);
+  const previousCheck = records.imageChecks?.get(name);
   const hash = configHash(spec, newest, name);
-  const problem = onlyIfGone ? undefined : explainNoRetry({ ...newest, hash }, before, context);
+  const problem = onlyIfGone ? undefined : explainNoRetry({ ...newest, hash }, previousCheck, context);
   if (problem !== undefined) {
     await recordCheck(name, { problem }, context);
     return succeededOutcome(problem);
@@ -93,7 +93,8 @@ async function adoptImage(
   if (hold !== undefined) {
     // Log the event about the postponed update before storing it, so that a crash repeats the event instead of losing
     // it.
-    if (before?.isHeld !== true || before.at < pinned.pinnedAt) await notifyOfHold(name, hold, pinned, context);
+    if (previousCheck?.isHeld !== true || previousCheck.at < pinned.pinnedAt)
+      await notifyOfHold(name, hold, pinned, context);
     await recordCheck(name, { problem: hold.reason, isHeld: true }, context);
     return succeededOutcome(`${newest.imageId} is newer, but ${hold.reason}`);
   }
@@ -101,7 +102,9 @@ async function adoptImage(
   const changed = { ...committed, images: { ...committed.images, [name]: newest } };
   const what = `replaces the image of ${name}, ${pinned.imageId}, by ${newest.imageId}`;
   const outcome = await commitChange(changed, { name: action.kind, group: name, reason, what }, context);
-  // Replacing an AMI that EC2 no longer offers is not recorded as a routine update, because it can't be rolled back.
+  // Store the hash of the new configuration under the reason for the change: `refreshedTo` for a routine AMI update,
+  // which is rolled back if it fails, or `withdrawnTo` if EC2 no longer offers the old AMI, so that no rollback is
+  // possible.
   const result = onlyIfGone ? { refreshedTo: undefined, withdrawnTo: hash } : { refreshedTo: hash };
   if (outcome.ok) await recordCheck(name, result, context);
   return outcome;
@@ -113,14 +116,14 @@ function recordCheck(
   result: Partial<ImageCheck>,
   { records, store, lease, clock }: ActContext,
 ): Promise<void> {
-  const before = records.imageChecks?.get(group);
+  const previousCheck = records.imageChecks?.get(group);
   return store.put(lease, 'imageChecks', {
     group,
     at: clock.now(),
     problem: undefined,
-    refreshedTo: before?.refreshedTo,
-    ...(before?.withdrawnTo && { withdrawnTo: before.withdrawnTo }),
-    ...(before?.trial && { trial: before.trial }),
+    refreshedTo: previousCheck?.refreshedTo,
+    ...(previousCheck?.withdrawnTo && { withdrawnTo: previousCheck.withdrawnTo }),
+    ...(previousCheck?.trial && { trial: previousCheck.trial }),
     ...result,
   });
 }
@@ -128,7 +131,7 @@ function recordCheck(
 /** Explains why an AMI that has failed is not tried again now. Returns `undefined` if the AMI may be tried. */
 function explainNoRetry(
   { imageId, hash }: { readonly imageId: string; readonly hash: string },
-  before: ImageCheck | undefined,
+  previousCheck: ImageCheck | undefined,
   { records, clock }: ActContext,
 ): string | undefined {
   const rolledBack = `the newest image, ${imageId}, was rolled back`;
@@ -141,7 +144,7 @@ function explainNoRetry(
     return `${rolledBack}, because ${recent.failure?.why}; ${waits}${again}`;
   }
   const isDueAgain = trials.some((trial) => trial.hash === hash);
-  return hash === before?.refreshedTo && !isDueAgain ? `${rolledBack}; ${waits}` : undefined;
+  return hash === previousCheck?.refreshedTo && !isDueAgain ? `${rolledBack}; ${waits}` : undefined;
 }
 
 async function notifyOfHold(

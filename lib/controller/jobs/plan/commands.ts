@@ -2,7 +2,10 @@ import type { Timestamp } from '../../../base/time.ts';
 
 /** A command for a job's run, which a machine executes (SSM document `job-runs`). Each is safe to repeat or delay. */
 export type JobCommand =
-  /** Creates the run's service, on the manager `via` and on no other. The command is invalid after `until`. */
+  /**
+   * Starts one run of a cron job by creating a Swarm service for it. Only the manager with the instance id `via` may
+   * execute this command, and only until the time `until`.
+   */
   | {
       readonly step: 'start';
       readonly run: string;

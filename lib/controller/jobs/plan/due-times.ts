@@ -19,9 +19,9 @@ export function findUndecidedStart(
   now: Timestamp,
 ): Timestamp {
   const { expression, timezone } = before?.schedule ?? {};
-  const isKnown = expression === schedule.expression && timezone === schedule.timezone;
+  const isSameSchedule = expression === schedule.expression && timezone === schedule.timezone;
   // A changed schedule counts only from the time of its deployment.
-  return Math.max(before?.decidedUntil ?? 0, Math.min(now, isKnown ? template.createdAt : template.changedAt));
+  return Math.max(before?.decidedUntil ?? 0, Math.min(now, isSameSchedule ? template.createdAt : template.changedAt));
 }
 
 export interface DecidedDueTimes {
@@ -54,11 +54,15 @@ interface JobState {
 export function decideDueTimes(job: JobState, { now, mayAct, isPaused, via }: JobPlanContext): DecidedDueTimes {
   const { schedule, after, runs, isBusy, isForgotten } = job;
   const pending = listPendingDueTimes(schedule, after, now);
-  const last = runs.find(({ startedAt }) => startedAt !== undefined);
-  // If the controller started a run late, the run may end that much later without the next run being skipped.
-  const allowance = Math.max(0, Math.min(JOB_LIMITS.lateness, (last?.startedAt ?? 0) - (last?.due ?? 0)));
-  const busyUntil = isBusy ? now : (last?.endedAt ?? 0);
-  const skipped = pending.filter((due) => busyUntil > due + allowance);
+  const lastStartedRun = runs.find(({ startedAt }) => startedAt !== undefined);
+  // How late the controller started the job's last run, up to a limit. A scheduled run is normally skipped if the last
+  // run is still going on, but the last run may overlap by this much, because its late start was not its own fault.
+  const lastStartDelay = Math.max(
+    0,
+    Math.min(JOB_LIMITS.lateness, (lastStartedRun?.startedAt ?? 0) - (lastStartedRun?.due ?? 0)),
+  );
+  const busyUntil = isBusy ? now : (lastStartedRun?.endedAt ?? 0);
+  const skipped = pending.filter((due) => busyUntil > due + lastStartDelay);
   const rest = pending.slice(skipped.length);
   const isLate = now - (rest[0] ?? now) > JOB_LIMITS.lateness;
   const isMadeUp = (due: number) => !isLate || (due === rest.at(-1) && now - due <= JOB_LIMITS.makeUp);

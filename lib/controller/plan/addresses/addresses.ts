@@ -33,7 +33,7 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
   const allRoutes = balancer.value.routes.toSorted((a, b) => compareText(a.targetGroupArn, b.targetGroupArn));
   const routes = routesByService(balancer.value);
   const addresses = cluster.serviceAddresses?.addresses ?? [];
-  const unread = new Set(allRoutes.flatMap((route) => (route.unread === undefined ? [] : [route.serviceId])));
+  const unreadServiceIds = new Set(allRoutes.flatMap((route) => (route.unread === undefined ? [] : [route.serviceId])));
   const groups = new Map(
     addresses.map((address) => [
       address.serviceId,
@@ -41,33 +41,35 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
     ]),
   );
   const ports = new Map(addresses.map(({ serviceId, port }) => [groups.get(serviceId)?.wanted, port]));
-  const former = [...groups.values()].flatMap((serviceGroups) => serviceGroups.former);
+  const formerTargetGroups = [...groups.values()].flatMap((serviceGroups) => serviceGroups.former);
   // The previous target groups that our listener rule still names, but only so that AWS checks their health. Such a
   // group keeps its targets until the rule no longer names it, because only then does AWS show whether another listener
   // uses the group.
-  const spares = former.filter(({ isSpare }) => isSpare === true);
-  const unwanted = findUnwantedRoutes(cluster, allRoutes);
+  const spares = formerTargetGroups.filter(({ isSpare }) => isSpare === true);
+  const unwantedRoutes = findUnwantedRoutes(cluster, allRoutes);
   planTargets(
     cluster,
     draft,
     allRoutes
-      .filter((route) => !unwanted.includes(route) && !spares.includes(route) && !unread.has(route.serviceId))
+      .filter(
+        (route) => !unwantedRoutes.includes(route) && !spares.includes(route) && !unreadServiceIds.has(route.serviceId),
+      )
       .map((route) => ({
         route,
-        port: former.includes(route) ? undefined : (ports.get(route) ?? findTargetPort(route)),
+        port: formerTargetGroups.includes(route) ? undefined : (ports.get(route) ?? findTargetPort(route)),
       })),
   );
-  for (const seen of pickInTurn(cluster, unwanted.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
+  for (const seen of pickInTurn(cluster, unwantedRoutes.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
     const reason = 'no service with this id has an address now';
     draft.act({ kind: 'closeAddress', seen, service: nameOf(cluster, seen), reason });
   }
-  planRules(cluster, draft, balancer.value, { routes, groups, unread });
+  planRules(cluster, draft, balancer.value, { routes, groups, unread: unreadServiceIds });
   planStrayRuleRemoval(cluster, draft, routes);
   removeSurplusRules(cluster, draft, routes);
   // Delete a previous target group only once it is empty. AWS lists a target until its last requests have had time to
   // end.
-  const deletable = former.filter(
-    (route) => (route.targets.length === 0 || spares.includes(route)) && !unread.has(route.serviceId),
+  const deletable = formerTargetGroups.filter(
+    (route) => (route.targets.length === 0 || spares.includes(route)) && !unreadServiceIds.has(route.serviceId),
   );
   for (const seen of pickInTurn(cluster, deletable.filter(isClosable), MAX_CHANGES_PER_PASS.addresses)) {
     const reason = 'the service now has another protocol';
@@ -92,8 +94,8 @@ function findUnwantedRoutes(
   allRoutes: readonly RouteSeen[],
 ): readonly RouteSeen[] {
   if (serviceAddresses === undefined || swarm.kind !== 'quorum' || swarm.services?.isCut === true) return [];
-  const wanted = new Set(serviceAddresses.addresses.map(({ serviceId }) => serviceId));
-  return allRoutes.filter(({ serviceId }) => !wanted.has(serviceId));
+  const wantedServiceIds = new Set(serviceAddresses.addresses.map(({ serviceId }) => serviceId));
+  return allRoutes.filter(({ serviceId }) => !wantedServiceIds.has(serviceId));
 }
 
 /** The service's name, or its id if it is gone. */
@@ -126,38 +128,44 @@ function planRules(
   const addresses = cluster.serviceAddresses?.addresses ?? [];
   const priorities = assignRulePriorities(addresses, routes, seen);
   const kept = findKeptGuards(addresses, routes, seen);
-  const moved = [...findMovedRules(addresses, routes, priorities), ...findMovedGuards(kept, priorities)];
+  const movedRules = [...findMovedRules(addresses, routes, priorities), ...findMovedGuards(kept, priorities)];
   // The listener rules that move to a later place in the order. A rule must never stand before rules with more exact
   // hosts or paths, because it would get their requests. So a rule that moves forward gets its new conditions first,
   // and a rule that moves back gets its new priority first.
-  const movingBack = new Set(moved.filter(({ later }) => later > 0).map(({ ruleArn }) => ruleArn));
-  if (moved.length > 0 && moved.every(({ later }) => later >= 0)) {
+  const movingBack = new Set(movedRules.filter(({ later }) => later > 0).map(({ ruleArn }) => ruleArn));
+  if (movedRules.length > 0 && movedRules.every(({ later }) => later >= 0)) {
     const reason = 'exact hosts come before wildcards, and long paths before short ones';
-    const order = moved.map(({ ruleArn, priority }) => ({ ruleArn, priority }));
+    const order = movedRules.map(({ ruleArn, priority }) => ({ ruleArn, priority }));
     draft.act({ kind: 'orderAddresses', priorities: order, reason });
   }
 
-  const missing = addresses.filter(({ serviceId }) => groups.get(serviceId)?.serving === undefined);
+  const addressesWithoutRule = addresses.filter(({ serviceId }) => groups.get(serviceId)?.serving === undefined);
   const priorityOf = ({ serviceId }: ServiceAddress) => priorities.get(serviceId) ?? 0;
   const mayTakePlace = (address: ServiceAddress): boolean => {
     const rule = routes.get(address.serviceId)?.rule;
     // While listener rules are getting new priorities, create no rule, because another rule may still have the priority
-    // that it needs. An existing rule may change, unless it must move back first.
-    if (moved.length > 0) return rule !== undefined && !movingBack.has(rule.arn);
+    // that the new one needs. An existing rule may get new conditions meanwhile, unless it must first get a later place
+    // in the listener's order.
+    if (movedRules.length > 0) return rule !== undefined && !movingBack.has(rule.arn);
     // A listener rule with new hosts or paths would get the requests of more exact rules that don't exist yet. So it
     // waits until those rules are created.
     const isNew = rule === undefined || !haveSameHostsAndPaths(rule, buildRuleConditions(address));
-    return !isNew || !missing.some((other) => priorityOf(other) < priorityOf(address) && isMoreExact(other, address));
+    return (
+      !isNew ||
+      !addressesWithoutRule.some((other) => priorityOf(other) < priorityOf(address) && isMoreExact(other, address))
+    );
   };
-  const freePriorities = moved.length === 0 ? priorities : new Map<string, number>();
-  const unguarded = planGuards(cluster, draft, { seen, routes, kept, freePriorities, mayTakePlace });
+  const freePriorities = movedRules.length === 0 ? priorities : new Map<string, number>();
+  const serviceIdsToLeaveAlone = planGuards(cluster, draft, { seen, routes, kept, freePriorities, mayTakePlace });
 
   const openings = addresses.flatMap((address) => {
     const serviceGroups = groups.get(address.serviceId);
     const priority = priorities.get(address.serviceId);
     if (serviceGroups === undefined || priority === undefined || unread.has(address.serviceId)) return [];
     const opening = planOpening(cluster, draft, { address, groups: serviceGroups, priority });
-    return opening === undefined || unguarded.has(address.serviceId) || !mayTakePlace(address) ? [] : [opening];
+    return opening === undefined || serviceIdsToLeaveAlone.has(address.serviceId) || !mayTakePlace(address)
+      ? []
+      : [opening];
   });
   for (const opening of pickInTurn(cluster, openings, MAX_CHANGES_PER_PASS.addresses)) draft.act(opening);
 }

@@ -27,15 +27,19 @@ export interface GuardFacts {
   /** The target group and listener rule of each service, by service id. */
   readonly routes: ReadonlyMap<string, RouteSeen>;
   readonly kept: ReadonlyMap<string, GuardSeen>;
-  /** The priorities for new rules, by rule id. Empty while rules move, because another rule may still have a number. */
+  /**
+   * The priority that each new listener rule should get, by rule id. Empty while existing rules are getting new
+   * priorities, because one of them may still have the priority that a new rule needs.
+   */
   readonly freePriorities: ReadonlyMap<string, number>;
   /** False while a listener rule for this URL's hosts and path would take requests from another service. */
   mayTakePlace(address: ServiceAddress): boolean;
 }
 
 /**
- * The guards that stay, by id. A guard is a listener rule that keeps unauthorised visitors from a private site. Guards
- * move with their service's main rule, so a guard for another host or path would block other services.
+ * Finds the existing listener rules that keep unauthorised visitors from a private site (guards) and can be kept, by
+ * id. Such a rule is kept only if it has the hosts and path that its service wants, or that the service's main rule
+ * still has. With any other host or path, it would block other services.
  */
 export function findKeptGuards(
   addresses: readonly ServiceAddress[],
@@ -58,40 +62,40 @@ export function findKeptGuards(
  * @returns the ids of the services whose main rule must not change in any other way in this plan
  */
 export function planGuards(cluster: Cluster, draft: Draft, facts: GuardFacts): ReadonlySet<string> {
-  const listed = cluster.swarm.kind === 'quorum' ? cluster.swarm.services : undefined;
-  if (listed === undefined) return new Set();
+  const listedServices = cluster.swarm.kind === 'quorum' ? cluster.swarm.services : undefined;
+  if (listedServices === undefined) return new Set();
   const addresses = cluster.serviceAddresses?.addresses ?? [];
-  const services = new Map(listed.addressed?.map((service) => [service.id, service]));
-  const guarded = [...buildSharedGuards(addresses), ...(facts.seen.guards ?? [])].map(serviceOfGuard);
+  const services = new Map(listedServices.addressed?.map((service) => [service.id, service]));
+  const guardedServiceIds = [...buildSharedGuards(addresses), ...(facts.seen.guards ?? [])].map(serviceOfGuard);
   const privateServiceIds = [...services.values()].flatMap(({ id, labels }) => (hasPrivateLabels(labels) ? [id] : []));
-  const changesByService = [...new Set([...guarded, ...privateServiceIds])].sort().flatMap((serviceId) => {
+  const changesByService = [...new Set([...guardedServiceIds, ...privateServiceIds])].sort().flatMap((serviceId) => {
     const address = addresses.find((entry) => entry.serviceId === serviceId);
     const isPage = serviceId === serviceOfGuard(PAGE_GUARD);
     const ownGuards = address !== undefined && facts.mayTakePlace(address) ? buildGuards(address) : [];
-    const wanted = isPage ? buildSharedGuards(addresses) : ownGuards;
+    const wantedGuards = isPage ? buildSharedGuards(addresses) : ownGuards;
     const leaks = privateServiceIds.includes(serviceId) ? findLeakingRules(facts.seen, serviceId, address?.access) : [];
-    const isKnown = services.has(serviceId) || listed.isCut !== true;
+    const isKnown = services.has(serviceId) || listedServices.isCut !== true;
     const changes = keepFirstChangePerRule([
-      ...wanted.toReversed().flatMap((guard) => planGuardChange(guard, facts) ?? []),
+      ...wantedGuards.toReversed().flatMap((guard) => planGuardChange(guard, facts) ?? []),
       ...leaks.map((rule) => restrictRule(rule, address, facts)),
       ...(isKnown ? deleteNeedlessGuards(serviceId, address, facts) : []),
     ]);
     const service = isPage ? 'private hosts' : (services.get(serviceId)?.name ?? serviceId);
     return changes.length === 0 ? [] : [{ serviceId, service, changes, hasLeak: leaks.length > 0 }];
   });
-  const due = [true, false].flatMap((isUrgent) =>
+  const dueChanges = [true, false].flatMap((isUrgent) =>
     pickInTurn(
       cluster,
       changesByService.filter(({ hasLeak }) => hasLeak === isUrgent),
       MAX_CHANGES_PER_PASS.addresses,
     ),
   );
-  for (const { hasLeak, ...action } of due) {
+  for (const { hasLeak, ...action } of dueChanges) {
     const reason = hasLeak ? 'the service no longer admits all who can reach it' : 'a private address has changed';
     draft.act({ kind: 'guardAddress', ...action, reason });
   }
   return new Set(
-    changesByService.filter((entry) => entry.hasLeak || !due.includes(entry)).map(({ serviceId }) => serviceId),
+    changesByService.filter((entry) => entry.hasLeak || !dueChanges.includes(entry)).map(({ serviceId }) => serviceId),
   );
 }
 
@@ -108,9 +112,10 @@ function keepFirstChangePerRule(changes: readonly RuleChange[]): readonly RuleCh
 function planGuardChange(guard: GuardRule, { routes, kept, freePriorities }: GuardFacts): RuleChange | undefined {
   const { id, kind, conditions } = guard;
   const route = routes.get(serviceOfGuard(guard));
-  // Wait until the service has its main rule if this access rule forwards to the service, or if another listener still
-  // uses the service's target group. That happens while the cluster loses its domain, when an access rule created too
-  // early would refuse visitors whom the redirect still serves.
+  // In two cases, this access rule waits until the service's main listener rule exists:
+  // - It forwards the allowed IP ranges to the service's target group.
+  // - Another listener still uses that target group, which happens while the cluster's domain is being removed. The
+  // access rule would then refuse visitors who are still served through the redirect to that listener.
   if (route?.rule === undefined && (kind === 'ranges' || route?.isUsedElsewhere === true)) return undefined;
   const target = kind === 'ranges' && route !== undefined ? { targetGroupArn: route.targetGroupArn } : {};
   const existingRule = kept.get(id);
@@ -142,16 +147,17 @@ function deleteNeedlessGuards(
   facts: GuardFacts,
 ): readonly RuleChange[] {
   const { seen, routes, kept } = facts;
-  const main = routes.get(serviceId)?.rule;
+  const mainRule = routes.get(serviceId)?.rule;
   const isChanging =
-    address !== undefined && main !== undefined && !haveSameConditions(main, buildRuleConditions(address));
+    address !== undefined && mainRule !== undefined && !haveSameConditions(mainRule, buildRuleConditions(address));
   const hasStrayRule = seen.routes.some((route) => route.serviceId === serviceId && route.strayRule !== undefined);
   const stays = (guard: GuardSeen): boolean => {
-    // A rule that restricts access and is left over on the HTTP listener stays as long as the private service has its
-    // own rule on that listener. The action `removeStrayRules` deletes both together.
+    // The HTTP listener may still have rules from before the cluster had a domain. Keep such an old access rule as long
+    // as the private service's old forwarding rule is there too. The action `removeStrayRules` deletes both together.
     if (guard.isStray === true) return hasStrayRule && address?.access !== undefined;
-    // A rule that restricts access stays if it is still needed. The rule that forwards requests from the allowed IP
-    // ranges also stays while the service's main rule is changing, until the main rule admits those ranges.
+    // Keep an access rule that the service still needs. While the service's main listener rule has outdated conditions,
+    // also keep the rule that forwards requests from the allowed IP ranges, because the main rule may not admit those
+    // ranges yet.
     return kept.get(guard.id) === guard || (isChanging && guard.targetGroupArn !== undefined);
   };
   const ownGuards = (seen.guards ?? []).filter((guard) => serviceOfGuard(guard) === serviceId);

@@ -29,34 +29,37 @@ const TRANSIENT_SYMPTOMS: readonly HeldSymptom[] = ['unreachable', 'engine-down'
 export function delayUntilRequestsEnd(cluster: Cluster, plan: Plan): Plan {
   const { balancer } = cluster.observation;
   if (balancer === undefined || cluster.allManagers.length === 1) return plan;
-  const isKnown = whyTargetsUnknown(cluster) === undefined;
+  const areTargetsKnown = whyTargetsUnknown(cluster) === undefined;
   const targets = balancer.seen ? balancer.value.routes.flatMap((route) => route.targets) : [];
   // The controller may have just created a target group with this manager in it, although AWS doesn't list that group
   // yet.
   const isOpening = plan.actions.some((action) => action.kind === 'openAddress' && action.seen === undefined);
   const leaving = cluster.allManagers.flatMap(({ logicalId, machine, health }) => {
     const managerTargets = targets.filter(({ address }) => address === logicalId);
-    // True if the manager may still be serving requests: it isn't known to be broken, or it has only a transient
-    // problem while the load balancer drains it. A missed report or such a problem must not turn its planned stop into
-    // a repair, because a repair doesn't wait for the requests to end.
-    const mayWork =
+    // True if the manager may still be serving requests, so that stopping it must wait until they end. That is so
+    // unless the manager is known to be broken. It is also so if the manager only looks as it does during a restart of
+    // Docker, while the load balancer is already draining it, because such a brief problem must not cut requests off.
+    const mayServeRequests =
       health.kind !== 'broken' ||
       (TRANSIENT_SYMPTOMS.includes(health.symptom) &&
         managerTargets.length > 0 &&
         managerTargets.every(({ state }) => state === 'draining'));
-    const isVoluntary = machine !== undefined && mayWork && isAboutToStop(cluster, machine.instance);
-    if (!isVoluntary || (isKnown && managerTargets.length === 0 && !isOpening)) return [];
+    const isVoluntary = machine !== undefined && mayServeRequests && isAboutToStop(cluster, machine.instance);
+    if (!isVoluntary || (areTargetsKnown && managerTargets.length === 0 && !isOpening)) return [];
     const ids = [machine.instance.id, ...cluster.nodesAt(logicalId).map(({ id }) => id)];
     const waitReason =
-      isKnown && managerTargets.every(({ state }) => state === 'draining') ? NO_REQUESTS : DEREGISTERED;
+      areTargetsKnown && managerTargets.every(({ state }) => state === 'draining') ? NO_REQUESTS : DEREGISTERED;
     return plan.actions.some((action) => stopsAnyOf(action, ids))
       ? [{ ids, wait: createWait(cluster, waitReason, logicalId) }]
       : [];
   });
   if (leaving.length === 0) return plan;
-  const hasTime = cluster.allManagers.every(({ health }) => health.kind === 'healthy');
+  const areAllManagersHealthy = cluster.allManagers.every(({ health }) => health.kind === 'healthy');
   const delayedIds = leaving
-    .filter(({ wait }) => cluster.now - wait.since < LIMITS.balancer || (hasTime && wait.kind === DEREGISTERED.kind))
+    .filter(
+      ({ wait }) =>
+        cluster.now - wait.since < LIMITS.balancer || (areAllManagersHealthy && wait.kind === DEREGISTERED.kind),
+    )
     .flatMap(({ ids }) => ids);
   const actions = plan.actions.filter((action) => !stopsAnyOf(action, delayedIds));
   return {

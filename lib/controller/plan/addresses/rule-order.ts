@@ -8,9 +8,9 @@ import { findKeptGuards } from './guards.ts';
 const HIGHEST_PRIORITY = 50_000;
 
 /**
- * The priorities of all rules, by `listNeededRuleIds`. The load balancer uses the first rule that matches. So exact
- * hosts come before wildcards, and long paths before short ones. Rules keep their priorities unless their order is
- * wrong, or no number is free where a new rule belongs.
+ * Assigns a priority to each listener rule that the services need, by rule id (see `listNeededRuleIds`). The load
+ * balancer uses the first rule that matches. So exact hosts come before wildcards, and long paths before short ones.
+ * Rules keep their priorities unless their order is wrong, or no number is free where a new rule belongs.
  */
 export function assignRulePriorities(
   addresses: readonly ServiceAddress[],
@@ -18,21 +18,25 @@ export function assignRulePriorities(
   seen: BalancerSeen,
 ): ReadonlyMap<string, number> {
   const { routes: allRoutes, guards = [], foreignPriorities } = seen;
-  const present = new Map(
+  const currentPriorities = new Map(
     addresses.flatMap(({ serviceId }): readonly [string, number][] => {
       const rule = routes.get(serviceId)?.rule;
       return rule === undefined ? [] : [[serviceId, rule.priority]];
     }),
   );
-  for (const [id, { priority }] of findKeptGuards(addresses, routes, seen)) present.set(id, priority);
-  const ownPriorities = new Set(present.values());
+  for (const [id, { priority }] of findKeptGuards(addresses, routes, seen)) currentPriorities.set(id, priority);
+  const ownPriorities = new Set(currentPriorities.values());
   const others = allRoutes
     .flatMap(({ rule, surplusRules = [] }) => (rule === undefined ? surplusRules : [rule, ...surplusRules]))
     .concat(guards.filter(({ isStray }) => isStray !== true))
     .flatMap(({ priority }) => (ownPriorities.has(priority) ? [] : [priority]));
-  const taken = new Set([...foreignPriorities, ...others]);
-  const order = listNeededRuleIds(sortByPrecedence(addresses, present));
-  return fillPriorities(order, present, taken) ?? fillPriorities(order, new Map(), taken) ?? present;
+  const takenPriorities = new Set([...foreignPriorities, ...others]);
+  const order = listNeededRuleIds(sortByPrecedence(addresses, currentPriorities));
+  return (
+    fillPriorities(order, currentPriorities, takenPriorities) ??
+    fillPriorities(order, new Map(), takenPriorities) ??
+    currentPriorities
+  );
 }
 
 /**
@@ -40,13 +44,13 @@ export function assignRulePriorities(
  */
 function fillPriorities(
   order: readonly string[],
-  present: ReadonlyMap<string, number>,
-  taken: ReadonlySet<number>,
+  currentPriorities: ReadonlyMap<string, number>,
+  takenPriorities: ReadonlySet<number>,
 ): ReadonlyMap<string, number> | undefined {
   const priorities = new Map<string, number>();
   let [last, waiting]: [number, string[]] = [0, []];
   for (const id of [...order, undefined]) {
-    const next = id === undefined ? HIGHEST_PRIORITY + 1 : present.get(id);
+    const next = id === undefined ? HIGHEST_PRIORITY + 1 : currentPriorities.get(id);
     if (next === undefined) {
       waiting.push(id ?? '');
       continue;
@@ -54,7 +58,7 @@ function fillPriorities(
     if (next <= last) return undefined;
     if (waiting.length > 0) {
       const free = Array.from({ length: next - last - 1 }, (_, at) => last + 1 + at).filter(
-        (candidate) => !taken.has(candidate),
+        (candidate) => !takenPriorities.has(candidate),
       );
       if (free.length < waiting.length) return undefined;
       const step = free.length / (waiting.length + 1);
@@ -74,9 +78,9 @@ function fillPriorities(
  */
 function sortByPrecedence(
   addresses: readonly ServiceAddress[],
-  present: ReadonlyMap<string, number>,
+  currentPriorities: ReadonlyMap<string, number>,
 ): readonly ServiceAddress[] {
-  const priorityOf = ({ serviceId }: ServiceAddress) => present.get(serviceId) ?? Number.POSITIVE_INFINITY;
+  const priorityOf = ({ serviceId }: ServiceAddress) => currentPriorities.get(serviceId) ?? Number.POSITIVE_INFINITY;
   const rest = [...addresses].sort(
     (a, b) =>
       Number(priorityOf(a) > priorityOf(b)) - Number(priorityOf(a) < priorityOf(b)) ||
@@ -85,8 +89,8 @@ function sortByPrecedence(
   const order: ServiceAddress[] = [];
   while (rest.length > 0) {
     const next = rest.findIndex((candidate) => !rest.some((other) => isMoreExact(other, candidate)));
-    // If each remaining service has another one with a more exact host, `next` is -1. That can happen to services with
-    // several hosts, and then their present order stays.
+    // Services with several hosts can form a cycle, in which each has a more exact host than another. Then no service
+    // has to come first, `next` is -1, and the first in the present order is taken.
     order.push(...rest.splice(Math.max(0, next), 1));
   }
   return order;

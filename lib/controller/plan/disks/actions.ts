@@ -28,8 +28,9 @@ export type NameReservation = 'keep' | 'aside' | 'free';
 export interface ReservationRequest {
   readonly how: NameReservation;
   /**
-   * Set if the volume's name counts as reserved even if the workers in `workers` refuse to reserve it. `isPartial` is
-   * true if there are further workers, which aren't even asked because they don't work.
+   * The workers whose consent is not needed: the volume's name counts as reserved for its disk even if the machines in
+   * `workers` refuse. `isPartial` is true if further workers are unhealthy, and so aren't asked at all. Absent if every
+   * machine must agree.
    */
   readonly waives?: { readonly workers: readonly string[]; readonly isPartial: boolean } | undefined;
 }
@@ -51,7 +52,10 @@ export type DiskStep =
       readonly sizeGiB: number;
       /** The snapshot from which the disk gets its data. @default a blank disk */
       readonly snapshotId?: string | undefined;
-      /** The volume whose tags the snapshot must have. @default the volume that gets the disk */
+      /**
+       * The name of the Docker volume that the snapshot was taken from, if the new disk is a copy of another volume.
+       * The snapshot's tags must name that volume. @default the volume that gets the disk
+       */
       readonly copyOf?: string | undefined;
     }
   | { readonly kind: 'attachDisk'; readonly diskId: string; readonly instanceId: string; readonly device: string }

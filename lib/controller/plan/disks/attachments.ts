@@ -18,8 +18,8 @@ export function findAttachedMachine(
   { instancesById }: Cluster,
   disk: EbsVolumeSeen | undefined,
 ): InstanceSeen | undefined {
-  const holder = instancesById.get(disk?.attachedTo ?? '');
-  return holder !== undefined && isLive(holder) ? holder : undefined;
+  const attachedMachine = instancesById.get(disk?.attachedTo ?? '');
+  return attachedMachine !== undefined && isLive(attachedMachine) ? attachedMachine : undefined;
 }
 
 export function isInOutage({ observation }: Cluster, zone: string): boolean {
@@ -58,12 +58,13 @@ export function chooseDetachStep(cluster: Cluster, disk: EbsVolumeSeen): NextDis
     return state === 'available' ? undefined : waitStep(until('diskAvailable', id), SEE_HEALTH);
   }
   const what = until('diskDetached', id, attachedTo);
-  const holder = findAttachedMachine(cluster, disk);
-  if (holder === undefined)
+  const attachedMachine = findAttachedMachine(cluster, disk);
+  if (attachedMachine === undefined)
     return waitStep(what, `unmount it there, and run \`aws ec2 detach-volume --volume-id ${id}\``);
-  if (attachment !== 'attached') return waitStep(what, `run \`everswarm machine replace ${holder.id}\``);
-  if (offeredDisksOn(cluster, holder.id) === undefined) return waitStep(what, `it does not answer. ${SILENCE_ADVICE}`);
-  return actionStep(what, { kind: 'freeDisk', diskId: id, instanceId: holder.id });
+  if (attachment !== 'attached') return waitStep(what, `run \`everswarm machine replace ${attachedMachine.id}\``);
+  if (offeredDisksOn(cluster, attachedMachine.id) === undefined)
+    return waitStep(what, `it does not answer. ${SILENCE_ADVICE}`);
+  return actionStep(what, { kind: 'freeDisk', diskId: id, instanceId: attachedMachine.id });
 }
 
 /**
@@ -71,16 +72,20 @@ export function chooseDetachStep(cluster: Cluster, disk: EbsVolumeSeen): NextDis
  */
 function chooseDevice(cluster: Cluster, disk: EbsVolumeSeen, machine: InstanceSeen): string | undefined {
   const { diskVolumes, disks } = cluster;
-  const used = new Set(diskVolumes.flatMap(({ attachedTo, device }) => (attachedTo === machine.id ? [device] : [])));
+  const usedDevices = new Set(
+    diskVolumes.flatMap(({ attachedTo, device }) => (attachedTo === machine.id ? [device] : [])),
+  );
   const earlierDisks = disks.filter(({ seen, machine: diskMachine, order, record: { change } }) => {
-    // When a local volume is copied, its new disk is attached to the machine with the data before it goes to its own
-    // machine.
-    const from = order?.what === 'copy' && change?.isCopied !== true ? order.from : undefined;
+    // The machine from which a person is having a local Docker volume copied to a new disk, if that copy is unfinished.
+    // The new disk then needs a device name on that machine, and only later moves to the volume's own machine.
+    const copySource = order?.what === 'copy' && change?.isCopied !== true ? order.from : undefined;
     const [diskToAttach, destination] =
-      from === undefined ? [seen, diskMachine] : [diskById(cluster, change?.diskId), findCopySource(cluster, from)];
+      copySource === undefined
+        ? [seen, diskMachine]
+        : [diskById(cluster, change?.diskId), findCopySource(cluster, copySource)];
     return destination?.id === machine.id && diskToAttach?.state === 'available' && diskToAttach.id < disk.id;
   });
-  return DEVICES.filter((device) => !used.has(device))[earlierDisks.length];
+  return DEVICES.filter((device) => !usedDevices.has(device))[earlierDisks.length];
 }
 
 /**

@@ -53,7 +53,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
     ...cluster.diskVolumes.flatMap(({ disk }) => disk?.volume ?? []),
   ]);
   for (const volume of unreadableVolumes(cluster.records)) names.delete(volume);
-  const isAsked = cluster.observation.probes !== undefined;
+  const wereMachinesAsked = cluster.observation.probes !== undefined;
   holdFailingDisks(cluster, draft);
   holdStranded(cluster, draft, use);
   const steps = new DiskSteps(cluster, draft);
@@ -63,9 +63,11 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
     const next =
       chooseAdoptAttachedStep(cluster, volume, disk) ??
       (disk ? chooseNextStep(cluster, disk, demand) : chooseFirstStep(cluster, demand));
-    // Until the machines have been asked for their state, plan only to attach disks. Any action makes the controller
-    // skip asking them in this round, which would delay repairs.
-    if (isAsked || next.next !== 'act' || next.action.kind === 'attachDisk') steps.add(volume, disk?.record, next);
+    // Until the machines have been asked for their state in this round, leave out every operation on a disk except
+    // attaching it. The controller doesn't ask the machines if its plan already has an action, so such operations would
+    // delay repairs.
+    if (wereMachinesAsked || next.next !== 'act' || next.action.kind === 'attachDisk')
+      steps.add(volume, disk?.record, next);
     if (disk === undefined) continue;
     askMachinesOfDisk(cluster, draft, disk);
     watchBoot(cluster, draft, disk);
@@ -73,7 +75,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   steps.finish();
   // Without the machines' reports, it is unknown what a volume waits for. Keep the earlier waits with their age, so
   // that they are reported once they take too long.
-  if (!isAsked) steps.keepWaits([...names]);
+  if (!wereMachinesAsked) steps.keepWaits([...names]);
   if (use === undefined || !hasQuorum(cluster)) return;
   const served = cluster.disks.filter(
     (disk) => disk.link !== undefined && chooseServeDiskStep(cluster, disk) === undefined,
@@ -101,8 +103,9 @@ function collectRequestedDisks(use: VolumeUseSeen | undefined): ReadonlyMap<stri
 
 function askMachinesOfDisk(cluster: Cluster, draft: Draft, { record, machine }: Disk): void {
   const ids = [record.diskId, record.change?.diskId, ...(record.former ?? [])];
-  for (const holder of [machine, ...ids.map((id) => findAttachedMachine(cluster, diskById(cluster, id)))]) {
-    if (holder?.state === 'running' && cluster.answerOf(holder.id) === undefined) draft.ask(holder.id);
+  for (const machineToAsk of [machine, ...ids.map((id) => findAttachedMachine(cluster, diskById(cluster, id)))]) {
+    if (machineToAsk?.state === 'running' && cluster.answerOf(machineToAsk.id) === undefined)
+      draft.ask(machineToAsk.id);
   }
 }
 
@@ -113,8 +116,8 @@ function watchBoot({ now, observation }: Cluster, draft: Draft, { record, seen, 
   if (record.state !== 'used' || machine === undefined || seen?.attachedTo !== machine.id) return;
   if (link !== undefined || now - machine.launchedAt >= LIMITS.engine) return;
   draft.press();
-  // The new machine can't answer yet. Don't wait for the other machines' reports, or its SSM agent would be noticed
-  // late.
+  // While the new machine's SSM agent is offline, don't ask the other machines for their state. That takes seconds,
+  // during which the controller wouldn't notice that the agent has come online and the disk can be mounted.
   const { agentsOnline } = observation;
   if (agentsOnline.seen && !agentsOnline.value.has(machine.id)) draft.hurry();
 }

@@ -30,7 +30,7 @@ export function holdFailingDisks(cluster: Cluster, draft: Draft): void {
     const trouble = findVolumeTrouble(cluster, disk);
     if (trouble !== undefined) draft.hold(trouble.rule, volumeSubject(disk.volume), trouble.reason);
   }
-  const held = holdMachines(cluster, 'disk-fails', (id) => findMachineTrouble(cluster, id));
+  const held = reportMachineProblems(cluster, 'disk-fails', (id) => findMachineTrouble(cluster, id));
   for (const { rule, subject, reason } of held) draft.hold(rule, subject, reason);
 }
 
@@ -49,18 +49,22 @@ export function findInodeHolds(cluster: Cluster): readonly Held[] {
   const machines = new Map(
     findTroubledMachineDisks(cluster).map((machineDisk) => [machineDisk.instanceId, machineDisk]),
   );
-  const ofMachines = holdMachines(cluster, 'inodes', (id) => {
+  const ofMachines = reportMachineProblems(cluster, 'inodes', (id) => {
     const shortage = machines.get(id)?.inodeShortage;
     return shortage && `${shortage}; ${remedy}`;
   });
-  const unwritable = holdMachines(cluster, 'disk-fails', (id) => {
+  const unwritable = reportMachineProblems(cluster, 'disk-fails', (id) => {
     if (machines.get(id)?.isRootUnwritable !== true || findMachineTrouble(cluster, id) !== undefined) return undefined;
     return `the machine's SSM agent can't run scripts, so its root disk is probably full or read-only; ${adviseReplacement(id)}`;
   });
   return [...ofVolumes, ...ofMachines, ...unwritable];
 }
 
-function holdMachines(cluster: Cluster, rule: HeldRule, why: (id: string) => string | undefined): readonly Held[] {
+function reportMachineProblems(
+  cluster: Cluster,
+  rule: HeldRule,
+  why: (id: string) => string | undefined,
+): readonly Held[] {
   const held = cluster.machines.flatMap(({ instance: { id } }): Held[] => {
     const reason = why(id);
     return reason === undefined ? [] : [{ rule, subject: id, reason, until: undefined }];
@@ -94,11 +98,12 @@ type Trouble = Pick<Held, 'rule' | 'reason'>;
 
 function findVolumeTrouble(cluster: Cluster, disk: Disk): Trouble | undefined {
   const { record, machine, link } = disk;
-  // EC2 reports that the EBS volumes of the disk's machine complete no I/O. The rule `disk` only shows in `everswarm
-  // status` and notifies nobody, because the report about the machine notifies people once for all its volumes.
+  // If EC2 reports that EBS completes no I/O on the disk's machine, report the volume under the name `disk`, which
+  // appears in `everswarm status` but sends no notification. People get one notification about the machine instead of
+  // one for each of its volumes.
   if (hasImpairedEbs(cluster, machine?.id)) return { rule: 'disk', reason: describeImpairedEbs(machine?.id) };
-  const open = findUnfinishedRemount(disk);
-  if (open !== undefined) return describeRemount(cluster, disk, open);
+  const unfinishedRemount = findUnfinishedRemount(disk);
+  if (unfinishedRemount !== undefined) return describeRemount(cluster, disk, unfinishedRemount);
   const fault = link?.fileSystem?.fault;
   if (fault === undefined) return undefined;
   const again = remountOf(disk)?.step === 'done' ? ', although the controller has mounted it again' : '';

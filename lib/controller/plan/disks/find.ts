@@ -53,19 +53,24 @@ function createRecordForExistingDisk(
 }
 
 /**
- * The first step for a volume that a service asks for, and that has no disk on record.
- * @param present the volume's record, or what is known about a volume without a record
+ * Chooses the first step for a volume that a service asks for, and that has no disk on record.
+ * @param currentRecord the volume's record, or what is known about a volume without a record
  */
 export function chooseRecordRequestStep(
   cluster: Cluster,
   requestedDisk: DiskWish,
-  present: Partial<DiskRecord>,
+  currentRecord: Partial<DiskRecord>,
 ): NextDiskStep | undefined {
   const { volume, home } = requestedDisk;
-  const named = listDisksTaggedWithVolume(cluster, volume).find(
+  const diskNamedByService = listDisksTaggedWithVolume(cluster, volume).find(
     ({ id, mark }) => id === requestedDisk.diskId && mark === undefined,
   );
-  if (present.home === home && present.sizeGiB === requestedDisk.sizeGiB && named === undefined) return undefined;
+  if (
+    currentRecord.home === home &&
+    currentRecord.sizeGiB === requestedDisk.sizeGiB &&
+    diskNamedByService === undefined
+  )
+    return undefined;
   const others = cluster.disks.filter((candidate) => candidate.volume !== volume);
   if (!listHomes(cluster.committed).some(({ logicalId }) => logicalId === home)) {
     const problem = 'that is not the IP address of a machine with `logicalIds` that runs services';
@@ -76,17 +81,23 @@ export function chooseRecordRequestStep(
       `the cluster has ${DISK_LIMITS.inCluster} disks already. Delete one with \`everswarm volumes delete\``,
     );
   }
-  if (named !== undefined)
-    return recordStep(createRecordForExistingDisk(cluster, named, requestedDisk), `a service names ${named.id}`);
-  const { isReserved, isLost } = present;
+  if (diskNamedByService !== undefined)
+    return recordStep(
+      createRecordForExistingDisk(cluster, diskNamedByService, requestedDisk),
+      `a service names ${diskNamedByService.id}`,
+    );
+  const { isReserved, isLost } = currentRecord;
   return recordStep({ ...createDiskRecord(cluster, requestedDisk), isReserved, isLost }, 'a service asks for a disk');
 }
 
-/** The next step towards the first disk of a volume. Anything that may hold its data forbids an empty disk. */
+/**
+ * Chooses the next step towards a volume's first disk. The volume gets no empty disk while its data may be elsewhere:
+ * on another disk, in a local Docker volume, or in a backup.
+ */
 export function chooseFirstDiskStep(cluster: Cluster, { volume, record, home }: Disk): NextDiskStep {
   if (home === undefined) {
-    // Once the volume may have a disk, a service's label no longer chooses its machine, so only `everswarm volumes
-    // move` helps.
+    // Advise how to give the volume another machine. In the state `blank`, its empty disk may already exist, so a
+    // deployment can no longer change its machine, and only `everswarm volumes move` can.
     const remedy = record.state === 'blank' ? `Run \`everswarm volumes move ${volume} IP_ADDRESS\`` : 'Deploy it again';
     return holdStep(`the volume's machine ${record.home} no longer runs services. ${remedy}`);
   }

@@ -25,9 +25,9 @@ export function planDiskLabels(
   const disks = new Map(cluster.disks.map((disk) => [disk.volume, disk]));
   const mayKeepLabel = (nodeId: string, volume: string): boolean => {
     const disk = disks.get(volume);
-    // The volume has no record in DynamoDB, so the node label is evidence that it once had a disk. If a disk is
-    // attached or a service asks for one, this plan writes a record, and the label stays until that record holds the
-    // evidence.
+    // If a volume has no record in DynamoDB, its node label shows that it once had a disk. Keep the label if such a
+    // disk is attached or a service asks for one, because the controller is then about to write a record, which must
+    // note that the volume had a disk.
     if (disk === undefined) {
       const isAttached = listDisksTaggedWithVolume(cluster, volume).some(
         (candidate) => findAttachedMachine(cluster, candidate) !== undefined,
@@ -57,9 +57,9 @@ export function planDiskLabels(
       .filter(({ id }) => !use.labelled.some(({ nodeId, volumes }) => nodeId === id && volumes.includes(volume)))
       .map(({ id }) => ({ nodeId: id, volume, isOn: true }));
   });
-  const unknown = unreadableVolumes(cluster.records);
+  const unreadableVolumeNames = unreadableVolumes(cluster.records);
   const labels = [...labelsToRemove.toSorted(compareLabels), ...labelsToSet.toSorted(compareLabels)]
-    .filter(({ volume }) => !unknown.includes(volume))
+    .filter(({ volume }) => !unreadableVolumeNames.includes(volume))
     .slice(0, LIMITS.nodesInCommand);
   if (labels.length === 0) return;
   draft.act({ kind: 'labelDisks', labels, via: cluster.swarm.via, reason: 'its services run only beside its disk' });

@@ -53,7 +53,8 @@ export const holdStep = (reason: string): NextDiskStep => ({ next: 'hold', reaso
 export const actionStep = (what: WaitReason, action: DiskStep): NextDiskStep => ({ next: 'act', what, action });
 
 /**
- * Returns the stored reason why an operation on the disk failed, if it was this operation. Another's must not delay it.
+ * Returns the stored reason why the operation `step` on the disk last failed. Returns `undefined` if the stored failure
+ * belongs to a different operation, because that failure must not delay this one.
  */
 function findObstacle({ obstacle, volume }: DiskRecord, step: WaitReason): DiskObstacle | undefined {
   if (obstacle === undefined) return undefined;

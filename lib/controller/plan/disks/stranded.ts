@@ -16,7 +16,10 @@ import { isInOutage } from './attachments.ts';
 
 export const SEE_OTHER_ZONE = '`everswarm docs the-only-machines-zone-is-down`';
 
-/** Disks that must move together, so that they get one piece of advice. */
+/**
+ * A disk whose machine stays away, with the other disks that the same services use. They can move to another machine
+ * only together, so people get one piece of advice for all of them.
+ */
 interface StrandedDisks {
   readonly first: Disk;
   /** All disks that must move together, including `first`. */
@@ -30,18 +33,18 @@ interface StrandedDisks {
  */
 export function holdStranded(cluster: Cluster, draft: Draft, use: VolumeUseSeen | undefined): void {
   if (awaitsManagerAnswers(cluster)) return;
-  const advised = new Set<Disk>();
+  const advisedDisks = new Set<Disk>();
   for (const disk of cluster.disks) {
-    const lasted = measureStrandedTime(cluster, disk);
-    if (lasted === undefined || advised.has(disk)) continue;
+    const strandedFor = measureStrandedTime(cluster, disk);
+    if (strandedFor === undefined || advisedDisks.has(disk)) continue;
     const stranded = findTiedDisks(cluster, disk, use);
-    for (const tiedDisk of stranded.all) advised.add(tiedDisk);
+    for (const tiedDisk of stranded.all) advisedDisks.add(tiedDisk);
     // Advise nothing if a person has already requested a change to one of these disks. That request reports its own
     // problems.
     if (stranded.all.some(({ order }) => order !== undefined)) continue;
 
     const state = disk.machine?.state === 'unknown' ? 'has been out of reach' : 'has had no machine';
-    const problem = `its IP address ${disk.record.home} ${state} for ${formatAge(lasted)}`;
+    const problem = `its IP address ${disk.record.home} ${state} for ${formatAge(strandedFor)}`;
     draft.hold('stranded', volumeSubject(disk.volume), `${problem}. ${adviseMove(cluster, stranded)}`);
   }
 }
@@ -55,13 +58,13 @@ function findTiedDisks({ disks }: Cluster, first: Disk, use: VolumeUseSeen | und
   if (use === undefined) {
     return { first, all: disks.filter(({ record }) => record.home === first.record.home), constraints: undefined };
   }
-  const tied = findTiedVolumes(first.volume, use.services.map(volumesOf));
-  const services = use.services.filter((service) => volumesOf(service).some((volume) => tied.has(volume)));
+  const tied = findTiedVolumes(first.volume, use.services.map(listServiceVolumes));
+  const services = use.services.filter((service) => listServiceVolumes(service).some((volume) => tied.has(volume)));
   const constraints = services.flatMap((service) => service.constraints ?? []);
   return { first, all: disks.filter(({ volume }) => tied.has(volume)), constraints };
 }
 
-function volumesOf({ wishes: requestedDisks, constraints = [] }: VolumeUserSeen): readonly string[] {
+function listServiceVolumes({ wishes: requestedDisks, constraints = [] }: VolumeUserSeen): readonly string[] {
   return [
     ...requestedDisks.map(({ volume }) => volume),
     ...constraints.flatMap((constraint) => parseDiskConstraint(constraint) ?? []),
@@ -117,13 +120,13 @@ function assessBackups({ records, now }: Cluster, disks: readonly Disk[]) {
  * own machine is missing or unreachable. Detached disks move fastest within their zone, but unreachable
  * disks should leave their zone.
  */
-function chooseDestination(cluster: Cluster, { first, all, constraints = [] }: StrandedDisks, areFree: boolean) {
+function chooseDestination(cluster: Cluster, { first, all, constraints = [] }: StrandedDisks, areDetached: boolean) {
   const volumes = all.map(({ volume }) => volume);
   const taken = listTakenHomes(cluster.records, volumes);
   const disksAt = ({ logicalId }: Home) => taken.filter((candidate) => candidate === logicalId).length;
   const processor = first.home && architectureOf(first.home.spec.instanceType);
   const hasProcessor = ({ spec }: Home) => architectureOf(spec.instanceType) === processor;
-  const isInBestZone = ({ zone }: Home) => (zone === first.seen?.zone) === areFree;
+  const isInBestZone = ({ zone }: Home) => (zone === first.seen?.zone) === areDetached;
   const isInGroup = ({ group }: Home) => group === first.home?.group;
   return listHomes(cluster.committed)
     .filter((candidate) => runsTasks(cluster, candidate) && findUnmetConstraint(constraints, candidate) === undefined)

@@ -63,7 +63,10 @@ export function judgeLaunchReadiness(
   return { ready: false, rule: parked ? 'parked' : 'backoff', until, reason };
 }
 
-/** The reason to report for a group that can launch in no zone: the mildest, as one zone that recovers is enough. */
+/**
+ * Chooses which reason to report if a group of machines must postpone its launches in every zone. It takes the least
+ * severe of the zones' reasons, because the group can launch again as soon as one zone recovers.
+ */
 export function mildestRule(zones: readonly NotReady[]): LaunchRule {
   return RULES.find((rule) => zones.some((zone) => zone.rule === rule)) ?? 'parked';
 }

@@ -9,10 +9,11 @@ import type { Draft } from '../draft.ts';
 import { formatIdsWithVerb } from '../named.ts';
 
 /**
- * Confirms launches whose machines are all healthy, so that those launches no longer count as failures. Machines that
- * must be replaced anyway are ignored, because a rollout replaces them only after the confirmation.
- * A launch may be recorded as failed although one of its machines works, because EC2 refuses to repeat the request once
- * another of its machines is gone.
+ * Records a launch as successful (confirmed) once its machines are healthy, so that it no longer counts as a failure.
+ * An unhealthy machine whose replacement is urgent doesn't prevent that, because a rollout replaces it only after the
+ * confirmation.
+ * Even a launch that is stored as failed can be confirmed: EC2 refuses a repeated request once one of its machines is
+ * gone, although the others may work.
  */
 export function planConfirmations(cluster: Cluster, draft: Draft): void {
   const { machines, healthy, records } = cluster;
@@ -25,7 +26,8 @@ export function planConfirmations(cluster: Cluster, draft: Draft): void {
     // Some machines of a large launch may be gone already. All that are left must be healthy.
     const remainingIds = record.instanceIds.filter((id) => mayStillExist(cluster, record, id));
     const working = remainingIds.filter((id) => healthy.has(id));
-    if (working.length === 0 || !remainingIds.every((id) => healthy.has(id) || isGivenUp(cluster, id))) continue;
+    if (working.length === 0 || !remainingIds.every((id) => healthy.has(id) || needsUrgentReplacement(cluster, id)))
+      continue;
     draft.act({
       kind: 'confirmLaunch',
       slot,
@@ -35,7 +37,7 @@ export function planConfirmations(cluster: Cluster, draft: Draft): void {
   }
 }
 
-function isGivenUp(cluster: Cluster, instanceId: string): boolean {
+function needsUrgentReplacement(cluster: Cluster, instanceId: string): boolean {
   const instance = cluster.instancesById.get(instanceId);
   return instance !== undefined && isReplacementUrgent(cluster, instance);
 }

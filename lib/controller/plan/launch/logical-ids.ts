@@ -54,15 +54,15 @@ export function fillLogicalId(cluster: Cluster, draft: Draft, target: LogicalIdO
   const missing = cluster.records.missingVolumes.get(logicalId);
   if (missing !== undefined) {
     const { id: volumeId, createdAt = 0, attachedTo } = place.volume;
-    const isFormer = missing.madeVolumeId !== volumeId && createdAt < missing.since;
-    if (missing.givenUp === true && isFormer && attachedTo === undefined) {
+    const predatesLoss = missing.madeVolumeId !== volumeId && createdAt < missing.since;
+    if (missing.givenUp === true && predatesLoss && attachedTo === undefined) {
       const reason = `${volumeId} holds state that a recovery has given up`;
       draft.act({ kind: 'markVolume', volumeId, logicalId, mark: 'stale', reason });
       return;
     }
     draft.act({ kind: 'forgetMissingVolume', logicalId, reason: `${logicalId} has volume ${volumeId}` });
   }
-  if (place.kind === 'stranded') planStranded(cluster, draft, { ...target, ...place });
+  if (place.kind === 'stranded') planMachineWithLostVolume(cluster, draft, { ...target, ...place });
   else if (place.kind === 'occupied') planOccupied(cluster, draft, { ...target, ...place });
   else planVacant(cluster, draft, { ...target, ...place });
 }
@@ -72,16 +72,16 @@ interface Occupied extends LogicalIdOfGroup {
   readonly volume: EbsVolumeSeen;
 }
 
-function planStranded(
+function planMachineWithLostVolume(
   { swarm, records }: Cluster,
   draft: Draft,
   { group, logicalId, instance, volume }: Occupied,
 ): void {
   const stranded = `${instance.id} waits for a lost volume`;
-  // Once a rebuild of the Swarm has begun, the managers' earlier machines are given up, so terminating one needs no
-  // quorum.
-  const isGivenUp = records.recovery?.begunAt !== undefined && swarm.kind !== 'notAsked';
-  if (swarm.kind !== 'quorum' && !isGivenUp && group.spec.flavor === 'swarm-manager') {
+  // True once a rebuild of the Swarm (`everswarm rescue`) has begun and the managers have been asked for their state.
+  // The rebuild discards the managers' earlier machines, so this machine may be terminated even without a quorum.
+  const isDiscardedByRebuild = records.recovery?.begunAt !== undefined && swarm.kind !== 'notAsked';
+  if (swarm.kind !== 'quorum' && !isDiscardedByRebuild && group.spec.flavor === 'swarm-manager') {
     draft.hold('volume-lost', logicalId, `${stranded}; the controller replaces it once the Swarm has a quorum`);
     return;
   }
@@ -95,9 +95,14 @@ function planOccupied(
   { logicalId, ...place }: LogicalIdOfGroup & Extract<LogicalIdState, { kind: 'occupied' }>,
 ): void {
   const { instance, volume } = place;
-  const holder = cluster.instancesById.get(volume.attachedTo ?? '');
-  if (instance.state === 'running' && holder !== undefined && holder.id !== instance.id && isLive(holder)) {
-    const reason = `volume ${volume.id} is attached to the wrong machine, ${holder.id}; detach it`;
+  const attachedMachine = cluster.instancesById.get(volume.attachedTo ?? '');
+  if (
+    instance.state === 'running' &&
+    attachedMachine !== undefined &&
+    attachedMachine.id !== instance.id &&
+    isLive(attachedMachine)
+  ) {
+    const reason = `volume ${volume.id} is attached to the wrong machine, ${attachedMachine.id}; detach it`;
     draft.hold('attachment', logicalId, reason);
     return;
   }

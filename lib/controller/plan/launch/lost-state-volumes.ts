@@ -19,11 +19,13 @@ interface WithoutStateVolume extends LogicalIdOfGroup {
 }
 
 /**
- * Handles a machine's fixed IP address (logical ID) that has no usable EBS volume. EC2 may omit a volume from one
- * answer, so the controller checks again. Then, with a quorum and all other managers healthy, it creates a new volume,
- * and the machine joins as a new member: the others have its state. Several missing volumes at once suggest an error of
- * ours, so the controller replaces none, unless a rebuild of the Swarm has given them up.
- * Without a quorum a person must decide about a manager's state.
+ * Creates a new EBS volume for Docker's data of the machine at a fixed IP address (logical ID), if its volume is lost
+ * or tagged as stale. The machine then joins the Swarm as a new member. These checks come first:
+ * - The volume must stay missing for a while, because EC2 may omit a volume from one answer.
+ * - No other volume may be missing, unless a rebuild of the Swarm has discarded it, because several missing volumes
+ * suggest an error of ours.
+ * - For a manager, the Swarm needs a quorum and healthy other managers, which have its state. Without a quorum, a
+ * person must decide.
  * Safety 14: a blank volume never takes the place of state that the other managers lack.
  */
 export function planLostStateVolume(cluster: Cluster, draft: Draft, target: WithoutStateVolume): void {
@@ -35,8 +37,8 @@ export function planLostStateVolume(cluster: Cluster, draft: Draft, target: With
     draft.hold('attachment', logicalId, reason);
     return;
   }
-  const lost = record?.request.placement.kind === 'interface' ? record.request.placement.volumeId : undefined;
-  const name = lost ?? 'the volume';
+  const lostVolumeId = record?.request.placement.kind === 'interface' ? record.request.placement.volumeId : undefined;
+  const name = lostVolumeId ?? 'the volume';
   const isGivenUp = stale || cluster.records.missingVolumes.get(logicalId)?.givenUp === true;
   if (!isGivenUp && !isLostForSure(cluster, draft, { logicalId, name })) return;
   if (group.spec.flavor === 'vanilla' && !haveAnswered(cluster, draft, target)) return;
@@ -47,8 +49,8 @@ export function planLostStateVolume(cluster: Cluster, draft: Draft, target: With
   }
   const cause = isGivenUp
     ? { lostVolumeId: undefined, reason: `a recovery has given up the former state of ${logicalId}` }
-    : { lostVolumeId: lost, reason: `${name} of ${logicalId} is lost` };
-  const token = buildClientToken(cluster, logicalId, lost);
+    : { lostVolumeId, reason: `${name} of ${logicalId} is lost` };
+  const token = buildClientToken(cluster, logicalId, lostVolumeId);
   draft.act({ kind: 'createVolume', logicalId, group: group.name, zone, token, ...cause });
 }
 
@@ -89,26 +91,26 @@ function hasLostStateVolume({ records, now }: Cluster, logicalId: string): boole
 function whyNotReplaced(cluster: Cluster, { group, logicalId, stale }: WithoutStateVolume): string | undefined {
   const { groups, swarm, records } = cluster;
   const isGivenUp = (id: string) => records.missingVolumes.get(id)?.givenUp === true;
-  const lost = groups
+  const addressesWithoutVolume = groups
     .flatMap(({ spec }) => sortedLogicalIdsOf(spec))
     .filter((id) => {
       const attachment = findAttachment(cluster, id);
       return typeof attachment !== 'string' && attachment.volume === undefined && !attachment.stale && !isGivenUp(id);
     });
-  if (!stale && !isGivenUp(logicalId) && lost.length > 1) {
-    const others = lost.filter((id) => id !== logicalId);
+  if (!stale && !isGivenUp(logicalId) && addressesWithoutVolume.length > 1) {
+    const others = addressesWithoutVolume.filter((id) => id !== logicalId);
     const otherVolumes =
       others.length === 1 ? `the volume of ${formatIds(others)} is` : `the volumes of ${formatIds(others)} are`;
     return `${otherVolumes} missing too; check that the volumes exist and have their tags, or run "npx cdk deploy"`;
   }
-  if (group.spec.flavor === 'vanilla') return membersToRepairFirst(cluster, group, logicalId);
+  if (group.spec.flavor === 'vanilla') return describeUnhealthyMembers(cluster, group, logicalId);
   if (group.spec.flavor !== 'swarm-manager') return undefined;
   if (cluster.quorum.kind === 'unknown') return 'the quorum is unknown until the other managers answer';
   if (swarm.kind !== 'quorum') {
     return 'the Swarm has no quorum; bring another manager back, or run "everswarm rescue recover" to keep the newest state';
   }
-  // The nodes of managers whose state was given up don't count as unhealthy. Otherwise two managers without state would
-  // wait for each other.
+  // True for the old node of a manager whose EBS volume a rebuild of the Swarm has discarded. Such a node doesn't count
+  // as an unhealthy manager, or two such managers would wait for each other before either gets a new volume.
   const isLeftOver = (node: SwarmNode) =>
     sortedLogicalIdsOf(group.spec).some((id) => isMemberOf(node, id) && hasGivenUpState(cluster, id));
   const unhealthy = swarm.voters.filter(
@@ -139,10 +141,11 @@ function haveAnswered(cluster: Cluster, draft: Draft, { group, logicalId }: With
 }
 
 /**
- * Names the machines of a group outside the Swarm (an ensemble) that must be healthy before this member gets a new
- * volume. They may have the only copies of the data, and an empty member could outvote them if one more is missing.
+ * Says why a machine outside the Swarm gets no new, empty EBS volume yet: other machines of its group are unhealthy.
+ * Software such as etcd keeps copies of its data on them, and an empty member could outvote those copies if another
+ * member is missing too. Returns `undefined` if all others are healthy.
  */
-function membersToRepairFirst(cluster: Cluster, group: Group, logicalId: string): string | undefined {
+function describeUnhealthyMembers(cluster: Cluster, group: Group, logicalId: string): string | undefined {
   const healthy = new Set(
     cluster.machines.flatMap((candidate) =>
       cluster.healthy.has(candidate.instance.id) ? (candidate.logicalId ?? []) : [],

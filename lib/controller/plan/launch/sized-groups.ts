@@ -23,7 +23,7 @@ export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
     }
     for (const { id } of live.filter((candidate) => candidate.state === 'pending'))
       draft.wait(until('instanceStarted'), id);
-    const expected = planUnsettled(cluster, draft, sized);
+    const expected = planLaunchesWithUnknownOutcome(cluster, draft, sized);
     const missing = size - live.length - expected;
     // Launch no machine while other machines of the group are being removed, unless their removal keeps failing (Safety
     // 37). Even then, a machine that fails to leave counts towards the group's size, so the group doesn't grow beyond
@@ -43,7 +43,7 @@ export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
  * Repeats launches with an unknown outcome, unless the group would then have more machines than it may have.
  * @returns how many machines these launches may still add to the listed ones
  */
-function planUnsettled(cluster: Cluster, draft: Draft, sized: SizedGroup): number {
+function planLaunchesWithUnknownOutcome(cluster: Cluster, draft: Draft, sized: SizedGroup): number {
   const { group } = sized;
   const vanished = findVanishedMachines(cluster, group);
   if (vanished.length > 0) draft.wait(until('instancesListedAgain', formatIds(vanished)), group.name);
@@ -73,9 +73,10 @@ interface UnsettledLaunch {
 }
 
 /**
- * Repeats a launch whose answer was lost, or gives it up if the group no longer has room for its machines.
- * @param expected how many unlisted machines the group expects from other launches
- * @returns how many machines this launch may still add
+ * Repeats a launch request to which EC2's answer was lost, or cancels the launch if its machines would make the group
+ * too large.
+ * @param expected how many machines of the group's other launches EC2 may still add to its list
+ * @returns how many machines of this launch EC2 may still add to its list
  */
 function settleUnfinishedLaunch(cluster: Cluster, draft: Draft, launch: UnsettledLaunch, expected: number): number {
   const { subnet, slot, record } = launch;
@@ -87,7 +88,7 @@ function settleUnfinishedLaunch(cluster: Cluster, draft: Draft, launch: Unsettle
     repeatLaunch(draft, launch);
     return outstanding;
   }
-  // EC2 may have launched the machines without listing them yet, so they count until it would have listed them.
+  // EC2 lists new machines with a delay. So don't cancel a recent launch yet, and count its machines as if they exist.
   if (cluster.now - record.intendedAt < LIMITS.visibility) {
     draft.wait(until('launchOutcomeKnown'), group.name);
     return outstanding;
@@ -151,11 +152,11 @@ interface ZonePlan {
 }
 
 /** Spreads the missing machines over the zones that can launch now, the emptiest zone first. */
-export function spreadLaunches(cluster: Cluster, draft: Draft, wanted: MissingMachines): void {
-  const { group, missing, why } = wanted;
-  const { zones, refused } = surveyZones(cluster, draft, wanted);
+export function spreadLaunches(cluster: Cluster, draft: Draft, missingMachines: MissingMachines): void {
+  const { group, missing, why } = missingMachines;
+  const { zones, refused } = classifyZonesForLaunch(cluster, draft, missingMachines);
   if (zones.length === 0) {
-    holdForRefusedZones(draft, wanted, refused);
+    holdForRefusedZones(draft, missingMachines, refused);
     return;
   }
   for (let left = missing; left > 0; left -= 1) {
@@ -181,7 +182,7 @@ export function spreadLaunches(cluster: Cluster, draft: Draft, wanted: MissingMa
 type RefusedZone = NotReady & { readonly zone: string };
 
 /** Finds the zones that can launch now, and those that must wait after failed launches. Other zones are left out. */
-function surveyZones(cluster: Cluster, draft: Draft, { group, beside }: MissingMachines) {
+function classifyZonesForLaunch(cluster: Cluster, draft: Draft, { group, beside }: MissingMachines) {
   const zones: ZonePlan[] = [];
   const refused: RefusedZone[] = [];
   const outages = new Set(cluster.observation.outages?.map(({ zone }) => zone));

@@ -56,9 +56,9 @@ function checkEngineLabels(
     return { kind: 'settings', instanceId, since: attempts?.first ?? now, hash, appliedAt: now };
   }
   if (attempts.last === attempts.first) draft.wait(until('engineLabelsShown'), instanceId);
-  // Report the delay without an end time, which would keep the Lambda function running. The schedule checks often
-  // enough.
-  else draft.hold('settings', instanceId, whyHeld(group.name, attempts));
+  // Report that the node still lacks its engine labels. The report gets no time for the next attempt (`until`), because
+  // the Lambda function would keep running until then. The controller's scheduled runs retry often enough.
+  else draft.hold('settings', instanceId, describeMissingLabels(group.name, attempts));
   return undefined;
 }
 
@@ -82,7 +82,7 @@ function readAttempts(applied: SettingsOperation, hash: string): Attempts | unde
   return { first, last, nextAt: last + Math.min(Math.max(last - first, LIMITS.settings), LIMITS.settingsCap) };
 }
 
-function whyHeld(group: string, { last, nextAt }: Attempts): string {
+function describeMissingLabels(group: string, { last, nextAt }: Attempts): string {
   const [before, next] = [last, nextAt].map((at) => new Date(at).toISOString());
   const problem = `the machine's node does not show the engine labels of ${group}, last applied at ${before}`;
   return `${problem}; the controller tries again at ${next}`;

@@ -29,26 +29,28 @@ export function removeFormerManagers(cluster: ClusterWithQuorum, draft: Draft): 
   const removable = formerIds.filter((logicalId) => isRemaining(logicalId) && !managersWithDisks.includes(logicalId));
   if (removable.length === 0 || draft.terminates) return;
   const isLeader = (logicalId: string) => leadsAt(swarm, logicalId);
-  // A dead member goes first, because it still counts for the quorum.
+  // The managers to remove that can't come back. They are removed first, because they cast no vote, but Raft still
+  // counts them as members, which raises the majority that the Swarm needs.
   const dead = new Set(removable.filter((logicalId) => isDeadMember(cluster, logicalId)));
-  // After dead members comes a machine whose node has already left the Swarm, because it can be terminated at once,
-  // while the other machines may wait long for their drain.
-  const canEnd = (logicalId: string) => !hasNode(logicalId) && retirementRefusal(cluster, logicalId) === undefined;
+  // True if the manager's node has already left the Swarm, and its machine may be terminated at once. Such a manager is
+  // next after the dead ones, because the others may have to wait long for their drain.
+  const canTerminateNow = (logicalId: string) =>
+    !hasNode(logicalId) && retirementRefusal(cluster, logicalId) === undefined;
   const [next] = [...removable].sort(
     (a, b) =>
       Number(dead.has(b)) - Number(dead.has(a)) ||
-      Number(canEnd(b)) - Number(canEnd(a)) ||
+      Number(canTerminateNow(b)) - Number(canTerminateNow(a)) ||
       Number(isLeader(a)) - Number(isLeader(b)) ||
       compareText(b, a),
   );
   if (next === undefined) return;
   // Removing a dead manager helps the quorum, so it doesn't wait until all other managers are healthy.
   if (dead.has(next)) {
-    retire(cluster, draft, next);
+    planManagerRemoval(cluster, draft, next);
     return;
   }
   const refusal = retirementRefusal(cluster, next);
-  if (refusal === undefined) retire(cluster, draft, next);
+  if (refusal === undefined) planManagerRemoval(cluster, draft, next);
   else draft.hold(refusal.rule, next, refusal.reason);
 }
 
@@ -62,7 +64,7 @@ function servesDisks(cluster: ClusterWithQuorum, logicalId: string): boolean {
   return !cluster.swarm.voters.some((node) => isMemberOf(node, logicalId) && node.raft?.reachability === 'unreachable');
 }
 
-function retire(cluster: ClusterWithQuorum, draft: Draft, logicalId: string): void {
+function planManagerRemoval(cluster: ClusterWithQuorum, draft: Draft, logicalId: string): void {
   const { records, swarm } = cluster;
   const reason = `${logicalId} is no longer declared`;
   const machine = machineAt(cluster, logicalId);

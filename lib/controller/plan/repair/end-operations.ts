@@ -38,8 +38,8 @@ function isUnderWay(cluster: Cluster, machine: Machine, { kind, since }: Operati
     case 'handed-over':
       return cluster.now - since < LIMITS.handedOver;
     case 'settings':
-      // A change of engine labels always counts as under way here, because `planEngineLabels` deletes its record once
-      // the node shows the new labels.
+      // Always keep the record that a machine is getting new engine labels. `planEngineLabels` deletes that record
+      // itself, once the node shows the new labels.
       return true;
   }
 }

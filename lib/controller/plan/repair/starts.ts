@@ -50,7 +50,7 @@ export function planStartRepairs(cluster: ClusterWithQuorum, draft: Draft): void
   }
   const repairs = [...(cluster.records.startRepairs?.values() ?? [])];
   for (const repair of repairs.sort((a, b) => compareText(a.instanceId, b.instanceId))) {
-    if (!advancing.has(repair.instanceId)) tidyUp(cluster, draft, repair);
+    if (!advancing.has(repair.instanceId)) cleanUpRepair(cluster, draft, repair);
   }
 }
 
@@ -115,8 +115,9 @@ function applyRemedy(cluster: ClusterWithQuorum, draft: Draft, step: StartRepair
   const { instanceId, reason, since } = step.fault;
   const repair = { instanceId, group: machine.group.name, tried: { remedy, at: now } };
   if (remedy === 'replace' && machine.logicalId !== undefined) {
-    // A machine with a fixed IP address is replaced by the rollout, which drains it and minds the quorum, its disks and
-    // its requests.
+    // A machine with a fixed IP address isn't terminated here. Store a request to replace it instead, as `everswarm
+    // machine replace` does. A rollout then drains it, and takes care of the quorum, its disks and its open HTTP
+    // requests.
     const order = { instanceId, what: 'replace', by: 'the controller', reason, at: now } as const;
     draft.act({ kind: 'recordStartRepair', repair, reason });
     draft.act({ kind: 'orderReplacement', order, reason });
@@ -148,13 +149,13 @@ function drainFirst(cluster: ClusterWithQuorum, draft: Draft, { machine, fault, 
 }
 
 /** Takes back a drain or a request for replacement that is no longer needed, and forgets a repair that is long over. */
-function tidyUp(cluster: Cluster, draft: Draft, { drainsSince, ...repair }: StartRepair): void {
+function cleanUpRepair(cluster: Cluster, draft: Draft, { drainsSince, ...repair }: StartRepair): void {
   const { instanceId } = repair;
   if (drainsSince !== undefined) {
     draft.act({ kind: 'recordStartRepair', repair, reason: `no remedy is due for ${instanceId}` });
   } else if (isOrderObsolete(cluster, repair)) {
     draft.act({ kind: 'closeOrder', instanceId, reason: `${instanceId} starts tasks again, or has local data` });
-  } else if (isOver(cluster, repair)) {
+  } else if (isRepairOver(cluster, repair)) {
     draft.act({ kind: 'forgetStartRepair', instanceId, reason: `the repair of ${instanceId} is over` });
   }
 }
@@ -170,7 +171,7 @@ function isOrderObsolete(cluster: Cluster, { instanceId, tried }: StartRepair): 
  * True if the record of a repair can be deleted. It stays while the machine or its replacement can't start tasks,
  * because otherwise the same repairs would begin again.
  */
-function isOver(cluster: Cluster, { instanceId, group, tried }: StartRepair): boolean {
+function isRepairOver(cluster: Cluster, { instanceId, group, tried }: StartRepair): boolean {
   if (tried === undefined) return true;
   if (cluster.now - tried.at < LIMITS.remedyRemembered || hasProvenFault(cluster, instanceId)) return false;
   const successors = cluster.instances.filter(

@@ -27,18 +27,19 @@ export function planVanillaRepairs(cluster: Cluster, draft: Draft): void {
       instance,
       health,
       restart: () =>
-        sharedFaultRefusal(cluster, machine, 'restart') ?? refuseSecondRestart(cluster, draft, machine, health),
+        refuseForSharedFault(cluster, machine, 'restart') ?? refuseSecondRestart(cluster, draft, machine, health),
       replace: () =>
-        sharedFaultRefusal(cluster, machine, 'replace') ?? refuseSecondReplacement(cluster, draft, machine),
+        refuseForSharedFault(cluster, machine, 'replace') ?? refuseSecondReplacement(cluster, draft, machine),
     });
   }
 }
 
 /**
- * Keeps a machine whose services also fail on a new machine, because the cause lies elsewhere. A first restart may help
- * anyway, and so may a new configuration.
+ * Refuses to restart or replace a machine outside the Swarm whose services are unhealthy, if they also fail on a new
+ * machine, because the cause then lies elsewhere. It still allows the first restart, and any repair of a machine with
+ * an outdated configuration, because those may help.
  */
-function sharedFaultRefusal(cluster: Cluster, machine: Machine, remedy: 'restart' | 'replace'): Refusal | undefined {
+function refuseForSharedFault(cluster: Cluster, machine: Machine, remedy: 'restart' | 'replace'): Refusal | undefined {
   const { symptom = '', restartedAt } = cluster.records.suspicions.get(machine.instance.id) ?? {};
   if (!SERVICES_UNHEALTHY.has(symptom) || isOutdated(machine)) return undefined;
   if (remedy === 'restart' && restartedAt === undefined) return undefined;
@@ -80,10 +81,13 @@ function refuseSecondRestart(
 function refuseSecondReplacement(cluster: Cluster, draft: Draft, { group, instance }: Machine): Refusal | undefined {
   if (draft.terminates) return { rule: 'one-at-a-time', reason: 'another machine is being replaced' };
   const members = cluster.machines.filter((candidate) => candidate.group === group);
-  // A machine that has lost its EBS volume doesn't count as missing, because it gets one only after the others are
-  // repaired.
-  const vacant = sortedLogicalIdsOf(group.spec).filter((id) => members.every(({ logicalId }) => logicalId !== id));
-  const expected = machineCount(group.spec) - vacant.filter((id) => isWithoutStateVolume(cluster, id)).length;
+  // The group's fixed IP addresses that have no machine. A missing machine blocks this replacement, unless its EBS
+  // volume is lost: it gets a new volume only after the other machines are repaired, so each would wait for the other.
+  const addressesWithoutMachine = sortedLogicalIdsOf(group.spec).filter((id) =>
+    members.every(({ logicalId }) => logicalId !== id),
+  );
+  const expected =
+    machineCount(group.spec) - addressesWithoutMachine.filter((id) => isWithoutStateVolume(cluster, id)).length;
   if (members.length < expected) return { rule: 'one-at-a-time', reason: `${group.name} already lacks a machine` };
   // Wait for another machine of the group that is still starting. That wait has a time limit, counted from the
   // machine's launch in EC2, so that a machine that never finishes its boot can't block other replacements.

@@ -25,8 +25,8 @@ export function waveRefusal(cluster: Cluster, draft: Draft, since: number): Refu
 const JOINING_STATES: ReadonlySet<string> = new Set(['starting', 'blank']);
 
 /**
- * True while a newly launched worker hasn't joined the Swarm yet. A worker counts only for a limited time after its
- * launch, so that a boot that never ends can't block the replacement of other workers.
+ * True if a recently launched worker hasn't joined the Swarm yet. Workers that were launched longer ago are ignored, so
+ * that a boot that never ends can't block the replacement of other workers.
  */
 function isWorkerJoining(cluster: Cluster): boolean {
   return cluster.machines

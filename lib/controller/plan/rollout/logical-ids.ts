@@ -46,17 +46,22 @@ export function rollLogicalIds(cluster: ClusterWithQuorum, draft: Draft): void {
     const [first] = old;
     if (first === undefined) continue;
     if (isOnlyManager(group.spec)) {
-      // Go on to the next group if the only manager can't be replaced yet, because it may wait for days.
+      // If the cluster's only manager can't be replaced yet, go on to the next group of machines, because the manager
+      // may wait for days, for example for a person's consent.
       if (!rollOnlyManager(cluster, draft, first)) continue;
     } else if (group.spec.flavor === 'swarm-manager') rollManagers(cluster, draft, { group, old });
-    else rollOthers(cluster, draft, { group, old });
+    else rollNonManagers(cluster, draft, { group, old });
     // Stop after the first group with work to do, because only one machine with a fixed IP address may be away at a
     // time, across all groups.
     return;
   }
 }
 
-/** Plans the next step of the only manager's replacement. @returns false if it stays until something changes */
+/**
+ * Plans the next step of replacing a cluster's only manager.
+ * @returns false if the replacement must wait for something else, such as a person's consent, so that other groups may
+ * go first
+ */
 function rollOnlyManager(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): boolean {
   const refusal = replacementRefusal(cluster, machine);
   if (refusal !== undefined) {
@@ -65,8 +70,8 @@ function rollOnlyManager(cluster: ClusterWithQuorum, draft: Draft, machine: Mach
   }
   if (holdWithoutConsent(cluster, draft, machine)) return false;
   const hasStarted = hasBegunOperation(cluster, machine.instance.id, 'rolling');
-  // Before the only manager's replacement begins, the replacements and removals of other machines must end, because
-  // nothing could finish them while the Swarm has no manager.
+  // True if the machine's replacement or removal has begun. The cluster's only manager is replaced only after all such
+  // work has ended, because nothing could finish it while the Swarm has no manager.
   const isBusy = (id: string) => hasBegunOperation(cluster, id, 'rolling') || hasBegunOperation(cluster, id, 'leaving');
   if (!hasStarted && cluster.machines.some(({ instance }) => isBusy(instance.id))) {
     draft.wait(until('otherMachinesReplaced'), machineNameOf(machine));
@@ -117,7 +122,7 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
   const leaving = target ?? old[0];
   if (leaving !== undefined && !draft.impact.admit(leaving.instance.id, 'end')) return;
   if (target === undefined || isLeader(target)) {
-    handOver(cluster, draft, { group, old });
+    handOverLeadership(cluster, draft, { group, old });
     return;
   }
   const operation = records.operations.get(target.instance.id);
@@ -134,14 +139,18 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
   beginReplacement(cluster, draft, target);
 }
 
-/** Has the leader hand over to another manager before its replacement, which comes last. */
-function handOver({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
+/**
+ * Demotes the Swarm's leader, so that another manager takes over before the leader's machine is replaced. The leader is
+ * the last manager that a rollout replaces.
+ */
+function handOverLeadership({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
   const isLeader = ({ logicalId }: { readonly logicalId: string }) => leadsAt(swarm, logicalId);
   const successor = managers.find((manager) => !isLeader(manager))?.machine?.instance.id;
   const leading = old.find(isLeader)?.instance.id;
   const { leader } = swarm;
   if (successor === undefined || leading === undefined || leader === undefined) return;
-  // A new leader would stop the old tasks of a service under update at once (swarmkit, `Updater.worker`).
+  // Don't change the leader while this plan sends a command to the Swarm, or while a service is being updated. A new
+  // leader would stop that service's old tasks at once (swarmkit, `Updater.worker`).
   if (draft.dueActions.some(needsLeader) || swarm.services?.services.some(isUpdating)) {
     draft.wait(until('swarmCommandsFinished'), group.name);
     return;
@@ -158,7 +167,7 @@ function handOver({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { g
  * Safety 19: the software on such a group may need a majority of its members, so a member leaves only while all others
  * work.
  */
-function rollOthers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
+function rollNonManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
   const groupMachines = cluster.machines.filter((machine) => machine.group === group);
   const isHealthy = ({ instance, isUsable }: Machine) => isUsable && cluster.healthy.has(instance.id);
   const begun = old.find(({ instance }) => hasBegunOperation(cluster, instance.id, 'rolling'));
@@ -212,8 +221,8 @@ function continueReplacement(cluster: ClusterWithQuorum, draft: Draft, machine: 
   const isManager = group.spec.flavor === 'swarm-manager' && !isOnlyManager(group.spec);
   const answer = findAnswer(cluster, instance);
   const stopped = answer?.kind === 'answered' && answer.probe.engine.state === 'down';
-  // True if the machine doesn't answer and its time to drain is over. It can't be told to stop Docker, so it is
-  // terminated directly. That is safe, because all other managers are healthy (Safety 2).
+  // True if the machine doesn't answer, and the time limit for its drain has passed. Nobody can tell such a manager to
+  // stop Docker first, so it is terminated directly. That is safe, because all other managers are healthy (Safety 2).
   const isUnreachable = answer?.kind === 'silent' && cluster.now - since >= LIMITS.drain;
   const votes = node !== undefined && mayRunTasks(node) && node.raft?.reachability === 'reachable';
   if (isManager && votes && !stopped && !isUnreachable) {

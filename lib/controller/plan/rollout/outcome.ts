@@ -31,14 +31,15 @@ function judgeRollout(cluster: ClusterWithQuorum, draft: Draft, group: Group): v
   if (hash === undefined || pause !== undefined) return;
   if (rollBackFailedAmi(cluster, draft, group)) return;
   const members = cluster.machines.filter((machine) => machine.group === group);
-  if (rollout.good?.hash !== hash && group.trial === undefined && isDone(cluster, group, members)) {
+  if (rollout.good?.hash !== hash && group.trial === undefined && isRolloutComplete(cluster, group, members)) {
     const good = { version: cluster.committed.version, hash };
     const reason = `all ${members.length} machines of ${name} have the configuration ${hash} and are healthy`;
     const record = { group: name, good, pause: undefined, resumedAt: undefined };
     draft.act({ kind: 'settleRollout', record, reason });
     return;
   }
-  // `planOnlyManagerRollback` judges the rollout of an only manager, because that must also work without a quorum.
+  // A failed replacement of a cluster's only manager is handled by `planOnlyManagerRollback` instead, because this
+  // function runs only with a quorum, which that failure takes away.
   if (isOnlyManager(group.spec)) return;
   const isUnderWay = rollout.good !== undefined && rollout.good.hash !== hash;
   const failure = isUnderWay || members.some(isOutdated) ? findRolloutFailure(cluster, group) : undefined;
@@ -46,9 +47,9 @@ function judgeRollout(cluster: ClusterWithQuorum, draft: Draft, group: Group): v
 }
 
 /**
- * Rolls back a new AMI that has failed its test. Only the AMI returns, because a person may have changed more
- * meanwhile.
- * @returns true if the test of the group's new AMI has failed
+ * Rolls a group back to its previous AMI if the new AMI has failed its test on one machine. The group's other settings
+ * stay, because a person may have changed them meanwhile.
+ * @returns true if the new AMI has failed
  */
 function rollBackFailedAmi({ now, committed }: Cluster, draft: Draft, { name, rollout, trial }: Group): boolean {
   const why = trial?.record?.failure?.why;
@@ -60,7 +61,7 @@ function rollBackFailedAmi({ now, committed }: Cluster, draft: Draft, { name, ro
   return true;
 }
 
-function isDone(cluster: Cluster, { spec }: Group, members: readonly Machine[]): boolean {
+function isRolloutComplete(cluster: Cluster, { spec }: Group, members: readonly Machine[]): boolean {
   if (members.length !== machineCount(spec)) return false;
   return members.every(
     (machine) =>
@@ -83,11 +84,14 @@ function findRolloutFailure(cluster: ClusterWithQuorum, group: Group): string | 
   return undefined;
 }
 
-/** True if the launch has the group's new configuration, is not confirmed yet, and can count against the rollout. */
+/**
+ * True if a failure of this launch would mean that the group's rollout has failed: the launch has the group's new
+ * configuration, and its machines have not been recorded as healthy yet.
+ */
 function isLaunchOfRollout({ name, spec, hash }: Group, record: LaunchRecord): boolean {
   if (record.group !== name || configOf(record) !== hash || record.confirmedAt !== undefined) return false;
-  // A launch with a withdrawn AMI doesn't fail the rollout, because a pause would keep the controller from replacing
-  // that AMI.
+  // Ignore a launch whose AMI EC2 has refused, if the group updates its AMI automatically. Counting it would pause the
+  // rollout, and the pause would keep the controller from switching to another AMI.
   if (record.refusedImage === true && refreshTime(spec.update) !== undefined) return false;
   // Ignore a launch for an IP address that is no longer declared, because the controller itself terminated that
   // machine.
@@ -135,15 +139,15 @@ function findJoinableSince(cluster: ClusterWithQuorum, slot: string): number {
 }
 
 /**
- * True if an unhealthy machine has had its chance to become healthy.
+ * True if a new machine that is still unhealthy after the group's timeout makes the rollout fail.
  * @param couldJoin says whether the machine has had enough time to join the Swarm
  */
 function isOverdue(cluster: Cluster, group: Group, instanceId: string, couldJoin: () => boolean): boolean {
   const instance = cluster.instancesById.get(instanceId);
   if (instance === undefined) return false;
   const { kind } = cluster.healthOf({ group, instance, logicalId: instance.logicalId });
-  // A machine hasn't had its chance if the controller hasn't asked for its state yet, or if it has booted without
-  // joining the Swarm (`blank`) and couldn't have been joined for long enough.
+  // Don't blame a machine that the controller hasn't asked for its state yet. A machine that has booted but is not in
+  // the Swarm (`blank`) is blamed only if the controller has been free to join it for the whole timeout.
   return kind !== 'notAsked' && (kind !== 'blank' || couldJoin());
 }
 

@@ -24,11 +24,11 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
   if (!groups.every((group) => isAtRest(cluster, group, next))) return;
   const expired = `the image of ${first.name} was pinned more than ${first.spec.update.refresh} ago`;
   const reason = next === first ? expired : `${expired}, and ${next.name} can try a newer one without stopping a disk`;
-  const hold = findRefreshRefusal(cluster, next);
+  const refusal = findRefreshRefusal(cluster, next);
   // Test the KMS key for EBS before taking a newer AMI, or the rollout could miss its maintenance window. Skip the test
   // if it can't launch, because it may itself need the newer AMI.
-  if (hold === undefined && !cannotTryKey(cluster) && !proveKey(cluster, draft, next)) return;
-  draft.act({ kind: 'refreshImage', group: next.name, onlyIfGone: false, ...(hold && { hold }), reason });
+  if (refusal === undefined && !cannotTryKey(cluster) && !proveKey(cluster, draft, next)) return;
+  draft.act({ kind: 'refreshImage', group: next.name, onlyIfGone: false, ...(refusal && { hold: refusal }), reason });
 }
 
 /**
@@ -55,24 +55,25 @@ function isAmiCheckDue(cluster: Cluster, group: Group): boolean {
   const isDue = isRefreshDue(cluster, group);
   if (!isDue && !wasRefreshHeld(cluster, group)) return false;
   if (findRefreshRefusal(cluster, group) === undefined) return !awaitsWindow(cluster, group);
-  // The update is refused for now. If that is only because the list of local Docker volumes is incomplete, the list may
-  // be complete by the maintenance window, so look for a newer AMI only then.
+  // The group's AMI update is refused for now, but look for a newer AMI anyway, so that people hear of the delay. If
+  // some machines haven't listed their local Docker volumes yet, wait for the maintenance window instead, because their
+  // answers may lift the refusal by then.
   return isDue && (surveyLocalData(cluster).isComplete || !awaitsWindow(cluster, group));
 }
 
 /** True if all machines of the group are healthy and no rollout is in progress or paused. */
 function isAtRest(cluster: Cluster, group: Group, next: Group): boolean {
   if (countInService(cluster, group) !== machineCount(group.spec)) return false;
-  // True if this group's unfinished rollout doesn't count, because it waits for a person or for the maintenance window.
-  // Such a wait can be long, and must not keep other groups from updating their AMIs.
-  const mayWait = !canReplaceMachines(group) || (isOnlyManager(group.spec) && group !== next);
-  return mayWait || group.rollout.good?.hash === group.hash;
+  // True if an unfinished rollout of this group doesn't block the AMI update of the group `next`. That is so if the
+  // rollout waits for a person or for the maintenance window, because such a wait can be long.
+  const mayIgnoreRollout = !canReplaceMachines(group) || (isOnlyManager(group.spec) && group !== next);
+  return mayIgnoreRollout || group.rollout.good?.hash === group.hash;
 }
 
 /**
- * Replaces an image that EC2 refuses to launch, because its publisher may have withdrawn it. Without another image, no
- * lost machine could come back. So this needs no quorum: it only adds machines (Safety 3), and the rollout to the others
- * waits as usual.
+ * Switches a group to another AMI if EC2 refuses to launch its present one, which the publisher may have withdrawn.
+ * Otherwise no lost machine could come back. This needs no quorum, because it stops no machine (Safety 3): the running
+ * machines get the new AMI through a normal rollout, with its usual checks.
  */
 export function replaceGoneImages(cluster: Cluster, draft: Draft): void {
   // One group at a time gets a new AMI, because each change stores a new version of the cluster's settings.

@@ -30,7 +30,7 @@ import { returnsByItself } from './outcome.ts';
  */
 interface Failure {
   readonly why: string;
-  /** The hash of the failed machine's configuration. */
+  /** The hash of the configuration that has failed, from the tags of the new machine or of its launch request. */
   readonly hash: string | undefined;
   /**
    * The id of the failed instance, if the rollback may terminate it because a person has accepted the only manager's
@@ -47,12 +47,13 @@ interface Failure {
 export function planOnlyManagerRollback(cluster: Cluster, draft: Draft): void {
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
   if (group === undefined) return;
-  const [only] = isOnlyManager(group.spec) ? sortedLogicalIdsOf(group.spec) : [];
-  // More managers may be declared during the outage, but they can't join before the only manager is back.
-  const logicalId = only ?? cluster.records.outage?.logicalId;
+  const [onlyManagerAddress] = isOnlyManager(group.spec) ? sortedLogicalIdsOf(group.spec) : [];
+  // The fixed IP address of the cluster's only manager. If `swarm.yaml` has got more managers during its replacement,
+  // take the address from the record of that replacement, because the others can't join before this manager is back.
+  const logicalId = onlyManagerAddress ?? cluster.records.outage?.logicalId;
   if (logicalId === undefined) return;
   const manager = cluster.allManagers.find((candidate) => candidate.logicalId === logicalId);
-  if (manager === undefined || (only === undefined && hasQuorum(cluster))) {
+  if (manager === undefined || (onlyManagerAddress === undefined && hasQuorum(cluster))) {
     draft.act({ kind: 'closeOutage', reason: `${logicalId} is no longer the only manager` });
     return;
   }
@@ -100,9 +101,9 @@ function finishReplacement(cluster: Cluster, draft: Draft, machine: Machine): vo
   const isOld = instance.id === outage.instanceId;
   // True if a person's consent to the only manager's outage still applies, so that the controller may cause a second
   // outage to go back from a failed AMI. The consent expires, so that this doesn't happen hours later (Safety 2).
-  const isCovered = !isOld && instance.configHash === outage.hash && cluster.now < outageChecksExpiry(outage);
-  if (isCovered && orderFormerAmi(cluster, draft, machine)) return;
-  const isOnTrial = isCovered && group.trial !== undefined;
+  const doesConsentApply = !isOld && instance.configHash === outage.hash && cluster.now < outageChecksExpiry(outage);
+  if (doesConsentApply && orderFormerAmi(cluster, draft, machine)) return;
+  const isOnTrial = doesConsentApply && group.trial !== undefined;
   const isOver = isOld
     ? !isReplacementDue(cluster, machine) || findOutageConsent(cluster, machine) === undefined
     : hasBeenHealthyLongEnough(cluster, machine) && !isOnTrial;
@@ -153,10 +154,11 @@ function findFailedMachine(cluster: Cluster, draft: Draft, { machine, health }: 
     recordOutage(draft, { ...outage, failing: { instanceId, since: cluster.now } }, why);
     return undefined;
   }
-  // The time from which the new machine counts as failed. It must keep failing for a while, because one observation is
-  // not enough (Safety 8). If the rollout's timeout hasn't passed yet, there is also time to try a restart of Docker.
-  const due = outage.failing.since + LIMITS.suspicion + (isLate ? 0 : LIMITS.engine);
-  if (cluster.now >= due) return { why, hash, instanceId };
+  // The time at which the controller gives up on the only manager's new machine, if it is still failing then. It waits
+  // a while, because one observation is not enough (Safety 8). If the rollout's timeout hasn't passed yet, it waits
+  // longer, so that a restart of Docker can be tried.
+  const giveUpAt = outage.failing.since + LIMITS.suspicion + (isLate ? 0 : LIMITS.engine);
+  if (cluster.now >= giveUpAt) return { why, hash, instanceId };
   draft.wait(until('onlyManagerRecovered'), outage.logicalId);
   return undefined;
 }
@@ -187,8 +189,8 @@ function findFailedLaunch(cluster: Cluster, group: Group, { logicalId, machine }
   const { record } = launchOutcome;
   if (chooseNextFallback(cluster, group, record) !== undefined) return undefined;
   if (record.intendedAt < (group.rollout.resumedAt ?? 0)) return undefined;
-  // A launch with a withdrawn AMI doesn't count, because pausing the rollout would keep the controller from replacing
-  // that AMI.
+  // Ignore a launch whose AMI EC2 has refused, if the group updates its AMI automatically. Counting it would pause the
+  // rollout, and the pause would keep the controller from switching to another AMI.
   if (record.refusedImage === true && refreshTime(group.spec.update) !== undefined) return undefined;
   const cause = record.lastError === undefined ? '' : ` (${record.lastError})`;
   return { why: `the launch for ${logicalId} failed${cause}`, hash: record.request.tags[TAG.configHash] };

@@ -86,9 +86,9 @@ function tasksByNode({ services }: LoadsSeen): ReadonlyMap<string, readonly Task
   for (const service of services) {
     for (const { nodeId, count } of service.tasks) {
       if (nodeId === undefined) continue;
-      const here = byNode.get(nodeId);
-      if (here === undefined) byNode.set(nodeId, [{ service, count }]);
-      else here.push({ service, count });
+      const tasksOnNode = byNode.get(nodeId);
+      if (tasksOnNode === undefined) byNode.set(nodeId, [{ service, count }]);
+      else tasksOnNode.push({ service, count });
     }
   }
   return byNode;
@@ -104,18 +104,18 @@ export function addRunningTasks(
   return places.map((place) => {
     // The tasks that would have to move if this machine were removed. Tasks of global services don't count, because
     // every other machine already runs its own.
-    const here = (byNode.get(place.id) ?? []).filter(({ service }) => service.mode !== 'global');
+    const tasksOnNode = (byNode.get(place.id) ?? []).filter(({ service }) => service.mode !== 'global');
     return {
       ...place,
-      isFixed: here.some(({ service }) => mustStay(cluster, service, place.id)),
-      loads: here.map(({ service, count }) => toTaskLoad(service, count)),
+      isFixed: tasksOnNode.some(({ service }) => mustStay(cluster, service, place.id)),
+      loads: tasksOnNode.map(({ service, count }) => toTaskLoad(service, count)),
     };
   });
 }
 
 /**
- * True if a service's tasks keep this machine: the service reserves nothing, or it is a job, or it runs only on this
- * machine and can't move without an interruption.
+ * True if autoscaling must not remove this node, because of a service that has tasks on it. That is so if the service
+ * reserves no CPU or memory, is a job, or runs only on this node and can't move without an interruption.
  */
 function mustStay({ swarm }: ClusterWithQuorum, service: ServiceLoad, nodeId: string): boolean {
   const { id, mode, reserved, tasks } = service;
@@ -140,10 +140,10 @@ export function listLaunchableMachines(
     const machineSize = findMachineSize(cluster, loads, spec);
     if (machineSize === undefined) return [];
     const facts = predictMachineFacts(spec);
-    const everywhere = loads.services.filter(
+    const globalServices = loads.services.filter(
       ({ mode, ...rest }) => mode === 'global' && certainlyMeetsConstraints(rest.constraints, facts),
     );
-    const room = everywhere.reduce((left, { reserved }) => subtractResources(left, reserved), machineSize);
+    const room = globalServices.reduce((left, { reserved }) => subtractResources(left, reserved), machineSize);
     return [{ group: name, facts, room, most: range.max - size }];
   });
 }
@@ -154,10 +154,10 @@ function findMachineSize(
   { machines, types }: LoadsSeen,
   spec: GroupSpec,
 ): PackingResources | undefined {
-  const alike = cluster.machines.filter(
+  const machinesOfSameType = cluster.machines.filter(
     (candidate) => (fallbackTypeOf(candidate) ?? candidate.group.spec.instanceType) === spec.instanceType,
   );
-  const ids = new Set(alike.flatMap((machine) => cluster.nodesOf(machine).map(({ id }) => id)));
+  const ids = new Set(machinesOfSameType.flatMap((machine) => cluster.nodesOf(machine).map(({ id }) => id)));
   const [first, ...others] = machines.filter(({ nodeId }) => ids.has(nodeId)).map(({ resources }) => resources);
   if (first === undefined) return types.get(spec.instanceType);
   return others.reduce((least, candidate) => (candidate.memoryMiB < least.memoryMiB ? candidate : least), first);

@@ -36,10 +36,10 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
     return range === undefined ? [] : [{ ...sized, range }];
   });
   if (elastic.length === 0) return;
-  const before = cluster.lastLoads ?? NOTHING;
-  draft.noteLoads(before);
-  const fresh = elastic.filter(({ group }) => cluster.records.sizes?.has(group.name) !== true);
-  for (const elasticGroup of fresh) {
+  const previousLoads = cluster.lastLoads ?? NOTHING;
+  draft.noteLoads(previousLoads);
+  const groupsWithoutRecord = elastic.filter(({ group }) => cluster.records.sizes?.has(group.name) !== true);
+  for (const elasticGroup of groupsWithoutRecord) {
     recordSize(
       cluster,
       draft,
@@ -50,17 +50,17 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
   }
   const { loads } = cluster.observation;
   if (loads === undefined) draft.askAboutLoads([...new Set(elastic.map(({ group }) => group.spec.instanceType))]);
-  if (fresh.length > 0 || loads?.seen !== true) return;
+  if (groupsWithoutRecord.length > 0 || loads?.seen !== true) return;
   const capacity = { elastic, loads: loads.value, places: listPackingMachines(cluster, loads.value) };
-  const unplaced = grow(cluster, draft, capacity);
+  const unplaced = growGroups(cluster, draft, capacity);
   const isNeeded = unplaced.some(({ isHopeless }) => !isHopeless);
   // No group shrinks while tasks wait for room. Nor does one shrink during the outage of a zone, whose machines may
   // wrongly seem to have room (Safety 7), or while the list of services is truncated, because a machine with unlisted
   // tasks would seem empty.
   const mayShrink = !isNeeded && !loads.value.isCut && (cluster.observation.outages ?? []).length === 0;
-  const spare = mayShrink ? findSpareMachines(cluster, before, capacity, (id) => hasLocalData(cluster, id)) : [];
+  const spare = mayShrink ? findSpareMachines(cluster, previousLoads, capacity, (id) => hasLocalData(cluster, id)) : [];
   const mayKeep = mayShrink && mayHaveLocalData(cluster);
-  const spareWithoutData = mayKeep ? findSpareMachines(cluster, before, capacity, () => false) : [];
+  const spareWithoutData = mayKeep ? findSpareMachines(cluster, previousLoads, capacity, () => false) : [];
   const kept = listGroupsKeptForData(cluster, spare, spareWithoutData);
   draft.noteLoads({
     unplaced,
@@ -71,7 +71,7 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
     ...(kept.length > 0 && { kept }),
     ...(loads.value.isCut && { isCut: true }),
   });
-  shrink(cluster, draft, elastic, spare);
+  shrinkOneGroup(cluster, draft, elastic, spare);
 }
 
 interface CapacitySnapshot {
@@ -81,7 +81,7 @@ interface CapacitySnapshot {
 }
 
 /** Grows the groups for tasks that Swarm can't place. @returns those tasks, with the reason why they wait */
-function grow(cluster: ClusterWithQuorum, draft: Draft, capacity: CapacitySnapshot): readonly UnplacedTasks[] {
+function growGroups(cluster: ClusterWithQuorum, draft: Draft, capacity: CapacitySnapshot): readonly UnplacedTasks[] {
   const { elastic, loads } = capacity;
   // If the list of services is truncated, full machines would seem to have room. So count no existing machine as a
   // place for the waiting tasks, which is right because Swarm has found no room on them either.
@@ -113,7 +113,8 @@ function grow(cluster: ClusterWithQuorum, draft: Draft, capacity: CapacitySnapsh
     if (left !== undefined)
       return { service: name, count: left.count, why: WHY_UNPLACED[left.why], isHopeless: left.why !== 'full' };
     if (withoutNew.has(name)) return { service: name, count, why: 'a new machine is starting', isHopeless: false };
-    // The tasks seem to fit. If Swarm has only been slow to place them, the next check no longer reports them.
+    // By the controller's calculation, the waiting tasks fit on the existing machines, so report Swarm's own reason for
+    // not placing them. If Swarm was only slow, the next check no longer reports them.
     return { service: name, count, why: refusal, isHopeless: false };
   });
 }
@@ -130,7 +131,7 @@ function listStartingMachines(
   launchable: readonly LaunchableMachine[],
 ): readonly PackingMachine[] {
   return elastic.flatMap(({ group, size, staying }) => {
-    const next = launchable.find((one) => one.group === group.name);
+    const next = launchable.find((candidate) => candidate.group === group.name);
     const ready = places.filter((place) => place.group === group.name).length;
     const lost = staying.filter(
       ({ instance }) => instance.state === 'unknown' && !places.some(({ instanceId }) => instanceId === instance.id),
@@ -146,13 +147,16 @@ interface Spare {
   readonly group: string;
   /** The machines that could leave now, in the order in which they should leave. */
   readonly instanceIds: readonly string[];
-  /** Since when the group has had at least one spare machine, at least two, and so on. */
+  /**
+   * One time for each machine that the group doesn't need. The first entry says since when at least one machine has
+   * been spare, the second since when at least two have been, and so on.
+   */
   readonly since: readonly Timestamp[];
 }
 
 function findSpareMachines(
   cluster: ClusterWithQuorum,
-  before: LoadsNoted,
+  previousLoads: LoadsNoted,
   { elastic, loads, places }: CapacitySnapshot,
   mustStay: (instanceId: string | undefined) => boolean,
 ): readonly Spare[] {
@@ -166,7 +170,7 @@ function findSpareMachines(
     );
     const ids = findUnneededMachines(machines, others, size - range.min - missing);
     const count = Math.min(size - range.min, missing + ids.length);
-    const earlierTimes = before.spare.find(({ group }) => group === name)?.since.slice(0, count) ?? [];
+    const earlierTimes = previousLoads.spare.find(({ group }) => group === name)?.since.slice(0, count) ?? [];
     const since = [...earlierTimes, ...Array.from({ length: count - earlierTimes.length }, () => cluster.now)];
     const instanceIds = ids.flatMap((id) => groupPlaces.find((place) => place.id === id)?.instanceId ?? []);
     return count === 0 ? [] : [{ group: name, instanceIds, since }];
@@ -177,7 +181,7 @@ function findSpareMachines(
  * Lowers the size of an autoscaling group whose machines no task has needed for a while. Only one group shrinks in a
  * plan, because each group counts on the free room of the others.
  */
-function shrink(
+function shrinkOneGroup(
   cluster: ClusterWithQuorum,
   draft: Draft,
   elastic: readonly ElasticGroup[],

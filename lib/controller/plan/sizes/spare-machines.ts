@@ -41,7 +41,10 @@ export function findUnneededMachines(
   return spare;
 }
 
-/** Measures what a machine's tasks reserve. Memory usually runs out first, so 1 GiB counts as much as half a vCPU. */
+/**
+ * Adds up the CPU and memory that a machine's tasks reserve into one number, by which machines are sorted. Half a vCPU
+ * counts as 1, and so does 1 GiB of memory, which usually runs out first.
+ */
 function measureLoad({ loads }: OccupiedMachine): number {
   return loads.reduce(
     (sum, { count, reserved: { cpus, memoryMiB } }) => sum + count * (cpus / 500 + memoryMiB / 1024),

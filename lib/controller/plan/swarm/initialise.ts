@@ -42,12 +42,15 @@ function recogniseSwarm(cluster: Cluster, draft: Draft, clusterId: string): bool
   if (genesis?.clusterId !== undefined) return true;
   const seed = genesis?.seed ?? cluster.managers[0]?.logicalId ?? '';
   draft.act({ kind: 'recordGenesis', seed, clusterId, reason: `Swarm ${clusterId} exists` });
-  // Allow no joins or removals of nodes in this plan. Until the Swarm's id is recorded in DynamoDB, a member that
-  // doesn't answer looks like a machine that has never joined.
+  // This plan only records the Swarm's id in DynamoDB, so allow no joins or removals of nodes yet. Without that record,
+  // the controller would take a member that doesn't answer for a machine that has never joined.
   return false;
 }
 
-/** True if the managers have a quorum, and no record names another Swarm. That is enough to repair workers. */
+/**
+ * True if the managers have a quorum, and DynamoDB doesn't have a different Swarm's id on record. If a plan must skip
+ * `planInitialisation`, this weaker check lets the controller still repair workers.
+ */
 export function mayBeOurSwarm({ swarm, records: { genesis } }: Cluster): boolean {
   return swarm.kind === 'quorum' && (genesis?.clusterId ?? swarm.clusterId) === swarm.clusterId;
 }

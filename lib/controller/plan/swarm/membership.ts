@@ -25,9 +25,9 @@ import type { Draft } from '../draft.ts';
  */
 export function planFormerMembers({ managers, swarm }: ClusterWithQuorum, draft: Draft): boolean {
   for (const { logicalId, machine } of listBlankManagers(managers)) {
-    const former = swarm.nodes.filter((node) => isMemberOf(node, logicalId));
-    if (former.length === 0 || isAboutToShow(former, machine)) continue;
-    for (const node of former) {
+    const formerNodes = swarm.nodes.filter((node) => isMemberOf(node, logicalId));
+    if (formerNodes.length === 0 || isAboutToShow(formerNodes, machine)) continue;
+    for (const node of formerNodes) {
       const reason = `the volume of ${logicalId} is blank, so its old node ${node.id} can't return`;
       planNodeRemoval(draft, node, { via: swarm.via, reason });
     }
@@ -168,16 +168,16 @@ function mayReturn(cluster: ClusterWithQuorum, node: SwarmNode): boolean {
   const { groups, instancesById, observation, swarm, now } = cluster;
   const logicalId = ownLogicalId(node);
   if (logicalId === undefined || !groups.some(({ spec }) => sortedLogicalIdsOf(spec).includes(logicalId))) return false;
-  const next = liveMachineAt(cluster, logicalId);
-  const since = next?.launchedAt ?? instancesById.get(swarm.machines.get(node.id) ?? '')?.endedAt;
+  const newMachine = liveMachineAt(cluster, logicalId);
+  const since = newMachine?.launchedAt ?? instancesById.get(swarm.machines.get(node.id) ?? '')?.endedAt;
   if (since === undefined || now - since >= LIMITS.boot) return false;
-  if (next !== undefined && cluster.nodesOn(next.id).length > 0) return false;
-  // Keep the node only if it is active. A drained node belongs to a machine that was replaced on purpose, or would come
-  // back without taking tasks. It stays only if the new machine is online already, because a removal could then hit the
-  // node just after it has returned.
+  if (newMachine !== undefined && cluster.nodesOn(newMachine.id).length > 0) return false;
+  // Keep an active node for the new machine. A drained node is removed, because its machine was replaced on purpose, or
+  // it would come back without taking tasks. But keep even a drained node once the new machine's SSM agent is online,
+  // because the removal could then hit the node just after it has returned.
   const { agentsOnline } = observation;
-  const isNextOnline = next !== undefined && agentsOnline.seen && agentsOnline.value.has(next.id);
-  return node.availability === 'active' || isNextOnline;
+  const isNewMachineOnline = newMachine !== undefined && agentsOnline.seen && agentsOnline.value.has(newMachine.id);
+  return node.availability === 'active' || isNewMachineOnline;
 }
 
 /**

@@ -12,15 +12,17 @@ import type { Draft } from '../draft.ts';
 import { planNodeRemoval, whyDead, whyNamelessDead } from './membership.ts';
 
 /**
- * Removes one promoted worker that can't come back from the Raft group. Its node still counts for the quorum, so it
- * goes before the repair of any manager. That is always safe, because a dead node has no vote to lose.
- * @returns true if such a node exists. The planner then adds no voter
+ * Removes from the Swarm one worker that a person has promoted to manager, and whose node can't come back.
+ * A dead node casts no vote, but Raft still counts it as a member when it works out how many votes are a majority. So
+ * removing it is always safe: no vote is lost, and the majority that is needed can only shrink. That is why it goes
+ * before the repair of any manager.
+ * @returns true if such a node exists. The planner then adds no manager
  */
 export function removeDeadVote(cluster: ClusterWithQuorum, draft: Draft): boolean {
   const { swarm } = cluster;
   for (const node of swarm.nodes) {
     if (!isManagerNode(node) || isAtManagerLogicalId(cluster, node) || isAtUnknownLogicalId(cluster, node)) continue;
-    const why = whyVoteless(cluster, node);
+    const why = whyNodeCannotReturn(cluster, node);
     if (why === undefined) continue;
     const reason = `node ${node.id} of a promoted worker: ${why}`;
     planNodeRemoval(draft, node, { via: swarm.via, reason });
@@ -30,18 +32,20 @@ export function removeDeadVote(cluster: ClusterWithQuorum, draft: Draft): boolea
 }
 
 /**
- * True if the node claims a fixed IP address (logical ID) that no group declares. Such a manager isn't treated as a
- * promoted worker: `planDeadNodes` reports it, or `removeFormerManagers` removes it.
- * A node with the controller's node labels never counts, because a worker could make that claim about its own IP
- * address. Only managers can set node labels, and they label only the cluster's machines.
+ * True if the node's own labels claim a fixed IP address (logical ID) that is not in `swarm.yaml`. Such a manager isn't
+ * treated as a promoted worker: `planDeadNodes` reports it, or `removeFormerManagers` removes it.
+ * Always false if the controller has put its node labels on the node, because otherwise a promoted worker could avoid
+ * its removal by claiming its own IP address. Node labels can be trusted: only managers set them, and only on the
+ * cluster's machines.
  */
 function isAtUnknownLogicalId({ groups }: ClusterWithQuorum, node: SwarmNode): boolean {
   if (ownLogicalId(node) === undefined || node.labelled) return false;
   return !groups.some(({ spec }) => sortedLogicalIdsOf(spec).some((logicalId) => isMemberOf(node, logicalId)));
 }
 
-function whyVoteless(cluster: ClusterWithQuorum, node: SwarmNode): string | undefined {
-  // A working machine can take the hostname of a dead machine, and its vote still counts.
+function whyNodeCannotReturn(cluster: ClusterWithQuorum, node: SwarmNode): string | undefined {
+  // Don't judge a node by its hostname while it isn't down and a machine has its IP address. The node may have taken
+  // the hostname of a dead machine, and removing it would cost the Swarm a working vote.
   if (node.state !== 'down' && machinesAt(cluster, node.address).length > 0) return undefined;
   const machine = cluster.swarm.machines.get(node.id);
   if (machine === undefined) return whyNamelessDead(cluster, node);
@@ -57,8 +61,8 @@ function whyVoteless(cluster: ClusterWithQuorum, node: SwarmNode): string | unde
 export function demotePromotedWorkers(cluster: ClusterWithQuorum, draft: Draft): void {
   const { managers, swarm } = cluster;
   const failed = new Set(findFailedVoters(cluster).map(({ id }) => id));
-  // Promoted workers that have failed come first: they have no vote to lose, and they block the replacement of
-  // managers.
+  // Demote failed promoted workers first. They cast no vote, so the quorum loses nothing, and no manager can be
+  // replaced while they are members of the Raft group.
   const promoted = findPromotedWorkers(cluster).toSorted(
     (a, b) => Number(failed.has(b.node.id)) - Number(failed.has(a.node.id)),
   );

@@ -22,8 +22,8 @@ import { holdUnbuildable } from '../rollout/outcome.ts';
  */
 export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recovery: Recovery): boolean {
   const { snapshots = {}, by, begunAt } = recovery;
-  const wanted = Object.entries(snapshots);
-  const restored = wanted.flatMap(
+  const snapshotEntries = Object.entries(snapshots);
+  const restored = snapshotEntries.flatMap(
     ([logicalId, snapshotId]) => findRestoredVolume(cluster, logicalId, snapshotId) ?? [],
   );
   const restoredIds = new Set(restored.map(({ id }) => id));
@@ -34,7 +34,7 @@ export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recover
   }
   // Find the EBS volumes that were created from the snapshots, but that somebody has deleted since. They are created
   // again as long as the Swarm has no leader, because the snapshots are then still its newest state.
-  const lost = wanted.filter(
+  const lost = snapshotEntries.filter(
     ([logicalId, snapshotId]) => listVolumesFromSnapshot(cluster, logicalId, snapshotId).length === 0,
   );
   if (lost.length > 0 && isWithoutLeader(cluster)) {
@@ -43,7 +43,7 @@ export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recover
   }
   if (restored.length === 0) return true;
   // After a crash of the controller, some of the new volumes may belong to their managers already.
-  const isPartlyDone = restored.length < wanted.length;
+  const isPartlyDone = restored.length < snapshotEntries.length;
   const isNew = ({ id, logicalId = '', snapshotId }: EbsVolumeSeen) =>
     restoredIds.has(id) || (isPartlyDone && snapshotId !== undefined && ownEntry(snapshots, logicalId) === snapshotId);
   const reason = `${by} ordered to restore the Swarm from a backup`;
@@ -62,9 +62,10 @@ function prepareRestore(cluster: Cluster, draft: Draft, recovery: Recovery, rest
     holdUnbuildable(cluster, draft, group);
     return;
   }
-  const wanted = Object.entries(recovery.snapshots ?? {});
-  for (const [logicalId, snapshotId] of wanted) planNewVolume(cluster, draft, { logicalId, snapshotId, recovery });
-  if (restored.length === wanted.length && restored.every(({ state }) => state === 'available')) {
+  const snapshotEntries = Object.entries(recovery.snapshots ?? {});
+  for (const [logicalId, snapshotId] of snapshotEntries)
+    planNewVolume(cluster, draft, { logicalId, snapshotId, recovery });
+  if (restored.length === snapshotEntries.length && restored.every(({ state }) => state === 'available')) {
     const reason = `${restored.map(({ id }) => id).join(', ')}: the data of the backup is there`;
     draft.act({ kind: 'beginRecovery', recovery, reason });
   }
@@ -107,7 +108,8 @@ function planEndOfManagers(
   const machines = cluster.instances.filter(
     ({ state, logicalId = '' }) => state !== 'terminated' && managers.has(logicalId),
   );
-  // Every termination needs fresh answers from the machines, although a restore doesn't depend on what they say.
+  // Ask the running managers for their state first. A restore doesn't depend on their answers, but the controller
+  // terminates a machine only if its reports from the machines are recent.
   const running = machines.filter(({ state }) => state === 'running');
   for (const { id } of running) if (cluster.answerOf(id) === undefined) draft.ask(id);
   if (running.length > 0 && cluster.swarm.kind === 'notAsked') return false;
@@ -115,14 +117,14 @@ function planEndOfManagers(
   if (notEnding.length > 0) draft.act({ kind: 'terminate', instanceIds: notEnding, reason });
   for (const { id, logicalId = id } of machines) draft.waitForAws(describeShutdownDelay(id), logicalId);
   if (machines.length > 0) return false;
-  const former = cluster.volumes.filter((volume) => {
+  const previousVolumes = cluster.volumes.filter((volume) => {
     const { logicalId = '', mark } = volume;
     return isVolumePresent(volume) && managers.has(logicalId) && mark !== 'stale' && !isNew(volume);
   });
-  for (const { id, logicalId = id } of former) {
+  for (const { id, logicalId = id } of previousVolumes) {
     draft.act({ kind: 'markVolume', volumeId: id, logicalId, mark: 'stale', reason });
   }
-  return former.length === 0;
+  return previousVolumes.length === 0;
 }
 
 interface WantedVolume {
@@ -140,9 +142,9 @@ function planNewVolume(cluster: Cluster, draft: Draft, { logicalId, snapshotId, 
     draft.hurry();
     return;
   }
-  const place = cluster.observation.interfaces.find((candidate) => candidate.logicalId === logicalId);
+  const networkInterface = cluster.observation.interfaces.find((candidate) => candidate.logicalId === logicalId);
   const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
-  if (place === undefined || group === undefined || !cluster.managerIds.declared.has(logicalId)) {
+  if (networkInterface === undefined || group === undefined || !cluster.managerIds.declared.has(logicalId)) {
     const remedy = 'declare it, or run "everswarm rescue restore --undo"';
     draft.hold('recovery', logicalId, `${logicalId} is not a manager with a network interface; ${remedy}`);
     return;
@@ -151,7 +153,7 @@ function planNewVolume(cluster: Cluster, draft: Draft, { logicalId, snapshotId, 
     kind: 'createVolume',
     logicalId,
     group: group.name,
-    zone: place.zone,
+    zone: networkInterface.zone,
     lostVolumeId: undefined,
     snapshotId,
     token: `${logicalId}/${snapshotId}/${requestedAt}`,

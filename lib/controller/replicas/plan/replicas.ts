@@ -38,11 +38,11 @@ export function planReplicas(before: ScalingRecord | undefined, readings: Replic
   const { list, now } = readings;
   const addresses = new IpAddresses();
   const planned = list.services.flatMap((service) => {
-    const old = previousById.get(service.id);
+    const previousEntry = previousById.get(service.id);
     const { id, name, replicas, version } = service;
-    const settled = old?.asked?.to === replicas ? afterScaling(old) : old;
-    // If somebody else has changed the number of replicas, forget the history, so that it isn't lowered for five
-    // minutes.
+    const settled = previousEntry?.asked?.to === replicas ? afterScaling(previousEntry) : previousEntry;
+    // If somebody else has changed the number of replicas, decide without the service's earlier CPU measurements. The
+    // controller then needs five new minutes of low load before it lowers that number.
     const decision = decideReplicas(service, settled?.replicas === replicas ? settled : undefined, readings);
     if (decision === undefined) return [];
     const { to, ...verdict } = limitToFreeAddresses(decision, service, addresses);
@@ -50,7 +50,9 @@ export function planReplicas(before: ScalingRecord | undefined, readings: Replic
     const asked = to === undefined ? undefined : policy && { at: now, from: replicas, to, used, target: policy.target };
     const entry: ScaledService = { id, name, at: now, replicas, ...verdict, asked, last: settled?.last };
     const orders = to === undefined ? [] : [{ id, version, replicas: to }];
-    return [{ entry: old === undefined || isWorthStoring(old, entry) ? entry : old, orders }];
+    return [
+      { entry: previousEntry === undefined || isWorthStoring(previousEntry, entry) ? entry : previousEntry, orders },
+    ];
   });
   return {
     services: planned.map(({ entry }) => entry).sort((a, b) => compareText(a.name, b.name)),
@@ -81,15 +83,15 @@ const SCALING: ReplicaReason = { kind: 'scaling' };
 
 function decideReplicas(
   service: ListedAutoscaledService,
-  old: ScaledService | undefined,
+  previousEntry: ScaledService | undefined,
   readings: ReplicaReadings,
 ): Decision | undefined {
   const labels = readReplicaLabels(service);
   if (labels === undefined) return undefined;
   const { wish: policy, problems } = labels;
   if (policy === undefined) return { why: { kind: 'refused', problem: describeReplicaProblem(problems[0]) } };
-  const hold = findReasonNotToScale(service);
-  if (hold !== undefined) return { wish: policy, why: hold };
+  const reasonNotToScale = findReasonNotToScale(service);
+  if (reasonNotToScale !== undefined) return { wish: policy, why: reasonNotToScale };
   const { replicas } = service;
   if (clampToRange(policy, replicas) !== replicas)
     return { wish: policy, why: SCALING, to: clampToRange(policy, replicas) };
@@ -102,7 +104,7 @@ function decideReplicas(
   if (wanted >= replicas) return { ...seen, why: explainNoChange(needed - replicas, figures) };
 
   const { now } = readings;
-  const earlier = isSame(old?.wish, policy) ? old?.quiet : undefined;
+  const earlier = isSame(previousEntry?.wish, policy) ? previousEntry?.quiet : undefined;
   const quiet = extendQuietPeriod(earlier, { at: now, wanted, covered: figures.covered }, replicas);
   const to = findHighestNeed(quiet);
   const shrinksAt = quiet.since + QUIET_FOR;
@@ -155,12 +157,12 @@ function explainNoChange(
   return { kind: lacking < 0 ? 'least' : 'steady' };
 }
 
-function isWorthStoring(old: ScaledService, entry: ScaledService): boolean {
+function isWorthStoring(previousEntry: ScaledService, entry: ScaledService): boolean {
   const facts = ({ at, used, ...others }: ScaledService) => others;
-  if (!isSame(facts(old), facts(entry))) return true;
+  if (!isSame(facts(previousEntry), facts(entry))) return true;
   return (
-    entry.at - old.at >= SIGNIFICANT_CHANGE.after &&
-    Math.abs((entry.used ?? 0) - (old.used ?? 0)) >= SIGNIFICANT_CHANGE.points
+    entry.at - previousEntry.at >= SIGNIFICANT_CHANGE.after &&
+    Math.abs((entry.used ?? 0) - (previousEntry.used ?? 0)) >= SIGNIFICANT_CHANGE.points
   );
 }
 

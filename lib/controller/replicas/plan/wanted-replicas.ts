@@ -13,23 +13,24 @@ export function computeNeededReplicas(replicas: number, policy: ReplicaWish, fig
   const tasksFor = (cpus: number, among = 1) => (100 * cpus) / (among * policy.reserved * policy.target);
 
   // For the decision to grow, tasks without a measurement count as idle.
-  const proven = tasksFor(figures.load);
-  if (100 * proven > replicas * (100 + TOLERANCE_PERCENT)) return Math.ceil(proven);
+  const neededForProvenLoad = tasksFor(figures.load);
+  if (100 * neededForProvenLoad > replicas * (100 + TOLERANCE_PERCENT)) return Math.ceil(neededForProvenLoad);
   if (silent > 0) return replicas;
 
-  // The number of tasks that have a machine. Before the service shrinks, no single machine's CPU figures are trusted:
-  // the need is computed again without each machine in turn, assuming that its tasks, and tasks that are still
-  // starting, are as busy as the others. The highest need counts.
+  // The number of tasks that Swarm has placed on a machine, measured or not.
+  // One machine's wrong CPU figures must not shrink the service. So the code below also computes the needed replicas
+  // with each machine's figures left out in turn, and takes the highest result. Tasks that are left out or still
+  // starting are assumed to be as busy as the others.
   const placed = Math.max(measured.length, replicas - unplaced);
   const tasksWithoutEachMachine = [...new Set(measured.map(({ machine }) => machine))]
     .map((doubted) => measured.filter(({ machine }) => machine !== doubted))
     .filter((others) => others.length > 0);
   // Don't shrink on one machine's figures while other tasks are unmeasured, because those may be on busier machines.
   if (tasksWithoutEachMachine.length === 0 && placed > measured.length) return replicas;
-  const likely = Math.max(
+  const neededAtMost = Math.max(
     ...[measured, ...tasksWithoutEachMachine].map((tasks) => tasksFor(sumCpus(tasks) * placed, tasks.length)),
   );
-  return 100 * likely < replicas * (100 - TOLERANCE_PERCENT) ? Math.ceil(likely) : replicas;
+  return 100 * neededAtMost < replicas * (100 - TOLERANCE_PERCENT) ? Math.ceil(neededAtMost) : replicas;
 }
 
 /** The most replicas that one scaling may lead to. This is Kubernetes' default: twice as many, or four more. */
