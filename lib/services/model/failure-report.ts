@@ -9,7 +9,9 @@ export interface FailureReport {
    * before it failed.
    */
   readonly unwritten: readonly string[];
-  /** The written services that Swarm itself has returned to their previous version. */
+  /**
+   * The services that the command has updated, and that Swarm has then rolled back by itself because the update failed.
+   */
   readonly rolledBackBySwarm: readonly string[];
   /** The services that were down when the command ended. */
   readonly down: readonly string[];
@@ -20,7 +22,10 @@ export interface FailureReport {
   readonly nextSteps: readonly NextStep[];
 }
 
-/** A summary of a command's `WriteLog` for people. The names of services lack the stack's name. */
+/**
+ * What a command has changed in the Swarm, summarised for people from its `WriteLog`. The names of services lack the
+ * stack's prefix.
+ */
 export interface WriteSummary {
   readonly created: readonly string[];
   readonly changed: readonly string[];

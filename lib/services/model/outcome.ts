@@ -47,7 +47,10 @@ interface JudgedOutcome extends CommonOutcome {
 interface CommonOutcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
   /** The services as the command last saw them. The list is empty if the command has not waited. */
   readonly services: readonly ServiceState[];
-  /** The services that did not get their planned change, because of a failure or a running migration. */
+  /**
+   * The services that the plan was going to change, but that the command has left as they were, because a part of the
+   * deployment failed or a migration was still running.
+   */
   readonly held?: readonly string[] | undefined;
   /** The number of the release. Absent if nothing had to change. */
   readonly release?: number;

@@ -21,8 +21,8 @@ export interface PlannedDeployment extends PlannedStack {
   readonly ingress: PlannedIngress | undefined;
   readonly release: NextRelease | undefined;
   /**
-   * The flags (marks) to store in the Swarm before the release, such as that a service's first start on a disk was
-   * interrupted. The key is the flag's name. True sets the flag, and false removes it.
+   * The Docker configs to create (`true`) or remove (`false`) before the release, by name. Each config is a marker that
+   * records one fact, such as that a disk's data may be incomplete because its service's first start was interrupted.
    */
   readonly marks: ReadonlyMap<string, boolean>;
   readonly known: SwarmInventory | undefined;

@@ -37,7 +37,10 @@ export interface JudgedPlan {
   readonly lacksIpAddresses: boolean;
 }
 
-/** Turns the writes that Docker would make into a plan, by applying `../rules/guarantees.ts`. The function is pure. */
+/**
+ * Makes a plan from the API requests that `docker stack deploy` would send, by adjusting and checking each service with
+ * the rules in `../rules/guarantees.ts`. The function has no side effects.
+ */
 export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan {
   const { source, answer } = facts;
   const { stack } = source;
@@ -49,7 +52,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ({ method, current }) => method !== 'DELETE' || !inactiveServices.has(current?.Spec.Name ?? ''),
   );
   const context = createRuleContext(intent, facts, writes);
-  const decisions = decide(context, facts, writes);
+  const decisions = decideChanges(context, facts, writes);
 
   const { changes, adjusted } = decisions;
   const services = [...adjusted.values()];
@@ -144,7 +147,7 @@ interface Decisions {
   readonly result: ReturnType<typeof checkResult>;
 }
 
-function decide(context: RuleContext, facts: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
+function decideChanges(context: RuleContext, facts: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
   const { source, answer } = facts;
   const { intent, stack, before } = context;
   const services = applyRules(SERVICE_RULES, context);
@@ -189,10 +192,10 @@ function judgeNetworkUse(
 
 /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that the plan wants. */
 function findRolledBackServices(
-  wanted: readonly AdjustedService[],
+  plannedServices: readonly AdjustedService[],
   { stack, services, networks }: StackNow,
 ): ReadonlySet<string> {
-  const specs = new Map(wanted.map(({ name, spec }) => [name, spec]));
+  const specs = new Map(plannedServices.map(({ name, spec }) => [name, spec]));
   const rolledBack = services.filter((service) => {
     if (!service.UpdateStatus?.State?.startsWith('rollback')) return false;
     const spec = specs.get(shortName(nameOf(service), stack)) ?? service.Spec;
@@ -230,7 +233,7 @@ function collectProblems(
   { source, answer, missingImages }: GatheredFacts,
 ): readonly ServiceProblem[] {
   const { adjusted, removals, changes, exchange, networkUse, result } = decisions;
-  const ofServices = [...adjusted].flatMap(([id, service]) => {
+  const problemsOfServices = [...adjusted].flatMap(([id, service]) => {
     const isChanged = changes.some((one) => one.id === id);
     const refusal = answer.writes.find((one) => one.id === id)?.refusal;
     const refused = isChanged && refusal ? [parseEngineRefusal(refusal)] : [];
@@ -243,7 +246,7 @@ function collectProblems(
     ...removals.flatMap(({ name, problems = [] }) =>
       problems.map((problem) => prefixPath(['services', name], problem)),
     ),
-    ...ofServices,
+    ...problemsOfServices,
     ...result.problems,
     ...findRefusedObjects(source, changes, answer),
   ];

@@ -62,10 +62,16 @@ export async function gatherEvidence(
     const image = answers.images.get(imageOf(spec));
     if (image !== undefined) images.set(name, image);
   }
-  const wanted = chooseTasksToInspect(source, dockerPlan, images);
-  const seen = await inspectTasks(askEngines, wanted);
-  const doubtful = findUnlabelledSourceFolders(source, dockerPlan.answer, { wanted, seen });
-  const tasks = doubtful.size === 0 ? seen : new Map([...seen, ...(await inspectTasks(askEngines, doubtful))]);
+  const tasksToInspect = chooseTasksToInspect(source, dockerPlan, images);
+  const inspectedTasks = await inspectTasks(askEngines, tasksToInspect);
+  const tasksToInspectAgain = findUnlabelledSourceFolders(source, dockerPlan.answer, {
+    wanted: tasksToInspect,
+    seen: inspectedTasks,
+  });
+  const tasks =
+    tasksToInspectAgain.size === 0
+      ? inspectedTasks
+      : new Map([...inspectedTasks, ...(await inspectTasks(askEngines, tasksToInspectAgain))]);
   for (const { name } of planned.filter((service) => !getsImage(service) && !images.has(service.name))) {
     const image = imageOfTasks(tasks.get(name) ?? []);
     if (image !== undefined) images.set(name, image);
@@ -122,9 +128,9 @@ function needsImageInspection(service: PlannedService): boolean {
  */
 function movesDatabase({ spec, current = {} }: PlannedService): boolean {
   if (outlineOf(current).mounts.length === 0) return false;
-  const folderOf = (own: ServiceSpec) =>
-    findDatabaseFolder({ spec: own, image: undefined })?.path ?? variableOf(own, 'PGDATA');
-  return folderOf(spec) !== folderOf(current);
+  const findDataPath = (serviceSpec: ServiceSpec) =>
+    findDatabaseFolder({ spec: serviceSpec, image: undefined })?.path ?? variableOf(serviceSpec, 'PGDATA');
+  return findDataPath(spec) !== findDataPath(current);
 }
 
 const listDiskPaths = ({ spec, current = {} }: PlannedService): readonly string[] => [
@@ -144,20 +150,21 @@ function chooseTasksToInspect(
       const name = shortName(nameOf(running), stack);
       const service = planned.find((one) => one.name === name);
       const tasks = answer.facts.tasks.filter((task) => task.service === running.ID);
-      const more = service && {
+      const extraQuestions = service && {
         paths: listNewPathsInsideDisks(service, images.get(name)),
         volumes: listVolumesToSearchForDatabases(service),
       };
-      // `deploy` leaves some bind mounts out, such as source code, and data that a task has written at their paths must
-      // be found. This chooses the planned services whose left-out mounts give those paths.
-      // If a running service with a built image is no longer in the plan, all new services count, because any of them
-      // may be that service under a new name, and earlier versions of Everswarm wrote no labels for such mounts.
+      // `deploy` leaves out bind mounts such as `.:/app`, so a running task is searched for data that it has written at
+      // their paths. `names` are the services whose mounts in the Compose files give these paths, normally just this
+      // service. But if this service has a built image and is missing from the plan, it may have been renamed, so the
+      // mounts of all new services are used. Its own labels are not enough, because earlier versions of Everswarm
+      // didn't record these paths there.
       const names = service === undefined && isBuiltFor(imageOf(running.Spec), nameOf(running)) ? added : [name];
       const roots = (results?.leftOut ?? []).flatMap((one) => (names.includes(one.service) ? [one.target] : []));
       const guarded = guardedIn(running.Spec, { roots, skipped: results?.storage?.get(name)?.skipped ?? [] });
       const disks = service && needsImageInspection(service) ? listDiskPaths(service) : [];
       const digestInProject = async (path: string) => await results?.project?.digestAt(name, path);
-      return [name, { tasks, ...more, guarded, disks, digestInProject }];
+      return [name, { tasks, ...extraQuestions, guarded, disks, digestInProject }];
     }),
   );
 }
@@ -181,8 +188,8 @@ function createImageQuestions(
   const { stack, results } = around.source;
   const { nodes, unresolved } = around.answer.facts;
   const name = imageOf(service.spec);
-  const doubtful = (results?.storage?.get(service.name)?.localData ?? []).map(({ target }) => target);
-  const paths = [...new Set([...listAnonymousDiskPaths(stack, service), ...doubtful])];
+  const localDataPaths = (results?.storage?.get(service.name)?.localData ?? []).map(({ target }) => target);
+  const paths = [...new Set([...listAnonymousDiskPaths(stack, service), ...localDataPaths])];
   const mounted = outlineOf(service.spec).mounts.flatMap(({ target }) => (paths.includes(target) ? [] : [target]));
   // An image is inspected once for all services that use it, so the request names the users and volume paths of all
   // those services.

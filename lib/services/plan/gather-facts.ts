@@ -40,7 +40,11 @@ export interface GatheredFacts {
   readonly released?: readonly ServiceSpec[];
 }
 
-/** Asks the engines and AWS for all that the rules need. It decides nothing. @throws OperateError, AWS's errors */
+/**
+ * Reads everything that is needed to decide a plan: the machines inspect images and containers, and AWS is asked for
+ * disks, backups and IAM roles. The function decides nothing itself.
+ * @throws OperateError, AWS's errors
+ */
 export async function gatherPlanFacts(
   source: PlanSource,
   answer: PlanAnswer,
@@ -48,14 +52,14 @@ export async function gatherPlanFacts(
 ): Promise<GatheredFacts> {
   const { intent, cluster, lookups } = input;
   const planned = toPlannedServices(source, answer);
-  const [evidence, remembered] = await Promise.all([
+  const [evidence, storedInventory] = await Promise.all([
     gatherEvidenceIfNeeded(source, { planned, answer }, input),
     lookups.readInventory(source.stack),
   ]);
   const formerVersions = await readFormerVersions(source.stack, { planned, answer }, input);
   const results = withEvidence(source, planned, evidence);
   const volumes = cluster.volumes ?? (await readVolumesIfNeeded({ source, answer, evidence }, input));
-  const inventory = withDiskTags({ ...remembered, ...formerVersions }, source.stack, volumes);
+  const inventory = withDiskTags({ ...storedInventory, ...formerVersions }, source.stack, volumes);
   const roles = await findServiceRoles(planned, lookups.findRole);
   const unapproved = intent.approved === undefined ? planned : [];
   const missingImages = await findUnavailableImages(unapproved, answer.facts, lookups.findImage);

@@ -31,7 +31,11 @@ export interface ReleaseContent
   readonly asked?: readonly ServiceSpec[];
   /** The text of the release's Compose files. Absent for a command without files. */
   readonly text?: string;
-  /** True if the command has learnt something about earlier releases that the history must keep. @default false */
+  /**
+   * True if a history entry must be stored even if no service changes, because the command has learnt something that
+   * later commands need, such as that an earlier release has worked.
+   * @default false
+   */
   readonly hasNews?: boolean;
   readonly mask?: Mask | undefined;
 }
@@ -43,24 +47,34 @@ const hashText = (text: string): string => createHash('sha256').update(text).dig
  * @returns `undefined` if no entry is needed, because nothing changes, and the last release has succeeded with the same
  * Compose files or rollback target
  */
-export function createNextRelease(now: StackNow, given: ReleaseContent): NextRelease | undefined {
-  const { changes, orphans: _, asked = listAskedSpecs(now, given), text, hasNews, isWhole, mask, ...intent } = given;
+export function createNextRelease(now: StackNow, content: ReleaseContent): NextRelease | undefined {
+  const {
+    changes,
+    orphans: _,
+    asked = listAskedSpecs(now, content),
+    text,
+    hasNews,
+    isWhole,
+    mask,
+    ...intent
+  } = content;
   const { stack, kept } = now;
   const history = numberReleases(kept, intent);
   const [after] = history;
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
-  if (changes.length + restored.length === 0 && !hasNews && repeatsLastRelease(history, given)) return undefined;
+  if (changes.length + restored.length === 0 && !hasNews && repeatsLastRelease(history, content)) return undefined;
   const isSame = intent.isByHand === true || !changesVersion(changes, restored);
   const data = intent.isByHand
     ? packReleaseSpecs([], [])
     : (packReleaseSpecs(listRunningSpecs(now), asked) ?? packReleaseSpecs(listRunningSpecs(now), []));
   const holdsSpecs = !isSame && data !== undefined && now.services.length > 0;
   const { hasSpecs, replaces } = describeReplacedVersion(history, { holdsSpecs, isWhole });
-  const continues = findFirstRun(history, given);
-  // What ran before the first recorded release counts as number 1.
+  const continues = findFirstRun(history, content);
+  // The new release gets the next free number. If the stack already runs without any recorded release, its running
+  // version counts as release 1, so the new release is number 2.
   const number = Math.max(now.services.length > 0 ? 1 : 0, ...history.map((one) => one.number)) + 1;
   const target = history.find((one) => one.number === intent.from);
-  const needed = [intent.from, target?.about?.replaces, continues];
+  const neededReleaseNumbers = [intent.from, target?.about?.replaces, continues];
   return {
     stack,
     name: `everswarm-kept-${hashText(stack)}-${number}`,
@@ -76,7 +90,7 @@ export function createNextRelease(now: StackNow, given: ReleaseContent): NextRel
     },
     data: data ?? packReleaseSpecs([], []) ?? '',
     after: after && { name: after.name, version: after.version },
-    drop: listExpiredReleases(history).flatMap((one) => (needed.includes(one.number) ? [] : [one.name])),
+    drop: listExpiredReleases(history).flatMap((one) => (neededReleaseNumbers.includes(one.number) ? [] : [one.name])),
     isTooLarge: data === undefined,
   };
 }
@@ -97,12 +111,12 @@ function describeReplacedVersion(
   history: readonly NumberedRelease[],
   facts: { readonly holdsSpecs: boolean; readonly isWhole: boolean | undefined },
 ): Pick<ReleaseMetadata, 'hasSpecs' | 'replaces'> {
-  const standing = findStandingRelease(history);
-  const isBlind = standing !== undefined && isBlindReturn(history, standing);
+  const currentRelease = findStandingRelease(history);
+  const isBlind = currentRelease !== undefined && isBlindReturn(history, currentRelease);
   if (!facts.holdsSpecs || isBlind) return { hasSpecs: false, replaces: undefined };
-  const hasServed = standing === undefined || standing.verdict === 'served';
-  const wasWritten = hasServed || facts.isWhole || standing.end === 'unjudged';
-  return { hasSpecs: hasServed, replaces: wasWritten ? standing?.number : undefined };
+  const hasServed = currentRelease === undefined || currentRelease.verdict === 'served';
+  const wasWritten = hasServed || facts.isWhole || currentRelease.end === 'unjudged';
+  return { hasSpecs: hasServed, replaces: wasWritten ? currentRelease?.number : undefined };
 }
 
 /**
@@ -152,8 +166,8 @@ function findFirstRun(history: readonly NumberedRelease[], { command, text }: Re
 }
 
 /**
- * The most entries in the stored summary of a release's changes, and below the most characters in an entry. The summary
- * is kept short, because every request for the releases returns it.
+ * The limits for the stored summary of a release's changes: the number of entries, and the length of each entry. The
+ * summary is kept short, because every request for the releases returns it.
  */
 const MAX_CHANGES = 12;
 const MAX_CHARACTERS = 200;
@@ -164,7 +178,7 @@ const MAX_CHARACTERS = 200;
  */
 function summariseChanges(changes: readonly StackChange[], isByHand = false): string[] {
   const services = changes.filter(({ kind }) => kind === 'service');
-  const all = (services.length > 0 ? services : changes).map((change) => {
+  const entries = (services.length > 0 ? services : changes).map((change) => {
     const { verb, differences } = change;
     const parts = differences.map(({ kind, what, to = '', digestChange }) =>
       (kind === 'image' && digestChange === undefined) || isByHand ? `${what} ${to}`.trim() : what,
@@ -172,5 +186,7 @@ function summariseChanges(changes: readonly StackChange[], isByHand = false): st
     const text = { add: 'added', remove: 'removed', change: [...new Set(parts)].join(', ') }[verb];
     return `${formatChangeLabel(change)}: ${text}`.slice(0, MAX_CHARACTERS);
   });
-  return all.length > MAX_CHANGES ? [...all.slice(0, MAX_CHANGES - 1), `${all.length - MAX_CHANGES + 1} more`] : all;
+  return entries.length > MAX_CHANGES
+    ? [...entries.slice(0, MAX_CHANGES - 1), `${entries.length - MAX_CHANGES + 1} more`]
+    : entries;
 }

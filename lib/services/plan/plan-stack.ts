@@ -25,8 +25,8 @@ import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from './plan-answer.ts';
 const MAX_PROBLEMS = 10;
 
 /**
- * Finds out what a deployment would change, without changing anything: on the manager, `docker stack deploy` talks to a
- * stand-in for the engine, which only records the writes.
+ * Finds out what a deployment would change, without changing anything. On a manager, `docker stack deploy` talks to a
+ * stand-in for the Docker Engine, which only records the API requests that would change the Swarm.
  * @throws SpecError with all problems of the Compose files; OperateError, SessionError
  */
 export async function planStack(session: ManagerSession, bundle: Bundle, input: StackPlanInput): Promise<StackPlan> {
@@ -92,7 +92,9 @@ export async function askForWrites(
   input: StackPlanInput,
 ): Promise<PlanAnswer> {
   if (bundle.problems.all.length > 0) {
-    // Docker would only repeat the known problems, but comparing the files with the Swarm may reveal others.
+    // The Compose files already have errors, so the dry run of `docker stack deploy` is skipped: it would only repeat
+    // them. The files are still checked against the Swarm, for example for taken ports, so that the user sees those
+    // errors at the same time.
     checkAgainstSwarm(bundle, await readSwarmInventory(session), input);
     assertNoProblems(bundle.problems);
   }
@@ -105,7 +107,7 @@ export async function askForWrites(
     const answer = await askForPlan(session, { ...bundle, cargo, compose, prune: input.intent.prune });
     if (attempt === 0) {
       checkAgainstSwarm(bundle, answer.known, input);
-      reportFrozen(bundle, answer);
+      reportChangedImmutableObjects(bundle, answer);
     }
     if (answer.exitCode === 0) return answer;
     const message = readDockerFailure(answer);
@@ -135,7 +137,7 @@ function reportProblem({ tree, problems }: Bundle, { path, value, found, remedy 
  * Reports secrets and configs whose content has changed under a fixed `name`, because Swarm can't change them. Entries
  * without a `name` get a new name for each content.
  */
-function reportFrozen({ tree, problems }: Bundle, { writes }: PlanAnswer): void {
+function reportChangedImmutableObjects({ tree, problems }: Bundle, { writes }: PlanAnswer): void {
   for (const { path, body } of writes.filter(({ frozen }) => frozen)) {
     const section = path.startsWith('/secrets') ? 'secrets' : 'configs';
     const name = body?.Name;

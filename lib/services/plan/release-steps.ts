@@ -8,7 +8,10 @@ import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../
 import { runsOnce } from '../swarm/specs/condition.ts';
 import { type EntrypointPassage, findShellScript, planEntrypointPassage } from './entrypoint.ts';
 
-/** A command that must succeed before a service changes. */
+/**
+ * A release step: the command in a service's label `everswarm.release`, such as a migration, which must succeed before
+ * the service changes.
+ */
 export interface ReleaseStep {
   /** The service's name without the stack's prefix. */
   readonly service: string;
@@ -53,15 +56,17 @@ export function listServicesBeforeSteps({ bundle, plan }: PlannedStack): Readonl
   const { needs, once } = bundle.results.order ?? NO_ORDER;
   const servicesWithStep = listPlannedReleaseSteps(plan).map(({ service }) => service);
   const needed = findTransitiveDependencies(needs, servicesWithStep);
-  const first = listWrittenServiceChanges(plan).filter(({ name, verb }) => verb === 'add' || once.get(name)?.isAwaited);
+  const newOrAwaited = listWrittenServiceChanges(plan).filter(
+    ({ name, verb }) => verb === 'add' || once.get(name)?.isAwaited,
+  );
   // An earlier command may have left a migration running, for which the release steps must wait as well.
   const running = plan.before.services
     .flatMap((service) => (runsOnce(service.Spec) ? [shortName(nameOf(service), plan.stack)] : []))
     .filter((name) => once.get(name)?.isAwaited && plan.before.conditions.get(name) !== 'finished');
-  // A service with its own release step is not deployed ahead of the release steps, because its step must run before it
-  // is updated.
+  // The result leaves out each service that has a release step itself (a command such as a migration), because such a
+  // service may be updated only after its own step has run.
   return new Set(
-    [...first.map(({ name }) => name), ...running].filter(
+    [...newOrAwaited.map(({ name }) => name), ...running].filter(
       (name) => needed.has(name) && !servicesWithStep.includes(name),
     ),
   );

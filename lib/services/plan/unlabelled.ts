@@ -24,7 +24,8 @@ export function findUnlabelledSourceFolders(
     const name = shortName(nameOf(service), stack);
     const hasKnownMounts =
       findMarkedPaths(Spec.Labels, 'image').length > 0 || results?.leftOut?.some((one) => one.service === name);
-    if (hasKnownMounts || !isBuiltFor(imageOf(Spec), nameOf(service)) || hasGotLabels(name, facts.kept)) return [];
+    if (hasKnownMounts || !isBuiltFor(imageOf(Spec), nameOf(service)) || hasReliableMountLabels(name, facts.kept))
+      return [];
     const wanted = first.wanted.get(name);
     const folder = first.seen.get(name)?.find(({ container }) => container)?.container?.folder ?? '/';
     if (wanted?.guarded === undefined || folder === '/') return [];
@@ -35,10 +36,11 @@ export function findUnlabelledSourceFolders(
 }
 
 /**
- * Whether the service was started by a version of Everswarm that records in labels which bind mounts it has left out.
- * Those versions also record the `files` of a deployment.
+ * Whether the service's labels can be trusted to list the bind mounts that `deploy` has left out, such as `.:/app`.
+ * They can if a recent version of Everswarm started the service, which is recognised by the field `files` in the
+ * release's history entry.
  */
-function hasGotLabels(name: string, kept: readonly ReleaseRecord[]): boolean {
+function hasReliableMountLabels(name: string, kept: readonly ReleaseRecord[]): boolean {
   const isNewTask = (change: string): boolean => change.startsWith(`${name}: `) && /[:,] (added|image)/.test(change);
   const hasStartedIt = ({ about, end }: ReleaseRecord): boolean =>
     about?.number === 1 || (end === 'good' && about?.changes.some(isNewTask) === true);

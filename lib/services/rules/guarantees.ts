@@ -1,11 +1,12 @@
 /**
- * The list of rules that the planner applies to each service, in their order. A rule has no side effects. It can change
- * a service's Docker spec, add a line or a warning to the plan, or refuse the deployment. `decidePlan` is the only
- * caller, and `deploy`, `rollback`, `restart` and `scale` make only the changes of such a plan. After these rules,
+ * The rules that are applied to each service when a command is planned, in their order. A rule has no side effects. It
+ * can change a service's Docker spec, add a line or a warning to the plan, or refuse the deployment. `decidePlan` is
+ * the only caller, and `deploy`, `rollback`, `restart` and `scale` change only what its plan says. After these rules,
  * `result/check-result.ts` compares the state that the plan would produce with the stored record of the stack's disks
  * (Safety 28).
  *
- * "Safety" names the guarantees in docs/dev/guarantees.md. Five functions outside the planner complete them:
+ * "Safety N" refers to the numbered guarantees in docs/dev/guarantees.md. Some guarantees also depend on these five
+ * functions, which run outside the planning:
  * - `applyPlan` makes only the changes that the user has approved, also when it must plan again.
  * - `judgeRelease` fails the deployment if Swarm kills the first task on a new disk (Safety 33).
  * - `checkDataAfterFirstStart` inspects an image after its first start, if no machine had it before (Safety 30).

@@ -21,7 +21,8 @@ export function refusedUnlessSkipped(
 ): RuleResult {
   if (intent.skip.includes(volume)) return accepted;
   const consent = `${when}, add \`--skip ${volume}\` to the command`;
-  // A rollback has no Compose files to edit, so it shows only `found`, which must then include the advice.
+  // A command without Compose files, such as a rollback, prints only a problem's description (`found`) and not its
+  // `remedy`, which is an edit of those files. So the hint about `--skip` is appended to the description.
   if (tree === undefined) return { problems: [{ ...problem, found: `${problem.found}. ${consent}` }] };
   return { problems: [{ ...problem, remedy: `${problem.remedy}. ${consent}` }] };
 }

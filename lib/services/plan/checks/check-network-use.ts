@@ -17,8 +17,9 @@ interface OverfullNetwork extends ServiceProblem {
 
 /**
  * Reports each network in which the changes need more IP addresses than today, and more than the network has. The
- * problem is reported at the service that grows most. A cluster of an earlier version doesn't count IP addresses.
- * @param released the specs that the stack's earlier releases asked for
+ * problem is reported at the service that grows most. Nothing is reported for a cluster of an earlier version of
+ * Everswarm, which doesn't count IP addresses.
+ * @param released the service specs that the stack's earlier releases have deployed, or tried to
  */
 export function findOverfullNetworks(
   changes: readonly StackChange[],
@@ -27,30 +28,30 @@ export function findOverfullNetworks(
 ): readonly OverfullNetwork[] {
   const { use, subnetMask } = answer.known;
   if (use === undefined) return [];
-  const created = changes.flatMap(({ id, kind, verb, spec }): readonly NetworkUse[] => {
+  const newNetworks = changes.flatMap(({ id, kind, verb, spec }): readonly NetworkUse[] => {
     if (kind !== 'network' || verb !== 'add') return [];
     const declared = spec?.IPAM?.Config?.flatMap(({ IPRange, Subnet }) => IPRange || Subnet || []) ?? [];
     const blocks = declared.some((block) => !block.includes(':')) ? declared : [`0.0.0.0/${subnetMask}`];
     const machines = answer.facts.nodes.length;
     return [{ id, name: spec?.Name ?? '', isIngress: false, blocks, machines, services: 0, tasks: 0 }];
   });
-  const present = new Map(answer.writes.map(({ id, current }) => [id, current?.Spec]));
+  const currentSpecs = new Map(answer.writes.map(({ id, current }) => [id, current?.Spec]));
   const services = changes.filter(({ kind }) => kind === 'service');
-  const former = [...released, ...listFormerSpecs(answer)];
-  return [...use, ...created].flatMap((network) => {
-    const steps = services.map(({ id, name, verb, spec }) => {
-      const from = countNetworkUse(present.get(id), network);
+  const formerSpecs = [...released, ...listFormerSpecs(answer)];
+  return [...use, ...newNetworks].flatMap((network) => {
+    const growths = services.map(({ id, name, verb, spec }) => {
+      const from = countNetworkUse(currentSpecs.get(id), network);
       const to = countNetworkUse(verb === 'remove' ? undefined : spec, network);
       const formerUses = [
         from,
-        ...former.filter(({ Name }) => Name === spec?.Name).map((one) => countNetworkUse(one, network)),
+        ...formerSpecs.filter(({ Name }) => Name === spec?.Name).map((one) => countNetworkUse(one, network)),
       ];
       const isReturn = formerUses.some((share) => share.tasks >= to.tasks && share.services >= to.services);
       return { name, isReturn, services: to.services - from.services, tasks: to.tasks - from.tasks };
     });
-    const total = (what: 'services' | 'tasks') => steps.reduce((sum, step) => sum + step[what], network[what]);
+    const total = (what: 'services' | 'tasks') => growths.reduce((sum, growth) => sum + growth[what], network[what]);
     const after = { ...network, services: total('services'), tasks: total('tasks') };
-    const byGrowth = steps.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
+    const byGrowth = growths.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
     const fastestGrowing = byGrowth.find(({ isReturn }) => !isReturn) ?? byGrowth[0];
     if (
       fastestGrowing === undefined ||
@@ -70,14 +71,14 @@ export function findOverfullNetworks(
 }
 
 /**
- * Lists the specs that the services had before their last update, and with each number of replicas that they had before
- * an `everswarm scale`. They show how many IP addresses a service has had before, which the stored releases alone may
- * not show.
+ * Lists earlier specs of the running services, to find out how many IP addresses each service has needed before. For
+ * each service, these are its spec before the last update, and its spec with each number of replicas that `everswarm
+ * scale` has replaced. The stored releases may lack these specs.
  */
 function listFormerSpecs({ services, facts }: PlanAnswer): readonly ServiceSpec[] {
   return services.flatMap(({ Spec, PreviousSpec }) => {
-    const numbers = facts.kept.flatMap(({ about }) => about?.formerReplicas?.[Spec.Name ?? ''] ?? []);
-    return [PreviousSpec ?? Spec, ...numbers.map((number) => withValue(Spec, REPLICAS, number))];
+    const replicaCounts = facts.kept.flatMap(({ about }) => about?.formerReplicas?.[Spec.Name ?? ''] ?? []);
+    return [PreviousSpec ?? Spec, ...replicaCounts.map((number) => withValue(Spec, REPLICAS, number))];
   });
 }
 

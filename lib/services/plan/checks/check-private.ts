@@ -10,10 +10,10 @@ import { portRangeOf } from '../../swarm/specs/private-host.ts';
 type LabelProblem = Omit<AddressProblem, 'serviceId' | 'service'>;
 
 /**
- * The advice that an error gives if a service wants a private host, but the cluster has no load balancer: restrict the
- * site in the Caddyfile instead.
- * The lines use `basic_auth` without any account, which refuses all other IP addresses. `respond` would not protect the
- * site, because Caddy runs it after the site's `handle`.
+ * The advice for a user who wants a private host in a cluster without a load balancer: let the Caddy proxy admit only
+ * certain IP addresses. The suggested Caddyfile lines refuse all other addresses by asking for a login (`basic_auth`)
+ * for which no account exists. Caddy's `respond` can't refuse them, because it runs after the `handle` block that
+ * serves the site.
  * Source: https://caddyserver.com/docs/caddyfile/directives#directive-order
  */
 const CADDY_ADVICE = [
@@ -37,9 +37,12 @@ export function findPrivateHostProblems(service: Tree, { ingress, spec }: Cluste
   const ports = itemsOf(fieldAt(service, 'ports')).flatMap((entry) => parsePortEntry(entry) ?? []);
   return ports.flatMap(({ target, published, protocol }) => {
     const [lowest, highest] = portRangeOf(published);
-    const open = outsidePorts(spec).find((one) => one.protocol === protocol && one.from <= highest && lowest <= one.to);
-    if (open === undefined) return [];
-    const opened = open.from === open.to ? `port ${open.from}` : `the ports ${open.from}-${open.to}`;
+    const openPorts = outsidePorts(spec).find(
+      (one) => one.protocol === protocol && one.from <= highest && lowest <= one.to,
+    );
+    if (openPorts === undefined) return [];
+    const opened =
+      openPorts.from === openPorts.to ? `port ${openPorts.from}` : `the ports ${openPorts.from}-${openPorts.to}`;
     const found = `lets requests bypass the private host, because a flavor opens ${opened} on the machines`;
     return [
       { place: 'ports', value: String(published ?? target), found, remedy: 'a published port that no flavor opens' },

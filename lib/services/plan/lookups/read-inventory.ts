@@ -61,19 +61,19 @@ async function readInventory({ store, clock }: Operator, stack: string): Promise
 
 async function readCopies({ operator, region }: ClusterAccess, spec: ClusterSpec): Promise<RegionCopies | undefined> {
   const { aws, clock, cluster } = operator;
-  const declared = diskBackupOf(spec);
-  const copyTo = copyRegionOf(declared, region);
-  if (declared === undefined || copyTo === undefined) return undefined;
+  const backupSettings = diskBackupOf(spec);
+  const copyTo = copyRegionOf(backupSettings, region);
+  if (backupSettings === undefined || copyTo === undefined) return undefined;
 
   const remoteSnapshots = await resultOrError(clock, () => readDiskSnapshots(aws.ec2In(copyTo), cluster), SIDE_WORK_MS);
   if (remoteSnapshots instanceof Error) return { region: copyTo, backups: remoteSnapshots };
   const copies = remoteSnapshots.filter((one) => isCurrentBackup(one) && one.state === 'completed');
   const listed =
     copies.length === 0 ? [] : await resultOrError(clock, () => readDiskSnapshots(aws.ec2, cluster), SIDE_WORK_MS);
-  // The snapshots in the cluster's own Region show which volumes a person has deleted. If they can't be listed, no
-  // volume counts as deleted, so all copies are returned.
+  // The second Region's copies of backups are left out if a person has deleted their volume. Only the snapshots in the
+  // cluster's own Region record such a deletion, so all copies are returned if those snapshots can't be listed.
   const localSnapshots = listed instanceof Error ? [] : listed;
-  return { region: copyTo, backups: copies.filter((copy) => !isOfDeletedVolume(copy, localSnapshots, declared)) };
+  return { region: copyTo, backups: copies.filter((copy) => !isOfDeletedVolume(copy, localSnapshots, backupSettings)) };
 }
 
 /**
@@ -81,7 +81,13 @@ async function readCopies({ operator, region }: ClusterAccess, spec: ClusterSpec
  * this Region, so the copy's source or a later daily backup must have the mark. An older marked snapshot proves
  * nothing, because it may come from a deleted spare disk or from an earlier volume with the same name.
  */
-function isOfDeletedVolume(copy: DiskSnapshot, localSnapshots: readonly DiskSnapshot[], declared: BackupSpec): boolean {
-  const dailies = localSnapshots.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
-  return dailies.some(({ isRetired, takenAt }) => isRetired && computeNextBackupTime(takenAt, declared) > copy.takenAt);
+function isOfDeletedVolume(
+  copy: DiskSnapshot,
+  localSnapshots: readonly DiskSnapshot[],
+  backupSettings: BackupSpec,
+): boolean {
+  const dailyBackups = localSnapshots.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
+  return dailyBackups.some(
+    ({ isRetired, takenAt }) => isRetired && computeNextBackupTime(takenAt, backupSettings) > copy.takenAt,
+  );
 }

@@ -61,12 +61,13 @@ export async function readRestoredSteps(
   return changed.map(({ spec, volume, disk }) => {
     const own = runs.filter((run) => isRunOf(run, spec)).map((run) => withEndTime(run, state));
     const work = judgeWorkOnDisk(traceDiskOrigin(disk, { facts, snapshots, kept }), { spec, own, others });
-    // The migration may have nothing to do with the restored volume: its `depends_on` may lead only to services with
-    // other volumes. Running it again could then repeat its work on those volumes, so its work counts as `unknown` and
-    // not as `missing`.
-    const reached = findTransitiveDependencies(needs, [short(spec)]);
-    const used = listDiskVolumes(specs.filter((one) => reached.has(short(one))));
-    const usesOtherVolumes = work === 'missing' && used.length > 0 && !used.includes(volume);
+    // A migration whose changes the restored disk lacks is normally run again. But if its `depends_on` leads only to
+    // services with other volumes, it may never have written to this disk, and a second run could change those other
+    // volumes twice. The result is then `unknown` instead of `missing`.
+    const dependencies = findTransitiveDependencies(needs, [short(spec)]);
+    const volumesOfDependencies = listDiskVolumes(specs.filter((one) => dependencies.has(short(one))));
+    const usesOtherVolumes =
+      work === 'missing' && volumesOfDependencies.length > 0 && !volumesOfDependencies.includes(volume);
     return { name: short(spec), spec, volume, work: usesOtherVolumes ? 'unknown' : work };
   });
 }
@@ -88,10 +89,10 @@ function findStartOfCompleteRecords(kept: readonly ReleaseRecord[]): number {
 function withEndTime(run: StepRun, { services, tasks }: Awaited<ReturnType<typeof readState>>): StepRun {
   const service = services.find(({ Spec }) => isRunOf(run, Spec));
   if (service === undefined || run.awaits !== undefined) return run;
-  const own = tasks.filter((task) => task.service === service.ID && !task.isOutdated);
+  const serviceTasks = tasks.filter((task) => task.service === service.ID && !task.isOutdated);
   const times = hasReleaseStep(service.Spec)
-    ? [service.UpdatedAt, ...own.map(({ createdAt }) => createdAt)]
-    : own.flatMap(({ state, changedAt }) => (state === 'complete' && changedAt) || []);
+    ? [service.UpdatedAt, ...serviceTasks.map(({ createdAt }) => createdAt)]
+    : serviceTasks.flatMap(({ state, changedAt }) => (state === 'complete' && changedAt) || []);
   const ends = times.map(Date.parse).filter((time) => time > (run.after ?? 0));
   return { ...run, before: Math.min(run.before ?? Infinity, ...ends) };
 }
@@ -112,21 +113,24 @@ interface DiskOrigin {
 
 function traceDiskOrigin(
   id: string,
-  known: {
+  records: {
     readonly facts: StepDiskFacts;
     readonly snapshots: readonly DiskSnapshot[];
     readonly kept: readonly ReleaseRecord[];
   },
 ): DiskOrigin {
-  const disk = known.facts.disks.find((one) => one.id === id);
-  const snapshot = known.snapshots.find((one) => one.id === disk?.snapshotId);
+  const disk = records.facts.disks.find((one) => one.id === id);
+  const snapshot = records.snapshots.find((one) => one.id === disk?.snapshotId);
   if (disk === undefined || snapshot?.volumeId === undefined)
     return { until: new Map(), isWhole: disk !== undefined && !disk.isRestored };
   const { volume, volumeId, takenAt, release } = snapshot;
-  const earlier = traceDiskOrigin(volumeId, { ...known, snapshots: known.snapshots.filter((one) => one !== snapshot) });
+  const earlier = traceDiskOrigin(volumeId, {
+    ...records,
+    snapshots: records.snapshots.filter((one) => one !== snapshot),
+  });
   // A snapshot that a release has taken counts as being from the moment when that release began, because a release
   // takes its snapshots before it runs any migration.
-  const time = (release && known.kept.find(({ about }) => about?.id === release.id)?.beganAt) ?? takenAt;
+  const time = (release && records.kept.find(({ about }) => about?.id === release.id)?.beganAt) ?? takenAt;
   return { until: new Map([...earlier.until, [volumeId, time]]), isWhole: earlier.isWhole && volume === disk.volume };
 }
 

@@ -46,8 +46,8 @@ interface StackWithTasks {
   readonly tasks?: readonly RunTask[];
 }
 
-const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
-const WANTED: ReadonlySet<string> = new Set(['ready', 'running', 'complete']);
+const ENDED_STATES: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
+const ACTIVE_DESIRED_STATES: ReadonlySet<string> = new Set(['ready', 'running', 'complete']);
 const ENDLESS_AFTER_FAILURES = 3;
 
 export function findRunningMigrations(now: StackWithTasks): readonly RunningMigration[] {
@@ -64,14 +64,16 @@ export function findRunningMigrations(now: StackWithTasks): readonly RunningMigr
     // task without a machine counts, because it would start beside the next release step.
     if (isStep ? unfinishedTasks.length === 0 : !hasBegun) return [];
     const owner = shortName(isStep ? name.replace(/-once-\w+$/, '') : name, stack);
-    // Without --detach, `docker service scale` would watch the service for its `monitor` period of an hour. A release
-    // step that has not begun must be removed instead, because its command would otherwise wait for another task.
-    const ending = hasBegun && !Spec.Mode?.Global ? `scale ${name}=0 --detach` : `rm ${name}`;
+    // Chooses the Docker command with which the user can end the migration. `service scale` gets --detach, because it
+    // would otherwise watch the service for its `monitor` period of an hour. The service of a release step whose task
+    // has not started must be removed instead, because the Everswarm command that waits for the step would otherwise
+    // wait for another task.
+    const endCommand = hasBegun && !Spec.Mode?.Global ? `scale ${name}=0 --detach` : `rm ${name}`;
     return {
       name,
       what: isStep ? `the release step of ${owner}` : `the migration ${owner}`,
       needed: listNeededServices(owner, now),
-      howToEnd: `To end it, run \`everswarm docker -- service ${ending}\``,
+      howToEnd: `To end it, run \`everswarm docker -- service ${endCommand}\``,
       isEndless: isEndless(Spec, serviceTasks),
     };
   });
@@ -118,20 +120,20 @@ export async function warnOfInterruptedMigrations(
 
 /** Lists the full names of the migrations of the last successful deployment, and of all releases since. */
 function listMigrationNames(kept: readonly ReleaseRecord[]): ReadonlySet<string> {
-  const good = kept.findIndex(({ end, about }) => end === 'good' && about?.files !== undefined);
-  const recent = good === -1 ? kept : kept.slice(0, good + 1);
+  const lastSuccessIndex = kept.findIndex(({ end, about }) => end === 'good' && about?.files !== undefined);
+  const recent = lastSuccessIndex === -1 ? kept : kept.slice(0, lastSuccessIndex + 1);
   return new Set(recent.flatMap(({ about }) => about?.migrations ?? []));
 }
 
 /** Whether a task may still run. A task on a lost machine doesn't count, because Swarm never learns of its end. */
 function mayStillRun({ state, desired, isLost }: RunTask): boolean {
-  if (ENDED.has(state ?? '')) return false;
-  return WANTED.has(desired ?? '') || (state === 'running' && isLost === false);
+  if (ENDED_STATES.has(state ?? '')) return false;
+  return ACTIVE_DESIRED_STATES.has(desired ?? '') || (state === 'running' && isLost === false);
 }
 
 function isEndless(spec: ServiceSpec, tasks: readonly RunTask[]): boolean {
   const { Condition, MaxAttempts } = spec.TaskTemplate?.RestartPolicy ?? {};
-  const ends = tasks.filter(({ state, isOutdated }) => !isOutdated && ENDED.has(state ?? ''));
+  const ends = tasks.filter(({ state, isOutdated }) => !isOutdated && ENDED_STATES.has(state ?? ''));
   return Condition !== 'none' && !MaxAttempts && ends.length >= ENDLESS_AFTER_FAILURES;
 }
 
@@ -139,10 +141,10 @@ function isEndless(spec: ServiceSpec, tasks: readonly RunTask[]): boolean {
 function listNeededServices(owner: string, { stack, kept, services }: StackWithTasks): readonly string[] {
   const order = kept.find(({ about }) => about?.order && about.from === undefined)?.about?.order;
   const reached = [...findTransitiveDependencies(serviceNeedsOf(order), [owner])];
-  const stores = services
+  const servicesWithDisks = services
     .filter((one) => nameOf(one).startsWith(`${stack}_`) && servesDisk(one.Spec))
     .map((one) => shortName(nameOf(one), stack));
-  return (reached.length > 1 ? reached : stores).filter((other) => other !== owner);
+  return (reached.length > 1 ? reached : servicesWithDisks).filter((other) => other !== owner);
 }
 
 /** Warns of the running tasks that a plan ends without waiting for them, because they may be servers or never end. */

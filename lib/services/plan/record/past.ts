@@ -1,6 +1,6 @@
 /**
- * The result of `readPast`: what a command has found out about the stack's earlier releases. The field `forRelease` has
- * the facts that the command passes on in the record of its own release.
+ * Finds out what became of a stack's earlier releases before a new release begins. `readPast` returns the findings, and
+ * its field `forRelease` has those that are stored in the new release's history entry for later commands.
  */
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
@@ -48,8 +48,10 @@ export async function readPast(
   const marks = new Map([...planPrivateMarks(plan), ...incomplete.marks]);
   const warnings = [...warnOfInterruptedStarts(plan, starts), ...incomplete.warnings];
   const firstStarts = listNextFirstStarts(plan, starts);
-  const passed = before.kept.find(({ about }) => about?.firstStarts)?.about?.firstStarts?.filter(({ since }) => since);
-  const hasNews = settled.settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
+  const recordedStarts = before.kept
+    .find(({ about }) => about?.firstStarts)
+    ?.about?.firstStarts?.filter(({ since }) => since);
+  const hasNews = settled.settles !== undefined || cut.length > 0 || (recordedStarts?.length ?? 0) > firstStarts.length;
   return { volumes, facts, marks, warnings, forRelease: { ...settled, firstStarts, runs, hasNews } };
 }
 

@@ -1,4 +1,7 @@
-/** Records which migrations and release steps have run on which disks. Each release passes that record on. */
+/**
+ * Records which migrations and release steps have run on which disks. Each release copies that record into its own
+ * history entry, so that the record outlives older entries.
+ */
 
 import { RELEASE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { MINUTE } from '../../../base/time.ts';
@@ -65,10 +68,10 @@ export function currentDiskIdsOf(volumes: readonly string[], { records }: StepDi
 const SKEW_MS = MINUTE;
 
 function withFirstDisks(run: StepRun, { disks }: StepDiskFacts): StepRun {
-  const first = disks
+  const originalDisks = disks
     .filter(({ isRestored, createdAt = 0 }) => !isRestored && createdAt > (run.after ?? 0) - SKEW_MS)
     .toSorted((a, b) => (a.createdAt ?? 0) - (b.createdAt ?? 0));
-  const idOf = (volume: string) => run.disks[volume] || (first.find((one) => one.volume === volume)?.id ?? '');
+  const idOf = (volume: string) => run.disks[volume] || (originalDisks.find((one) => one.volume === volume)?.id ?? '');
   return { ...run, disks: Object.fromEntries(Object.keys(run.disks).map((volume) => [volume, idOf(volume)])) };
 }
 
@@ -79,8 +82,8 @@ function withFirstDisks(run: StepRun, { disks }: StepDiskFacts): StepRun {
 export function listRecordedRuns(kept: readonly ReleaseRecord[], facts: StepDiskFacts): readonly StepRun[] {
   const newest = kept.find(({ about }) => about?.runs !== undefined);
   const all = kept.map((release, index) =>
-    (release.about?.runs ?? []).flatMap(({ awaits, ...given }): StepRun[] => {
-      const run = withFirstDisks({ ...given, after: given.after ?? release.beganAt }, facts);
+    (release.about?.runs ?? []).flatMap(({ awaits, ...recordedRun }): StepRun[] => {
+      const run = withFirstDisks({ ...recordedRun, after: recordedRun.after ?? release.beganAt }, facts);
       if (awaits === undefined) return [{ ...run, before: run.before ?? release.beganAt }];
       const hasSucceeded = release.end === 'good' && release.about?.id === run.release;
       if (hasSucceeded) return [{ ...run, before: kept[index - 1]?.beganAt }];
@@ -103,14 +106,15 @@ export function listPresentRuns(now: StackNow, facts: StepDiskFacts): readonly S
       .filter((run) => isRunOf(run, service.Spec))
       .flatMap((run) => withPresentResult(run, { service, hasSucceeded: steps.includes(service) }, now));
     if (serviceRuns.length === 0) return steps.includes(service) ? [createMissingRun(service, present, facts)] : [];
-    // The volumes that were added to the stack after the migration ran are added to the record of that run. Otherwise
-    // their disks would look like restored disks that lack the migration's work.
-    const later = Object.entries(present).filter(([volume]) => !serviceRuns.some(({ disks }) => volume in disks));
-    const first = Map.groupBy(serviceRuns, ({ disks }) =>
+    // The record of a migration's run lists the disks that it ran on. A volume that the stack got after that run is
+    // added to the list, because its disk would otherwise look like a restored disk on which the migration must run
+    // again.
+    const addedDisks = Object.entries(present).filter(([volume]) => !serviceRuns.some(({ disks }) => volume in disks));
+    const runsByDisks = Map.groupBy(serviceRuns, ({ disks }) =>
       JSON.stringify(Object.keys(present).map((volume) => disks[volume])),
     );
-    return [...first.values()].flatMap(([run]) =>
-      run ? { ...run, disks: { ...Object.fromEntries(later), ...run.disks } } : [],
+    return [...runsByDisks.values()].flatMap(([run]) =>
+      run ? { ...run, disks: { ...Object.fromEntries(addedDisks), ...run.disks } } : [],
     );
   });
 }

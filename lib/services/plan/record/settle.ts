@@ -36,7 +36,11 @@ export interface RunningVersion {
 export type ProbeVersion = (deployment: DeployContext, version: RunningVersion) => Promise<VersionVerdict>;
 
 export interface Settlement extends LateVerdicts {
-  /** True if the current release has written all its services, and its migrations have ended. @default false */
+  /**
+   * True if the Swarm's services have all the specs that the stack's current release deployed, and the migrations of
+   * that release have finished.
+   * @default false
+   */
   readonly isWhole?: boolean;
 }
 
@@ -50,26 +54,26 @@ export async function settleEarlierReleases(
   { probe, isRollback }: { readonly probe: ProbeVersion; readonly isRollback: boolean },
 ): Promise<Settlement> {
   const history = numberReleases(now.kept);
-  const standing = findStandingRelease(history);
-  const doubted = listDoubtedReleases(history).filter(
-    (one) => !(isRollback && one === standing && one.verdict === 'failed'),
+  const currentRelease = findStandingRelease(history);
+  const unverifiedReleases = listUnverifiedReleases(history).filter(
+    (one) => !(isRollback && one === currentRelease && one.verdict === 'failed'),
   );
-  if (doubted.length === 0) return {};
+  if (unverifiedReleases.length === 0) return {};
   const { kept, isBusy, ...ids } = await readStoredReleases(deployment.session, now.stack, true);
   const listComparedSpecs = (release: NumberedRelease): readonly ServiceSpec[] => {
     const asked = unpackAskedSpecs(kept.find(({ name }) => name === release.name)).map((spec) =>
       withCurrentObjectIds(spec, ids),
     );
-    // For an older release, and for a rollback, only the services that keep running are compared with the Swarm.
-    // One-off services such as migrations are left out, because a rollback doesn't touch them, and a later release may
-    // have replaced them.
-    if (release !== standing || release.about?.from !== undefined) return asked.filter(staysUp);
+    // A release counts as still deployed if the Swarm's services have its specs. If the release is a rollback, or is
+    // not the current release, one-off services such as migrations are left out of that comparison, because a rollback
+    // doesn't touch them, and a later release may have replaced them.
+    if (release !== currentRelease || release.about?.from !== undefined) return asked.filter(staysUp);
     // An earlier version of Everswarm has not recorded which services its release deployed, so the running services
     // stand in for them.
     return asked.length === 0 && release.end === 'unjudged' ? now.services.map(({ Spec }) => Spec) : asked;
   };
-  const running = doubted.find(
-    (one) => isInForce(listComparedSpecs(one), now) && (one !== standing || hasMigrated(one, now)),
+  const running = unverifiedReleases.find(
+    (one) => areSpecsDeployed(listComparedSpecs(one), now) && (one !== currentRelease || hasMigrated(one, now)),
   );
   const judgeRelease = async (release: NumberedRelease): Promise<VersionVerdict> => {
     const specs = listComparedSpecs(release);
@@ -80,19 +84,19 @@ export async function settleEarlierReleases(
     return await probe(deployment, { stack: now.stack, specs, timeout, hasFailed: release.verdict === 'failed' });
   };
   const verdicts: { settles?: number; blames?: number } = {};
-  for (const release of doubted.filter((one) => one === standing || one === running)) {
+  for (const release of unverifiedReleases.filter((one) => one === currentRelease || one === running)) {
     const verdict = await judgeRelease(release);
     if (verdict === 'served') verdicts.settles = release.number;
     if (verdict === 'failed' && release.verdict === 'unknown') verdicts.blames ??= release.number;
   }
-  return { ...verdicts, isWhole: running === standing };
+  return { ...verdicts, isWhole: running === currentRelease };
 }
 
 /**
- * Lists the releases that are not known to have worked and that may still be running, the newest first. These are the
- * current release, and the releases whose successors have failed.
+ * Lists the releases that may still be running although no command has seen them work, the newest first. Besides the
+ * stack's current release, an older release may still run if the release that should have replaced it has failed.
  */
-function listDoubtedReleases(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
+function listUnverifiedReleases(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   const deployments = history.filter((one) => !one.about?.isByHand && !isBlindReturn(history, one));
   const { number: served = 0 } = deployments.find(({ verdict }) => verdict === 'served') ?? {};
   const replaced = history.flatMap(({ about }) => (about?.hasSpecs ? [] : (about?.replaces ?? [])));
@@ -101,7 +105,7 @@ function listDoubtedReleases(history: readonly NumberedRelease[]): readonly Numb
   );
 }
 
-function isInForce(specs: readonly ServiceSpec[], { services, networks }: StackNow): boolean {
+function areSpecsDeployed(specs: readonly ServiceSpec[], { services, networks }: StackNow): boolean {
   const isWritten = (spec: ServiceSpec) =>
     services.some(({ Spec }) => Spec.Name === spec.Name && isSameVersion(Spec, spec, networks));
   return specs.length > 0 && specs.every(isWritten);
@@ -115,7 +119,7 @@ function hasMigrated({ about }: NumberedRelease, { stack, conditions }: StackNow
 function hasServiceFailed(spec: ServiceSpec, { about, beganAt }: NumberedRelease, now: StackNow): boolean {
   const service = now.services.find((one) => nameOf(one) === spec.Name);
   if (service === undefined) return false;
-  const isWritten = isInForce([spec], now);
+  const isWritten = areSpecsDeployed([spec], now);
   const isRolledBack = service.UpdateStatus?.State?.startsWith('rollback') && Date.parse(service.UpdatedAt) >= beganAt;
   if (isRolledBack && (!isWritten || about?.order === undefined)) return true;
   const condition = now.conditions.get(shortName(nameOf(service), now.stack));

@@ -39,10 +39,12 @@ export async function planRestore(
   const [situation, { services }] = await Promise.all([readDiskSituation(operator), readSwarmInventory(session)]);
   const { cluster } = situation;
   const snapshots = chooseRestoreSnapshots(target, situation.snapshots);
-  const usable = listUndoneSnapshots(target, situation.snapshots).filter(({ volume }) => volumes.includes(volume));
-  refuseBackups(backups, usable);
+  const usableSnapshots = listUndoneSnapshots(target, situation.snapshots).filter(({ volume }) =>
+    volumes.includes(volume),
+  );
+  refuseUnusableBackups(backups, usableSnapshots);
   const returns = volumes.map((volume): VolumeReturn => {
-    const volumeSnapshots = usable.filter((one) => one.volume === volume);
+    const volumeSnapshots = usableSnapshots.filter((one) => one.volume === volume);
     const snapshot =
       volumeSnapshots.find(({ id }) => backups.includes(id)) ??
       volumeSnapshots.find(({ id }) => id === findContinuedAttempt(target, volume)?.backups?.[volume]) ??
@@ -92,8 +94,8 @@ export function hasReturned(
 }
 
 /**
- * Finds the newest earlier release that was a rollback to the same target and has begun to restore this volume. Returns
- * `undefined` if another version of the app was deployed after that release.
+ * Finds the history entry of the last attempt at this same rollback that began to restore this volume. Returns
+ * `undefined` if there was no such attempt, or if another version of the app has been deployed since.
  */
 function findEarlierAttempt({ history, holder }: Pick<RollbackTarget, 'history' | 'holder'>, volume: string) {
   for (const release of history) {
@@ -113,8 +115,8 @@ function findContinuedAttempt(target: RollbackTarget, volume: string) {
   return run?.isCutShort && !target.isResumed ? undefined : run?.about;
 }
 
-function refuseBackups(ids: readonly string[], usable: readonly DiskSnapshot[]): void {
-  const volumeOf = (id: string) => usable.find((one) => one.id === id)?.volume;
+function refuseUnusableBackups(ids: readonly string[], usableSnapshots: readonly DiskSnapshot[]): void {
+  const volumeOf = (id: string) => usableSnapshots.find((one) => one.id === id)?.volume;
   const invalidId = ids.find((id) =>
     ids.some((other) => !volumeOf(id) || (other !== id && volumeOf(other) === volumeOf(id))),
   );
@@ -122,11 +124,13 @@ function refuseBackups(ids: readonly string[], usable: readonly DiskSnapshot[]):
   const found = volumeOf(invalidId)
     ? `two snapshots of ${volumeOf(invalidId)}`
     : `"${invalidId}", which is not a snapshot of these volumes from before a release that this rollback undoes`;
-  const all = usable.map(({ id, volume, release }) => `${id} (${volume} before release ${release?.number})`);
+  const choices = usableSnapshots.map(
+    ({ id, volume, release }) => `${id} (${volume} before release ${release?.number})`,
+  );
   throw new OperateError(
     'NoBackup',
     `--backup names ${found}`,
-    `Nothing has changed. You can choose: ${all.join(', ') || 'none'}.`,
+    `Nothing has changed. You can choose: ${choices.join(', ') || 'none'}.`,
   );
 }
 

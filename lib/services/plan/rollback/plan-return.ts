@@ -35,7 +35,11 @@ export interface ReturnOptions {
   readonly restored?: readonly string[];
   /** The services that must stay as they are, each with its reason as a clause. @default none */
   readonly spared?: ReadonlyMap<string, string>;
-  /** For `deploy --rollback`: the services that its release has written. Only these are rolled back. @default all */
+  /**
+   * For the automatic rollback of `deploy --rollback`: the services that the failed deployment has changed, each with
+   * its previous spec. Only these services are rolled back.
+   * @default all services are rolled back
+   */
   readonly replaced?: ReplacedSpecs | undefined;
 }
 
@@ -47,8 +51,9 @@ export interface ReturnPlan extends StackPlan {
 }
 
 /**
- * Finds out what a rollback would change. Docker plans a Compose file that has only the images, so that the writes have
- * fresh credentials for their registries. Then the stored specs take the place of Docker's.
+ * Finds out what a rollback would change. A dry run of `docker stack deploy` gets a Compose file that has only the
+ * images, so that its API requests carry fresh credentials for the registries. The specs in these requests are then
+ * replaced by the stored specs of the earlier release.
  * @throws OperateError `NoWayBack` if the rollback is sure to fail; SessionError
  */
 export async function planReturn(
@@ -62,7 +67,7 @@ export async function planReturn(
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
   const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: true });
   if (answer.exitCode !== 0) throw createNoWayBackError(stack, [readDockerFailure(answer)]);
-  const kept = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
+  const targetServices = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
   const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
   // A service that has finished by now also counts as a one-off service, which a rollback leaves alone, because a
   // migration may still have been running when its spec was stored.
@@ -73,31 +78,33 @@ export async function planReturn(
       copiedFolderOf(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
   const wantedWrites = answer.writes.flatMap((write): readonly DockerWrite[] => {
-    const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
+    const service = targetServices.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
     if (!write.path.startsWith('/services')) return [];
     if (write.method === 'DELETE') return service === undefined ? [write] : [];
     if (service === undefined || oneOffServices.includes(service)) return [];
-    const forced = write.current?.Spec.TaskTemplate?.ForceUpdate;
+    const forceUpdate = write.current?.Spec.TaskTemplate?.ForceUpdate;
     return [
       {
         ...write,
         refusal: undefined,
-        body: withValue(withCurrentObjectIds(service.spec, target.now), FORCE_UPDATE, forced),
+        body: withValue(withCurrentObjectIds(service.spec, target.now), FORCE_UPDATE, forceUpdate),
       },
     ];
   });
   const { spared = new Map<string, string>(), replaced } = options;
-  const nameIn = ({ current, body }: DockerWrite): string => short(current?.Spec ?? body ?? {});
+  const readServiceName = ({ current, body }: DockerWrite): string => short(current?.Spec ?? body ?? {});
   const differs = ({ current }: DockerWrite, spec: ServiceSpec | null | undefined): boolean =>
     compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
   const writesInScope = wantedWrites.filter((write) => {
-    const name = `${stack}_${nameIn(write)}`;
+    const name = `${stack}_${readServiceName(write)}`;
     // `deploy --rollback` undoes only the services that it has changed, and skips a service that Swarm has already
     // rolled back.
     return replaced === undefined || (replaced.has(name) && differs(write, replaced.get(name)));
   });
-  const writes = writesInScope.filter((write) => !spared.has(nameIn(write)));
-  const held = writesInScope.filter((write) => !writes.includes(write) && differs(write, write.body)).map(nameIn);
+  const writes = writesInScope.filter((write) => !spared.has(readServiceName(write)));
+  const held = writesInScope
+    .filter((write) => !writes.includes(write) && differs(write, write.body))
+    .map(readServiceName);
   const untouched = oneOffServices.map(({ spec }) => short(spec));
   // With `--restore` there is no note that one-off services stay as they are, because the restore removes some of these
   // services, and says so.
@@ -118,10 +125,12 @@ export async function planReturn(
   const keepsData = (spec: ServiceSpec): boolean =>
     findUnsafeMount(spec) !== undefined &&
     !mountsOf(spec).some(({ Source }) => options.restored?.includes(Source ?? ''));
-  const older = plan.changes.filter(
+  const changesToOlderImages = plan.changes.filter(
     ({ spec = {}, differences }) => keepsData(spec) && differences.some(({ kind }) => kind === 'image'),
   );
-  const warnings = older.map(({ name }) => `${name} keeps today's data, and its former image may not understand it`);
+  const warnings = changesToOlderImages.map(
+    ({ name }) => `${name} keeps today's data, and its former image may not understand it`,
+  );
   return {
     ...plan,
     changes: plan.changes.map(withFormerBuild),

@@ -58,8 +58,8 @@ export interface TargetChoice {
 
 /** Formats the command that rolls a stack back to this target, and restores these volumes. */
 export function formatRollbackCommand({ stack, earlier, to }: TargetChoice, volumes: readonly string[]): string {
-  const which = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
-  return ['everswarm rollback', stack, ...which, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
+  const targetOptions = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
+  return ['everswarm rollback', stack, ...targetOptions, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
 }
 
 /** Reads the version to which a rollback returns. @throws OperateError `NoWayBack`, `UnknownTarget`; SessionError */
@@ -160,9 +160,11 @@ function listHarmlessReleases(undone: readonly NumberedRelease[], before: readon
 }
 
 export function asksForSameServices(a: NumberedRelease, b: NumberedRelease): boolean {
-  const [own, other] = [unpackAskedSpecs(a), unpackAskedSpecs(b)];
-  const hasTwin = own.every((spec) => other.some((one) => one.Name === spec.Name && isSameVersion(one, spec)));
-  return hasTwin && own.length === other.length;
+  const [specsOfA, specsOfB] = [unpackAskedSpecs(a), unpackAskedSpecs(b)];
+  const areAllInB = specsOfA.every((spec) =>
+    specsOfB.some((one) => one.Name === spec.Name && isSameVersion(one, spec)),
+  );
+  return areAllInB && specsOfA.length === specsOfB.length;
 }
 
 /**
@@ -175,8 +177,8 @@ function listUndoableReleases(history: readonly NumberedRelease[]): readonly Num
 }
 
 /**
- * Whether `holder` is an unfinished rollback, after which the user has deployed the very version that the rollback was
- * leaving. Such a deployment doesn't count as a new version that can be rolled back.
+ * Whether the release `holder` is a rollback that the user has abandoned: it never finished, and the user then deployed
+ * the version that it was meant to undo again. That deployment doesn't count as a new version that can be rolled back.
  */
 function isDeployedAgain(history: readonly NumberedRelease[], holder: NumberedRelease): boolean {
   const interrupted = isUnfinishedRollback(holder) ? findReplacedRelease(history, holder) : undefined;
@@ -195,11 +197,11 @@ function createNoReleaseError(stack: string, history: readonly NumberedRelease[]
   if (end === undefined)
     return new OperateError('UnknownTarget', `the Swarm keeps no release ${to} of ${stack}`, remedy);
   const isGood = verdict === 'served' || (verdict === 'unknown' && end === 'unjudged');
-  const kept =
+  const unavailableReason =
     findSuccessorRelease(history, to) === undefined ? 'it is the one that runs' : 'the Swarm has not kept its specs';
   return new OperateError(
     'NoWayBack',
-    `${stack} can't return to release ${to}: ${isGood ? kept : 'it did not succeed'}`,
+    `${stack} can't return to release ${to}: ${isGood ? unavailableReason : 'it did not succeed'}`,
     remedy,
   );
 }

@@ -14,21 +14,24 @@ export interface FailedWrites {
   readonly changes: readonly ServiceChange[];
 }
 
-/** By the full name of each written service: the spec that the command replaced; `undefined` for a new service. */
+/**
+ * The specs that services had just before a command changed them, by each service's full name. The spec is `undefined`
+ * if the command has created the service.
+ */
 export type ReplacedSpecs = ReadonlyMap<string, ServiceSpec | undefined>;
 
 /** The services that the undo of `deploy --rollback` may touch, and the specs to which they return. */
 export interface UndoScope {
   /** The service specs that the failed deployment has replaced. The automatic rollback touches no other service. */
   readonly replaced: ReplacedSpecs;
-  /** The stack as it was before the command. */
+  /** The stack's services with the specs that they had before the failed deployment. */
   readonly services: readonly KeptService[];
 }
 
 /**
- * Decides which services the undo of `deploy --rollback` touches, and which specs they get.
- * @param firstRun the command's release. If the person has repeated an interrupted command, it is the release of the
- * first run, whose writes are undone too.
+ * Decides which services the automatic rollback of a failed `deploy --rollback` changes, and which specs they get.
+ * @param firstRun the history entry of the failed deployment. If the user has repeated an interrupted command, it is
+ * the entry of the first attempt, whose changes are rolled back as well.
  */
 export function findUndoScope(failed: FailedWrites, firstRun: NumberedRelease, isRepeated: boolean): UndoScope {
   const { before, changes } = failed;
@@ -38,10 +41,11 @@ export function findUndoScope(failed: FailedWrites, firstRun: NumberedRelease, i
   const services = recorded.map((service) => {
     const name = nameOf({ Spec: service.spec });
     const spec = replaced.get(name);
-    // Usually a service returns to the spec that the release stored before its first change. But Swarm may have rolled
-    // the service back between that moment and the update. The service then returns to the spec that the update really
-    // replaced.
-    const isAsPlanned = spec === undefined || (!isRepeated && isSame(spec, findService(before, name)?.Spec, before));
+    // A service normally returns to the spec that was stored in the history when the deployment began. But if Swarm
+    // rolled the service back by itself before the deployment updated it, that stored spec is outdated. The service
+    // then returns to the spec that it had just before the update.
+    const isAsPlanned =
+      spec === undefined || (!isRepeated && isSameSpec(spec, findService(before, name)?.Spec, before));
     return isAsPlanned ? service : { ...service, spec: withNamedNetworks(spec, before.networks) };
   });
   return { replaced, services };
@@ -57,15 +61,15 @@ function inferEarlierWrites(firstRun: NumberedRelease, now: StackNow): ReplacedS
   const asked = byName(unpackAskedSpecs(firstRun));
   const replaced = new Map<string, ServiceSpec | undefined>();
   for (const name of new Set([...recorded.keys(), ...asked.keys()])) {
-    const [former, wanted, present] = [recorded.get(name), asked.get(name), findService(now, name)];
-    const wasPlanned = wanted === undefined ? present === undefined : !isSame(former, wanted, now);
+    const [former, deployedSpec, present] = [recorded.get(name), asked.get(name), findService(now, name)];
+    const wasPlanned = deployedSpec === undefined ? present === undefined : !isSameSpec(former, deployedSpec, now);
     const isRolledBack = present?.UpdateStatus?.State?.startsWith('rollback') === true;
-    if (!wasPlanned || isRolledBack || isSame(former, present?.Spec, now)) continue;
-    // Swarm's `PreviousSpec` shows what the interrupted command really replaced. If its image is neither the stored nor
-    // the newly deployed one, Swarm had already rolled the stored spec back, so the service returns to `PreviousSpec`
-    // instead.
+    if (!wasPlanned || isRolledBack || isSameSpec(former, present?.Spec, now)) continue;
+    // Chooses the spec that the service had before the interrupted command updated it. That is normally the spec in the
+    // history (`former`). But if Swarm's `PreviousSpec` has an image that is neither in the history nor in the
+    // deployment, Swarm had rolled the service back before the update, so `PreviousSpec` is used.
     const previous = present?.PreviousSpec;
-    const hasOtherImage = previous && former && ![former, wanted].map(imageOf).includes(imageOf(previous));
+    const hasOtherImage = previous && former && ![former, deployedSpec].map(imageOf).includes(imageOf(previous));
     replaced.set(name, hasOtherImage ? previous : former);
   }
   return replaced;
@@ -75,7 +79,7 @@ function findService({ services }: StackNow, name: string) {
   return services.find((service) => nameOf(service) === name);
 }
 
-function isSame(one: ServiceSpec | undefined, other: ServiceSpec | undefined, { networks }: StackNow): boolean {
+function isSameSpec(one: ServiceSpec | undefined, other: ServiceSpec | undefined, { networks }: StackNow): boolean {
   if (one === undefined || other === undefined) return one === other;
   return compareSpecs(one, other, networks).length === 0;
 }

@@ -20,8 +20,8 @@ export function findSkippedRelease({ history, holder, harmless }: RollbackTarget
   return undone.find((release) => {
     const { number, about, verdict } = release;
     if (verdict !== 'unknown' || about === undefined || about.isSame || harmless.includes(about.id)) return false;
-    // A release doesn't count as skipped if an earlier version of Everswarm deployed the release after it, so that a
-    // rollback in such an old history behaves as it did before.
+    // The user is not warned about skipping this release if the next release was made by an earlier version of
+    // Everswarm, which recorded no `command`. This keeps rollbacks in old histories working as they always did.
     if (findSuccessorRelease(history, number)?.about?.command === undefined) return false;
     const later = undone.filter((one) => one.number > number);
     const isJudgedLater = later.some(
@@ -59,11 +59,13 @@ export function refuseOlderData(target: RollbackTarget, { stack, to }: TargetCho
   if (skipped === undefined) return;
   const command = (number: number): string => `\`${formatRollbackCommand({ stack, to: number }, volumes)}\``;
   const { number } = skipped;
-  const nearer = findHolderRelease(target.history, number) ? ` To return to that release, run ${command(number)}.` : '';
+  const returnAdvice = findHolderRelease(target.history, number)
+    ? ` To return to that release, run ${command(number)}.`
+    : '';
   throw new OperateError(
     'NoWayBack',
     `it is unknown whether release ${number} of ${stack} has served, ` +
       `and this rollback would also lose all data that was written while that release ran`,
-    `Nothing has changed.${nearer} To skip it, run ${command(targetNumberOf(target))}.`,
+    `Nothing has changed.${returnAdvice} To skip it, run ${command(targetNumberOf(target))}.`,
   );
 }

@@ -25,7 +25,10 @@ export interface DataRisk {
    * empty, which is reported if it is an anonymous volume that hides a part of a named volume.
    */
   readonly file: string | undefined;
-  /** The files and folders that need a `skip` line in the Compose file if the user accepts the loss of this data. */
+  /**
+   * The paths of the files and folders with this data. To accept their loss, the user adds the line `x-everswarm
+   * SERVICE:PATH: skip` to the Compose file for each path.
+   */
   readonly parts: readonly string[];
   /** The path of the mount that holds the data, or `/` if the data is in the container's own file system. */
   readonly place: string;
@@ -38,10 +41,10 @@ export interface DataRisk {
   readonly hides?: string | undefined;
 }
 
-type GivesUp = (path: string) => boolean;
+type DisposablePathTest = (path: string) => boolean;
 
 /** Returns a test for whether the labels of a running service allow the data at a path to be lost. */
-export function createDisposablePathTest({ Labels }: ServiceSpec): GivesUp {
+export function createDisposablePathTest({ Labels }: ServiceSpec): DisposablePathTest {
   const { key, value } = VOLUME_LABELS.disposable;
   return (path) =>
     Labels?.[key] === value || findMarkedPaths(Labels, 'skip').some((one) => pathBelow(one, path) !== undefined);
@@ -54,11 +57,11 @@ export function createDisposablePathTest({ Labels }: ServiceSpec): GivesUp {
 export function risksOf(
   spec: ServiceSpec,
   tasks: readonly TaskSeen[],
-  givesUp: GivesUp = () => false,
+  isDisposablePath: DisposablePathTest = () => false,
 ): readonly DataRisk[] {
   const risks = tasks
     .flatMap(({ container, roots = [] }) => (container === undefined ? [] : findContainerRisks(spec, container, roots)))
-    .filter(({ path, file = path }) => !givesUp(path) && !givesUp(file))
+    .filter(({ path, file = path }) => !isDisposablePath(path) && !isDisposablePath(file))
     .sort((a, b) => compareText(a.path, b.path) || Number(b.isDatabase) - Number(a.isDatabase));
   const findOutermostRisk = (risk: DataRisk): DataRisk =>
     risks.find(({ place, path }) => place === risk.place && pathBelow(path, risk.path) !== undefined) ?? risk;
@@ -78,7 +81,7 @@ function findContainerRisks(
   const isBelow = (paths: readonly string[], file: string): boolean => paths.some((path) => pathBelow(path, file));
   // Compose would also lose the files that a container writes outside its volumes, so such files count as data at risk
   // only if their names show that they are data.
-  const evident = container.own.filter(({ file, folder, isDatabase }) => {
+  const dataFiles = container.own.filter(({ file, folder, isDatabase }) => {
     if (folder === null || isBelow(Object.keys(mounted), file)) return false;
     // Programs also keep internal files in folders called `data` or `files`, so such a folder counts only inside the
     // container's working directory.
@@ -87,8 +90,9 @@ function findContainerRisks(
   const createContainerFileRisk = (one: TaskFile): DataRisk => ({
     ...createRisk('/', one.folder ?? '/', one),
     isGuarded: roots.includes(one.file) || isBelow(roots, one.file),
-    // The file's folder has code of the image if the folder is a left-out bind mount, or if `part` names the file
-    // itself. `part` names a single file, and not a folder, only if that file lies beside files of the image.
+    // Whether a disk at the file's folder would hide code of the image. That is so if the Compose file mounts source
+    // code at that folder (`roots`), or if the file lies beside files of the image. In the second case, `part` is the
+    // file's own path instead of a folder.
     hasCode: !isScratch(one.folder ?? '/') && (one.part === one.file || roots.includes(one.folder ?? '/')),
   });
   const inMounts = Object.entries<readonly TaskFile[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
@@ -107,12 +111,12 @@ function findContainerRisks(
       container,
     );
   });
-  return [...inMounts, ...evident.map(createContainerFileRisk)];
+  return [...inMounts, ...dataFiles.map(createContainerFileRisk)];
 }
 
 /**
- * A file that a task has written. `part` is the path that a `skip` line would name to accept the file's loss, and is
- * set only if the file is below a mounted path.
+ * A file that a task has written. `part` is the file or folder that the user must name in the Compose file to accept
+ * the file's loss (`x-everswarm SERVICE:PATH: skip`). It is set only if the file is below a mounted path.
  */
 type TaskFile = WrittenFile & Partial<Pick<MountedFile, 'part'>>;
 
@@ -134,10 +138,10 @@ function selectDataFiles(
   { mounted, unnamed, image }: ContainerSeen,
 ): readonly TaskFile[] {
   const files = mounted?.[path];
-  const known = recogniseKnownImage(imageOf(spec), image);
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
   // Only the files whose names suggest data count if the machine has not listed all written files, or if the image is
   // known to keep code in this folder. Programs such as WordPress install and update their own code there.
-  if (files === undefined || (known?.hasCode && known.folder === path)) return unnamed[path] ?? [];
+  if (files === undefined || (knownImage?.hasCode && knownImage.folder === path)) return unnamed[path] ?? [];
   const when = remadeWhen(path);
   const isRemade = ({ isEarly }: MountedFile): boolean => when === 'always' || (when === 'start' && isEarly);
   const kept = files.filter((one) => isDataInAnyFolder(one) || !isRemade(one));
@@ -151,14 +155,14 @@ function findAnonymousVolumeRisks(
 ): readonly DataRisk[] {
   const { mounts } = outlineOf(spec);
   const hides = findVolumeAbove(mounts, path)?.volume;
-  const known = recogniseKnownImage(imageOf(spec), image);
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
   const hidesDisk = hides !== undefined && image.volumes.includes(path);
   // A cache that stores its data under its host name counts as lasting data if the service has a fixed `hostname`. For
   // example, RabbitMQ then finds its queues again in a new container under Compose.
   const isFoundAgain = byHostName.includes(path) && containerOf(spec).Hostname !== undefined;
   const isAppending = [...files, ...(unnamed[path] ?? [])].some(({ file }) => file.endsWith('.aof'));
   const isLasting = hidesDisk || isFoundAgain || isAppending;
-  if (known?.isCache && known.folder === path && !isLasting) return [];
+  if (knownImage?.isCache && knownImage.folder === path && !isLasting) return [];
   const isForData = !isScratch(path) && guessFolderContent(path) !== 'settings';
   // If the anonymous volume also holds code, settings or other mounts, a disk for the whole volume is not proposed.
   // Only the inner folders that have data are reported.
@@ -169,7 +173,7 @@ function findAnonymousVolumeRisks(
       return inner || one.part || one.isDatabase ? [{ ...createRisk(path, inner ?? path, one), hides, hasCode }] : [];
     });
   }
-  const shown = files.length === 0 && hidesDisk && known === undefined ? [{}] : files;
+  const shown = files.length === 0 && hidesDisk && knownImage === undefined ? [{}] : files;
   return shown.map((one) => ({ ...createRisk(path, path, one), parts: [path], hides }));
 }
 
@@ -212,7 +216,10 @@ export function formatSkipLines(name: string, risks: readonly DataRisk[]): strin
   return risks.flatMap(({ parts }) => parts.map((part) => formatContainerPathLine(name, part, 'skip'))).join(' and ');
 }
 
-/** Formats the command that gives these folders disks. One command must name all folders, because it ends the task. */
+/**
+ * Formats the `everswarm volumes keep` command that moves the data of these folders to disks. It names all folders at
+ * once, because it replaces the task, which loses the data of any folder that is left out.
+ */
 export function formatKeepFoldersCommand(spec: ServiceSpec, risks: readonly Pick<DataRisk, 'path'>[]): string {
   return `\`everswarm volumes keep ${risks.map(({ path }) => shellWord(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
 }

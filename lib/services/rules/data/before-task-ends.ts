@@ -54,8 +54,9 @@ export function checkDataBeforeTaskEnds(
 }
 
 /**
- * Finds the data that a running service would lose with its tasks, except the data whose loss the user has accepted
- * with a `skip` line in the Compose file, a label or `--skip`.
+ * Finds the data that a running service would lose when its tasks end, and whose loss the user has not accepted. The
+ * user accepts a loss with `x-everswarm SERVICE:PATH: skip` in the Compose file, with a service label, or with
+ * `--skip`.
  */
 function findUnacceptedRisks(
   { name, current }: ServiceBeforeEnd,
@@ -67,11 +68,11 @@ function findUnacceptedRisks(
   const inMemory = (results.additions ?? []).flatMap((one) =>
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
-  const givesUp =
+  const isDisposablePath =
     tree && skipped
       ? (target: string) => mayBeLost(tree, { name, target, skipped })
       : createDisposablePathTest(current);
-  return risksOf(current, tasks, givesUp).filter(
+  return risksOf(current, tasks, isDisposablePath).filter(
     ({ path }) => !inMemory.includes(path) && !intent.skip.includes(nameAnonymousVolume(stack, name, path)),
   );
 }
@@ -85,20 +86,20 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   );
   if (risks.length === 0) return {};
   const flags = risks.map(({ path }) => `--skip ${nameAnonymousVolume(stack, name, path)}`).join(' ');
-  // A `skip` line in the Compose file accepts the loss of data at a path, but has no effect if that path has a named
-  // volume. So the advice must not offer the line there.
+  // The line `x-everswarm SERVICE:PATH: skip` in the Compose file accepts the loss of data at a path, but has no effect
+  // if that path has a named volume. So the advice must not offer the line there.
   const isNamed = outlineOf(change.asked).mounts.some(({ target }) =>
     risks.some(({ parts }) => parts.includes(target)),
   );
-  const takesLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
+  const offersSkipLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
   // A disk at a folder with code would hide the code of later images. For such a folder, the advice first offers to
   // accept the loss of the data (skip), and only then a disk.
   const skipsFirst = risks.every(({ hasCode, isDatabase }) => hasCode && !isDatabase);
-  const ways = [
-    ...(takesLines ? [`${formatSkipLines(name, risks)} at the top level of the file`] : []),
+  const waysToAcceptLoss = [
+    ...(offersSkipLines ? [`${formatSkipLines(name, risks)} at the top level of the file`] : []),
     ...(change.endsTasks ? [`\`${flags}\` ${skipsFirst ? 'in' : 'to'} the command`] : []),
   ];
-  const consent = `If it may be lost, add ${ways.join(', or ')}`;
+  const consent = `If it may be lost, add ${waysToAcceptLoss.join(', or ')}`;
   const found = `has ${describeDataRisks(risks)}`;
   const { command, effect } = chooseWayToKeepData(current, risks, cluster.volumes);
   const otherwise = `Otherwise run ${command} first, which ${effect}`;
@@ -107,7 +108,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     return { warnings: [`${name} ${found}. ${advice}`] };
   }
   const remedy = skipsFirst
-    ? `${ways.join(', or ')}, if that data may be lost. ${otherwise}`
+    ? `${waysToAcceptLoss.join(', or ')}, if that data may be lost. ${otherwise}`
     : `${command} first, which ${effect}. ${consent}`;
   return {
     problems: [{ path: [], found: `${found}. This ${tree ? 'deployment' : 'command'} would end that task`, remedy }],
@@ -146,10 +147,10 @@ function explainWhyNoDisk(
   const former = volumes.find((volume) => facts?.records.get(volume)?.state === 'used');
   if (former !== undefined) return `${former} has other data of that folder`;
   if (facts === undefined || servesDisk(spec)) return undefined;
-  const need = { constraints: outlineOf(spec).constraints, architectures: [], disks: risks.length };
+  const requirements = { constraints: outlineOf(spec).constraints, architectures: [], disks: risks.length };
   const taken = [...facts.records.values()].map(({ home }) => home);
-  return listMachinesForDisks(facts.homes, need, taken).length === 0
-    ? explainWhyNoMachineFits(facts.homes, need).found
+  return listMachinesForDisks(facts.homes, requirements, taken).length === 0
+    ? explainWhyNoMachineFits(facts.homes, requirements).found
     : undefined;
 }
 
@@ -171,17 +172,23 @@ export function judgeHostName(
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
   const before = containerOf(current).Hostname;
   const after = containerOf(spec).Hostname;
-  const used = findHostNameInUse(
+  const hostNameInUse = findHostNameInUse(
     change.tasks,
     disks.map(({ target }) => target),
   );
-  const volume = disks.find(({ target }) => target === used?.path)?.volume;
-  if (used === undefined || volume === undefined || after === used.hostname || (after && after === before)) return {};
-  const warned = adviceToWarning(describeHostNameRisk(name, used));
+  const volume = disks.find(({ target }) => target === hostNameInUse?.path)?.volume;
+  if (
+    hostNameInUse === undefined ||
+    volume === undefined ||
+    after === hostNameInUse.hostname ||
+    (after && after === before)
+  )
+    return {};
+  const warned = adviceToWarning(describeHostNameRisk(name, hostNameInUse));
   if (!change.endsTasks) return warned;
   return refusedUnlessSkipped(volume, context, warned, {
     path: ['hostname'],
-    found: `would change, but ${name} stores its data in ${used.path} under the host name ${used.hostname}`,
-    remedy: `\`hostname: "${used.hostname}"\``,
+    found: `would change, but ${name} stores its data in ${hostNameInUse.path} under the host name ${hostNameInUse.hostname}`,
+    remedy: `\`hostname: "${hostNameInUse.hostname}"\``,
   });
 }

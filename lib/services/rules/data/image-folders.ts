@@ -78,14 +78,15 @@ export const warnOfHiddenFiles: ServiceRule = (service, { evidence }) => {
   const image = evidence.images.get(name);
   const before = imageOfTasks(evidence.tasks.get(name) ?? [])?.folders;
   if (before === undefined || !getsImage(service)) return {};
-  const hiding = outlineOf(spec).mounts.filter(({ volume, target }) => {
+  const hidingMounts = outlineOf(spec).mounts.filter(({ volume, target }) => {
     const digest = image?.folders?.[normalizeMountPath(target)]?.digest;
-    // A mounted folder needs no warning, because it hides the image's files under Compose too.
-    const isOld =
+    // Only a named volume that the service already has at this path gets the warning. A bind mount of a project folder
+    // gets none, because it hides the image's files under Compose too.
+    const isExistingNamedVolume =
       volumeMountOf(outlineOf(current), volume)?.target === target && findMountKind(spec, target) === undefined;
-    return isOld && digest && digest !== before[normalizeMountPath(target)]?.digest;
+    return isExistingNamedVolume && digest && digest !== before[normalizeMountPath(target)]?.digest;
   });
-  const warnings = hiding.map(
+  const warnings = hidingMounts.map(
     ({ volume, target }) =>
       `the new image of ${name} has other files at ${target}, but ${volume} hides them, and keeps its own. ` +
       'To get them, let the image have them in another folder, and copy them at each start',

@@ -27,19 +27,22 @@ export const keepDisks: ServiceRule = (service, context) => {
   const mountsWithData = before.mounts.filter(
     (mount) => hasData(mount, context) && (mount.kind === 'disk' || !isDisposableMount(before, mount)),
   );
-  const kept = listAnonymousDiskPaths(context.stack, { ...service, current: service.current ?? service.spec });
+  const anonymousDiskPaths = listAnonymousDiskPaths(context.stack, {
+    ...service,
+    current: service.current ?? service.spec,
+  });
   return mergeVerdicts([
     ...mountsWithData.map((mount) => judgeMount(mount, service, context)),
     ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
-    ...kept.map((path) => judgeSources(path, service, context)),
+    ...anonymousDiskPaths.map((path) => checkHiddenSourceCode(path, service, context)),
   ]);
 };
 
 /** Whether a mounted volume may hold data. A disk that the controller has not created yet holds none. */
 function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
   const record = volumes?.records.get(volume);
-  const isToCome = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
-  return kind === 'local' || (kind === 'disk' && !isToCome);
+  const isNotCreatedYet = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
+  return kind === 'local' || (kind === 'disk' && !isNotCreatedYet);
 }
 
 /** Checks what happens to a volume with data that the running service mounts. */
@@ -63,7 +66,7 @@ function judgeMount(former: VolumeMount, service: PlannedService, context: RuleC
   const isUnmounted = next === undefined;
   const isOnlyReader = former.isReadOnly && isUnmounted && isStillUsed(volume, context);
   if (isOnlyReader) return {};
-  if (isDeclined(former, service, context) || (former.kind === 'local' && isUnmounted)) return accepted;
+  if (mayLoseMountData(former, service, context) || (former.kind === 'local' && isUnmounted)) return accepted;
 
   return refusedUnlessSkipped(volume, context, accepted, {
     ...describeLostMount({ former, next }, name, context),
@@ -124,7 +127,8 @@ export function describeMovedDisk(
 function undoesRestore({ name, spec, current = {} }: PlannedService, context: RuleContext, isLikely: boolean): boolean {
   const { setback, volumes } = context.cluster;
   if (setback?.mounts === undefined) return setback !== undefined && isLikely;
-  const hasRecordedDisks = (own: ServiceSpec): boolean => isDeepStrictEqual(disksByPath(own), setback.mounts?.[name]);
+  const hasRecordedDisks = (serviceSpec: ServiceSpec): boolean =>
+    isDeepStrictEqual(disksByPath(serviceSpec), setback.mounts?.[name]);
   const exist = Object.values(disksByPath(spec)).every((volume) => volumes?.records.get(volume)?.state === 'used');
   return exist && hasRecordedDisks(spec) && !hasRecordedDisks(current);
 }
@@ -141,9 +145,9 @@ function isStillUsed(volume: string, { planned, known }: RuleContext): boolean {
 }
 
 /**
- * Whether a service may mount its disk at another path without the user's `--skip`. That is allowed if the new path is
- * a `VOLUME` of the image, as with `postgres:18`, which wants its disk one folder higher than 17 does. It is also
- * allowed if the disk hides the image's source code at the old path.
+ * Whether a service may mount its disk at another path in the container without the user's consent (`--skip`). It may
+ * if the new path is a `VOLUME` of the image: `postgres:18`, for example, expects the disk at /var/lib/postgresql and
+ * no longer at /var/lib/postgresql/data. It also may if the disk hides the image's source code at the old path.
  */
 export function mayMoveDiskMount(
   { from, to }: { from: string; to: string },
@@ -156,7 +160,10 @@ export function mayMoveDiskMount(
   return volumes.includes(to) || isNotBuilt(imageOf(spec)) || hasSources(from, service, context);
 }
 
-/** Whether a disk at this path holds source code whose bind mount `deploy` leaves out. */
+/**
+ * Whether the image has source code at this path, which a disk there would hide. The sign is a bind mount of source
+ * code in the Compose file, such as `.:/app`, which `deploy` leaves out because the image has that code.
+ */
 function hasSources(path: string, { name }: PlannedService, { results, evidence }: RuleContext): boolean {
   const roots = (results.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
     service === name && !isPlain ? [target] : [],
@@ -166,7 +173,11 @@ function hasSources(path: string, { name }: PlannedService, { results, evidence 
 }
 
 /** Whether a line in the Compose files allows the data of this mount to be lost, by naming its folder or its path. */
-function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, { results }: RuleContext): boolean {
+function mayLoseMountData(
+  { target }: VolumeMount,
+  { name, current }: PlannedService,
+  { results }: RuleContext,
+): boolean {
   const folder = readDeployedMounts(current?.Labels).find((one) => one.target === target)?.name;
   const isSkipped = results.unnamed?.get(name)?.skipped.includes(target) === true;
   return isSkipped || (folder !== undefined && results.declined?.includes(folder) === true);
@@ -184,8 +195,8 @@ export function describeEditThatKeepsVolume(
   const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
   const findVolumeKey = (name: string): string | undefined =>
     declared.find(([key, entry]) => (textOf(fieldAt(entry, 'name')) ?? `${stack}_${key}`) === name)?.[0];
-  const findMountedFolder = (own: ServiceSpec | undefined) =>
-    readDeployedMounts(own?.Labels).find((one) => one.target === target);
+  const findMountedFolder = (serviceSpec: ServiceSpec | undefined) =>
+    readDeployedMounts(serviceSpec?.Labels).find((one) => one.target === target);
   const top = 'below the top-level `volumes`';
   const nextKey = next && onlyReplaces(next, volume, planned) ? findVolumeKey(next.volume) : undefined;
   if (nextKey !== undefined && next?.volume !== volume && findVolumeKey(volume) === undefined) {
@@ -206,8 +217,8 @@ export function describeEditThatKeepsVolume(
 }
 
 /**
- * Whether each path at which the plan mounts a new volume has had the `former` volume so far, or no volume. Only then
- * can the advice be to give the new volume the former volume's name, because no other mount would lose its data.
+ * Whether the planned volume replaces no volume other than `former`, in any service. Only then may an error advise the
+ * user to point the planned volume at the old data with `name:`, because that edit affects every mount of the volume.
  */
 function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly PlannedService[]): boolean {
   return planned.every(({ spec, current = {} }) => {
@@ -269,10 +280,11 @@ function refuseHiddenPath(
 }
 
 /**
- * Refuses a new build whose sources a disk would hide. Such a disk exists if `volumes keep` has saved a database that
- * lay among the sources, because the command saves the whole folder.
+ * Refuses a newly built image if a disk is mounted over its source code, because the service would keep running the old
+ * code on the disk. That happens after `everswarm volumes keep` has saved a database file that lay among the sources,
+ * because that command moves the whole folder to a disk.
  */
-function judgeSources(path: string, service: PlannedService, context: RuleContext): RuleResult {
+function checkHiddenSourceCode(path: string, service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec } = service;
   const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
   const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));

@@ -20,7 +20,7 @@ import { mergeVerdicts } from '../verdicts.ts';
  */
 export const judgeNewDisks: ServiceRule = (service, context) => {
   const { mounts } = outlineOf(service.spec);
-  const fresh = mounts.filter((mount) => isNewDisk(mount, context));
+  const newDiskMounts = mounts.filter((mount) => isNewDisk(mount, context));
   const isNew = service.current === undefined;
   const isLost = (file: string): boolean =>
     !mounts.some(({ kind, target }) => kind === 'disk' && pathBelow(target, file));
@@ -29,12 +29,12 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
     .map((one) => ({ ...one, databases: one.databases.filter(isLost) }));
   const verdict = mergeVerdicts([
     ...mounts.map((mount) =>
-      judgeLocalData(mount, fresh.includes(mount), findLocalDataInImage(mount, service, context)),
+      judgeLocalData(mount, newDiskMounts.includes(mount), findLocalDataInImage(mount, service, context)),
     ),
-    ...fresh.map((mount) => judgeFormerFolder(mount, service, context)),
+    ...newDiskMounts.map((mount) => warnOfRenamedProjectFolder(mount, service, context)),
     { warnings: sources.flatMap(warnOfDatabaseInSources) },
   ]);
-  const written = fresh.filter(({ isReadOnly }) => !isReadOnly);
+  const written = newDiskMounts.filter(({ isReadOnly }) => !isReadOnly);
   return { ...verdict, newDisks: written.map(({ volume }) => volume) };
 };
 
@@ -82,7 +82,11 @@ function judgeLocalData(
  * Warns if the project's folder seems to have been renamed. The new name makes a second stack, which starts without the
  * data of the first stack.
  */
-function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, context: RuleContext): RuleResult {
+function warnOfRenamedProjectFolder(
+  { volume }: VolumeMount,
+  { name }: PlannedService,
+  context: RuleContext,
+): RuleResult {
   const { stack, known, results } = context;
   const running = known.services.map(knownOutline);
   if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
@@ -91,11 +95,11 @@ function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, co
     const other = one.labels[STACK_LABEL];
     const former = readMarks(one.labels[PROJECT_LABEL]);
     if (other === undefined || former === undefined || former.isNamed || former.computer !== marks.computer) return [];
-    // Without Git, the only sign that another stack came from this project is that it has the same service with the
-    // same volume.
+    // Decides whether the other stack was deployed from this same project. A project without Git can't be identified,
+    // so the other stack counts if it has a service and a volume with the same names as this stack's.
     const isAlike = one.name === `${other}_${name}` && volumeMountOf(one, `${other}_${shortName(volume, stack)}`);
-    const isSame = marks.computer === undefined ? compareMarks(former, marks) === 'same' : isAlike;
-    return isSame && one.mounts.length > 0 ? [other] : [];
+    const isSameProject = marks.computer === undefined ? compareMarks(former, marks) === 'same' : isAlike;
+    return isSameProject && one.mounts.length > 0 ? [other] : [];
   });
   const warnings = stacks.map(
     (other) =>

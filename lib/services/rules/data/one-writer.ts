@@ -50,9 +50,9 @@ function isUnwantedWrite(
   other: ServiceOutline,
 ): boolean {
   if (theirs.volume !== mount.volume || theirs.isReadOnly) return false;
-  // Two services that mount a volume at the same path usually run the same server, and would destroy each other's data.
-  // So `external: true` doesn't count as permission to share here. The other service's label for sharing counts only if
-  // this mount already exists.
+  // If both services mount the volume at the same path, they are usually two copies of one server, which would destroy
+  // each other's data. So the write counts as unwanted even if the volume is `external`. It is accepted only if this
+  // service already has the mount, and the other service has the label that allows sharing.
   if (normalizeMountPath(theirs.target) === normalizeMountPath(mount.target)) return isNew || !asksToShare(other);
   if (mount.kind === 'local') return false;
   return !mount.isExternal && !theirs.isExternal && !asksToShare(other);
@@ -90,9 +90,9 @@ export const refuseSecondWriter: ServiceRule = ({ name, spec, current }, { known
       const { volume, index, kind, isExternal } = rival.mount;
       if (kind === 'local' || !isNew(rival.mount)) return adviceToWarning(describeRivalWriter(name, rival));
       const found = `has the data of ${rival.other}, and ${name} would write beside it`;
-      // If the volume's name begins with this stack's name, the other stack has chosen that name on purpose. Removing
-      // `name` would then not give this stack a separate volume, so the advice also asks for another key under
-      // `volumes`.
+      // The error advises removing the volume's `name:`, so that Docker names the volume STACK_KEY. If the shared
+      // volume's name already begins with this stack's name, that could give the same volume again, so the advice also
+      // asks for another key under `volumes`.
       const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
       const external = isExternal ? '`external` and ' : '';
       const separateVolume = `a volume ${key}without ${external}\`name\`, which gives each stack its own`;

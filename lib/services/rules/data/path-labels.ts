@@ -10,17 +10,17 @@ import { predictTaskChange } from '../task-change.ts';
 import { risksOf } from './at-risk.ts';
 
 /**
- * Adds a service label for each path. The value `skip` says that the path's data may be lost, and `image` that `deploy`
- * has left out its bind mount.
- * The label's key is made from the path. It gets a final slash for `image`, and for `skip` if the key without a slash
- * is already taken, as it is for a folder that is copied from the project.
+ * Records a fact about each of these container paths in a service label, whose key ends with the path. The value `skip`
+ * means that the data at the path may be lost, and `image` that `deploy` has left out the path's bind mount.
+ * One path can need several labels, so the key gets a final slash for `image`. It also gets one for `skip` if another
+ * label has the plain key, as for a folder that is copied from the project.
  */
-function withMark(given: ServiceSpec, mark: PathMark, paths: readonly string[]): ServiceSpec {
+function withPathLabels(originalSpec: ServiceSpec, mark: PathMark, paths: readonly string[]): ServiceSpec {
   return paths.reduce((spec, path) => {
     const key = MOUNT_LABEL_PREFIX + path;
     const isPlain = mark === 'skip' && (spec.Labels?.[key] ?? mark) === mark;
     return withValue(spec, ['Labels', isPlain ? key : `${key}/`], mark);
-  }, given);
+  }, originalSpec);
 }
 
 function withLabels(
@@ -31,13 +31,13 @@ function withLabels(
   if (runsOnce(spec) || isScheduled(spec)) return { spec };
   const skipped = results.storage?.get(name)?.skipped ?? [];
   const leftOut = (results.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
-  const marked = withMark(
+  const marked = withPathLabels(
     spec,
     'skip',
     skipped.filter((path) => needsLabel(path, 'skip')),
   );
   return {
-    spec: withMark(
+    spec: withPathLabels(
       marked,
       'image',
       leftOut.filter((path) => needsLabel(path, 'image')),
@@ -55,21 +55,25 @@ export const pathLabels: ServiceDefault = {
   keep(service, context) {
     const { Labels } = service.current;
     const { spec } = withLabels(service, context, (path, mark) => findMarkedPaths(Labels, mark).includes(path));
-    // The running service keeps all its labels for left-out bind mounts (value `image`), even if the Compose files no
-    // longer have such a mount, because its tasks still hold what they have written at that path.
-    return withMark(spec, 'image', findMarkedPaths(Labels, 'image'));
+    // A label with the value `image` names a path whose bind mount `deploy` has left out. The running service keeps
+    // these labels even if the Compose files no longer have the mount, because its tasks may still have data at that
+    // path.
+    return withPathLabels(spec, 'image', findMarkedPaths(Labels, 'image'));
   },
   add(service, context) {
     const { asked } = predictTaskChange(service, context);
     const isInherited = ([key, value]: readonly [string, string]): boolean =>
       key.startsWith(MOUNT_LABEL_PREFIX) && value === 'image' && asked.Labels?.[key] !== value;
     const inherited = Object.entries(service.spec.Labels ?? {}).filter(isInherited);
-    const spec = inherited.reduce((own, [key]) => withValue(own, ['Labels', key], undefined), service.spec);
+    const spec = inherited.reduce(
+      (remainingSpec, [key]) => withValue(remainingSpec, ['Labels', key], undefined),
+      service.spec,
+    );
     return withLabels({ ...service, spec }, context, () => true);
   },
   meanwhile(service, context) {
     const tasks = context.evidence.tasks.get(service.name) ?? [];
-    const places = risksOf(service.current ?? {}, tasks).flatMap(({ parts, file }) => [
+    const dataPaths = risksOf(service.current ?? {}, tasks).flatMap(({ parts, file }) => [
       ...parts,
       ...(file ? [file] : []),
     ]);
@@ -79,7 +83,7 @@ export const pathLabels: ServiceDefault = {
     return withLabels(
       service,
       context,
-      (path, mark) => mayWrite(mark) && places.some((one) => pathBelow(path, one) !== undefined),
+      (path, mark) => mayWrite(mark) && dataPaths.some((one) => pathBelow(path, one) !== undefined),
     );
   },
 };

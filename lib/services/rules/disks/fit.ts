@@ -24,28 +24,30 @@ export function runsImages({ spec }: Home, { architectures }: HomeRequirements, 
   // For a 32-bit ARM image, Docker records an empty architecture, and Swarm then takes any node. So `''` fits every
   // machine.
   return architectures.every(
-    (some) => some.length === 0 || some.some((one) => one === '' || machineArchitectures.includes(one)),
+    (imageArchitectures) =>
+      imageArchitectures.length === 0 ||
+      imageArchitectures.some((one) => one === '' || machineArchitectures.includes(one)),
   );
 }
 
 /**
- * Lists the machines (homes) that can take these disks, the best first: workers before managers, then those with few
- * disks.
- * @param taken the home of each disk that the cluster has
+ * Lists the machines that meet the placement constraints and can attach the new disks, the best first. Workers are
+ * preferred to managers, and then machines with fewer disks.
+ * @param diskAddresses for each disk in the cluster, the fixed IP address of its machine
  */
 export function listMachinesForDisks(
-  homes: readonly HomeNow[],
-  need: HomeRequirements,
-  taken: readonly string[],
+  machines: readonly HomeNow[],
+  requirements: HomeRequirements,
+  diskAddresses: readonly string[],
 ): readonly HomeNow[] {
-  const countDisks = ({ logicalId }: Home): number => taken.filter((home) => home === logicalId).length;
+  const countDisks = ({ logicalId }: Home): number => diskAddresses.filter((home) => home === logicalId).length;
   const isManager = ({ spec }: Home): boolean => spec.flavor === 'swarm-manager';
-  return homes
-    .filter((home) => findUnmetConstraint(need.constraints, home) === undefined)
-    .filter((home) => countDisks(home) + need.disks <= DISK_LIMITS.atOneHome)
+  return machines
+    .filter((home) => findUnmetConstraint(requirements.constraints, home) === undefined)
+    .filter((home) => countDisks(home) + requirements.disks <= DISK_LIMITS.atOneHome)
     .toSorted(
       (a, b) =>
-        Number(runsImages(b, need)) - Number(runsImages(a, need)) ||
+        Number(runsImages(b, requirements)) - Number(runsImages(a, requirements)) ||
         Number(isManager(a)) - Number(isManager(b)) ||
         Number(a.instanceId === undefined) - Number(b.instanceId === undefined) ||
         countDisks(a) - countDisks(b),
@@ -60,13 +62,13 @@ export const TOO_MANY_TOGETHER = {
 
 /** Explains why no machine can take these disks, and what would help. */
 export function explainWhyNoMachineFits(
-  homes: readonly Home[],
+  machines: readonly Home[],
   { constraints, disks }: HomeRequirements,
 ): { found: string; remedy: string } {
   const group = 'a group of workers with `logicalIds`';
-  if (homes.length === 0)
+  if (machines.length === 0)
     return { found: 'no logical ID runs services on a Nitro instance type', remedy: `add ${group} to swarm.yaml` };
-  const unmet = homes.map((home) => findUnmetConstraint(constraints, home));
+  const unmet = machines.map((machine) => findUnmetConstraint(constraints, machine));
   if (unmet.includes(undefined)) {
     if (disks > DISK_LIMITS.atOneHome) return TOO_MANY_TOGETHER;
     return {

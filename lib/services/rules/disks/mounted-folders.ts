@@ -73,7 +73,8 @@ export function findRunningScratchMount(service: PlannedService, path: string): 
 
 function isUnwritable({ spec, current }: PlannedService, path: string, { planned, evidence }: RuleContext): boolean {
   const user = containerOf(spec).User ?? '';
-  // The image of a job is not inspected, but a job usually has the same image as another service.
+  // The machines don't inspect the image of a scheduled job. So the owner of the folder is looked up under any service
+  // with the same image, which a job usually shares with its app.
   const servicesWithImage = planned.filter((one) => imageOf(one.spec) === imageOf(spec));
   const image = servicesWithImage
     .map(({ name }) => evidence.images.get(name))

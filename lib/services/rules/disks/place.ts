@@ -108,7 +108,7 @@ function placeGroup(
 ): readonly (readonly [string, VolumePlacement])[] {
   const unplacedVolumes = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
   const surplus = chooseSurplusVolumes(group, unplacedVolumes.length, decisions);
-  const home = chooseHome(group, unplacedVolumes.length - surplus.length, decisions);
+  const home = chooseDiskMachine(group, unplacedVolumes.length - surplus.length, decisions);
   return unplacedVolumes.map(([volume, one]): [string, VolumePlacement] => {
     if (surplus.includes(volume)) return [volume, { kind: 'local', ...TOO_MANY_TOGETHER, surplus }];
     if (one.kind !== 'found') {
@@ -127,12 +127,12 @@ function placeGroup(
         { kind: 'local', found: home.found, remedy: `${home.remedy}, then run ${formatKeepVolumeCommand(volume)}` },
       ];
     }
-    const at = one.disk.attachedAt ?? home;
-    if (typeof at === 'string') return [volume, { ...one, home: at }];
-    const found = `has the disk ${describeFoundDisk(one.disk, decisions.facts)} in ${one.disk.zone}, but ${at.found}`;
+    const diskAddress = one.disk.attachedAt ?? home;
+    if (typeof diskAddress === 'string') return [volume, { ...one, home: diskAddress }];
+    const found = `has the disk ${describeFoundDisk(one.disk, decisions.facts)} in ${one.disk.zone}, but ${diskAddress.found}`;
     return [
       volume,
-      { kind: 'refused', found, remedy: `\`everswarm volumes restore ${volume} --to HOME\`, or ${at.remedy}` },
+      { kind: 'refused', found, remedy: `\`everswarm volumes restore ${volume} --to HOME\`, or ${diskAddress.remedy}` },
     ];
   });
 }
@@ -157,7 +157,9 @@ function chooseSurplusVolumes(
     .filter((volume) => group.get(volume)?.kind === 'new' && !hadDisk(volume, services))
     .toSorted((a, b) => rankVolume(b, services) - rankVolume(a, services))
     .toReversed();
-  const last = leastFirst.findIndex((_, index) => typeof chooseHome(group, disks - index - 1, decisions) === 'string');
+  const last = leastFirst.findIndex(
+    (_, index) => typeof chooseDiskMachine(group, disks - index - 1, decisions) === 'string',
+  );
   return leastFirst.slice(0, last + 1);
 }
 
@@ -174,7 +176,7 @@ function rankVolume(volume: string, { written }: SwarmServices): number {
  * Chooses the machine for the disks of a group of volumes, and returns its fixed IP address (logical ID). Otherwise it
  * explains why no machine can take the disks.
  */
-function chooseHome(
+function chooseDiskMachine(
   group: ReadonlyMap<string, VolumeKind>,
   disks: number,
   decisions: VolumeDecisions,
@@ -182,36 +184,37 @@ function chooseHome(
   const { services, facts, placed } = decisions;
   const kinds = [...group.values()];
   const found = kinds.flatMap((one) => (one.kind === 'found' ? [one.disk] : []));
-  const fixed = new Set([
+  const fixedAddresses = new Set([
     ...kinds.flatMap((one) => (one.kind === 'disk' ? [one.home] : [])),
     ...found.flatMap(({ attachedAt }) => attachedAt ?? []),
   ]);
-  if (fixed.size > 1) {
+  if (fixedAddresses.size > 1) {
     const remedy = 'bring their disks to one machine with `everswarm volumes move`';
-    return { found: `its services have disks at ${[...fixed].join(' and ')}`, remedy };
+    return { found: `its services have disks at ${[...fixedAddresses].join(' and ')}`, remedy };
   }
-  const taken = [...placed].flatMap(([name, one]) =>
+  const diskAddresses = [...placed].flatMap(([name, one]) =>
     'home' in one ? one.home : (findRecordedDisk(facts, name)?.home ?? []),
   );
-  if (taken.length + disks > DISK_LIMITS.inCluster) {
+  if (diskAddresses.length + disks > DISK_LIMITS.inCluster) {
     const remedy = 'delete a disk with `everswarm volumes delete`';
     return { found: `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy };
   }
   const isUser = (service: ServiceOutline): boolean => listTiedVolumes(service).some((volume) => group.has(volume));
-  const need: HomeRequirements = {
+  const requirements: HomeRequirements = {
     constraints: [...services.written, ...services.others].filter(isUser).flatMap(({ constraints }) => constraints),
     architectures: services.written.filter(isUser).map(({ architectures }) => architectures),
     disks,
   };
-  const homes = facts.homes.filter(
-    ({ logicalId, zone }) => (fixed.size === 0 || fixed.has(logicalId)) && found.every((disk) => disk.zone === zone),
+  const candidateMachines = facts.homes.filter(
+    ({ logicalId, zone }) =>
+      (fixedAddresses.size === 0 || fixedAddresses.has(logicalId)) && found.every((disk) => disk.zone === zone),
   );
-  const fitting = listMachinesForDisks(homes, need, taken);
-  if (fitting.length === 0) return explainWhyNoMachineFits(homes, need);
-  const home = chooseWorkingHome(fitting, { need, isUser }, decisions);
+  const fitting = listMachinesForDisks(candidateMachines, requirements, diskAddresses);
+  if (fitting.length === 0) return explainWhyNoMachineFits(candidateMachines, requirements);
+  const home = chooseMachineThatRunsTasks(fitting, { need: requirements, isUser }, decisions);
   // If the group already has a disk, it gets the best machine even if that machine can't run the tasks now. A disk with
   // data must be attached somewhere, and the tasks can wait.
-  return typeof home !== 'string' && fixed.size + found.length > 0 ? (fitting[0]?.logicalId ?? home) : home;
+  return typeof home !== 'string' && fixedAddresses.size + found.length > 0 ? (fitting[0]?.logicalId ?? home) : home;
 }
 
 /**
@@ -219,15 +222,15 @@ function chooseHome(
  * enough CPU and memory, and is not drained. On any other machine, their tasks would wait forever. Returns the
  * machine's IP address, or why none fits.
  */
-function chooseWorkingHome(
-  homes: readonly HomeNow[],
+function chooseMachineThatRunsTasks(
+  machines: readonly HomeNow[],
   { need, isUser }: { readonly need: HomeRequirements; readonly isUser: (one: ServiceOutline) => boolean },
   decisions: VolumeDecisions,
 ): string | VolumeTrouble {
   const add = (workers: string): string => `add a group of ${workers} with \`logicalIds\` to swarm.yaml`;
   const { nodes } = decisions.services;
   const nodeOf = ({ instanceId = '' }: HomeNow) => nodes.get(instanceId);
-  const withProcessor = homes.filter((home) => runsImages(home, need, nodeOf(home)?.architecture));
+  const withProcessor = machines.filter((home) => runsImages(home, need, nodeOf(home)?.architecture));
   if (withProcessor.length === 0) {
     return {
       found: 'no machine that can have its disk has the processor that the image needs',
@@ -239,8 +242,8 @@ function chooseWorkingHome(
     const found = 'no machine that can have its disk has room for the reservations of its services';
     return { found, remedy: add('larger workers') };
   }
-  // If all fitting nodes are drained, a node is still chosen if the controller has drained it, because the controller
-  // will activate it again. It is also chosen if the Swarm has no active node at all.
+  // The disks go to an active node if possible. A drained node is accepted only if the controller has drained it, and
+  // so will activate it again, or if the Swarm has no active node at all.
   const isWorthWaiting = (home: HomeNow): boolean =>
     Object.hasOwn(nodeOf(home)?.labels ?? {}, DRAINED_LABEL) || [...nodes.values()].every((node) => !node.isActive);
   const home = withRoom.find((one) => nodeOf(one)?.isActive !== false) ?? withRoom.find(isWorthWaiting);
@@ -260,12 +263,12 @@ function hasRoom(
   const { services, placed } = decisions;
   const isThere = (one: VolumePlacement | undefined): boolean =>
     one !== undefined && 'home' in one && one.home === logicalId;
-  const coming = services.written.filter(
+  const servicesOnMachine = services.written.filter(
     (one) => isUser(one) || listTiedVolumes(one).some((name) => isThere(placed.get(name))),
   );
   const free = services.nodes.get(instanceId);
   return (['cpus', 'memory'] as const).every((what) => {
-    const needed = coming.reduce((sum, { reserves }) => sum + reserves[what], 0);
+    const needed = servicesOnMachine.reduce((sum, { reserves }) => sum + reserves[what], 0);
     return free === undefined || needed === 0 || needed <= free[what];
   });
 }

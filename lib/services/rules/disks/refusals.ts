@@ -77,20 +77,22 @@ function checkDiskMachine(
     const found = `would take ${short} to ${placed.home}, away from the data in its local volume ${abandonedVolume}`;
     return { found, remedy: `${formatKeepVolumeCommand(abandonedVolume)} first` };
   }
-  // Only a new mount is refused for having its disk on another machine than the service's other disks, because the
-  // disks of a running service are apart while they are moved one after the other.
+  // All disks of a service must be on one machine, but that is enforced only when the service gets another disk. The
+  // disks that it already mounts may be on different machines for a while, because they are moved one after the other.
   const isNew = before === undefined || volumeMountOf(before, volume)?.kind !== 'disk';
-  const apart = listDiskMountsOfService(service, decided).find((other) => other.placed.home !== placed.home);
-  if (isNew && apart !== undefined) {
-    const found = `is at ${placed.home}, but ${short} also needs ${apart.volume} at ${apart.placed.home}`;
-    return { found, remedy: move.replace('IP_ADDRESS', apart.placed.home) };
+  const diskOnOtherMachine = listDiskMountsOfService(service, decided).find(
+    (other) => other.placed.home !== placed.home,
+  );
+  if (isNew && diskOnOtherMachine !== undefined) {
+    const found = `is at ${placed.home}, but ${short} also needs ${diskOnOtherMachine.volume} at ${diskOnOtherMachine.placed.home}`;
+    return { found, remedy: move.replace('IP_ADDRESS', diskOnOtherMachine.placed.home) };
   }
-  const home = decided.facts.homes.find(({ logicalId }) => logicalId === placed.home);
-  const added = constraints.filter((one) => isNew || !before.constraints.includes(one));
-  const contradictingConstraint = added.find(
+  const machine = decided.facts.homes.find(({ logicalId }) => logicalId === placed.home);
+  const addedConstraints = constraints.filter((one) => isNew || !before.constraints.includes(one));
+  const contradictingConstraint = addedConstraints.find(
     (one) => parseDiskConstraint(one) !== volume && one.split(/[=!]/)[0]?.trim() === `node.labels.${diskLabel(volume)}`,
   );
-  const unmet = contradictingConstraint ?? (home && findUnmetConstraint(added, home));
+  const unmet = contradictingConstraint ?? (machine && findUnmetConstraint(addedConstraints, machine));
   if (unmet === undefined) return undefined;
   const found = `has its disk at ${placed.home}, which doesn't meet the constraint ${unmet} of ${short}`;
   return { found, remedy: `constraints that its group in swarm.yaml meets, or ${move}` };

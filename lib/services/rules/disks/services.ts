@@ -31,7 +31,7 @@ export interface SwarmServices {
   readonly written: readonly WrittenService[];
   /** All services that run now, in any stack. */
   readonly running: readonly ServiceOutline[];
-  /** The running services that the deployment neither writes nor removes. */
+  /** The running services that the deployment neither updates nor removes. */
   readonly others: readonly ServiceOutline[];
   /** True if the command has no Compose files and uses stored or running specs, as a rollback does. */
   readonly isReturn: boolean;
@@ -55,13 +55,14 @@ export function findInactiveServices(
   const stackServices = all.filter((one) => isOfStack(one, stack));
   const inactive = stackServices.filter(({ name }) => results.inactive?.includes(shortName(name, stack)));
   const folders = inactive.flatMap(({ labels }) => readDeployedMounts(labels).map(({ name }) => name));
-  const steps = stackServices.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
-  return new Set([...inactive, ...steps].map(({ name }) => name));
+  const copyServices = stackServices.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
+  return new Set([...inactive, ...copyServices].map(({ name }) => name));
 }
 
 /**
- * The services of all stacks that a plan neither writes nor removes. A service is not removed just because the plan
- * lacks it: a rollback leaves migrations alone, and `deploy --rollback` plans only the services that it has written.
+ * Lists the services of all stacks that the plan doesn't create, update or remove. That can include services of the
+ * planned stack, because a rollback leaves migrations alone, and the automatic rollback of `deploy --rollback` covers
+ * only the services that the failed deployment has changed.
  */
 export function findUntouchedServices({ known, planned, pruned }: RuleContext): readonly ServiceOutline[] {
   const touched = new Set([...planned.map(({ spec }) => spec), ...pruned].map((Spec) => nameOf({ Spec })));
@@ -75,16 +76,19 @@ export function collectSwarmServices(context: RuleContext): SwarmServices {
     .map(knownOutline)
     .filter(({ name }) => !outlines.some((one) => one.name === name));
   const others = findUntouchedServices(context);
-  // The services that stay as they are count as other writers of a shared volume. In a command without Compose files
-  // (`tree`), the stack's own services are excepted, because a rollback leaves one-off services such as migrations out
-  // of its plan.
-  const rivals = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
+  // The services outside the plan that must be checked for writing to a volume that a planned service shares. In a
+  // command without Compose files (`tree`), only those of other stacks are checked, because a rollback leaves the
+  // stack's own one-off services, such as migrations, out of its plan.
+  const possibleWriters = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {
     const outline = outlineOf(spec);
     // Looks for a service that writes to the same volume without the label `shared`, which rules out several tasks on
     // the disk. If this service already runs several tasks on it, only the planned services are searched, so that
     // deploying an unchanged file restarts nothing.
-    const unlabelledWriter = findUnlabelledWriter(outline, isSharing(current) ? outlines : [...outlines, ...rivals]);
+    const unlabelledWriter = findUnlabelledWriter(
+      outline,
+      isSharing(current) ? outlines : [...outlines, ...possibleWriters],
+    );
     return {
       ...outline,
       short: name,

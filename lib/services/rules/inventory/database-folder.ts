@@ -8,7 +8,7 @@ import { findServerExecutable, keepsDataIn, startsServer } from '../../docker/pr
 import { containerOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 import { readDatabaseImageVersion } from '../updates/database-change.ts';
 
-/** A service's spec, and what an engine has said about its image. */
+/** A service's Docker spec, and the result of inspecting its image on a machine, if one has done that. */
 export interface ServiceWithImage {
   readonly spec: ServiceSpec;
   readonly image: InspectedImage | undefined;
@@ -59,9 +59,9 @@ export function findDatabaseFolder(service: ServiceWithImage): DatabaseFolder | 
  * `PGDATA` from its database's `env_file`.
  */
 function findServer({ spec, image }: ServiceWithImage): string | undefined {
-  const known = recogniseKnownImage(imageOf(spec), image);
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
   const isNamedAs = (server: string): boolean => keepsDataIn(server, '', { image: imageOf(spec), command: undefined });
-  const server = (known && findServerExecutable(known)) ?? Object.keys(FOLDER_OPTIONS).find(isNamedAs);
+  const server = (knownImage && findServerExecutable(knownImage)) ?? Object.keys(FOLDER_OPTIONS).find(isNamedAs);
   if (server !== undefined) return Object.hasOwn(FOLDER_OPTIONS, server) ? server : undefined;
   return image?.paths['PGDATA'] === undefined ? undefined : 'postgres';
 }
@@ -74,14 +74,14 @@ function findChosenFolder(server: string, command: string, spec: ServiceSpec) {
 }
 
 function findDefaultFolder(server: string, service: ServiceWithImage): string | undefined {
-  const known = recogniseKnownImage(imageOf(service.spec), service.image);
-  if (server !== 'postgres') return known?.folder;
+  const knownImage = recogniseKnownImage(imageOf(service.spec), service.image);
+  if (server !== 'postgres') return knownImage?.folder;
   const declared = service.image?.paths['PGDATA'];
-  if (declared !== undefined || known?.inner === undefined) return declared ?? known?.folder;
+  if (declared !== undefined || knownImage?.inner === undefined) return declared ?? knownImage?.folder;
   // The image doesn't say where its data is, so the folder is derived from the version. From PostgreSQL 18 on, each
   // major version has its own folder, such as `/var/lib/postgresql/18/docker`.
   const version = readDatabaseImageVersion(service);
-  return version === undefined ? undefined : `${known.folder}/${version}/docker`;
+  return version === undefined ? undefined : `${knownImage.folder}/${version}/docker`;
 }
 
 /**

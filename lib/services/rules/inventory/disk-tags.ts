@@ -8,8 +8,8 @@ import type { StackInventory } from '../../model/inventory.ts';
 import type { DiskFound, VolumeFacts } from '../../model/volume-facts.ts';
 
 /**
- * AWS limits the length and the characters of a tag's value. The pattern also excludes the space, `=` and `+`, which
- * separate the fields.
+ * The longest value that AWS allows in a tag. The pattern below matches one value within a disk's tag: the characters
+ * that AWS allows, without the space, `=` and `+`, which are the separators in `stack=shop services=db+web`.
  */
 const MAX_TAG_LENGTH = 256;
 const ALLOWED_VALUE = /^[\p{L}\p{N}_.:/-]+$/u;
@@ -33,7 +33,7 @@ export function writeDiskTag(stack: string, disk: RememberedDisk, record: Invent
     ...{ server, folder, version, abandoned: isAbandoned ? 'true' : undefined },
   };
   const optional = { services: record.services.map(({ name }) => name) };
-  return printFields({ ...required, ...optional }) ?? printFields(required) ?? UNKNOWN;
+  return formatTagFields({ ...required, ...optional }) ?? formatTagFields(required) ?? UNKNOWN;
 }
 
 /**
@@ -42,17 +42,17 @@ export function writeDiskTag(stack: string, disk: RememberedDisk, record: Invent
  */
 export function listOutdatedTags(stack: string, record: InventoryRecord, disks: readonly DiskFound[]) {
   return disks.flatMap(({ id, volume, isCurrent, lastUse }) => {
-    const remembered = record.disks.find((disk) => disk.volume === volume);
-    if (!isCurrent || remembered === undefined) return [];
+    const diskRecord = record.disks.find((disk) => disk.volume === volume);
+    if (!isCurrent || diskRecord === undefined) return [];
     const isUntagged = lastUse === undefined || lastUse === UNKNOWN;
-    const mayClaim = remembered.uses.length > 0 || volume.startsWith(`${stack}_`);
+    const mayClaim = diskRecord.uses.length > 0 || volume.startsWith(`${stack}_`);
     const isOwn = isUntagged ? mayClaim : readDiskTag(stack, volume, lastUse) !== undefined;
-    const value = writeDiskTag(stack, remembered, record);
+    const value = writeDiskTag(stack, diskRecord, record);
     return isOwn && value !== lastUse ? [{ diskId: id, value }] : [];
   });
 }
 
-function printFields(fields: TagFields): string | undefined {
+function formatTagFields(fields: TagFields): string | undefined {
   const present = Object.entries(fields)
     .map(([name, value = []]) => ({ name, values: [value].flat() }))
     .filter(({ values }) => values.length > 0);
@@ -92,9 +92,9 @@ export function withDiskTags(inventory: StackInventory, stack: string, facts: Vo
   const tagged = [...tags]
     .filter(([volume]) => !record?.disks.some((disk) => disk.volume === volume))
     .flatMap(([volume, tag]) => readDiskTag(stack, volume, tag.value) ?? []);
-  // `restoredDisk` is set only if the tag comes from the restored disk itself, or from its own backup. A tag from
-  // another backup may name another version of the database than the disk has, so `owned-disks.ts` then forgets that
-  // version.
+  // `restoredDisk` names the restored disk for which the recorded database version is known to be right. It is set only
+  // if the AWS tag was read from that disk, or from the backup that the disk was created from. Another backup may have
+  // another version, so without `restoredDisk`, `owned-disks.ts` treats the version as unknown.
   const disks = tagged
     .flatMap((one) => one.disks)
     .map((disk) => ({ ...disk, restoredDisk: tags.get(disk.volume)?.diskId }));

@@ -45,16 +45,16 @@ export function createInventoryAfterPlan(state: PlannedState): InventoryRecord {
 
   const givenUp = state.intent.skip.filter((volume) => owned.withData.has(volume) && !owned.remembered.has(volume));
   const rememberedDisks = [...owned.remembered.values()].map((disk) => withoutGivenUpUses(disk, state));
-  const known = [...rememberedDisks, ...givenUp.map((volume) => ({ volume, uses: [] }))];
+  const recordedDisks = [...rememberedDisks, ...givenUp.map((volume) => ({ volume, uses: [] }))];
   const withData = cluster.volumes === undefined ? undefined : owned.withData;
-  const disks = addUses(new Map(known.map((disk) => [disk.volume, disk])), services, withData);
+  const disks = addUses(new Map(recordedDisks.map((disk) => [disk.volume, disk])), services, withData);
 
-  const successors = findSuccessors(state);
+  const listSuccessors = createSuccessorLookup(state);
   return {
     services: listServices(services),
     disks: [...disks.values()].slice(-MAX_DISKS).map((disk) => ({
       ...disk,
-      uses: disk.uses.map((use) => ({ ...use, successors: successors(disk.volume, use) })),
+      uses: disk.uses.map((use) => ({ ...use, successors: listSuccessors(disk.volume, use) })),
       restoredDisk: findRestoredDisk(disk.volume, cluster.volumes) ?? disk.restoredDisk,
     })),
     envReading: decideEnvReadingAfterPlan(state),
@@ -97,19 +97,19 @@ function withoutGivenUpUses(disk: RememberedDisk, { intent, planned }: PlannedSt
 }
 
 /**
- * Returns a lookup of the services that may be the renamed successors of the service that uses a disk. A successor
- * starts while the old service still runs, but is no longer in the Compose files.
+ * Returns a function that lists the new names that a disk's service may have been given. A service counts as renamed if
+ * it has left the Compose files but still runs, and a planned service seems to take its place.
  */
-function findSuccessors(state: PlannedState) {
+function createSuccessorLookup(state: PlannedState) {
   const { intent, planned } = state;
-  const waiting = planned.flatMap((service) =>
+  const possibleRenames = planned.flatMap((service) =>
     findExpectedData(service, state)
       .filter(({ owner, volume }) => owner === 'orphan' && !intent.skip.includes(volume))
       .map(({ volume, use }) => ({ volume, previous: use.service, successor: service.name })),
   );
   return (volume: string, use: DiskUse): readonly string[] | undefined => {
     const isInFiles = intent.command === 'deploy' && planned.some(({ name }) => name === use.service);
-    const added = waiting.filter((one) => one.volume === volume && one.previous === use.service);
+    const added = possibleRenames.filter((one) => one.volume === volume && one.previous === use.service);
     const names = new Set([...(use.successors ?? []), ...added.map(({ successor }) => successor)]);
     return isInFiles || names.size === 0 ? undefined : [...names];
   };

@@ -61,8 +61,9 @@ export function listOwnedDisks(context: RuleContext): OwnedDisks {
 /** Lists the volumes with a disk or a backup. A disk that a restore has replaced doesn't count. */
 export function listVolumesWithData({ cluster, inventory }: Pick<RuleContext, 'cluster' | 'inventory'>) {
   const facts = cluster.volumes;
-  const here = facts && collectVolumesWithData({ ...facts, disks: facts.disks.filter(({ isCurrent }) => isCurrent) });
-  return new Set([...(here ?? []), ...listCopiedVolumes(inventory)]);
+  const volumesInThisRegion =
+    facts && collectVolumesWithData({ ...facts, disks: facts.disks.filter(({ isCurrent }) => isCurrent) });
+  return new Set([...(volumesInThisRegion ?? []), ...listCopiedVolumes(inventory)]);
 }
 
 export function listCopiedVolumes({ copies }: StackInventory): readonly string[] {
@@ -96,8 +97,8 @@ export function describeRunning(
     .map((spec) => {
       const name = shortName(nameOf({ Spec: spec }), running.stack);
       const tasks = running.tasks.get(name) ?? [];
-      // `program` is taken from the stored record if it has one, because that hash includes the folder from which the
-      // image was built, which a running service doesn't show.
+      // `program` is a hash of the service's command and build folders, by which it is recognised after a rename. The
+      // stored hash is preferred, because a running service doesn't show the folder from which its image was built.
       return {
         name,
         spec,
@@ -126,13 +127,13 @@ export function addUses(
     const isEmpty = withData?.has(volume) === false;
     const previous = disks.get(volume) ?? { volume, uses: [] };
     const mountingServices = [...new Set(users.map(({ service }) => service))];
-    const known = isEmpty ? [] : previous.databases;
-    const databases = mountingServices.flatMap((service) => describeDatabase(service, volume, known) ?? []);
+    const recordedDatabases = isEmpty ? [] : previous.databases;
+    const databases = mountingServices.flatMap((service) => describeDatabase(service, volume, recordedDatabases) ?? []);
     const uses = mergeUses(previous, mountingServices);
     result.set(volume, {
       ...previous,
       uses,
-      databases: databases.length > 0 ? databases : markAbandoned(known, mountingServices),
+      databases: databases.length > 0 ? databases : markAbandoned(recordedDatabases, mountingServices),
     });
   }
   return result;
@@ -148,8 +149,9 @@ function markAbandoned(databases: RememberedDisk['databases'], users: readonly I
 }
 
 /**
- * Merges the recorded mounts (uses) of a disk with the present mounts. A recorded mount stays, unless its service
- * mounts the disk differently now, or another service has taken its place.
+ * Updates the list of which services mount a disk at which paths (its uses) with the mounts of these services. A
+ * recorded entry is kept, unless its service is one of those that mount the disk now, or another service mounts the
+ * disk at the same path.
  */
 function mergeUses({ volume, uses }: RememberedDisk, users: readonly InventoryService[]): readonly DiskUse[] {
   const present = users.flatMap((service) =>

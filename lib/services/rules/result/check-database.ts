@@ -36,15 +36,16 @@ interface ServerOnDisk {
 export function checkDatabase(service: PlannedService, state: PlannedState): RuleResult {
   const { intent, evidence, owned } = state;
   const mounts = listDataDiskMounts(service.spec).filter(({ volume }) => owned.withData.has(volume));
-  // Before the build, no engine has described the image or the data.
+  // The check is skipped in the preliminary plan that is made before the images are built, because no machine has
+  // inspected the database's image or its data by then.
   if (intent.isBeforeBuild || mounts.length === 0) return {};
   const looksAt = findDatabaseFolder({ spec: service.spec, image: evidence.images.get(service.name) });
   if (looksAt === undefined) return {};
   const onePerVolume = [...new Map(mounts.map((mount) => [mount.volume, mount])).values()];
-  return mergeVerdicts(onePerVolume.map((mount) => judgeDisk({ service, looksAt, mount }, state)));
+  return mergeVerdicts(onePerVolume.map((mount) => checkDatabaseOnDisk({ service, looksAt, mount }, state)));
 }
 
-function judgeDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
+function checkDatabaseOnDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
   const { service, looksAt, mount } = server;
   const recordedDatabases = (state.owned.remembered.get(mount.volume)?.databases ?? []).filter(
     (one) => one.server === looksAt.server,
@@ -61,7 +62,7 @@ function judgeDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
   const version = readDatabaseImageVersion({ spec: service.spec, image: state.evidence.images.get(service.name) });
   const isOtherVersion = data.version !== undefined && version !== undefined && version !== data.version;
   if (databaseInFolder === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
-  return keepsDisk ? {} : judgeVersion(server, data, state);
+  return keepsDisk ? {} : checkDataVersion(server, data, state);
 }
 
 /**
@@ -91,7 +92,7 @@ function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): RuleRe
   };
 }
 
-function judgeVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | undefined, state: PlannedState) {
+function checkDataVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | undefined, state: PlannedState) {
   const { name, spec } = service;
   if (data?.image === shortHash(imageOf(spec))) return {};
   const side = { spec, image: state.evidence.images.get(name) };
@@ -108,10 +109,10 @@ function judgeVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | u
 
 function judgeUnknownData(server: ServerOnDisk, state: PlannedState): RuleResult {
   const { service, looksAt, mount } = server;
-  const doubt =
+  const warning =
     `${service.name} looks for its data in ${looksAt.path} because of ${looksAt.setting}, and the cluster has no ` +
     `record of the folder in which ${mount.volume} has it. If that setting is new, ${service.name} starts empty`;
-  return mergeVerdicts([judgeVersion(server, undefined, state), { warnings: looksAt.setting ? [doubt] : [] }]);
+  return mergeVerdicts([checkDataVersion(server, undefined, state), { warnings: looksAt.setting ? [warning] : [] }]);
 }
 
 function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): RuleResult {
@@ -128,7 +129,7 @@ function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: Plan
     {
       path: [looksAt.setting === 'PGDATA' ? 'environment' : 'volumes'],
       found: `would make ${name} look for its database in ${looksAt.path}, but its data is ${place}`,
-      remedy: findRemedy(server, data, state),
+      remedy: describeHowToReachData(server, data, state),
     },
   );
 }
@@ -148,7 +149,11 @@ function leavesRunningData({ service, looksAt }: ServerOnDisk, { evidence }: Pla
   return present.server !== 'postgres' || files === undefined || Object.hasOwn(files, `${present.path}/PG_VERSION`);
 }
 
-function findRemedy({ service, looksAt, mount }: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): string {
+function describeHowToReachData(
+  { service, looksAt, mount }: ServerOnDisk,
+  data: DatabaseOnDisk,
+  state: PlannedState,
+): string {
   const { name, spec } = service;
   const { volume } = mount;
   const inMount = pathBelow(normalizeMountPath(`/${subpathOf(spec, mount)}`), data.folder);

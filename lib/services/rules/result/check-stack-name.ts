@@ -1,8 +1,9 @@
 import type { ResultCheck } from './planned-state.ts';
 
 /**
- * Compose follows COMPOSE_PROJECT_NAME, while Everswarm follows the name in the file. If the two differ, the variables of
- * staging could reach production, so the person must say which stack they mean.
+ * Refuses a deployment if COMPOSE_PROJECT_NAME and the Compose file give the stack different names, until the command
+ * names the stack. Compose would use the variable, but Everswarm uses the file, so settings that are meant for staging
+ * could be deployed to production.
  */
 export const checkStackName: ResultCheck = ({ stack, results: { rivalStackName: rival }, changes, intent }) => {
   // The check applies only to a plan that changes something. So it is skipped before the images are built, when it is

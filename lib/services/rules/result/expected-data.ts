@@ -73,7 +73,8 @@ function readUseFromName(volume: string, service: PlannedService, state: Planned
  */
 function findStateOfOwner({ service: owner }: DiskUse, state: PlannedState): 'gone' | 'orphan' | undefined {
   const { stack, intent, planned, pruned, before, results } = state;
-  // An automatic rollback (`isUnasked`) only returns to what ran a moment ago, so it renames no service.
+  // The automatic rollback of `deploy --rollback` (`isUnasked`) only returns to the services that ran a moment ago. So
+  // it never treats a disk's last service as gone, and no other service is expected to take over that disk.
   if (intent.isUnasked) return undefined;
   if (planned.some(({ name }) => name === owner) || results.inactive?.includes(owner)) return undefined;
   const name = `${stack}_${owner}`;
@@ -173,13 +174,13 @@ function storesAt(path: string, service: PlannedService, state: PlannedState): b
  * project, its anonymous volumes, and the bind mounts that `deploy` leaves out.
  */
 function listStoragePaths({ name, spec }: PlannedService, { results }: PlannedState): readonly string[] {
-  const places = [
+  const mounts = [
     ...outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly),
     ...readDeployedMounts(spec.Labels),
     ...(results.unnamed?.get(name)?.paths ?? []),
     ...(results.leftOut ?? []).filter(({ service }) => service === name),
   ];
-  return [...places.map(({ target }) => normalizeMountPath(target)), ...guardedIn(spec).roots];
+  return [...mounts.map(({ target }) => normalizeMountPath(target)), ...guardedIn(spec).roots];
 }
 
 function overlaps(one: string, other: string): boolean {

@@ -20,7 +20,10 @@ interface CommandNames {
 /** A database image that reads some of its variables only at its first start. */
 interface FirstStart {
   readonly server: string;
-  /** The prefixes of the image's variables, in the order of their priority. */
+  /**
+   * The prefixes of the image's environment variables, such as `MARIADB_` and `MYSQL_`. If a setting is given with
+   * several prefixes, the first prefix in this list counts.
+   */
   readonly prefixes: readonly string[];
   readonly usualUser: string;
   /** For each variable, by its name without the prefix: the command that makes the change, and what to type into it. */
@@ -93,23 +96,25 @@ const FIRST_STARTS: readonly FirstStart[] = [
  */
 export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, current }) => {
   if (current === undefined) return {};
-  const kept = mountsOf(spec)
+  const keptVolumePaths = mountsOf(spec)
     .filter(({ Source, ReadOnly }) => Source && !ReadOnly && mountsOf(current).some((one) => one.Source === Source))
     .map(({ Target }) => Target ?? '');
   const { Command, Args } = containerOf(spec);
   const service = { image: imageOf(spec), command: [Command ?? [], Args ?? []].flat().join(' ') || undefined };
-  const database = FIRST_STARTS.find(({ server }) => kept.some((folder) => keepsDataIn(server, folder, service)));
+  const database = FIRST_STARTS.find(({ server }) =>
+    keptVolumePaths.some((folder) => keepsDataIn(server, folder, service)),
+  );
   if (database === undefined) return {};
-  const warnings = Object.entries(database.commands).flatMap(([ending, formatCommand]) => {
-    const old = readSetting(current, database, ending);
-    const fresh = readSetting(spec, database, ending);
-    if (fresh === undefined || old?.value === fresh.value) return [];
+  const warnings = Object.entries(database.commands).flatMap(([suffix, formatCommand]) => {
+    const oldSetting = readSetting(current, database, suffix);
+    const newSetting = readSetting(spec, database, suffix);
+    if (newSetting === undefined || oldSetting?.value === newSetting.value) return [];
     const [command, input] = formatCommand(chooseCommandNames(database, current, spec));
-    const effect = ending.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
+    const effect = suffix.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
     // If a variable changes between a plain value and a secret file (`_FILE`), the two can't be compared, so the
     // warning says "may get".
-    const gets = old !== undefined && old.isFile !== fresh.isFile ? 'may get' : 'gets';
-    const found = `${name} ${gets} another ${fresh.variable}, but reads it only at its first start. So ${effect}`;
+    const gets = oldSetting !== undefined && oldSetting.isFile !== newSetting.isFile ? 'may get' : 'gets';
+    const found = `${name} ${gets} another ${newSetting.variable}, but reads it only at its first start. So ${effect}`;
     const there = input === undefined ? '' : `\nand there: ${input}`;
     return [`${found}. To change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
   });
@@ -120,8 +125,8 @@ export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, curren
  * Reads a database's variable from a spec. For `NAME_FILE`, the value is the name of the secret, which changes with its
  * content.
  */
-function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, ending: string) {
-  for (const variable of prefixes.map((prefix) => `${prefix}${ending}`)) {
+function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, suffix: string) {
+  for (const variable of prefixes.map((prefix) => `${prefix}${suffix}`)) {
     const value = variableOf(spec, variable);
     const file = variableOf(spec, `${variable}_FILE`);
     if (value) return { variable, value, isFile: false };
@@ -132,10 +137,10 @@ function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, ending: string
 }
 
 function chooseCommandNames(database: FirstStart, current: ServiceSpec, spec: ServiceSpec): CommandNames {
-  const readSafeName = (own: ServiceSpec, ...endings: readonly [string, string]): string | undefined => {
-    const found = endings.map((ending) => readSetting(own, database, ending)).find(Boolean);
+  const readSafeName = (serviceSpec: ServiceSpec, ...suffixes: readonly [string, string]): string | undefined => {
+    const setting = suffixes.map((suffix) => readSetting(serviceSpec, database, suffix)).find(Boolean);
     // A name with special characters gets a placeholder, because a shell or SQL could interpret those characters.
-    return found && (!found.isFile && /^\w[\w.-]*$/.test(found.value) ? found.value : endings[0]);
+    return setting && (!setting.isFile && /^\w[\w.-]*$/.test(setting.value) ? setting.value : suffixes[0]);
   };
   return {
     user: readSafeName(current, 'USER', 'USERNAME') ?? database.usualUser,

@@ -15,7 +15,7 @@ import { changesSpecPart } from '../defaults.ts';
 import type { ServiceRule } from '../rule.ts';
 
 const NETWORKS = ['TaskTemplate', 'Networks'] as const;
-const MARK = ['Labels', TRANSLATED_LABEL] as const;
+const TRANSLATED_LABEL_PATH = ['Labels', TRANSLATED_LABEL] as const;
 const LABEL_TO_APPLY_NOW = `the label \`${TRANSLATED_LABEL}: "true"\` under \`deploy.labels\``;
 
 /**
@@ -30,9 +30,10 @@ export const addFieldsDockerIgnores: ServiceRule = (service, context) => {
   if (!isolates || current === undefined || !changesSpecPart('networks', { current, spec }, context)) {
     return withAdditions(service, context);
   }
-  // The service has `network_mode: none`, but runs with networks. It is first planned with those networks kept, to see
-  // whether anything else replaces its tasks. That is done even if the running service has `TRANSLATED_LABEL`, because
-  // some versions of Everswarm set that label but still ignored `network_mode: none`.
+  // The Compose file says `network_mode: none`, but the running service still has networks. Removing them restarts its
+  // tasks, so the service is first planned with its networks, to see whether its tasks are replaced anyway.
+  // `TRANSLATED_LABEL` on the running service doesn't skip this step, because some versions of Everswarm set that label
+  // but still ignored `network_mode: none`.
   const withRunningNetworks = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
   if (!isAsked && !changesSpecPart('template', { current, spec: withRunningNetworks.spec ?? spec }, context)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
@@ -44,35 +45,39 @@ export const addFieldsDockerIgnores: ServiceRule = (service, context) => {
 
 const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
   const { results, engine } = context;
-  const all = (results.additions ?? []).filter(({ service }) => service === name);
+  const serviceAdditions = (results.additions ?? []).filter(({ service }) => service === name);
   const release = Number.parseInt(engine?.version ?? '', 10);
-  const tooNew = all.filter((one) => one.kind === 'setting' && one.since > release);
-  const additions = all.filter((one) => !tooNew.includes(one));
+  const tooNew = serviceAdditions.filter((one) => one.kind === 'setting' && one.since > release);
+  const additions = serviceAdditions.filter((one) => !tooNew.includes(one));
   const notes = tooNew.map(
     ({ field }) => `${name}: a part of \`${field}\` is left out, because Docker ${release} lacks it`,
   );
   const withAllAdditions = additions.reduce(withAddition, spec);
-  const marked = withValue(withAllAdditions, MARK, 'true');
+  const labelledSpec = withValue(withAllAdditions, TRANSLATED_LABEL_PATH, 'true');
   const wantsHost = additions.some(({ kind }) => kind === 'host network');
   if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
     const isNew = wantsHost && changesSpecPart('networks', { current, spec: withAllAdditions }, context);
-    return { spec: marked, notes, warnings: isNew ? [describeHostNetwork(name)] : [] };
+    return { spec: labelledSpec, notes, warnings: isNew ? [describeHostNetwork(name)] : [] };
   }
-  // A service that was deployed while Everswarm ignored `network_mode: host` keeps its networks and ports. In the
-  // machine's network, the other services could no longer find it by its name.
-  const safe = wantsHost ? withNetworksOf(current, withAllAdditions) : marked;
+  // A service that was deployed when Everswarm still ignored `network_mode: host` keeps its Swarm networks and ports.
+  // If it were moved to the host network now, other services could no longer reach it by its name.
+  const compatibleSpec = wantsHost ? withNetworksOf(current, withAllAdditions) : labelledSpec;
   if (wantsHost)
     notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${LABEL_TO_APPLY_NOW}`);
   const ignored = additions.filter((one) => wasIgnored(one, current));
-  if (ignored.length === 0 || !changesSpecPart('template', { current, spec: safe }, context))
-    return { spec: safe, notes };
-  const former = withValue(ignored.reduce(withoutAddition, safe), MARK, undefined);
+  if (ignored.length === 0 || !changesSpecPart('template', { current, spec: compatibleSpec }, context))
+    return { spec: compatibleSpec, notes };
+  const specWithoutIgnoredFields = withValue(
+    ignored.reduce(withoutAddition, compatibleSpec),
+    TRANSLATED_LABEL_PATH,
+    undefined,
+  );
   const fields = [...new Set(ignored.map(({ field }) => `\`${field}\``))].join(', ');
-  if (changesSpecPart('template', { current, spec: former }, context)) {
-    return { spec: safe, notes, lines: [`now follows ${fields}`] };
+  if (changesSpecPart('template', { current, spec: specWithoutIgnoredFields }, context)) {
+    return { spec: compatibleSpec, notes, lines: [`now follows ${fields}`] };
   }
   const note = `${name} follows ${fields} only from its next change. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`;
-  return { spec: former, notes: [...notes, note] };
+  return { spec: specWithoutIgnoredFields, notes: [...notes, note] };
 };
 
 function wasIgnored(addition: SpecAddition, current: ServiceSpec): boolean {

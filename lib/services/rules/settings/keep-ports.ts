@@ -11,24 +11,28 @@ function formatPortKey(port: EndpointPort): string {
   return `${port.TargetPort} ${portKey({ published: publishedOf(port), protocol })}`;
 }
 
-/** Keeps a port that is meant for 127.0.0.1 if the service already publishes it, because somebody may depend on it. */
+/**
+ * Keeps publishing a port that the Compose file binds to 127.0.0.1, if the running service already publishes it.
+ * `deploy` normally leaves such a port out, because Swarm can't limit it to 127.0.0.1, but somebody may depend on the
+ * open port.
+ */
 export const keepPublishedPorts: ServiceRule = ({ name, spec, current }, { stack, results }) => {
   const loopbackPorts = new Set(results.loopback?.get(name)?.map((port) => `${port.target} ${portKey(port)}`));
   const plannedPorts = portsOf(spec);
-  const taken = new Set(plannedPorts.map(formatPortKey));
-  const kept = portsOf(current).filter(
-    (port) => loopbackPorts.has(formatPortKey(port)) && !taken.has(formatPortKey(port)),
+  const plannedKeys = new Set(plannedPorts.map(formatPortKey));
+  const keptPorts = portsOf(current).filter(
+    (port) => loopbackPorts.has(formatPortKey(port)) && !plannedKeys.has(formatPortKey(port)),
   );
-  const [first] = kept;
+  const [first] = keptPorts;
   if (first === undefined) return {};
   // The ports keep their current order, because another order would count as a change.
   const order = new Map(portsOf(current).map((port, index) => [formatPortKey(port), index]));
-  const placeOf = (port: EndpointPort): number => order.get(formatPortKey(port)) ?? order.size;
-  const all = [...plannedPorts, ...kept].sort((a, b) => placeOf(a) - placeOf(b));
-  const numbers = shortList(kept.map((port) => `${publishedOf(port) ?? port.TargetPort}`));
+  const findPosition = (port: EndpointPort): number => order.get(formatPortKey(port)) ?? order.size;
+  const sortedPorts = [...plannedPorts, ...keptPorts].sort((a, b) => findPosition(a) - findPosition(b));
+  const numbers = shortList(keptPorts.map((port) => `${publishedOf(port) ?? port.TargetPort}`));
   const forward = `everswarm forward ${stack}_${name} ${first.TargetPort}`;
   const warning =
     `${name}: port ${numbers} is meant for 127.0.0.1, but is published already. It stays ${OPEN_TO}. ` +
     `To close it, deploy once without it; \`${forward}\` needs no port`;
-  return { spec: withValue(spec, PORTS, all), warnings: [warning] };
+  return { spec: withValue(spec, PORTS, sortedPorts), warnings: [warning] };
 };

@@ -18,8 +18,9 @@ export const recordEnvReading: ServiceRule = ({ spec }, context) => {
 export function decideEnvReadingAfterPlan({ results, stack, known, inventory, planned }: RuleContext): EnvFileReading {
   if (results.reading === undefined) return readingOfServices(planned.map(({ spec }) => outlineOf(spec)));
   const running = known.services.filter(({ labels }) => labels[STACK_LABEL] === stack);
-  // `previous` says how the stack's `env_file`s were parsed before. It was only looked up if the two ways of parsing
-  // give different values (`ambiguous`). Otherwise it is taken from the stack's stored record here.
+  // `previous` says whether the stack's `env_file`s were last parsed literally or as Compose does. It has been looked
+  // up only if the two ways give different values for some variables (`ambiguous`). In all other cases, the answer
+  // comes from the stack's record in the DynamoDB table.
   const { previous, ambiguous = [] } = results.reading;
   const previousReading = ambiguous.length > 0 ? previous : (previous ?? inventory.record?.envReading);
   return chooseEnvFileReading(results.reading, { running, previousReading });

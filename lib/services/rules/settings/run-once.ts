@@ -52,10 +52,10 @@ function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: bo
   const policy: RestartPolicy =
     retries === 0 ? { Condition: 'none' } : { Condition: 'on-failure', MaxAttempts: retries };
   const line = retries === 0 ? remark('runsOnce', 'runs once') : `runs once, with up to ${retries + 1} tries`;
-  const server = 'nothing restarts it, not even on a new machine; a server needs restart: always';
+  const serverHint = 'nothing restarts it, not even on a new machine; a server needs restart: always';
   return {
     spec: withRunOnceSettings(hasPolicy ? spec : withValue(spec, POLICY, policy)),
-    ...splitLines(request.isAwaited ? [line] : [`${noteText(line)}, because of restart: "no"`, server]),
+    ...splitLines(request.isAwaited ? [line] : [`${noteText(line)}, because of restart: "no"`, serverHint]),
   };
 }
 
@@ -65,11 +65,16 @@ function withRunningPolicy(spec: ServiceSpec, current: ServiceSpec): ServiceSpec
 
 function withRunOnceSettings(spec: ServiceSpec): ServiceSpec {
   const labelled = withValue(spec, ['Labels', ONCE_LABEL.key], ONCE_LABEL.value);
-  // Swarm kills an unhealthy task, and a migration fails the check of the server whose image it uses.
-  const unchecked = withValue(labelled, ['TaskTemplate', 'ContainerSpec', 'Healthcheck'], { Test: ['NONE'] });
+  // The health check is turned off. A migration often uses the image of a server, so it would fail that server's health
+  // check, and Swarm would kill it.
+  const withoutHealthCheck = withValue(labelled, ['TaskTemplate', 'ContainerSpec', 'Healthcheck'], { Test: ['NONE'] });
   // The update never rolls back. Swarm counts any task that ends during an update as a failure, even with exit code 0,
   // and its rollback would run the old version of the migration again.
-  return withValue(unchecked, ['UpdateConfig'], { Parallelism: 0, FailureAction: 'continue', Order: 'stop-first' });
+  return withValue(withoutHealthCheck, ['UpdateConfig'], {
+    Parallelism: 0,
+    FailureAction: 'continue',
+    Order: 'stop-first',
+  });
 }
 
 /** How long Swarm monitors a service that runs once, in nanoseconds. Until the task ends, the service is "updating". */

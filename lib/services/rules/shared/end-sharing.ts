@@ -9,9 +9,9 @@ export function endsSharing(current: ServiceSpec | undefined, spec: ServiceSpec 
 }
 
 /**
- * Pins the number of replicas in the update of a service that stops sharing its disk among several tasks. `deploy`
- * scales the service down before that update. With `bounds`, the update still applies although the number of replicas
- * has changed since the plan was made.
+ * When a service stops sharing its disk among several tasks, `deploy` scales it down before updating it. This rule lets
+ * the update still go ahead, although the number of replicas has then changed since the plan was made. It does so by
+ * setting both `bounds` of the update to the planned number of replicas.
  */
 export const boundLastTask: ServiceRule = ({ spec, current }) => {
   const number = replicasOf(spec);

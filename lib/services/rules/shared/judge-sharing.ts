@@ -22,18 +22,26 @@ import { findUnsafeMount } from '../updates/safe-updates.ts';
 import { adviceToWarning, mergeVerdicts } from '../verdicts.ts';
 import { type DatabaseEvidence, describeSharedDatabase, findDatabaseSign } from './databases.ts';
 
-/** Lists the volumes of a running service that should be searched for a database, because they are or may be shared. */
+/**
+ * Lists the mounts in which a running service's tasks are searched for database files, because several tasks must not
+ * share a database. These are the writable volumes that are labelled `shared`, and all writable volumes of a service
+ * with a URL, for which `deploy` may suggest that label.
+ */
 export function listVolumesToSearchForDatabases({
   spec,
   current,
 }: Pick<PlannedService, 'spec' | 'current'>): readonly VolumeMount[] {
-  const own = outlineOf(spec);
+  const plannedOutline = outlineOf(spec);
   return outlineOf(current ?? {}).mounts.filter(
-    ({ volume, isReadOnly }) => !isReadOnly && (hasAddress(spec) || volumeMountOf(own, volume)?.isShared),
+    ({ volume, isReadOnly }) => !isReadOnly && (hasAddress(spec) || volumeMountOf(plannedOutline, volume)?.isShared),
   );
 }
 
-/** Reports what the label `shared` on a volume does to a service, where it is dangerous, and where it would help. */
+/**
+ * Checks a service's use of the volume label `shared`, which lets several tasks use one disk at once. It explains the
+ * label's effect in the plan, refuses or warns if the volume has a database, and suggests the label where it would
+ * avoid downtime.
+ */
 export function judgeSharing(service: PlannedService, context: RuleContext): RuleResult {
   const { getsTasks } = predictTaskChange(service, context);
   const witnesses = context.planned.map(({ name, spec }) => ({
@@ -61,7 +69,7 @@ export function judgeSharing(service: PlannedService, context: RuleContext): Rul
   if (!getsTasks || !staysUp(service.spec)) return verdict;
   const notes = [
     ...explainMissingEffect(service),
-    ...adviseTwoSteps(service),
+    ...adviseAddingReplicasLater(service),
     ...suggestSharing(service, witnesses, context),
   ];
   return { ...verdict, lines: describeSharingChange(service), notes };
@@ -70,13 +78,15 @@ export function judgeSharing(service: PlannedService, context: RuleContext): Rul
 const isRollback = ({ intent }: RuleContext): boolean => intent.command === 'rollback';
 
 /**
- * Limits a service to one task at a time, because its shared volume has a database. A rollback does this instead of
- * refusing, because it may be urgent and has no Compose file from which to remove the label `shared`.
+ * Changes a spec so that only one task runs at a time, also during an update. A rollback uses this if a volume with the
+ * label `shared` holds a database. `deploy` refuses that case, but a rollback may be urgent, and has no Compose file in
+ * which the user could remove the label.
  */
-function limitToOneTask(given: ServiceSpec): ServiceSpec {
-  const spec = (replicasOf(given) ?? 0) > 1 ? withValue(given, REPLICAS, 1) : given;
+function limitToOneTask(originalSpec: ServiceSpec): ServiceSpec {
+  const spec = (replicasOf(originalSpec) ?? 0) > 1 ? withValue(originalSpec, REPLICAS, 1) : originalSpec;
   return (['UpdateConfig', 'RollbackConfig'] as const).reduce(
-    (own, config) => withValue(own, [config], { Parallelism: 1, ...own[config], Order: 'stop-first' }),
+    (limitedSpec, config) =>
+      withValue(limitedSpec, [config], { Parallelism: 1, ...limitedSpec[config], Order: 'stop-first' }),
     spec,
   );
 }
@@ -120,14 +130,14 @@ function warnOfUnlabelledWriters({ spec }: PlannedService, context: RuleContext)
   const others = findUntouchedServices(context);
   const remedy = `Give the volume the label ${SHARED_WORDS} in all files, or in none`;
   const unlabelledWriter = findUnlabelledWriter(outline, [...written, ...others]);
-  const sides = [
+  const conflicts = [
     ...(unlabelledWriter === undefined ? [] : [{ ...unlabelledWriter, sharer: outline.name }]),
     ...others.flatMap((one) => {
       const found = findUnlabelledWriter(one, [outline]);
       return found === undefined ? [] : [{ ...found, sharer: one.name }];
     }),
   ];
-  return sides.map(({ volume, other, sharer }) => {
+  return conflicts.map(({ volume, other, sharer }) => {
     const effect = sharer === outline.name && !isSharing(spec) ? `, so ${sharer} keeps one task` : '';
     return `${volume} is shared for ${sharer}, but ${other} writes to it without that label${effect}. ${remedy}`;
   });
@@ -141,10 +151,11 @@ function describeSharingChange({ spec, current }: PlannedService): readonly stri
 }
 
 /**
- * Advises to add replicas in a later deployment than the volume label `shared`. On real engines, Swarm's rollback from
- * three replicas to one replica with a lock (a host port that excludes a second task) has restarted the good task.
+ * Advises the user not to add the volume label `shared` and more replicas in the same deployment. If that deployment
+ * fails, Swarm returns to one replica with a host port that keeps a second task off the disk. In tests with real Docker
+ * Engines, such a rollback from three replicas has restarted the working task.
  */
-function adviseTwoSteps({ name, spec, current }: PlannedService): readonly string[] {
+function adviseAddingReplicasLater({ name, spec, current }: PlannedService): readonly string[] {
   if (lockPortOf(current) === undefined || !isSharing(spec) || describeSeveralTasks(spec) === undefined) return [];
   return [
     `if this version of ${name} fails, its rollback can pause it; to avoid that, add the replicas in a later deployment`,
@@ -153,11 +164,11 @@ function adviseTwoSteps({ name, spec, current }: PlannedService): readonly strin
 
 /** Explains why a service with a shared volume still gets no start-first updates and no automatic rollback. */
 function explainMissingEffect({ name, spec }: PlannedService): readonly string[] {
-  const own = outlineOf(spec);
-  const shared = own.mounts.find(({ isShared, isReadOnly }) => isShared && !isReadOnly);
+  const outline = outlineOf(spec);
+  const shared = outline.mounts.find(({ isShared, isReadOnly }) => isShared && !isReadOnly);
   if (shared === undefined || spec.UpdateConfig?.Order === 'start-first') return [];
   const stops = `an update of ${name} stops the old task first and doesn't roll back, because`;
-  const [unshared] = unsharedMounts(own);
+  const [unshared] = unsharedMounts(outline);
   if (unshared !== undefined) return [`${stops} it also writes to ${unshared.volume}, which is not shared`];
   if (shared.kind === 'local') return [`${stops} ${shared.volume} has no disk`];
   const other = isSharing(spec) ? findUnsafeMount(spec) : undefined;
@@ -172,7 +183,7 @@ const FOR_A_DATABASE = /^\/(var\/lib|bitnami)\/|[/_.-](db|databases?|sqlite3?|pg
 /** Suggests the label `shared` for volumes that seem to hold only files. Only the user knows, so it is never set. */
 function suggestSharing(
   { name, spec }: PlannedService,
-  witnesses: readonly DatabaseEvidence[],
+  inspectedServices: readonly DatabaseEvidence[],
   context: RuleContext,
 ): string[] {
   const mounts = unsharedMounts(outlineOf(spec));
@@ -181,7 +192,7 @@ function suggestSharing(
   const isForFiles = ({ volume, target, kind, isExternal }: VolumeMount): boolean =>
     kind === 'disk' &&
     !isExternal &&
-    findDatabaseSign(volume, witnesses) === undefined &&
+    findDatabaseSign(volume, inspectedServices) === undefined &&
     (isForUploads(target) || !(usesSqlite || FOR_A_DATABASE.test(target) || FOR_A_DATABASE.test(volume)));
   if (!mounts.every(isForFiles)) return [];
   const volumes = [...new Set(mounts.map(({ volume }) => volume))];

@@ -48,10 +48,10 @@ export function withStartPeriod(spec: ServiceSpec, image: InspectedImage | undef
   if (!lacksStartPeriod(spec, image)) return spec;
   const keepsPace =
     !hasCheck(spec, image) || healthCheckOf(spec).StartInterval || healthSettingOf(spec, image, 'StartPeriod') > 0;
-  // During a start period, newer Docker engines run the health check every 5 s. A service that had no start period
-  // before therefore gets its regular interval as `StartInterval`, so that its checks don't become more frequent.
-  // That also matters for explaining a failed start: `deploy` blames frequent checks only if they have the interval
-  // that `earlyChecks` sets.
+  // Newer Docker engines run a health check every 5 s during its start period. So if the check had no start period
+  // before, its regular interval is set as `StartInterval`, and it runs no more often than the user wanted.
+  // The message about a failed start relies on this: it names frequent checks as a cause only if they have the short
+  // interval that `earlyChecks` sets.
   return withStart(
     spec,
     LONG_START_PERIOD,
@@ -71,12 +71,17 @@ export function describeShortStartPeriod(name: string, limit: number): DataAdvic
   };
 }
 
-/** Safety 33 and 34: a service with a disk gets time to start, and one host name. */
+/**
+ * Safety 33 and 34: gives a service with a disk a long start period for its health check, so that Swarm doesn't kill a
+ * slow start, and a fixed host name.
+ */
 export const diskDefaults: ServiceDefault = {
   waitsFor: 'tasks',
-  keep({ spec: given, current }) {
-    if (!servesDisk(current) || !servesDisk(given)) return given;
-    const spec = containerOf(given).Hostname ? given : withValue(given, HOSTNAME, containerOf(current).Hostname);
+  keep({ spec: plannedSpec, current }) {
+    if (!servesDisk(current) || !servesDisk(plannedSpec)) return plannedSpec;
+    const spec = containerOf(plannedSpec).Hostname
+      ? plannedSpec
+      : withValue(plannedSpec, HOSTNAME, containerOf(current).Hostname);
     if (healthCheckOf(current).StartPeriod !== LONG_START_PERIOD || !lacksStartPeriod(spec, undefined)) return spec;
     return withStart(
       spec,
@@ -84,7 +89,7 @@ export const diskDefaults: ServiceDefault = {
       healthCheckOf(spec).StartInterval ?? healthCheckOf(current).StartInterval,
     );
   },
-  add: addTimeAndHostName,
+  add: addStartPeriodAndHostName,
   meanwhile(service, context) {
     const { name, spec, current = spec } = service;
     if (!servesDisk(spec)) return {};
@@ -104,28 +109,30 @@ function calculateOwnStartLimit(spec: ServiceSpec, { asked, image, rollsBack }: 
   return rollsBack || keepsOwnStartPeriod(spec) ? undefined : calculateStartLimit(withAskedStart(spec, asked), image);
 }
 
-function addTimeAndHostName(service: PlannedService, context: RuleContext): RuleResult {
+function addStartPeriodAndHostName(service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec, current } = service;
   if (!servesDisk(spec)) return {};
   const change = predictTaskChange(service, context);
   const { asked, image, rollsBack } = change;
   const specWithOwnStart = withAskedStart(spec, asked);
   const startLimit = calculateOwnStartLimit(spec, change);
-  const timed = rollsBack ? specWithOwnStart : withStartPeriod(specWithOwnStart, image);
+  const specWithStartPeriod = rollsBack ? specWithOwnStart : withStartPeriod(specWithOwnStart, image);
   const isLonger =
-    startLimit !== undefined && timed !== specWithOwnStart && healthCheckOf(current).StartPeriod !== LONG_START_PERIOD;
+    startLimit !== undefined &&
+    specWithStartPeriod !== specWithOwnStart &&
+    healthCheckOf(current).StartPeriod !== LONG_START_PERIOD;
   const lines = isLonger
     ? [remark('longStartPeriod', 'a start may take 30 minutes before its health check counts')]
     : [];
-  if (containerOf(timed).Hostname || (current !== undefined && servesDisk(current)))
-    return { spec: timed, startLimit, ...splitLines(lines) };
+  if (containerOf(specWithStartPeriod).Hostname || (current !== undefined && servesDisk(current)))
+    return { spec: specWithStartPeriod, startLimit, ...splitLines(lines) };
   // A service in the `host` network gets no fixed host name, because that name would not resolve there, and programs
   // such as Java fail if it doesn't.
-  if (usesHostNetwork(timed)) return { spec: timed, startLimit, ...splitLines(lines) };
+  if (usesHostNetwork(specWithStartPeriod)) return { spec: specWithStartPeriod, startLimit, ...splitLines(lines) };
   // templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step.
   const hostname = name.replaceAll(/[_.]/g, '-');
   return {
-    spec: withValue(timed, HOSTNAME, hostname),
+    spec: withValue(specWithStartPeriod, HOSTNAME, hostname),
     startLimit,
     ...splitLines([...lines, remark('keepsHostName', `keeps the host name ${hostname}`)]),
   };

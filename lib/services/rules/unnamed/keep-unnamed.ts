@@ -51,9 +51,9 @@ function decideForAllServices(context: RuleContext): ReadonlyMap<string, RuleRes
 }
 
 /**
- * Mounts the disks again that earlier deployments gave to a service's anonymous volumes, even if the Compose files no
- * longer suggest data at those paths. Such a disk is dropped only if the Compose file has a `skip` line or another
- * mount for its path.
+ * Keeps mounting the disks that earlier deployments have created for a service's anonymous volumes, even if nothing in
+ * the Compose files still suggests data at those paths. A disk is left out only if the Compose file mounts something
+ * else at its path, or gives up its data with `x-everswarm SERVICE:PATH: skip`.
  */
 function withFormerDisks(service: PlannedService, context: RuleContext): PathChoice {
   const { stack, results, cluster } = context;
@@ -62,15 +62,15 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
   const volumeOf = (target: string): string => nameAnonymousVolume(stack, name, target);
   // To keep a service with its disk, `deploy` can override the number of replicas, but not a mode that needs several
   // tasks, such as `global`.
-  const isPossible =
+  const mayRemountDisks =
     mayHaveForgottenDisks(service, context) &&
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
-  const forgottenPaths = isPossible ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
-  const former = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths].filter(
+  const forgottenPaths = mayRemountDisks ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
+  const formerDiskPaths = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths].filter(
     (target) => !skipped.includes(target),
   );
   const mounted = volumesOf([outlineOf(service.spec)]);
-  const kept = former.filter(
+  const kept = formerDiskPaths.filter(
     (target) => !findFixedMountAt(service, target, context) && !mounted.includes(volumeOf(target)),
   );
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
@@ -137,8 +137,8 @@ function toRuleResult(
   { service: { name, spec }, kept, warnings }: PathChoice,
   { stack, results }: RuleContext,
 ): RuleResult {
-  const rest = (results.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
-  const lost = describeDisklessPaths(name, rest);
+  const disklessPaths = (results.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
+  const lost = describeDisklessPaths(name, disklessPaths);
   const lines = kept.flatMap((target) => [
     `${target} is the volume ${nameAnonymousVolume(stack, name, target)}, so that its data lasts`,
     `if it may be lost, add the line ${formatContainerPathLine(name, target, 'skip')}`,

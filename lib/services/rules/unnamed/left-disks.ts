@@ -22,13 +22,13 @@ function collectStoredVolumes({ cluster: { volumes }, inventory }: RuleContext):
 }
 
 /**
- * Finds the disks that a service's anonymous volumes once got and that the service no longer mounts, unless the user
- * has given up their data with `skip`.
+ * Finds the disks that were once created for a service's anonymous volumes, and that the service no longer mounts. A
+ * disk is left out if the user has accepted the loss of its data, with `--skip` or in the Compose file.
  */
 export function findLeftDisks({ name, spec, current = {} }: PlannedService, context: RuleContext): readonly LeftDisk[] {
   const { stack, results, inventory } = context;
   const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
-  const known = [
+  const candidatePaths = [
     ...[...paths, ...(results.leftOut ?? [])].map(({ target }) => target),
     ...mountsOf(spec).flatMap(({ Target }) => Target ?? []),
     ...skipped,
@@ -38,7 +38,7 @@ export function findLeftDisks({ name, spec, current = {} }: PlannedService, cont
   return [...collectStoredVolumes(context)]
     .filter((volume) => volume.startsWith(`${stack}_`) && isKeyOf(name, shortName(volume, stack)))
     .filter((volume) => !mounted.includes(volume) && !givenUp.includes(volume))
-    .map((volume) => ({ volume, path: recoverPathFromVolumeKey(name, shortName(volume, stack), known) }))
+    .map((volume) => ({ volume, path: recoverPathFromVolumeKey(name, shortName(volume, stack), candidatePaths) }))
     .filter(({ path = '' }) => !skipped.includes(path));
 }
 

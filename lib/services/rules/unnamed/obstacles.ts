@@ -11,11 +11,12 @@ import { collectSwarmServices } from '../disks/services.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
 
 /**
- * Finds a setting of the Compose files that rules out a disk for a service's anonymous volume. An empty remedy means
- * that the user can ask for the disk anyway, with a line `x-everswarm …: volume`.
+ * Finds a setting in the Compose files, such as several replicas, because of which a service's anonymous volume gets no
+ * disk. The result's `remedy` is empty if the setting need not change: the user then only has to ask for the disk with
+ * the line `x-everswarm SERVICE:PATH: volume`.
  */
 export function findConflictWithDisk({ name, spec }: PlannedService, context: RuleContext): VolumeTrouble | undefined {
-  const several = describeMultiTaskConflict(spec);
+  const multiTaskConflict = describeMultiTaskConflict(spec);
   const shares = mayShare(outlineOf(spec));
   if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
     return {
@@ -24,7 +25,8 @@ export function findConflictWithDisk({ name, spec }: PlannedService, context: Ru
     };
   }
   if (spec.Labels?.[JOB_LABELS.schedule] !== undefined) return { found: 'it runs on a schedule', remedy: '' };
-  if (several !== undefined) return { found: `it ${several}, and a disk serves one task`, remedy: 'run one replica' };
+  if (multiTaskConflict !== undefined)
+    return { found: `it ${multiTaskConflict}, and a disk serves one task`, remedy: 'run one replica' };
   if (isJob(spec) || context.results.order?.once.get(name)?.isAwaited) return { found: 'it runs once', remedy: '' };
   if (!shares && [spec.UpdateConfig?.Order, spec.RollbackConfig?.Order].includes('start-first')) {
     return { found: 'it has the order start-first, and a disk serves one task', remedy: 'remove that order' };
@@ -59,9 +61,9 @@ export function simulatePlacement(
 }
 
 /**
- * Finds a reason not to give disks to these anonymous volumes, by comparing the placement of all volumes without them
- * (`before`) and with them (`after`). Either they would get no disk, or another volume would lose its disk or be
- * refused because of them.
+ * Finds out whether giving disks to these anonymous volumes would go wrong: one of them would find no machine, or
+ * another volume would lose its disk or be refused. `before` and `after` say which machine each volume's disk would be
+ * on, without and with the new disks.
  */
 export function findPlacementTrouble(
   volumes: readonly string[],
@@ -78,7 +80,7 @@ export function findPlacementTrouble(
   }
   const listRefusals = (decided: VolumeDecisions) =>
     decided.services.written.flatMap((service) => findDiskRefusals(service, decided));
-  const known = listRefusals(before).map(({ value }) => value);
-  const refusal = listRefusals(after).find(({ value }) => !known.includes(value));
+  const alreadyRefusedVolumes = listRefusals(before).map(({ value }) => value);
+  const refusal = listRefusals(after).find(({ value }) => !alreadyRefusedVolumes.includes(value));
   return refusal && { found: `with a disk, ${refusal.value} ${refusal.found}`, remedy: `use ${refusal.remedy}` };
 }

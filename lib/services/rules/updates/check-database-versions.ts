@@ -11,28 +11,28 @@ const RESTORE_COMMAND = '`everswarm rollback --restore`';
 
 /** Refuses to stop a database for an image whose version can't open the database's data. */
 export const checkDatabaseVersions: ServiceRule = (service, context) => {
-  const moving = checkMovingTag(service, context);
+  const tagResult = checkMovingTag(service, context);
   const change = getsImage(service) ? findDatabaseChange(service, context.evidence) : undefined;
-  if (change === undefined) return moving;
+  if (change === undefined) return tagResult;
   const verdict = judgeVersionChange(service.name, change, context);
-  // The warning about an image tag without a major version (`moving`), such as `latest`, already says that the version
-  // is unknown. So it replaces the other warning.
-  return isKnown(change) ? { notes: moving.notes ?? [], ...verdict } : { ...verdict, ...moving };
+  // If the database's old or new version is unknown, and its image tag names no major version (as with `latest`), only
+  // the warning about that tag (`tagResult`) is shown, because both warnings would say the same.
+  return hasKnownVersions(change) ? { notes: tagResult.notes ?? [], ...verdict } : { ...verdict, ...tagResult };
 };
 
 export function judgeVersionChange(name: string, change: DatabaseChange, context: RuleContext): RuleResult {
-  if (isKnown(change)) return judgeKnown(name, change, context);
-  const staysAlike = change.to !== undefined && change.to === change.from;
-  return staysAlike ? {} : { warnings: [describeUnknownVersion(name, change)] };
+  if (hasKnownVersions(change)) return checkKnownVersionChange(name, change, context);
+  const keepsVersion = change.to !== undefined && change.to === change.from;
+  return keepsVersion ? {} : { warnings: [describeUnknownVersion(name, change)] };
 }
 
-function isKnown(change: DatabaseChange): change is KnownChange {
+function hasKnownVersions(change: DatabaseChange): change is KnownChange {
   return Boolean(change.format && change.data && change.to);
 }
 
 type KnownChange = DatabaseChange & { readonly format: DataFormat; readonly data: string; readonly to: string };
 
-function judgeKnown(name: string, change: KnownChange, context: RuleContext): RuleResult {
+function checkKnownVersionChange(name: string, change: KnownChange, context: RuleContext): RuleResult {
   const { format, volume, data, from, to, isServer } = change;
   if (to === data) return {};
   const server = `${format.program} ${to}`;
@@ -70,8 +70,8 @@ function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChan
 }
 
 /**
- * Warns if a database's tag names no major version. `docker compose up` keeps the image that it has, but `deploy` takes
- * the image that the tag points to today.
+ * Warns if a database's image tag names no major version, as with `postgres:latest`. Unlike `docker compose up`, which
+ * keeps the image that it has pulled once, `deploy` takes the tag's newest image, which may be a new major version.
  */
 const checkMovingTag: ServiceRule = (service, { results, evidence }) => {
   const { name, entry, current } = service;

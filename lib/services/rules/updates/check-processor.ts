@@ -29,19 +29,19 @@ export function getsImage({ spec, current }: PlannedService): boolean {
 /** Lists the platforms, such as `linux/arm64`, of the machines on which a service may run, sorted. */
 export function listEligiblePlatforms(
   spec: ServiceSpec,
-  all: readonly NodeFacts[],
+  allNodes: readonly NodeFacts[],
   cluster: ClusterSpec | undefined,
 ): string[] {
-  const nodes = listEligibleNodes(spec, all).filter(({ architecture }) => architecture !== '');
-  // The instance types in swarm.yaml are used only if no eligible node exists, and for groups that are set to zero
-  // machines. Otherwise the nodes decide, because a node reports its processor more reliably than the name of an
-  // instance type does.
-  const coming = listEligibleGroups(spec, cluster).filter(
+  const nodes = listEligibleNodes(spec, allNodes).filter(({ architecture }) => architecture !== '');
+  // The processors are normally taken from the running nodes, which report them reliably. They are derived from the
+  // instance types in swarm.yaml only for groups that are set to zero machines, or for all groups if the service has no
+  // eligible node yet.
+  const groupsWithoutNodes = listEligibleGroups(spec, cluster).filter(
     ([, group]) => nodes.length === 0 || machineCount(group) === 0,
   );
   const processors = [
     ...nodes.map(({ architecture }) => architecture),
-    ...coming.map(([, { instanceType }]) => architectureOf(instanceType)),
+    ...groupsWithoutNodes.map(([, { instanceType }]) => architectureOf(instanceType)),
   ];
   return [...new Set(processors.map((processor) => formatPlatform(processor)))].sort();
 }
@@ -49,19 +49,20 @@ export function listEligiblePlatforms(
 /** Refuses a new image that Swarm could place on no machine, because it was built for other processors. */
 export function checkProcessor(service: PlannedService, { nodes, cluster }: RuleContext): RuleResult {
   const { spec } = service;
-  const built = (spec.TaskTemplate?.Placement?.Platforms ?? [])
+  const imagePlatforms = (spec.TaskTemplate?.Placement?.Platforms ?? [])
     .map((one) => formatPlatform(one.Architecture ?? '', one.OS || 'linux'))
     // A registry lists attestations like images, with the platform `unknown/unknown`.
     .filter((platform) => !platform.includes('unknown'));
   // For a 32-bit ARM image, Docker records an empty architecture (`linux/`), and Swarm then takes any node.
-  if (!hasNewImage(service) || built.length === 0 || built.includes('linux/')) return {};
-  const present = listEligiblePlatforms(spec, nodes, cluster.spec);
-  if (present.length === 0 || built.some((platform) => present.includes(platform))) return {};
+  if (!hasNewImage(service) || imagePlatforms.length === 0 || imagePlatforms.includes('linux/')) return {};
+  const machinePlatforms = listEligiblePlatforms(spec, nodes, cluster.spec);
+  if (machinePlatforms.length === 0 || imagePlatforms.some((platform) => machinePlatforms.includes(platform)))
+    return {};
   const groups = listEligibleGroups(spec, cluster.spec);
   const machines = groups.length === 0 ? 'its machines' : `the machines of ${groups.map(([name]) => name).join(', ')}`;
-  const found = `is built for ${describePlatforms(built)}, but ${machines} are ${describePlatforms(present)}`;
+  const found = `is built for ${describePlatforms(imagePlatforms)}, but ${machines} are ${describePlatforms(machinePlatforms)}`;
   const remedy =
-    `an image from \`docker buildx build --platform ${printableLine(present.join(','))}\`, ` +
+    `an image from \`docker buildx build --platform ${printableLine(machinePlatforms.join(','))}\`, ` +
     'or a group with another `instanceType` (`everswarm docs images`)';
   return { problems: [{ path: ['image'], value: withoutDigest(imageOf(spec)), found, remedy }] };
 }

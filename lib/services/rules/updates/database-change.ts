@@ -45,10 +45,10 @@ export function findDatabaseChange(
   const after = { spec, image: evidence.images.get(name) };
   const format = findDataFormat(after) ?? findDataFormat(before);
   const data = format && findData(format, tasks, { before, after });
-  const kept = listWritableMounts(current).filter(({ volume }) =>
+  const keptMounts = listWritableMounts(current).filter(({ volume }) =>
     listWritableMounts(spec).some((one) => one.volume === volume),
   );
-  const { volume } = kept.find((one) => data === undefined || one.volume === data.volume) ?? {};
+  const { volume } = keptMounts.find((one) => data === undefined || one.volume === data.volume) ?? {};
 
   const isServer = hasServerCommand(spec);
   const isDatabase =
@@ -56,10 +56,13 @@ export function findDatabaseChange(
   if (volume === undefined || (data === undefined && !(isServer && isDatabase))) return undefined;
 
   const formerTag = readVersionInTag(format, before);
-  // The tag of a team's own image may be the version of something other than the database.
-  const tagsTell = data === undefined || formerTag === data.version || findKnownImage(imageOf(spec)) !== undefined;
+  // Whether the image's tag can be taken for the database's version. A team's own image may be tagged with the version
+  // of its app, so if the data's version is known, such a tag counts only if the previous tag matched that version.
+  const isTagDatabaseVersion =
+    data === undefined || formerTag === data.version || findKnownImage(imageOf(spec)) !== undefined;
   const from = readVersionInVariables(format, before) ?? formerTag;
-  const to = readVersionInVariables(format, after) ?? (tagsTell ? readVersionInTag(format, after) : undefined);
+  const to =
+    readVersionInVariables(format, after) ?? (isTagDatabaseVersion ? readVersionInTag(format, after) : undefined);
   return { format, volume, data: data?.version, from, to, isServer };
 }
 
@@ -73,12 +76,15 @@ function hasServerCommand(spec: ServiceSpec): boolean {
 const listWritableMounts = (spec: ServiceSpec) => outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly);
 const splitNameAndTag = ({ spec }: Side) => posix.basename(withoutDigest(imageOf(spec))).split(':');
 
-/** The major version of a database's image. The tag of a team's own image may count something else, so it is ignored. */
+/**
+ * Reads the major version of the database in an image, from the image's variables or else from its tag. The tag of a
+ * team's own image is ignored unless it has a form like `pg16`, because it may be the version of their app.
+ */
 export function readDatabaseImageVersion(side: Side): string | undefined {
   const format = findDataFormat(side);
   const [, tag = ''] = splitNameAndTag(side);
-  const tagTells = findKnownImage(imageOf(side.spec)) !== undefined || /pg\d/.test(tag);
-  return readVersionInVariables(format, side) ?? (tagTells ? readVersionInTag(format, side) : undefined);
+  const isTagDatabaseVersion = findKnownImage(imageOf(side.spec)) !== undefined || /pg\d/.test(tag);
+  return readVersionInVariables(format, side) ?? (isTagDatabaseVersion ? readVersionInTag(format, side) : undefined);
 }
 
 export function findDataFormat(side: Side): DataFormat | undefined {
@@ -93,7 +99,10 @@ function readVersionInVariables(format: DataFormat | undefined, { image }: Side)
   return format?.variables.map((key) => image?.versions?.[key]?.match(format.major)?.[0]).find(Boolean);
 }
 
-/** Reads the major version from an image's tag. Extensions of PostgreSQL have tags such as `2.17-pg16`. */
+/**
+ * Reads the database's major version from an image's tag, such as 17 from `17.2`. Images of PostgreSQL extensions have
+ * tags such as `2.17-pg16`, in which the number after `pg` counts.
+ */
 function readVersionInTag(format: DataFormat | undefined, side: Side): string | undefined {
   const [, tag = ''] = splitNameAndTag(side);
   const [version] = tag.match(/(?<=pg)\d+/) ?? tag.match(/(?<=^v?)[\d.]+/) ?? [];
@@ -102,8 +111,8 @@ function readVersionInTag(format: DataFormat | undefined, side: Side): string | 
 
 function findDataFolder({ folderVariable: key }: DataFormat, { spec, image }: Side): string | undefined {
   if (key === undefined) return undefined;
-  const own = containerOf(spec).Env?.findLast((one) => one.startsWith(`${key}=`));
-  return own?.slice(key.length + 1) ?? image?.paths[key];
+  const serviceVariable = containerOf(spec).Env?.findLast((one) => one.startsWith(`${key}=`));
+  return serviceVariable?.slice(key.length + 1) ?? image?.paths[key];
 }
 
 /**
@@ -112,16 +121,16 @@ function findDataFolder({ folderVariable: key }: DataFormat, { spec, image }: Si
  * running server.
  */
 function findData(format: DataFormat, tasks: readonly TaskSeen[], { before, after }: Record<'before' | 'after', Side>) {
-  const found = tasks
+  const dataFolders = tasks
     .flatMap(({ container }) => Object.entries(container?.dataVersions ?? {}))
     .filter(([file]) => new RegExp(`/${format.file}$`).test(file))
     .map(([file, text]) => ({ ...locateFolder(posix.dirname(file), before), version: text.match(format.major)?.[0] }));
   const findDataUsedBy = (side: Side) => {
     const { volume, rest } = locateFolder(findDataFolder(format, side) ?? '/', side);
-    return found.find((one) => volume !== undefined && one.volume === volume && one.rest === rest);
+    return dataFolders.find((one) => volume !== undefined && one.volume === volume && one.rest === rest);
   };
-  const isUnanimous = new Set(found.map(({ version }) => version)).size === 1;
-  return findDataUsedBy(after) ?? findDataUsedBy(before) ?? (isUnanimous ? found[0] : undefined);
+  const isUnanimous = new Set(dataFolders.map(({ version }) => version)).size === 1;
+  return findDataUsedBy(after) ?? findDataUsedBy(before) ?? (isUnanimous ? dataFolders[0] : undefined);
 }
 
 /** The volume that has a folder, and the folder's path in it. */

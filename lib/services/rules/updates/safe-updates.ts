@@ -59,18 +59,18 @@ function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResu
   const notes = hasAddress(spec) && !hasCheck(spec) ? [describeMissingHealthcheck(service.name)] : [];
   if (findUnsafeMount(spec) !== undefined) return { notes };
   const order = chooseUpdateOrder(service, context);
-  const ordered = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
-  const acting = withDefaults(ordered, getsRollback(service, context) ? [[ON_FAILURE, 'rollback']] : []);
-  const startsFirst = acting.UpdateConfig?.Order === 'start-first';
-  const rollsBack = acting.UpdateConfig?.FailureAction === 'rollback';
-  const safe = withDefaults(acting, [
+  const withOrder = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
+  const withFailureAction = withDefaults(withOrder, getsRollback(service, context) ? [[ON_FAILURE, 'rollback']] : []);
+  const startsFirst = withFailureAction.UpdateConfig?.Order === 'start-first';
+  const rollsBack = withFailureAction.UpdateConfig?.FailureAction === 'rollback';
+  const safe = withDefaults(withFailureAction, [
     ...(rollsBack ? [[MONITOR_PATH, UPDATE_MONITOR_NS] as const] : []),
     ...(rollsBack && startsFirst ? [[ROLLBACK_ORDER, 'start-first'] as const] : []),
   ]);
   const lines = [
     ...(order.startsFirst ? [remark('startsNewTaskFirst', 'an update starts the new task first')] : []),
     ...(order.lines ?? []),
-    ...(acting === ordered ? [] : [remark('rollsBackOnFailure', 'a failed update rolls back')]),
+    ...(withFailureAction === withOrder ? [] : [remark('rollsBackOnFailure', 'a failed update rolls back')]),
   ];
   return { spec: safe, ...splitLines(lines), notes: [...(order.notes ?? []), ...notes] };
 }
@@ -143,8 +143,9 @@ function mayRollBack({ name, spec, current }: PlannedService, { conditions }: St
   const restart = spec.TaskTemplate?.RestartPolicy?.Condition || 'any';
   const repeats = (spec.TaskTemplate?.RestartPolicy?.Delay ?? 0) >= REPEATING_DELAY;
   if (restart === 'any' && !repeats) return true;
-  // With another restart policy, ports or a health check show that the service is a server. That counts only if its
-  // task has not ended, because a migration often inherits both from its app.
+  // The service's restart policy would also suit a migration or a periodic job. So the service gets an automatic
+  // rollback only if it looks like a server: it has ports or a health check, and its task has not ended. Ports and a
+  // health check alone prove nothing, because a migration often inherits them from its app.
   const hasEnded = conditions.get(name) === 'finished' || conditions.get(name) === 'failed';
   return !hasEnded && (portsOf(spec).length > 0 || hasCheck(spec) === true);
 }
