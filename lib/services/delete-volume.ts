@@ -85,22 +85,22 @@ async function carryOutDeletion(
     person.tell(paragraph('No disk is deleted yet. To continue, repeat the command.'));
     return { end };
   };
-  const release = async () => {
+  const askControllerToForget = async () => {
     const pendingOrder = openOrder((await loadSpecAndRecords(operator)).records, volume);
     const orders =
       pendingOrder?.what === 'release' ? [pendingOrder] : await giveDiskOrders(operator, [{ what: 'release', volume }]);
     return followOrders(tools, operator, { orders, timeout: deadline - clock.monotonic() });
   };
   if (deletion.needsRelease) {
-    const { end } = await release();
+    const { end } = await askControllerToForget();
     if (end !== 'done') return endUnfinished(end);
   }
   const lastSnapshots = await deleteDisks(operator, deletion, watcher);
   if (lastSnapshots === undefined) return endUnfinished(watcher.signal.aborted ? 'interrupted' : 'timeout');
-  // If the volume's disk is lost, the request that makes the controller forget the volume (`release`) comes last. The
-  // controller refuses that request as long as a disk or a backup still has the volume's name.
+  // If the volume's disk is lost, the controller is asked to forget the volume only now, after the deletion. The
+  // controller refuses to forget a lost volume as long as a disk or a backup still has the volume's name.
   if (deletion.isLost) {
-    const { end } = await release();
+    const { end } = await askControllerToForget();
     if (end !== 'done') return { end };
   }
   return { end: 'done', deletion, lastSnapshots };

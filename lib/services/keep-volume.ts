@@ -62,7 +62,8 @@ interface BegunKeep {
 }
 
 /**
- * Moves a local volume, or folders of a container, to disks. A second call continues an interrupted one.
+ * The command `everswarm volumes keep`: moves the data of a local volume, or of folders in a container, to EBS disks.
+ * If the command is interrupted, running it again continues the work.
  * @throws OperateError, SessionError, AWS's errors
  */
 export async function keepVolume(tools: CommandTools, options: KeepOptions): Promise<KeepOutcome> {

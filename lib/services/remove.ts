@@ -131,8 +131,8 @@ async function removeAll(
   const { exitCode, stderr, runs } = await removeWithRuns(session, read, stack);
   await removeLocalNetworks(operator, stack, left?.managers ?? []);
   if (exitCode === 0) return runs;
-  // A stack that had only scheduled jobs may be gone although `docker stack rm` has failed, because on newer engines
-  // that command fails if it finds nothing to remove.
+  // On newer engines, `docker stack rm` fails if it finds nothing to remove, which can happen if the stack had only
+  // scheduled jobs. For such a stack, the error is ignored if no network, secret or config of the stack is left.
   const hadOnlyJobs = left === undefined && services.every(({ jobLabels }) => jobLabels);
   if (hadOnlyJobs && (await findDeployLeftovers(operator, session, stack)).kinds.length === 0) return runs;
   throw new OperateError(

@@ -98,9 +98,9 @@ async function carryOut(
   return await judgeRelease(deployment, { ...released, except });
 }
 
-async function plan(deployment: DeployContext, asked: RunningChange) {
+async function plan(deployment: DeployContext, request: RunningChange) {
   const { session, operator, newId } = deployment;
-  const { stack } = asked;
+  const { stack } = request;
   // The stack's releases are read before its services, so that a deployment that changes the services in between is
   // noticed, and makes this plan invalid.
   const { kept } = await readStoredReleases(session, stack);
@@ -112,16 +112,16 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
     throw new OperateError('OrderOpen', stopped.found, `Nothing has changed. ${stopped.remedy}.`);
   const order = kept.find(({ about }) => about?.order)?.about?.order;
   const change = {
-    ...asked,
+    ...request,
     wishes: addDependents(
-      asked,
+      request,
       running.map(({ Spec }) => Spec),
       order,
     ),
   };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
   const addresses = specs.some(hasAddress);
-  const intent = createPlanIntent(chooseCommand(asked), { prune: false, skip: change.skip });
+  const intent = createPlanIntent(chooseCommand(request), { prune: false, skip: change.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const plan = await planRestartsAndScalings(session, { ...change, specs }, input);
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
@@ -183,7 +183,7 @@ async function planRestartsAndScalings(
   const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
   const interrupted = findInterruptedServices(answer.services, answer.facts.tasks);
   const notes: Note[] = [];
-  const writes = [...wishes].flatMap(([name, wish]): readonly DockerWrite[] => {
+  const writes = [...wishes].flatMap(([name, requestedChange]): readonly DockerWrite[] => {
     const write = answer.writes.find(
       ({ path, current }) => path.startsWith('/services') && current?.Spec.Name === name,
     );
@@ -192,12 +192,12 @@ async function planRestartsAndScalings(
     // A service whose task exited because its machine shut down looks finished, but its work is not done. So it counts
     // as stopped, which lets the command start it.
     const condition = interrupted.has(name) ? 'stopped' : conditions.get(nameInStack(spec));
-    const obstacle = findObstacle(spec, wish, condition);
+    const obstacle = findObstacle(spec, requestedChange, condition);
     if (obstacle !== undefined && !isWholeStack) throw createRefusal(`${name} ${obstacle.found}`, obstacle.remedy);
     if (obstacle !== undefined)
       notes.push(remark('serviceLeftAlone', `${nameInStack(spec)} ${obstacle.found}, so it stays as it is`));
     return obstacle === undefined
-      ? [{ ...write, refusal: undefined, body: applyRestartOrReplicas(spec, wish, input.intent) }]
+      ? [{ ...write, refusal: undefined, body: applyRestartOrReplicas(spec, requestedChange, input.intent) }]
       : [];
   });
   const { plan, problems } = await planFromWrites(
@@ -219,15 +219,21 @@ async function planRestartsAndScalings(
 }
 
 /**
- * Applies a restart or a new number of replicas to a service's Docker spec. When the rest of a confirmed plan is
- * planned again, no restart is forced here, because the confirmed plan already lists the restarts.
+ * Gives a service's Docker spec a new number of replicas, or raises its `ForceUpdate`, which makes Swarm restart it.
+ * When a confirmed plan is planned again, as after a lost manager, `ForceUpdate` is not raised here, because a service
+ * that has already been restarted would restart a second time. The rule `forceNewTasks` raises it instead, and only for
+ * the services that don't have the confirmed plan's value yet.
  */
-function applyRestartOrReplicas(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanIntent): ServiceSpec {
-  if (wish !== 'restart') return withValue(spec, REPLICAS, wish);
+function applyRestartOrReplicas(
+  spec: ServiceSpec,
+  requestedChange: RestartOrReplicas,
+  { approved }: PlanIntent,
+): ServiceSpec {
+  if (requestedChange !== 'restart') return withValue(spec, REPLICAS, requestedChange);
   return approved === undefined ? withValue(spec, FORCE_UPDATE, (spec.TaskTemplate?.ForceUpdate ?? 0) + 1) : spec;
 }
 
-function findObstacle(spec: ServiceSpec, wish: RestartOrReplicas, condition: PriorCondition | undefined) {
+function findObstacle(spec: ServiceSpec, requestedChange: RestartOrReplicas, condition: PriorCondition | undefined) {
   const name = spec.Name;
   const replicas = replicasOf(spec);
   const scaling = scalingOf(spec);
@@ -235,7 +241,7 @@ function findObstacle(spec: ServiceSpec, wish: RestartOrReplicas, condition: Pri
   if (isJob(spec) || runsOnce(spec) || condition === 'finished') {
     return { found: 'runs only once', remedy: `\`everswarm run ${name} COMMAND\` runs a command with its image.` };
   }
-  if (wish === 'restart') {
+  if (requestedChange === 'restart') {
     return replicas === 0
       ? { found: 'has no replicas', remedy: `\`everswarm scale ${name}=1\` starts it.` }
       : undefined;
@@ -246,7 +252,7 @@ function findObstacle(spec: ServiceSpec, wish: RestartOrReplicas, condition: Pri
       remedy: 'Change `deploy.mode`, and deploy.',
     };
   }
-  if (scaling === undefined || wish === 0 || replicas === 0) return undefined;
+  if (scaling === undefined || requestedChange === 0 || replicas === 0) return undefined;
   return {
     found:
       `autoscales by CPU with ${scaling.min}-${scaling.max} replicas, ` +

@@ -132,9 +132,11 @@ async function undo(
 async function planWithVerdicts(deployment: DeployContext, options: RollbackOptions) {
   const first = await plan(deployment, options);
   const { history, holder, now } = first.target;
-  const informed = { ...options, found: first.found };
-  const better = chooseRollbackTarget({ ...now, kept: [...history] }, informed);
-  return better === undefined || better.holder.number === holder.number ? first : await plan(deployment, informed);
+  const optionsWithVerdicts = { ...options, found: first.found };
+  const revisedTarget = chooseRollbackTarget({ ...now, kept: [...history] }, optionsWithVerdicts);
+  return revisedTarget === undefined || revisedTarget.holder.number === holder.number
+    ? first
+    : await plan(deployment, optionsWithVerdicts);
 }
 
 /**
@@ -161,14 +163,14 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const given = { input, restored, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
   const found = await planAroundMigrations(deployment, target, given);
   refuseDuringRestore(found.before, input.cluster.volumes, restored);
-  // The plan records the list of releases from which the rollback's target was chosen, so that any newer release makes
-  // the plan invalid.
+  // The plan gets the list of releases that was read when the rollback's target was chosen, instead of a later list. If
+  // another release has begun since then, taking the stack's lock fails, and the target is chosen again.
   const planWithHistory = { ...found, before: { ...found.before, kept: history } };
   const past = await readPast(deployment, planWithHistory, { ...input, probe: probeVersion });
-  const late = { ...options.found, ...past.forRelease };
+  const lateVerdicts = { ...options.found, ...past.forRelease };
   const unknownVersionWarnings = isUndo
     ? []
-    : warnOfUnknownVersions({ ...target, history: numberReleases(history, late) }, options);
+    : warnOfUnknownVersions({ ...target, history: numberReleases(history, lateVerdicts) }, options);
   const olderData = warnOfOtherUnfinishedRestore(planWithHistory.before, target, restored);
   const plan = {
     ...planWithHistory,
@@ -178,7 +180,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   // Everswarm, which recorded no order, that of the newest release with an order is better than none.
   const order = [lastGood.release, ...history].find((one) => one?.about?.order)?.about?.order;
   const release = createNextRelease(plan.before, {
-    ...late,
+    ...lateVerdicts,
     id: newId(),
     command: isUndo ? 'undo' : chooseCommand(options),
     to: options.to,
@@ -192,8 +194,9 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     asked: lastGood.services.map(({ spec }) => spec),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
   });
-  // Suggested commands name the target release by number, because after this rollback, `--earlier` would lead to an
-  // even older release.
+  // The options with which a suggested command, such as `rollback --restore`, returns to the same release as this
+  // rollback. `--earlier` is replaced by the release's number, because repeating `--earlier` would go even further
+  // back.
   const sameTarget = { stack, to: options.earlier ? lastGood.release?.number : options.to };
   const offers = volumes.length === 0 ? await readRestoreOffers(deployment, lastGood, sameTarget) : [];
   const commands = {
@@ -228,7 +231,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     sparesMigrations: true,
     order,
     marks: past.marks,
-    found: late,
+    found: lateVerdicts,
   };
 }
 
@@ -242,7 +245,10 @@ function chooseUndoTarget(failedRelease: RollbackTarget['holder'], lastGood: Rol
 
 const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
 
-/** Plans the rollback, but leaves running migrations and the services that they need as they are. */
+/**
+ * Plans a rollback that doesn't interrupt a running migration: neither the migration's service nor the services that it
+ * needs are changed.
+ */
 async function planAroundMigrations(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
   const { spared, running, warnings } = await readSparedServices(deployment, target, given);
   const plan = await planReturn(deployment.session, target, { ...given, spared });
@@ -268,8 +274,9 @@ async function returnAndUnlock(
 async function carryOut(deployment: DeployContext, planned: Planned, times: WaitOptions): Promise<DeployOutcome> {
   const { target, given, shown, order } = planned;
   const { session, person, operator, region } = deployment;
-  // Whether the confirmed plan can still be used. It is made again if the session has changed to another manager, or if
-  // this rollback has stopped a deployment, which may have changed more services since.
+  // Whether the plan that the person has confirmed is still up to date. If not, the rollback is planned again. That is
+  // needed after the session has reconnected to a manager, or if this rollback has stopped another deployment, which
+  // may have changed more services since the plan was made.
   const isCurrent = shown.stops === undefined && !session.hasLostPlan?.();
   const currentPlan = isCurrent
     ? planned.plan
@@ -294,8 +301,8 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
   if (outcome.kind === 'stopped' || held.length === 0) return outcome;
-  // The rollback has left some services unchanged (`held`), such as a running migration and the services that it needs.
-  // That is an error only if one of them is part of the release to return to.
+  // `held` names the services that the rollback could not change yet, such as a running migration and the services that
+  // it needs. The rollback counts as incomplete only if one of these services exists in the release to return to.
   const isTargetIncomplete = target.services.some(({ spec }) => held.some((name) => spec.Name === `${stack}_${name}`));
   if (!isTargetIncomplete) return { ...outcome, held };
   const remedy = 'The warning above says why. Wait until that work has ended.';

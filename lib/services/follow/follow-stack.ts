@@ -163,8 +163,8 @@ export async function followStack(
 }
 
 /**
- * Chooses the pause until the stack is polled again. Once all services run, it ends no later than when their tasks have
- * stayed up long enough.
+ * Chooses how long to pause before the stack is polled again. If all services run, and their tasks need less than the
+ * usual pause to count as stable, the pause is only that long.
  */
 function choosePause(state: 'running' | 'waiting', missingUptime: Milliseconds): Milliseconds {
   return state === 'running' ? Math.min(STACK_POLL_MS, missingUptime) : STACK_POLL_MS;
@@ -282,12 +282,14 @@ function createOutcome(
   const candidates = kind === 'failed' ? all.filter(({ progress }) => progress.kind === 'failed') : all;
   const troubled = candidates.flatMap((one) => findServiceTrouble(one, since) ?? []);
   const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
-  const lacking = all.filter(
+  const incompleteServices = all.filter(
     ({ service, progress }) =>
       progress.kind !== 'running' && (isStopping(progress) || service.running < service.desired),
   );
   const onlyStops =
-    kind === 'unfinished' && lacking.length > 0 && lacking.every(({ progress }) => isStopping(progress));
+    kind === 'unfinished' &&
+    incompleteServices.length > 0 &&
+    incompleteServices.every(({ progress }) => isStopping(progress));
   return { kind, services, addressed, problems, troubled, since, isStopping: onlyStops };
 }
 
@@ -312,10 +314,11 @@ export function findServiceTrouble(
   if (progress.kind === 'running' && missing === 0) return undefined;
   const { tasks, running, desired } = service;
   const reason = progress.kind === 'running' ? 'its tasks have not stayed up long enough yet' : progress.reason;
-  const earlier = progress.kind === 'failed' ? listFailedTasks(service, service.update?.startedAt ?? since) : [];
+  const failuresSinceUpdate =
+    progress.kind === 'failed' ? listFailedTasks(service, service.update?.startedAt ?? since) : [];
   const task =
     listFailedTasks(service, since)[0] ??
-    earlier[0] ??
+    failuresSinceUpdate[0] ??
     tasks.find(({ wanted, state }) => wanted && (service.runsOnce || state !== 'running') && state !== 'complete') ??
     tasks.find(({ state, isOutdated }) => state === 'failed' && !isOutdated);
   return {

@@ -31,8 +31,8 @@ const DISK_MS = 5 * MINUTE;
 const ROLLBACK_WINDOW_MS = 30 * SECOND;
 
 /**
- * How long `deploy` waits for the end of a service that runs once, if no other service needs it. Such a service may
- * really be a server that never ends.
+ * How long `deploy` waits for a run-once service to exit, if no other service waits for its completion. After this
+ * time, the running task counts as a success, because the service may really be a server that never exits.
  */
 const UNAWAITED_MS = 30 * SECOND;
 
@@ -85,9 +85,10 @@ const DOUBTS: Readonly<Record<ReadinessDoubt, string>> = {
 /** Decides from a service's present state whether it runs, is still starting, or has failed. */
 export function judgeServiceProgress(service: ServiceState, context: ProgressContext): ServiceProgress {
   const { runsOnce, mode, desired } = service;
-  // Jobs and long-running services are judged by their number of tasks. So is a migration that Swarm has rolled back,
-  // because below, a finished task of its previous version would count as success.
-  if (mode === 'job' || !(runsOnce || context.mustEnd) || isTakenBack(service, context))
+  // Jobs and long-running services are judged by counting their tasks. The rest of this function is for services that
+  // must exit, such as migrations. If Swarm has rolled a migration back, it doesn't get that far, because a completed
+  // task of its previous version would be mistaken for a success.
+  if (mode === 'job' || !(runsOnce || context.mustEnd) || hasSwarmUndoneDeployment(service, context))
     return judgeByTaskCount(service, context);
   const tasksByReplica = [
     ...Map.groupBy(
@@ -105,8 +106,8 @@ export function judgeServiceProgress(service: ServiceState, context: ProgressCon
       : 'its machine was drained or lost before the task finished';
     return { kind: 'failed', reason };
   }
-  const isLong = ({ state, changedAt }: TaskState) => state === 'running' && context.now - changedAt > UNAWAITED_MS;
-  if (!context.mustEnd && isPlaced && unfinishedReplicas.every((tasks) => tasks.some(isLong)))
+  const hasRunLong = ({ state, changedAt }: TaskState) => state === 'running' && context.now - changedAt > UNAWAITED_MS;
+  if (!context.mustEnd && isPlaced && unfinishedReplicas.every((tasks) => tasks.some(hasRunLong)))
     return { kind: 'running' };
   // For a service that runs once, the failed tasks and the state of the update are ignored. Such a service may fail as
   // often as its restart policy allows, and Swarm's update takes each end of a task for a failure.
@@ -225,7 +226,7 @@ function explainStoppedService({ name, stopped }: ServiceState): string | undefi
 }
 
 /** Whether Swarm has rolled the service back from the version that this deployment gave it. */
-function isTakenBack(service: ServiceState, { since, wantsRollback }: ProgressContext): boolean {
+function hasSwarmUndoneDeployment(service: ServiceState, { since, wantsRollback }: ProgressContext): boolean {
   return isRolledBack(service) && !(wantsRollback ?? service.changedAt < since);
 }
 
@@ -237,7 +238,7 @@ function explainFailedUpdate(service: ServiceState, context: ProgressContext): s
   const last = listFailedTasks(service, since).find(({ error }) => !error?.startsWith(NETWORK_NOT_ATTACHED));
   const shown = last ?? listFailedTasks(service, update.startedAt ?? since)[0];
   const reason = shown === undefined ? update.message : describeTaskEnd(shown);
-  if (isTakenBack(service, context)) return `Swarm rolled it back: ${reason}`;
+  if (hasSwarmUndoneDeployment(service, context)) return `Swarm rolled it back: ${reason}`;
   if (!update.state.endsWith('paused')) return undefined;
   // A paused update is a failure only if a task of this deployment has failed, or if old tasks are left. Swarm may
   // pause merely because a task reached its node before the node had joined the task's network.

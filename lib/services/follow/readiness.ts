@@ -131,14 +131,15 @@ export class StackReadiness {
       servers.some((one) => one.name === `${this.#stack}_${other}` && other !== name),
     );
     const { Env, Command, Args } = containerOf(this.#written.get(name)?.spec);
-    const named = hostsAmong(others, [...(Env ?? []), [...(Command ?? []), ...(Args ?? [])].join(' ')]);
-    const reached = findTransitiveDependencies(this.#needs, [name]);
-    const needs = [...reached].flatMap((one) => this.#needs.get(one) ?? []);
+    const namedInSettings = hostsAmong(others, [...(Env ?? []), [...(Command ?? []), ...(Args ?? [])].join(' ')]);
+    const dependencies = findTransitiveDependencies(this.#needs, [name]);
+    const needs = [...dependencies].flatMap((one) => this.#needs.get(one) ?? []);
     return others.filter((other) => {
       if (needs.some(({ service, until }) => service === other && until === 'healthy')) return false;
-      if (reached.has(other) || named.includes(other)) return true;
-      // Any other service with a new disk counts as needed, unless it depends on this service itself. It may be the
-      // app's database even if no setting names it, because the app's code can name it.
+      if (dependencies.has(other) || namedInSettings.includes(other)) return true;
+      // A service with a new disk may be the app's database, so it counts as needed even if neither `depends_on` nor a
+      // variable names it. The app may have the database's host name in its code. The exception is a service that
+      // itself depends on the app.
       return this.#hasNewDisk(other) && !findTransitiveDependencies(this.#needs, [other]).has(name);
     });
   }

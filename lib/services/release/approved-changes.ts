@@ -13,9 +13,9 @@ import { hasPrivateHost } from '../swarm/specs/private-host.ts';
  * @throws OperateError `StackChanged` if the new plan would overwrite what another person has written meanwhile
  */
 export function keepApprovedChanges(rest: StackPlan, approved: StackPlan): StackPlan {
-  const identities = new Set(approved.changes.map(fingerprintChange));
+  const approvedFingerprints = new Set(approved.changes.map(fingerprintChange));
   const unexpected = rest.changes.filter(
-    (change) => !identities.has(fingerprintChange(change)) && !addsNeededObject(change),
+    (change) => !approvedFingerprints.has(fingerprintChange(change)) && !addsNeededObject(change),
   );
   const foreign = unexpected.filter((change) => !wasRolledBackBySwarm(change, approved, rest));
   if (foreign.length > 0) {
@@ -47,8 +47,9 @@ function wasRolledBackBySwarm({ kind, name }: StackChange, approved: StackPlan, 
 function fingerprintChange({ kind, verb, name, differences, base, bounds, spec }: StackChange): string {
   const stableDifferences = differences
     .filter(({ what }) => bounds === undefined || what !== 'replicas')
-    // The labels of a service with a private host are left out too, because `AddressCloser` writes them before the
-    // other changes, so that a later plan no longer lists them.
+    // For a service with a private host, changed labels are not part of the fingerprint. `AddressCloser` writes the
+    // labels that restrict access before all other changes, so the approved plan may list them while a later plan
+    // doesn't.
     .filter(({ what }) => !hasPrivateHost(spec) || what !== 'labels');
   return JSON.stringify([kind, verb, name, stableDifferences, base]);
 }

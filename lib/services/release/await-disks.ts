@@ -23,8 +23,9 @@ export async function watchFirstDisks(
   let lastReason: string | undefined;
   const findFinalReason = async (): Promise<string | undefined> => {
     const room = (await findRoom([task]))(task.name);
-    // Keeps watching unless a volume of the task has no disk at all. Once the disk exists, the task may be running, and
-    // a migration must not be ended merely because the controller postpones some other action on that disk.
+    // The task is given up only while one of its volumes has no disk at all, because then it can't have started. Once
+    // the disks exist, the task may be running a migration, which must not be ended merely because the controller
+    // postpones some other action on a disk.
     if (room?.lacksDisk !== true || signal.aborted) return undefined;
     if (room.isFinal) return room.why;
     if (room.why !== lastReason) tell(room.why);

@@ -8,14 +8,14 @@ import type { ServiceState } from '../swarm/stack-state.ts';
 export type GateVerdict = 'met' | 'open' | 'failed';
 
 /**
- * How long `service_started` waits for a healthy task. Swarm resolves the name of a service only once a task is
- * healthy. But the wait is limited, because the health check may need the service that waits. Docker's first check
- * comes after 30 s.
+ * How long the `depends_on` condition `service_started` waits for a started task to become healthy. It waits at all
+ * because Swarm's DNS resolves a service's name only once a task is healthy. It doesn't wait forever, because the
+ * health check may need the dependent service. The time includes Docker's first check, which comes after 30 s.
  */
 const UNHEALTHY_MS = 40 * SECOND;
 /**
- * On an engine that can't run a health check early in a task's start, `service_started` waits for the check's interval
- * plus this time.
+ * The time allowed for one health check to finish. If a task's first check comes only after a whole check interval, the
+ * `depends_on` condition `service_started` waits at least that interval plus this time.
  */
 const CHECK_MS = 10 * SECOND;
 
@@ -23,7 +23,7 @@ export interface GateContext {
   /** When the deployment began, by the clock of the managers. */
   readonly since: Timestamp;
   readonly now: Timestamp;
-  /** The files give the service no healthcheck. */
+  /** True if the Compose files define no `healthcheck` for the service. */
   readonly isUnchecked: boolean;
 }
 

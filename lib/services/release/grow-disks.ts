@@ -66,9 +66,9 @@ export async function growDisks(
 ): Promise<void> {
   const { session, person } = deployment;
   const docker = (...words: string[]) => withAnyManager(deployment, () => runDocker(session, words, { seconds: 20 }));
-  // The name of a temporary service without tasks, whose labels ask for the new sizes, because the controller reads the
-  // sizes of disks only from services. If this command leaves the service behind, its first label lets `once.py` remove
-  // it.
+  // The controller reads the requested size of a disk only from the labels of services. So this creates a temporary
+  // service without tasks, whose labels ask for the new sizes. It also gets `ONE_COMMAND_LABEL`, so that `once.py` on
+  // the managers removes the service if this command fails to.
   const name = `everswarm-grow-${deployment.newId().slice(0, 8)}`;
   const labels = [
     `${ONE_COMMAND_LABEL}=`,

@@ -19,9 +19,9 @@ export interface Lockable extends TurnRequest {
   /** The release to record; `undefined` if the plan needs none. */
   readonly release: NextRelease | undefined;
   /**
-   * The Docker configs that serve as markers, such as "this disk may be incomplete", by name: true creates a marker,
-   * and false removes it. They are written before the release begins, because the new release's record no longer says
-   * that a service was interrupted while it set up its disk.
+   * The Docker configs to create (true) or to remove (false), by name. Each config only serves as a marker for a fact
+   * such as "this disk may be incomplete, because its service was interrupted while setting it up". The markers are
+   * written before the release begins, because the new release's record no longer has that fact.
    */
   readonly marks?: ReadonlyMap<string, boolean>;
   /**

@@ -59,8 +59,9 @@ export function chooseNextWave(needs: ServiceNeeds, pending: ReadonlySet<string>
     verdictsByService.set(name, verdict);
     return verdict;
   };
-  const having = (verdict: GateVerdict) => [...pending].filter((name) => judgeService(name) === verdict);
-  return { ready: having('met'), blocked: having('failed'), awaited: [...awaited] };
+  const listPendingWithVerdict = (verdict: GateVerdict) =>
+    [...pending].filter((name) => judgeService(name) === verdict);
+  return { ready: listPendingWithVerdict('met'), blocked: listPendingWithVerdict('failed'), awaited: [...awaited] };
 }
 
 type Plan = Pick<StackPlan, 'stack' | 'changes' | 'before'>;
@@ -70,17 +71,20 @@ function findCurrentSpec({ stack, before }: Plan, name: string): ServiceSpec {
 }
 
 /**
- * Makes a service that takes over a port wait for the service that gives the port up. The giving service then can't
- * wait for the taking service in turn.
+ * Adds dependencies for published ports that move between services: if service B takes over a port from service A, then
+ * B is updated after A. Any dependency of A that leads to B is dropped, because the two would otherwise wait for each
+ * other.
  */
 export function withPortHandovers(declaredNeeds: ServiceNeeds, plan: Plan): ServiceNeeds {
   const needs = new Map(declaredNeeds);
   const written = listWrittenServiceChanges(plan);
   for (const giver of written) {
-    const kept = listFixedPublishedPorts(giver.spec ?? {});
-    const freed = [...listFixedPublishedPorts(findCurrentSpec(plan, giver.name))].filter((port) => !kept.has(port));
+    const keptPorts = listFixedPublishedPorts(giver.spec ?? {});
+    const freedPorts = [...listFixedPublishedPorts(findCurrentSpec(plan, giver.name))].filter(
+      (port) => !keptPorts.has(port),
+    );
     for (const { name } of written.filter(({ spec }) =>
-      freed.some((port) => listFixedPublishedPorts(spec ?? {}).has(port)),
+      freedPorts.some((port) => listFixedPublishedPorts(spec ?? {}).has(port)),
     )) {
       const remainingNeeds = (needs.get(giver.name) ?? []).filter(
         ({ service }) => !findTransitiveDependencies(needs, [service]).has(name),

@@ -182,12 +182,14 @@ export async function releaseWithoutFiles(
  */
 function adaptOrder({ plan, order, command }: PlanWithoutFiles) {
   const started = listWrittenServiceChanges(plan).map(({ name }) => name);
-  const adapt = (need: ServiceNeed): ServiceNeed => ({
+  const adaptDependency = (need: ServiceNeed): ServiceNeed => ({
     ...need,
     until: started.includes(need.service) && need.until !== 'completed' ? need.until : 'written',
     isRequired: need.isRequired && command !== 'rollback',
   });
-  const needs = new Map([...serviceNeedsOf(order)].map(([name, serviceNeeds]) => [name, serviceNeeds.map(adapt)]));
+  const needs = new Map(
+    [...serviceNeedsOf(order)].map(([name, serviceNeeds]) => [name, serviceNeeds.map(adaptDependency)]),
+  );
   return { needs, unchecked: new Set(order?.unchecked) };
 }
 
@@ -219,8 +221,9 @@ async function writeInOrder(
   const { operator, session } = deployment;
   const { stack, changes, managers } = planned.plan;
   const writerOptions = createWriterOptions(deployment, planned, begun.limit > 0);
-  // The manager that creates the stack's networks removes its own leftover local networks, so this is needed only if
-  // there are further managers.
+  // Before the stack's networks are created, this removes the local networks that an earlier deployment may have left
+  // on the managers. A Swarm with one manager doesn't need that, because the manager that creates a network first
+  // removes its own local network of that name.
   if (managers.length > 1 && changes.some(({ kind }) => kind === 'network')) {
     await removeLocalNetworks(operator, stack, managers);
   }
@@ -304,10 +307,11 @@ async function wakeControllerIfNeeded(
   const labels = changes.flatMap(({ spec }) => Object.keys(spec?.Labels ?? {}));
   const needsController = (label: string): boolean =>
     label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
-  // Whether the load balancer's rules may have to change. A routine change, such as a new image, doesn't wake the
-  // controller, because its checks on the machines would take CPU time from the new tasks.
-  const mayMoveAddress = ingress !== undefined && !changes.every(isRoutineChange);
-  if (mayMoveAddress || labels.some(needsController)) await startPass(operator);
+  // Whether the controller may have to change the load balancer's rules. A routine change, such as a new image, needs
+  // no new rules. It must not wake the controller needlessly, because the controller's checks on the machines would
+  // take CPU time from the starting tasks.
+  const mayChangeBalancerRules = ingress !== undefined && !changes.every(isRoutineChange);
+  if (mayChangeBalancerRules || labels.some(needsController)) await startPass(operator);
 }
 
 /**

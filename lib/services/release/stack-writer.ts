@@ -58,13 +58,13 @@ export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedSta
    */
   async write(chosen: (change: StackChange) => boolean): Promise<void> {
     const { closer } = this.#options;
-    const late = this.left.filter((change) => chosen(change) && closer?.takesPort(change));
-    if (closer !== undefined && late.length > 0) {
-      // Changes that give a private service a published port are made last, once the load balancer no longer sends
-      // other requests to that port. The other changes come first, because they may free it.
+    const changesTakingPorts = this.left.filter((change) => chosen(change) && closer?.takesPort(change));
+    if (closer !== undefined && changesTakingPorts.length > 0) {
+      // A service with a private host may get a published port only once the load balancer no longer sends the requests
+      // for other hosts to that port. So all other changes are made first, because one of them may free the port.
       const isEarly = (change: StackChange) => chosen(change) && !closer.takesPort(change);
       if (this.left.some(isEarly)) await this.#apply(isEarly);
-      await closer.awaitPorts(late);
+      await closer.awaitPorts(changesTakingPorts);
     }
     await this.#apply(chosen);
   }

@@ -28,8 +28,8 @@ export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
   readonly order: Pick<StartOrder, 'needs' | 'unchecked'>;
   readonly signal: AbortSignal;
   /**
-   * Whether a service waits for its `depends_on` entries with the condition `service_started`, in addition to those
-   * with other conditions.
+   * True if the command waits for `depends_on` entries with the condition `service_started`. If false, it waits only
+   * for the conditions `service_healthy` and `service_completed_successfully`.
    */
   readonly waitsForStart: boolean;
   /** The services to write. If this set is given, no service is removed. @default all services */
@@ -159,11 +159,13 @@ class OrderedStart {
     if (!runsOnce(spec) || condition === undefined || condition === 'finished') return false;
     if (reading === undefined) return true;
     const { tasks = [] } = reading.stack.find((service) => shortName(service.name, plan.stack) === name) ?? {};
-    // True for a migration that was not running when the plan was made. Its task may have had no machine then, and may
-    // have begun since, so the update must wait for that task too.
-    const isSpared = this.#options.startChecks?.ending.has(name) === true && !hasServed(plan.before, spec.Name ?? '');
+    // True if the service is a migration that had no running task when the plan was made. A pending task of its
+    // previous version may have got a machine and started since then. The update must wait for that task, so that it
+    // doesn't interrupt the migration.
+    const mayHaveStartedSincePlan =
+      this.#options.startChecks?.ending.has(name) === true && !hasServed(plan.before, spec.Name ?? '');
     const isRunning = tasks.some((task) =>
-      task.wanted ? isSpared && mayRunSoon(task) : RUNNING_STATES.has(task.state),
+      task.wanted ? mayHaveStartedSincePlan && mayRunSoon(task) : RUNNING_STATES.has(task.state),
     );
     if (isRunning) this.#tell(name, `waiting until its former run has ended, or its machine is gone`);
     return isRunning;

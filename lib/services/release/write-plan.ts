@@ -98,8 +98,8 @@ function createRetryPolicy(approved: StackPlan, { clock, waiting }: ApplyOptions
   let deadline: number | undefined;
   let previous: WriteResult | undefined;
   return (failure: WriteResult & { readonly reason: string }): void => {
-    // The timeout for retries starts at the first failure, and again after each attempt that made a change or got no
-    // answer in time. Otherwise waiting for a lost manager would use it up.
+    // Sets the deadline for retries at the first failure. It is set again after an attempt that made progress, and
+    // after one whose answer timed out, because waiting for a lost manager would otherwise use up the time for retries.
     if (deadline === undefined || failure.made.length > 0 || failure.isLate) {
       deadline = clock.monotonic() + chooseTimeout(failure, approved);
     }
@@ -247,8 +247,9 @@ const wasWrittenMeanwhile = (message: string): boolean => message.includes('upda
 function decideWriteState({ done, failed }: ApplyAnswer, id: string): LoggedWrite['state'] {
   if (done.includes(id)) return 'done';
   if (failed?.id !== id) return 'refused';
-  // Whether the change has certainly not been made. Most statuses from 500 up leave that open: a leader that loses its
-  // quorum reports such an error, although the next leader may still commit the change.
+  // Whether the engine's error proves that the service was not changed. Most HTTP statuses from 500 up don't prove
+  // that: a Swarm leader that loses its quorum answers with such a status, although the next leader may still commit
+  // the change.
   const isRefused = failed.status < 500 || INVALID.has(failed.status) || wasWrittenMeanwhile(failed.message);
   return isRefused ? 'refused' : 'unconfirmed';
 }

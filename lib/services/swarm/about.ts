@@ -26,8 +26,8 @@ const FIRST_START = z.object({
   service: z.string(),
   volumes: z.array(z.string()),
   /**
-   * True if only this service can have used its new disks, and no other service or migration. If the service no longer
-   * exists, its first start then counts as interrupted.
+   * True if no other service or migration can have used these new disks. If the disks have been used, but this service
+   * no longer exists, then this service must have been removed during its first start, and its data may be incomplete.
    */
   isAlone: z.boolean(),
   /** When the release that started the service began. @default the start of the release that stores this entry */
@@ -45,16 +45,17 @@ const RUN = z.object({
   settings: z.string(),
   /** The IDs of the stack's disks, by volume. The ID is empty for a disk that did not exist yet. */
   disks: z.record(z.string(), z.string()),
-  /** The ID of the release that started the run. */
+  /** The ID of the release that started this migration or release step. */
   release: z.string().optional(),
   /**
-   * The value of `ForceUpdate` that the release gives the migration's service. A later command compares it with the
-   * service's value to see whether the run was started. The field is set only until the run has succeeded.
+   * The value of `ForceUpdate` that the release gives the migration's Docker service. If a later command finds a lower
+   * value in the service, the migration was never started. The field is dropped once the migration is known to have
+   * succeeded.
    */
   awaits: z.number().optional(),
   /**
-   * The earliest time at which this run can have begun, or 0 if that is unknown.
-   * @default the start of this release
+   * The earliest time at which the migration or release step can have started, or 0 if that is unknown.
+   * @default the start of the release that stores this entry
    */
   after: z.number().optional(),
   /**
@@ -116,8 +117,8 @@ export const RELEASE_METADATA = z.object({
    */
   remarks: z.string().optional(),
   /**
-   * The services that this release starts on new, empty disks, and the earlier such starts that no command has seen
-   * finish.
+   * The services that this release starts on new, empty disks. The list also carries over such services from earlier
+   * releases, as long as no command has seen them finish their first start.
    */
   firstStarts: z.array(FIRST_START).optional(),
   /** The runs of migrations and release steps that this release starts, and those of the versions before it. */
@@ -143,8 +144,8 @@ export const RELEASE_METADATA = z.object({
   /** The full names of the services that this release starts, and whose completion other services wait for. */
   migrations: z.array(z.string()),
   /**
-   * For a deployment: the possible secrets, such as files from outside the project, that were uploaded for each
-   * service, as hashes of their names. Earlier versions of Everswarm recorded none.
+   * For a deployment: what it has uploaded for each service that might be a secret, such as a file from outside the
+   * project. Each entry is a hash of the item's name. Earlier versions of Everswarm don't record this field.
    */
   sent: z.record(z.string(), z.array(z.string())).optional(),
 });

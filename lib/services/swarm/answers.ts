@@ -160,7 +160,10 @@ export const FACTS = z.object({
       networks: z.array(z.object({ name: z.string(), stack: z.string().nullable() })),
     })
     .optional(),
-  /** The engine's answers for images that their registry did not describe, by the name of the image. */
+  /**
+   * The images that the engine could not look up in their registry, by name, each with the HTTP status and the message
+   * of that failure.
+   */
   unresolved: z.record(z.string(), z.object({ status: z.number(), message: z.string() })).default({}),
   /** The stack's earlier deployments, the newest first. */
   kept: z.array(KEPT).default([]),
@@ -195,8 +198,8 @@ const WRITTEN = z.array(
   z.object({
     file: SEEN_PATH,
     /**
-     * The folder that shows that the written file is data, either by its name or because it holds the database to which
-     * the file belongs.
+     * The folder because of which the file counts as data: either the folder's name is typical for data, or the folder
+     * holds the database to which the file belongs.
      */
     folder: SEEN_PATH.nullable(),
     isDatabase: z.boolean(),
@@ -204,18 +207,21 @@ const WRITTEN = z.array(
 );
 export type WrittenFile = z.output<typeof WRITTEN>[number];
 
-/** A written file below a mounted path, or an entry for a whole folder: `templates/everswarm/session/layers.py`. */
+/**
+ * A file that a task has written below a mounted path of its container. An entry can also stand for a whole folder. The
+ * machine creates these entries in `templates/everswarm/session/layers.py`.
+ */
 const MOUNTED = WRITTEN.element.extend({
   /** The smallest folder of the container that would need a disk, so that a file which the task has written is kept. */
   folder: SEEN_PATH,
   /**
-   * The file or folder that a `skip` line in the Compose file would name, to accept that the written file is lost with
-   * its task.
+   * The path to suggest to a user who accepts that this file is lost with its task: the file itself or a folder above
+   * it. The user writes that path into the Compose file, as in `x-everswarm web:/app/media: skip`.
    */
   part: SEEN_PATH,
   /**
-   * A hash of the written file's contents. It is `null` for a database, for large contents, and for paths whose loss a
-   * `skip` line accepts.
+   * A hash of the file's contents. It is `null` for a database, for large contents, and for paths that the Compose file
+   * declares as dispensable, as with `x-everswarm web:/app/media: skip`.
    */
   digest: z.string().nullable(),
   /** True if the task has not changed the file since the task's start. */
@@ -235,9 +241,9 @@ const CONTAINER_SEEN = z.object({
   /** Samples of the files that the container has written outside its volumes. */
   own: WRITTEN,
   /**
-   * All files that the container has written in its anonymous volumes, and below each path that the Compose file mounts
-   * without a named volume (`GuardedPaths.roots`), by path. A cluster of an earlier version reports only the files
-   * below those paths, or nothing.
+   * All files that the container has written in places without a named volume, by the path of the place. Those places
+   * are its anonymous volumes, and the other writable mounts of the Compose file (`GuardedPaths.roots`). A cluster of
+   * an earlier version leaves out the anonymous volumes, or the whole field.
    */
   mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
   /**

@@ -32,18 +32,20 @@ export function numberReleases(kept: readonly ReleaseRecord[], found: LateVerdic
   const oldestFirst = kept.toReversed();
   const first = oldestFirst.findIndex(({ about }) => about !== undefined);
   let number = (oldestFirst[first]?.about?.number ?? 1) - first - 1;
-  const late = [found, ...kept.flatMap(({ about }) => about ?? [])];
+  const lateVerdicts = [found, ...kept.flatMap(({ about }) => about ?? [])];
   const history = oldestFirst
-    .map((one): NumberedRelease => {
-      number = one.about?.number ?? number + 1;
-      const numbered = { ...one, number, isCutShort: !hasResult(one) };
-      if (late.some(({ settles }) => settles === number)) return { ...numbered, verdict: 'served' };
-      if (late.some(({ blames }) => blames === number)) return { ...numbered, verdict: 'failed' };
-      return { ...numbered, verdict: one.verdict ?? verdictImpliedBy(one.end) };
+    .map((candidate): NumberedRelease => {
+      number = candidate.about?.number ?? number + 1;
+      const numbered = { ...candidate, number, isCutShort: !hasResult(candidate) };
+      if (lateVerdicts.some(({ settles }) => settles === number)) return { ...numbered, verdict: 'served' };
+      if (lateVerdicts.some(({ blames }) => blames === number)) return { ...numbered, verdict: 'failed' };
+      return { ...numbered, verdict: candidate.verdict ?? verdictImpliedBy(candidate.end) };
     })
     .toReversed();
-  const proven = history.map((one) => findReleaseProvenBy(history, one));
-  return history.map((one) => (proven.includes(one.number) ? { ...one, verdict: 'served' } : one));
+  const proven = history.map((candidate) => findReleaseProvenBy(history, candidate));
+  return history.map((candidate) =>
+    proven.includes(candidate.number) ? { ...candidate, verdict: 'served' } : candidate,
+  );
 }
 
 /** Returns the release that a successful rollback returned to, whose version is then known to work. */
@@ -57,7 +59,8 @@ function findReleaseProvenBy(
 
 /**
  * Whether a release is an automatic rollback of `deploy --rollback` that has returned to a version which was not known
- * to work. The services that run after it differ from the specs that its record lists as deployed.
+ * to work. The record of such a release doesn't show what runs: it lists other service specs as deployed than those
+ * that the rollback has written.
  */
 export function isBlindReturn(history: readonly NumberedRelease[], { about }: NumberedRelease): boolean {
   if (about?.command?.startsWith('rollback')) return false;
@@ -65,8 +68,8 @@ export function isBlindReturn(history: readonly NumberedRelease[], { about }: Nu
 }
 
 /**
- * Finds the newest release that has deployed a version of the app, or has seen the running version work. A `restart`, a
- * `scale`, and a release that changed nothing and didn't succeed are skipped.
+ * Finds the release that stands for the app's current version. That is the newest release that has changed a service's
+ * spec, or that changed nothing but has seen the services work. A `restart` or a `scale` never counts.
  */
 export function findStandingRelease(history: readonly NumberedRelease[]): NumberedRelease | undefined {
   return history.find(({ about, verdict }) => !about?.isByHand && (verdict === 'served' || !about?.isSame));
@@ -108,15 +111,18 @@ export function isUnfinishedRollback({ about, isCutShort }: NumberedRelease): bo
 
 /** The deployments of Compose files that came after a release, the newest first. */
 export function listDeploymentsAfter(history: readonly NumberedRelease[], { number }: NumberedRelease) {
-  return history.filter((one) => one.number > number && one.about?.from === undefined && !one.about?.isByHand);
+  return history.filter(
+    (candidate) => candidate.number > number && candidate.about?.from === undefined && !candidate.about?.isByHand,
+  );
 }
 
 /**
- * Decides how a release counts in the search for the version to which a rollback returns.
- * - `holder`: it stores the specs of the version that it has replaced.
- * - `return`: it is a rollback, so the search continues at its target.
- * - `ignored`: it is an unfinished rollback, whose target no other command takes over. After the next deployment, it
- * counts as the holder of the version that it interrupted, unless its own target has worked.
+ * Decides what a release means in the search through the history for the version to which `rollback` returns.
+ * - `holder`: the release stores the service specs that ran before it, so those specs are a candidate.
+ * - `return`: the release is itself a rollback, so the search jumps to the version to which it has returned.
+ * - `ignored`: the release is an unfinished rollback, so the search skips it.
+ * Once a deployment follows an unfinished rollback, that rollback counts as `return` if the version to which it
+ * returned has worked, and otherwise as `holder`.
  */
 function classifyRelease(
   history: readonly NumberedRelease[],
@@ -129,9 +135,10 @@ function classifyRelease(
 }
 
 /**
- * Lists the releases that store the versions to which a person can roll back: first the one for `rollback`, then the
- * one for `rollback --earlier`, and so on. After a rollback, a second rollback has the same target and goes no further.
- * A version that no command has seen work or fail counts only if no older version has worked.
+ * Lists the releases that store the service specs to which a person can roll back. The first entry is for `rollback`,
+ * the second for `rollback --earlier`, and so on. Running `rollback` twice returns to the same version both times.
+ * Versions that have failed are left out. A version that is not known to work or to fail is listed only if no older
+ * version has worked.
  */
 export function listRollbackHolders(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   const holders: NumberedRelease[] = [];
@@ -142,28 +149,28 @@ export function listRollbackHolders(history: readonly NumberedRelease[]): readon
     if (role === 'return') target = release.about?.from ?? target;
     if (role === 'holder') holders.push(release);
   }
-  const oldestServed = holders.findLastIndex((one) => judgeReplacedVersion(history, one) === 'served');
+  const oldestServed = holders.findLastIndex((candidate) => judgeReplacedVersion(history, candidate) === 'served');
   return holders.filter(
-    (one, index) => judgeReplacedVersion(history, one) === (index > oldestServed ? 'unknown' : 'served'),
+    (candidate, index) => judgeReplacedVersion(history, candidate) === (index > oldestServed ? 'unknown' : 'served'),
   );
 }
 
 /** Finds the release that replaced the specs of the release with this number; `undefined` if none has. */
 export function findSuccessorRelease(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
-  return history.findLast((one) => one.number > number && !one.about?.isSame);
+  return history.findLast((candidate) => candidate.number > number && !candidate.about?.isSame);
 }
 
 /**
- * Finds the release whose config stores the specs of the release with this number. Returns `undefined` if the numbered
- * release has failed, or still runs.
+ * Finds the later release that has replaced release `number`, and so stores that release's service specs for a
+ * rollback. Returns `undefined` if the version of release `number` has failed, or has not been replaced yet.
  */
 export function findHolderRelease(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
-  const { end, verdict = 'served' } = history.find((one) => one.number === number) ?? {};
+  const { end, verdict = 'served' } = history.find((candidate) => candidate.number === number) ?? {};
   const successor = findSuccessorRelease(history, number);
-  // Whether the history still has the very next release. Without it, nothing proves that the specs which a later
-  // release stores are those of the numbered release.
-  const isKnown = history.some((one) => one.number === number + 1);
-  if (!isKnown || successor === undefined || verdict === 'failed') return undefined;
+  // Whether release `number + 1` is still in the history. If it has been removed, it may have changed the services, so
+  // the specs that a later release stores may not be those of release `number`.
+  const hasNextRelease = history.some((candidate) => candidate.number === number + 1);
+  if (!hasNextRelease || successor === undefined || verdict === 'failed') return undefined;
   if (successor.about?.replaces === number) return successor;
   const wasWritten = verdict === 'served' || end === 'unjudged';
   return wasWritten && judgeReplacedVersion(history, successor) === 'served' ? successor : undefined;
@@ -176,7 +183,7 @@ export function listExpiredReleases(history: readonly NumberedRelease[]): readon
   const needed = listRollbackHolders(history).slice(0, 2);
   // The newest rollback stays in the history, because it decides to which version the next rollback returns.
   const rollback = history.find(
-    (one) => one.about?.from === needed[0]?.number && classifyRelease(history, one) === 'return',
+    (candidate) => candidate.about?.from === needed[0]?.number && classifyRelease(history, candidate) === 'return',
   );
   // The newest release that is no `restart` or `scale` stays in the history, because its result says whether the
   // running version is worth returning to.
@@ -185,15 +192,17 @@ export function listExpiredReleases(history: readonly NumberedRelease[]): readon
     findStandingRelease(history),
     ...needed.map((holder) => findReplacedRelease(history, holder)),
   ];
-  // The releases that have recorded afterwards that the target of a rollback has worked. They stay in the history,
-  // because that version would otherwise no longer count as working.
-  const witnesses = needed
+  // Sometimes only a later release has recorded that a version works. If a rollback can return to that version, the
+  // later release must stay in the history, because the version would otherwise no longer count as working.
+  const confirmingReleases = needed
     .filter(({ about }) => about?.hasSpecs === false)
     .map(({ about }) =>
-      history.find((one) => [one.about?.settles, findReleaseProvenBy(history, one)].includes(about?.replaces)),
+      history.find((candidate) =>
+        [candidate.about?.settles, findReleaseProvenBy(history, candidate)].includes(about?.replaces),
+      ),
     );
-  const staying = [...needed, ...describingReleases, ...witnesses, rollback, deployed];
-  return history.slice(MAX_RELEASES - 1).filter((one) => !staying.includes(one));
+  const staying = [...needed, ...describingReleases, ...confirmingReleases, rollback, deployed];
+  return history.slice(MAX_RELEASES - 1).filter((candidate) => !staying.includes(candidate));
 }
 
 /** Describes for users how the command of a release has ended. @param isBusy whether the stack is locked */

@@ -59,10 +59,10 @@ function createAsker(on: MachineSessions['on']): AskEngines {
         const distinct = [
           ...new Map(machineQuestions.map((question) => [JSON.stringify(question), question])).values(),
         ];
-        for (const some of splitIntoBatches(distinct, QUESTIONS_AT_ONCE)) {
+        for (const questionBatch of splitIntoBatches(distinct, QUESTIONS_AT_ONCE)) {
           const request = {
-            images: some.flatMap((one) => ('image' in one ? one.image : [])),
-            containers: some.flatMap((one) => ('container' in one ? one.container : [])),
+            images: questionBatch.flatMap((one) => ('image' in one ? one.image : [])),
+            containers: questionBatch.flatMap((one) => ('container' in one ? one.container : [])),
           };
           const answer = await inspectOnMachine(session, request);
           const failed = request.images.filter(({ name }) => answer.withoutSpace?.includes(name));
@@ -123,8 +123,8 @@ export class EngineInspector {
 
   /** Connects in advance to the machines on which images or containers will be inspected. */
   expect(machines: readonly string[]): void {
-    const known = [...new Set(machines)].filter((id) => INSTANCE_ID.test(id));
-    for (const id of known.slice(0, MACHINES_AT_ONCE)) this.#sessions.open(id);
+    const instanceIds = [...new Set(machines)].filter((id) => INSTANCE_ID.test(id));
+    for (const id of instanceIds.slice(0, MACHINES_AT_ONCE)) this.#sessions.open(id);
   }
 
   /**
@@ -303,12 +303,12 @@ function parseTaskReport(machine: string, seen: ContainerSeen | undefined, volum
     return mountPath === undefined ? undefined : named.get(mountPath);
   };
   const written = Object.values(seen.unnamed).flatMap((all) => all.flatMap((one) => (one.isDatabase ? one.file : [])));
-  // The database files in a volume that are older than the container. The machine reports such files among those of the
-  // image.
-  const older = seen.image.files.filter((file) => classifyDataPath(file) === 'database');
+  // The database files that were in the volumes before this container was created. The machine lists such old files
+  // together with the files of the image.
+  const olderDatabaseFiles = seen.image.files.filter((file) => classifyDataPath(file) === 'database');
   const unnamed = Object.fromEntries(Object.entries(seen.unnamed).filter(([path]) => !named.has(path)));
   const image = { ...seen.image, files: seen.image.files.filter((file) => findVolume(file) === undefined) };
-  const filesIn = (volume: string) => [...written, ...older].filter((file) => findVolume(file) === volume);
+  const filesIn = (volume: string) => [...written, ...olderDatabaseFiles].filter((file) => findVolume(file) === volume);
   const databases = new Map(volumes.map(({ volume }) => [volume, filesIn(volume)]));
   return { machine, container: { ...seen, unnamed, image }, databases };
 }

@@ -8,44 +8,55 @@ import type { ContainerSeen, MountedFile } from './answers.ts';
 
 type ContainerReport = ContainerSeen | undefined;
 
-const filesOf = (seen: ContainerReport): readonly MountedFile[] => Object.values(seen?.mounted ?? {}).flat();
+const filesOf = (report: ContainerReport): readonly MountedFile[] => Object.values(report?.mounted ?? {}).flat();
 const isFromStart = ({ isEarly, digest }: MountedFile): boolean => isEarly && digest !== null;
 const identifyFile = ({ file, digest }: MountedFile): string => JSON.stringify([file, digest]);
 
-function withoutFiles(seen: ContainerReport, isDispensable: (one: MountedFile) => boolean): ContainerReport {
-  if (seen?.mounted === undefined) return seen;
-  const left = Object.entries(seen.mounted).map(([root, all]) => [root, all.filter((one) => !isDispensable(one))]);
-  return { ...seen, mounted: Object.fromEntries(left) };
+function withoutFiles(report: ContainerReport, isDispensable: (writtenFile: MountedFile) => boolean): ContainerReport {
+  if (report?.mounted === undefined) return report;
+  const left = Object.entries(report.mounted).map(([root, all]) => [
+    root,
+    all.filter((writtenFile) => !isDispensable(writtenFile)),
+  ]);
+  return { ...report, mounted: Object.fromEntries(left) };
 }
 
 /**
- * Whether a container has files that it wrote at its start. Such files are no data if another task has written the same
- * files.
+ * Whether a container has files that it wrote while it started, and has not changed since. If so, it is worth
+ * inspecting other tasks, because a file that each task writes at its start need not be kept.
  */
-export function mayBeRemade(seen: ContainerReport): boolean {
-  return filesOf(seen).some(isFromStart);
+export function mayBeRemade(report: ContainerReport): boolean {
+  return filesOf(report).some(isFromStart);
 }
 
 /**
- * Leaves out the files that another task has also written at its start, with the same bytes. A generated key stays,
- * because it has other bytes each time.
+ * Removes from the containers' reports the files that at least two tasks have written at their start with the same
+ * contents, because a new task would write them again. A file such as a generated key stays in the report, because its
+ * contents differ from task to task.
  */
 export function withoutRemade(
   tasks: readonly ContainerReport[],
   former: readonly ContainerReport[] = [],
 ): readonly ContainerReport[] {
-  // Lists the path and hash of each file that a task wrote at its start, once per task. The machine reports a file
-  // twice if it lies below two mounted paths, which must not look like two tasks.
-  const keys = [...tasks, ...former].flatMap((seen) => [
-    ...new Set(filesOf(seen).filter(isFromStart).map(identifyFile)),
+  // One entry, made of path and hash, for each task and each file that the task wrote at its start. Duplicates within a
+  // task are removed, because the machine reports a file twice if it lies below two mounted paths, and that must not
+  // look as if two tasks had written it.
+  const keys = [...tasks, ...former].flatMap((report) => [
+    ...new Set(filesOf(report).filter(isFromStart).map(identifyFile)),
   ]);
   const writers = Map.groupBy(keys, (key) => key);
-  return tasks.map((seen) =>
-    withoutFiles(seen, (one) => one.isEarly && (writers.get(identifyFile(one))?.length ?? 0) > 1),
+  return tasks.map((report) =>
+    withoutFiles(
+      report,
+      (writtenFile) => writtenFile.isEarly && (writers.get(identifyFile(writtenFile))?.length ?? 0) > 1,
+    ),
   );
 }
 
-/** Leaves out the files that Git tracks with the same bytes. */
+/**
+ * Removes from the containers' reports the files that the project's Git repository has with the same contents, because
+ * nothing is lost with those files.
+ */
 export async function withoutTracked(
   tasks: readonly ContainerReport[],
   digestAt?: (path: string) => Promise<string | undefined>,
@@ -54,5 +65,5 @@ export async function withoutTracked(
   for (const { file, digest } of tasks.flatMap(filesOf)) {
     if (digest !== null && !tracked.has(file)) tracked.set(file, await digestAt?.(file));
   }
-  return tasks.map((seen) => withoutFiles(seen, ({ file, digest }) => digest === tracked.get(file)));
+  return tasks.map((report) => withoutFiles(report, ({ file, digest }) => digest === tracked.get(file)));
 }

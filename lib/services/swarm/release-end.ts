@@ -38,7 +38,10 @@ export function verdictImpliedBy(end: CommandEnd): VersionVerdict {
   return end === 'failed' ? 'failed' : 'unknown';
 }
 
-/** Whether the command has done its work, or has seen that it can't succeed. */
+/**
+ * Whether a release's command has reached a final result: it has succeeded, has made its changes without waiting for
+ * the services, or has seen the deployed version fail. After a timeout or Ctrl-C, for example, it has no result.
+ */
 export function hasResult({ end, verdict = verdictImpliedBy(end) }: ReleaseEnd): boolean {
   return end === 'failed' ? verdict === 'failed' : end === 'good' || end === 'unjudged';
 }

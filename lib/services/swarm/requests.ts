@@ -78,8 +78,9 @@ export interface ReplicaBounds {
   readonly min: number;
   readonly max: number;
   /**
-   * True if the manager first scales the running service down to these bounds, and updates it only then. That way
-   * Swarm's own rollback also has room for a new task on the full machines.
+   * True if the manager must scale the running service down to these bounds before it updates the service. This is for
+   * full machines: if Swarm rolls the update back, it then returns to the smaller number of replicas, and so has room
+   * to start a new task.
    */
   readonly shrinksFirst?: boolean;
 }
@@ -111,9 +112,15 @@ export interface ImageQuestion {
   readonly pull: boolean;
   /** Whether a machine with little free space pulls the image, only to tell whether the image fits. @default false */
   readonly pullIfShortOfSpace?: boolean;
-  /** The paths at which the image's services mount volumes. They are described in `InspectedImage.folders`. */
+  /**
+   * The paths at which the services with this image mount volumes. The machine reports in `InspectedImage.folders` what
+   * the image has at these paths.
+   */
   readonly disks: readonly string[];
-  /** The `user` of each service with this image. The users are resolved in `InspectedImage.owners`. */
+  /**
+   * The `user` setting of each service with this image. The machine looks these users up in the image, and reports
+   * their IDs in `InspectedImage.owners`.
+   */
   readonly users: readonly string[];
 }
 

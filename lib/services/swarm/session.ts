@@ -120,16 +120,17 @@ export async function openSession(
   let plannedOn: Promise<SessionConnection> | undefined;
   let askedAt = clock.monotonic();
   /**
-   * The actions, such as `plan`, whose request has timed out once since the command's own timeout passed. If a request
-   * with such an action times out again, the command gives up.
+   * The kinds of requests, such as `plan`, that have timed out once after the command had used up its time to wait for
+   * managers. Each kind gets one more attempt. If that times out as well, the command gives up.
    */
-  const overdue = new Set<string>();
+  const overdueActions = new Set<string>();
 
   async function replaceConnection(next: () => Promise<SessionConnection>): Promise<void> {
     const oldConnection = connection;
     const replaced = oldConnection.then((one) => one.close()).then(next);
-    // If no manager answers, all later requests fail with that error. After any other error, such as one of AWS, the
-    // closed connection stays in place, so that the next request fails on it and can connect again.
+    // If reconnecting fails because no manager answers, all later requests fail with that error. If it fails for
+    // another reason, such as an error of AWS, the session keeps the old, closed connection. The next request then
+    // fails in the ordinary way, and its caller can try to reconnect again.
     connection = replaced.catch((error: unknown) => (isNoManager(error) ? Promise.reject(error) : oldConnection));
     await Promise.all([replaced, connection]);
   }
@@ -142,7 +143,7 @@ export async function openSession(
     askedAt = clock.monotonic();
     try {
       const answer = await (await usedConnection).ask(request, schema, waitSeconds);
-      overdue.delete(request.action);
+      overdueActions.delete(request.action);
       return answer;
     } catch (error) {
       if (error instanceof LateAnswerError && usedConnection === connection) await noteLate(request.action, error);
@@ -169,8 +170,8 @@ export async function openSession(
   async function noteLate(action: string, { message }: LateAnswerError): Promise<void> {
     timeouts.noteLate();
     if (timeouts.left > 0) return;
-    if (overdue.has(action)) await replaceConnection(() => Promise.reject(createNoManagerError(message)));
-    overdue.add(action);
+    if (overdueActions.has(action)) await replaceConnection(() => Promise.reject(createNoManagerError(message)));
+    overdueActions.add(action);
   }
 
   return {

@@ -127,7 +127,10 @@ export interface ServicesRead {
   readonly runs: readonly ServiceState[];
   /** The services whose labels give them a host on the load balancer. */
   readonly addressed: readonly AddressedService[];
-  /** Every stack, with what its services say about the project that it came from. */
+  /**
+   * For each stack, by its name: what its services' labels (`PROJECT_LABEL`) say about the project from which they were
+   * deployed.
+   */
   readonly projects: ReadonlyMap<string, readonly OriginMarks[]>;
   /** The time on the manager's clock. The times of the services and tasks also come from the managers' clocks. */
   readonly at: Timestamp;
@@ -270,8 +273,9 @@ function countTasks(
   }
 
   const stopCauses = newestOfSlots.flatMap((task) => stopCause(task) ?? []);
-  // A global service has no number of replicas, so it should have its current tasks, plus those that have exited. Tasks
-  // that a drain has ended don't count, because a global service leaves a drained machine.
+  // How many tasks the service should have. A global service has no number of replicas, so this counts the tasks that
+  // Swarm wants to run, plus those that have exited and are not restarted. Tasks that a drain has ended are not
+  // counted, because a global service needs no task on a drained machine.
   const desired = replicasOf(spec) ?? wanted.length + stopCauses.filter((cause) => cause !== 'attemptsUsed').length;
   const running = wanted.filter(({ state }) => state === 'running').length + finished;
   const [stopped] = wanted.length + finished < desired ? stopCauses : [];
@@ -285,8 +289,8 @@ function countTasks(
 const ALLOCATED_MS = 15 * SECOND;
 
 function withMissingIpError(task: Task, now: number): Task {
-  const stays = task.state === 'new' && now - Date.parse(task.createdAt) > ALLOCATED_MS;
-  return stays && !task.error ? { ...task, error: NO_IP_ADDRESS } : task;
+  const isStuckAsNew = task.state === 'new' && now - Date.parse(task.createdAt) > ALLOCATED_MS;
+  return isStuckAsNew && !task.error ? { ...task, error: NO_IP_ADDRESS } : task;
 }
 
 function toTaskState(task: Task): TaskState {

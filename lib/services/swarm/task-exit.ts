@@ -3,7 +3,10 @@ export function describeExit(code: number): string {
   return `exit code ${code}`;
 }
 
-/** Reverses `describeExit`, however that is worded. Returns `undefined` for any other error, such as one of Docker's. */
+/**
+ * Extracts the exit code from a task's error text that `describeExit` has made. Returns `undefined` for any other error
+ * text, such as one of Docker's.
+ */
 export function readExitCode(error: string | undefined): number | undefined {
   const code = Number(/\d+/.exec(error ?? '')?.[0]);
   return error === describeExit(code) ? code : undefined;

@@ -55,7 +55,11 @@ export class WriteLog {
   }
 }
 
-/** Sends a request, and marks its entries as done or as refused. After any other error, they stay unconfirmed. */
+/**
+ * Sends a request that changes services, and records the result in the given entries of the command's log of changes:
+ * `done` after a success, or `refused` if the manager has refused the request. After any other error, the entries stay
+ * `unconfirmed`, because the request may have taken effect.
+ */
 export async function sendLogged<T>(entries: readonly LoggedWrite[], send: () => Promise<T>): Promise<T> {
   try {
     const answer = await send();
@@ -75,8 +79,8 @@ export function listServiceChanges(entries: readonly LoggedWrite[]): readonly Se
     // If any request to change the service is confirmed, the unconfirmed requests are ignored. A request is only
     // repeated if it has not taken effect.
     const done = all.filter(({ state }) => state === 'done');
-    const valid = done.length > 0 ? done : all;
-    const [replaced, written] = [valid[0]?.write.replaced, valid.at(-1)?.write.written];
+    const relevantWrites = done.length > 0 ? done : all;
+    const [replaced, written] = [relevantWrites[0]?.write.replaced, relevantWrites.at(-1)?.write.written];
     return { kind: 'service', name, replaced, written, isConfirmed: done.length > 0 };
   });
 }

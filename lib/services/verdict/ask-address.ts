@@ -31,11 +31,11 @@ function listHealthPages(
   { hosts, path, healthPath }: ServiceAddress,
   ingress: IngressDeployment,
 ): readonly ServicePage[] {
-  const isOwn = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
+  const healthPathReachesService = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
   const hostLists = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
   return hostLists.map((one) => ({
     ...createFirstPageRequest({ hosts: one, path }, ingress),
-    ...(isOwn && { path: healthPath }),
+    ...(healthPathReachesService && { path: healthPath }),
   }));
 }
 
@@ -60,21 +60,21 @@ export async function requestServiceUrl(
   if (access === undefined) return await askService(tools, { served, seen }, ingress);
 
   const withoutKey = await askWithoutKey(tools, listHealthPages(served, ingress));
-  const tried = { ...seen, ...(withoutKey && { withoutKey }) };
-  if (isLeaking(tried)) {
+  const probedAddress = { ...seen, ...(withoutKey && { withoutKey }) };
+  if (isLeaking(probedAddress)) {
     const reason = 'the load balancer still admits a request without the key';
-    return { ...tried, state: 'opening', answers: false, isChecked: true, reason };
+    return { ...probedAddress, state: 'opening', answers: false, isChecked: true, reason };
   }
-  if (isShutOut(tried)) {
+  if (isShutOut(probedAddress)) {
     const answers = (seen.targets?.healthy ?? 0) > 0;
-    return { ...tried, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
+    return { ...probedAddress, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
   }
   const credentials = access.key === undefined ? {} : { cookie: formatKeyCookie(access.key) };
   const requestPage: RequestPage = (page) => tools.requestPage({ ...page, ...credentials });
-  const asked = await askService({ requestPage }, { served, seen: tried }, ingress);
-  // Unless the host has refused the request without the access key, the URL counts as working only once the load
-  // balancer's rules are in place (`open`). Only those rules show whether an allowed IP range has let this computer in,
-  // or a leak.
+  const asked = await askService({ requestPage }, { served, seen: probedAddress }, ingress);
+  // If the private host has not refused a request without the access key, there are two possible causes: an allowed IP
+  // range includes this computer, or the host is not protected yet. So the URL then counts as working only once the
+  // load balancer is known to have the right rules (the state `open`).
   return withoutKey === 'refused' || seen.state === 'open' ? asked : { ...asked, answers: false };
 }
 

@@ -36,8 +36,9 @@ export function createSiteChecker(operator: Operator, services: readonly Address
   const failures = new Set<string>();
   let knownCluster: Cluster | undefined;
   const judge = (id: string, { address, timeout }: SiteReading): FollowedAddress => {
-    // If the URL has failed before, and this check has no result, the timeout below doesn't apply. Otherwise the
-    // release could succeed merely because the failure can no longer be seen.
+    // Normally, a release stops waiting for a URL that can't be checked within `timeout`. That doesn't apply if the URL
+    // has failed an earlier check, because the release could then succeed merely because the failure can no longer be
+    // seen.
     if (address.state === 'unknown' && failures.has(id)) return address;
     if (address.isChecked && !address.answers) failures.add(id);
     else failures.delete(id);

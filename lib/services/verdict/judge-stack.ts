@@ -89,10 +89,12 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
     const outcome = await followStack(deployment, session, options);
     if (outcome.kind !== 'running') return { outcome };
     const { services, since } = outcome;
-    const idle = new Set(
+    const serviceIdsWithoutReplicas = new Set(
       services.flatMap(({ id, mode, desired }) => (mode === 'replicated' && desired === 0 ? [id] : [])),
     );
-    const addressed = outcome.addressed.filter(({ id }) => !idle.has(id) && services.some((one) => one.id === id));
+    const addressed = outcome.addressed.filter(
+      ({ id }) => !serviceIdsWithoutReplicas.has(id) && services.some((one) => one.id === id),
+    );
     if (addressed.length === 0 && ingress === undefined) return { outcome };
     if (addressed.length === 0) return { outcome, opened: { kind: 'answering', addresses: [] } };
     const now = since + deployment.clock.monotonic() - options.began;
@@ -129,8 +131,9 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
 }
 
 /**
- * Returns how long the newest running task has been up, for example while Swarm monitored it. That time is deducted
- * from the time that the URLs get to start answering. It is capped, so that enough is left for a short error to pass.
+ * Returns how long the newest running task has been up, for example while Swarm monitored it. The URLs get that much
+ * less time to start answering. The result is at most half of `OUTAGE_MS`, so that the URLs always have some time left
+ * to recover from a brief error.
  */
 function measureNewestUptime(services: readonly ServiceState[], now: Timestamp): Milliseconds {
   const running = services.flatMap(({ tasks }) => tasks.filter(({ wanted, state }) => wanted && state === 'running'));
@@ -138,8 +141,9 @@ function measureNewestUptime(services: readonly ServiceState[], now: Timestamp):
 }
 
 /**
- * How long the deployed services may take to start. Only a passed health check and the end of its start period show
- * that a service has started, so a service without a health check has no limit.
+ * Chooses how long the deployed services may take to start: the longest start period of their health checks, and at
+ * least `OUTAGE_MS`. If a long-running service has no health check, there is no limit, because nothing shows when that
+ * service has finished starting.
  */
 function chooseStartTimeout(plan: StackPlan): Milliseconds {
   const periods = listWrittenServiceChanges(plan).map(({ name, spec = {}, watch }) => {
@@ -190,8 +194,8 @@ function listFinalNotes(services: readonly ServiceState[], stack: string): reado
 const LONG_STOP_MS = 30 * SECOND;
 
 /**
- * Notes about old tasks that are slow to stop. A new task starts beside such a task, unless a disk or a port holds it
- * back.
+ * Lists a note for each service whose old task may still need a long time to stop. The command can succeed meanwhile,
+ * because the new task starts beside the old one unless it needs the old task's disk or port.
  */
 function listSlowStopNotes({ services }: StackOutcome, now: Timestamp): readonly string[] {
   return services.flatMap((service) => {

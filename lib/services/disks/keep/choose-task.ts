@@ -9,8 +9,9 @@ import type { VolumeUser } from '../../swarm/volume-users.ts';
 export interface TaskChoiceOptions {
   readonly look: AskEngines;
   /**
-   * The volume names that the person has passed with `--skip`. Only one replica's folders are copied to the new
-   * volumes. By skipping all new volumes, the person agrees to lose what the other replicas have in those folders.
+   * The volume names that the person has passed with `--skip`. If several replicas have data in the folders that become
+   * volumes, the command refuses, because it copies only one replica's data. Naming all the new volumes here tells it
+   * that the other replicas' data may be lost.
    */
   readonly skip: readonly string[];
 }
@@ -30,10 +31,10 @@ export async function chooseTaskWithData(
   const isKept = (file: string): boolean => paths.some((path) => pathBelow(path, file) !== undefined);
   const tasks = user.tasks.toSorted((a, b) => (a.slot ?? 0) - (b.slot ?? 0));
   const containers = listRunningContainers(tasks);
-  const inMemory = mountsOf(service.Spec).find(
+  const tmpfs = mountsOf(service.Spec).find(
     ({ Type, Target }) => Type === 'tmpfs' && paths.some((path) => pathBelow(Target ?? '', path) !== undefined),
   );
-  if (containers.length < 2 && inMemory === undefined) return containers[0];
+  if (containers.length < 2 && tmpfs === undefined) return containers[0];
   const inspection = { tasks, guarded: { ...guarded, roots: [...new Set([...guarded.roots, ...paths])] } };
   const inspected = (await inspectTasks(look, new Map([[name, inspection]]))).get(name) ?? [];
   if (inspected.some(({ container }) => container === undefined)) {
@@ -42,7 +43,7 @@ export async function chooseTaskWithData(
   const driverWarning = findStorageDriverWarning(name, inspected);
   if (driverWarning !== undefined) throw new OperateError('UnfitDisk', driverWarning.what, `${driverWarning.remedy}.`);
   if (inspected.some(({ container }) => container?.mounted === undefined)) {
-    const problem = `this cluster can't keep the folder of ${inMemory ? 'a service with a `user`' : 'several replicas'} yet`;
+    const problem = `this cluster can't keep the folder of ${tmpfs ? 'a service with a `user`' : 'several replicas'} yet`;
     throw new OperateError('NeedsDeploy', problem, 'Update it with `npx cdk deploy`.');
   }
   const isSkipped = createDisposablePathTest(service.Spec);

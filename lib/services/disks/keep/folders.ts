@@ -76,13 +76,13 @@ export function parseFolderOperands(
 /** Returns a service as it would be if it had these folders as local volumes. */
 export function withFolders(user: VolumeUser, folders: FoldersToKeep | undefined): VolumeUser {
   if (folders?.service !== user.name) return user;
-  const isBegun = [...folders.volumes.values()].every((volume) => volumeMountOf(user, volume));
+  const hasVolumesAlready = [...folders.volumes.values()].every((volume) => volumeMountOf(user, volume));
   const stack = user.labels[STACK_LABEL] ?? '';
   const withFolderMounts = (spec: ServiceSpec): ServiceSpec => {
-    const lacking = [...folders.volumes].flatMap(([path, volume]) =>
+    const unmountedPaths = [...folders.volumes].flatMap(([path, volume]) =>
       volumeMountOf(outlineOf(spec), volume) ? [] : [path],
     );
-    const kept = withVolumes({ name: shortName(user.name, stack), spec }, lacking, { stack, tree: undefined });
+    const kept = withVolumes({ name: shortName(user.name, stack), spec }, unmountedPaths, { stack, tree: undefined });
     // Limits the service to one task at a time, because the new volumes get disks, and only one task can use a disk.
     return stayWithDisk(kept, { home: undefined, current: spec }).spec;
   };
@@ -92,13 +92,14 @@ export function withFolders(user: VolumeUser, folders: FoldersToKeep | undefined
     Spec: withFolderMounts(Spec),
     PreviousSpec: PreviousSpec && withFolderMounts(PreviousSpec),
   };
-  // Ended tasks are left out, because they can't have left data in the new volumes, unless an earlier run of `volumes
-  // keep` has mounted those volumes already.
+  // The list `ran` tells on which machines the service's local volumes may have data. Ended tasks are removed from it,
+  // because they never had the new volumes. They stay in the list only if an earlier run of `volumes keep` has already
+  // added the volumes to the service.
   return {
     ...user,
     ...outlineOf(service.Spec),
     service,
-    ran: user.ran.filter(({ idleMs }) => isBegun || idleMs === undefined),
+    ran: user.ran.filter(({ idleMs }) => hasVolumesAlready || idleMs === undefined),
   };
 }
 
@@ -115,7 +116,7 @@ export interface CopyOut extends FolderCopyRequest {
 export async function planCopyOut(
   folders: FoldersToKeep,
   users: readonly VolumeUser[],
-  { facts, ...asking }: TaskChoiceOptions & { readonly facts: VolumeFacts },
+  { facts, ...choiceOptions }: TaskChoiceOptions & { readonly facts: VolumeFacts },
 ): Promise<CopyOut | undefined> {
   const user = users.find(({ name }) => name === folders.service);
   const uncopied = [...folders.volumes].filter(
@@ -130,7 +131,7 @@ export async function planCopyOut(
       remedy,
     );
   }
-  const source = user && (await chooseTaskWithData(user, new Map(uncopied), asking));
+  const source = user && (await chooseTaskWithData(user, new Map(uncopied), choiceOptions));
   if (source === undefined) {
     throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm services`.');
   }

@@ -47,7 +47,10 @@ export interface KeepPlan {
    * finished.
    */
   readonly open: readonly DiskOrder[];
-  /** The wanted disks of all volumes that belong together, including the volumes that have a disk already. */
+  /**
+   * The size and the machine that each volume's disk should have. The list has the volume that the user named, and the
+   * volumes that share a service with it, even if they have a disk already.
+   */
   readonly wishes: readonly DiskWish[];
   readonly users: readonly VolumeUser[];
   /** The folders of a container that become volumes. @default all data is in named volumes already */
@@ -81,7 +84,7 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
   for (const one of sources) refuseWritersOfTwoStacks(one.volume, request, users);
   const fixed = volumes.filter(hasDisk).flatMap((one) => findRecordedDisk(facts, one)?.home ?? []);
   const need = { constraints: users.flatMap((user) => user.constraints), architectures: [], disks: sources.length };
-  const home = chooseHome(request, { need, fixed, volumes, near: sources[0]?.from }, facts);
+  const home = chooseMachineForDisks(request, { need, fixed, volumes, near: sources[0]?.from }, facts);
   const wishes = volumes.map((one) => {
     const sizeGiB =
       (hasDisk(one) ? findRecordedDisk(facts, one)?.sizeGiB : undefined) ?? chooseSize(one, request, users);
@@ -90,15 +93,15 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
   const fresh = wishes.flatMap((wish) =>
     sources.filter((one) => one.volume === wish.volume).map((one) => ({ ...wish, ...one })),
   );
-  const isLocalToo = (one: string) => (facts.records.get(one)?.obstacle?.localOn ?? []).length > 0;
-  const aside = wishes.filter(({ volume: one }) => hasDisk(one) && !facts.orders.has(one) && isLocalToo(one));
+  const alsoHasLocalVolume = (one: string) => (facts.records.get(one)?.obstacle?.localOn ?? []).length > 0;
+  const aside = wishes.filter(({ volume: one }) => hasDisk(one) && !facts.orders.has(one) && alsoHasLocalVolume(one));
   return { home, fresh, aside, open, wishes, users };
 }
 
 function refuseUnknownVolumeName({ volume, from }: KeepRequest, all: readonly VolumeUser[], facts: VolumeFacts): void {
-  const known = volumesOf(all);
-  if (known.includes(volume) || findRecordedDisk(facts, volume) !== undefined || from !== undefined) return;
-  const suggestion = known.find((one) => one.endsWith(`_${volume}`)) ?? suggest(volume, known);
+  const mountedVolumes = volumesOf(all);
+  if (mountedVolumes.includes(volume) || findRecordedDisk(facts, volume) !== undefined || from !== undefined) return;
+  const suggestion = mountedVolumes.find((one) => one.endsWith(`_${volume}`)) ?? suggest(volume, mountedVolumes);
   const remedy =
     suggestion === undefined ? 'If a machine still has it, name that one with --from.' : `Did you mean ${suggestion}?`;
   throw new OperateError('UnknownVolume', `no service mounts a volume "${volume}"`, remedy);
@@ -110,26 +113,28 @@ function refuseVolumeUnfitForDisk(volume: string, all: readonly VolumeUser[]): v
   };
   if (!isVolumeName(volume)) refuse('its name is not valid for a disk', 'Use 2 to 128 letters, digits, dots, - and _.');
   for (const user of findServicesMounting(all, volume)) {
-    const several = describeMultiTaskConflict(user.service.Spec);
+    const replicaConflict = describeMultiTaskConflict(user.service.Spec);
     const mount = volumeMountOf(user, volume);
-    if (several !== undefined) refuse(`${user.name} ${several}`, 'A disk serves one task. Deploy one replica first.');
+    if (replicaConflict !== undefined)
+      refuse(`${user.name} ${replicaConflict}`, 'A disk serves one task. Deploy one replica first.');
     if (mount?.kind === 'other') refuse(`${user.name} mounts it with a driver`, 'That driver keeps its data.');
     if (mount?.isDisposable) refuse(`${user.name} mounts it as disposable`, 'Deploy it without that label first.');
   }
 }
 
 /**
- * Safety 29: refuses a volume that the servers of two stacks write to. On different machines they have a local volume
- * each, but they would share the one disk.
+ * Safety 29: refuses to give a volume a disk if long-running services of two stacks write to that volume. So far, they
+ * may have had separate local volumes on different machines. With a disk, both would write to the same files.
  */
 function refuseWritersOfTwoStacks(volume: string, request: KeepRequest, users: readonly VolumeUser[]): void {
   const nameInStack = ({ name, labels }: VolumeUser): string => shortName(name, labels[STACK_LABEL] ?? '');
   for (const user of users) {
     const mounts = user.mounts.flatMap((one) => (one.volume === volume ? [{ ...one, kind: 'disk' as const }] : []));
     const atSamePath = users.filter((one) => volumeMountOf(one, volume)?.target === mounts[0]?.target);
-    // Finds the services that may overwrite this service's data. For the volume that the user named, that is any
-    // service that mounts it at the same path. For a volume that only gets a disk along with it, the service must also
-    // have the same name in its own stack, because such a volume may hold the logs of different programs.
+    // The services that may overwrite this service's files, because they mount the volume at the same path. If the user
+    // has not named the volume, and it only shares a service with the named volume, the services must also have the
+    // same name in their stacks, such as `shop_db` and `blog_db`. Otherwise the volume may merely hold the logs of
+    // different programs.
     const possibleWriters = atSamePath.filter(
       (one) => volume === request.volume || nameInStack(one) === nameInStack(user),
     );
@@ -182,8 +187,10 @@ function chooseSource(volume: string, request: KeepRequest, users: readonly Volu
 }
 
 function chooseSize(volume: string, request: KeepRequest, users: readonly VolumeUser[]): number {
-  const asked = users.map((user) => volumeMountOf(user, volume)?.sizeGiB ?? diskWishOf(user, volume)?.sizeGiB ?? 0);
-  return Math.max(request.sizeGiB ?? 0, ...asked) || DISK_LIMITS.defaultGiB;
+  const requestedSizes = users.map(
+    (user) => volumeMountOf(user, volume)?.sizeGiB ?? diskWishOf(user, volume)?.sizeGiB ?? 0,
+  );
+  return Math.max(request.sizeGiB ?? 0, ...requestedSizes) || DISK_LIMITS.defaultGiB;
 }
 
 interface DiskPlacement {
@@ -195,7 +202,11 @@ interface DiskPlacement {
   readonly near: MachineNow | undefined;
 }
 
-function chooseHome(request: KeepRequest, { need, volumes, fixed, near }: DiskPlacement, facts: VolumeFacts): HomeNow {
+function chooseMachineForDisks(
+  request: KeepRequest,
+  { need, volumes, fixed, near }: DiskPlacement,
+  facts: VolumeFacts,
+): HomeNow {
   const [chosen, ...others] = new Set([...(request.home === undefined ? [] : [request.home]), ...fixed]);
   if (others.length > 0) {
     const found = `${volumes.join(', ')} can't be at both ${chosen} and ${others.join(' and ')}`;

@@ -64,9 +64,9 @@ export async function deleteDisks(
   watcher: SnapshotWatcher,
 ): Promise<readonly string[] | undefined> {
   const { volume, disks, backups, isWhole, isLost } = deletion;
-  // Returns early if the volume is lost and has neither disks nor backups to delete. Otherwise `refuseReusedVolume`
-  // would take the request that an interrupted `volumes delete` has left for the controller for a new use of the
-  // volume.
+  // A volume whose disk is lost may have neither disks nor backups left, and then there is nothing to delete.
+  // `refuseReusedVolume` must not run in that case: an interrupted `volumes delete` may have left a request for the
+  // controller, which that check would mistake for a new use of the volume.
   if (isLost && disks.length + backups.length === 0) return [];
   const lastSnapshots: string[] = [];
   for (const { id } of disks) {
@@ -109,8 +109,8 @@ async function refuseReusedVolume(
   const record = diskRecordOf(stored, volume);
   const order = openOrder(stored.records, volume);
   const diskIdsInUse = [record?.diskId, record?.change?.diskId, order?.what === 'adopt' ? order.diskId : undefined];
-  const isBack = order !== undefined || (record !== undefined && !(isAwaited && record.state === 'wanted'));
-  if (!(isWhole && isBack) && disks.every(({ id }) => !diskIdsInUse.includes(id))) return;
+  const isVolumeUsedAgain = order !== undefined || (record !== undefined && !(isAwaited && record.state === 'wanted'));
+  if (!(isWhole && isVolumeUsedAgain) && disks.every(({ id }) => !diskIdsInUse.includes(id))) return;
   const problem = `somebody has begun to use ${volume} again, so no disk was deleted`;
   throw new OperateError('VolumeInUse', problem, `See \`everswarm volumes ${volume}\`.`);
 }
@@ -120,8 +120,8 @@ async function refuseReusedVolume(
  * backups again, because Data Lifecycle Manager may have taken another one.
  */
 async function retireBackups({ aws: { ec2 }, cluster }: Operator, deletion: VolumeDeletion): Promise<void> {
-  const current = (await readDiskSnapshots(ec2, cluster, deletion.volume)).filter(isCurrentBackup);
-  const ids = chooseBackupsToRetire(current, deletion).map(({ id }) => id);
+  const currentBackups = (await readDiskSnapshots(ec2, cluster, deletion.volume)).filter(isCurrentBackup);
+  const ids = chooseBackupsToRetire(currentBackups, deletion).map(({ id }) => id);
   for (let from = 0; from < ids.length; from += IDS_PER_CALL) {
     await retireSnapshots(ec2, ids.slice(from, from + IDS_PER_CALL));
   }

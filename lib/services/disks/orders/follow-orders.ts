@@ -109,12 +109,13 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
       if (kind === 'action-failed') tell(subject, `failed: ${reason}`, 'failed');
     }
   };
-  // Whether the controller has waited long enough for the wait to be printed. The time counts from the user's request
-  // at the earliest, because that request may end what the volume had been waiting for before.
-  const isLong = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT_MS;
+  // Whether a delay of the controller's work on a volume, which began at `since`, is long enough to be printed. Time
+  // before the user's request doesn't count, because the request may remove the cause of an older delay.
+  const isLongDelay = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT_MS;
   const tellDelays = ({ held, waiting }: Pick<ClusterStatus, 'held' | 'waiting'>) => {
-    for (const { subject, what, since } of waiting) if (isLong(since)) tell(subject, `waiting for ${what}`, 'working');
-    for (const { subject, reason } of held) if (isLong()) tell(subject, `held: ${reason}`, 'held');
+    for (const { subject, what, since } of waiting)
+      if (isLongDelay(since)) tell(subject, `waiting for ${what}`, 'working');
+    for (const { subject, reason } of held) if (isLongDelay()) tell(subject, `held: ${reason}`, 'held');
   };
   return async ({ disks }: Records) => {
     const status = await store.status();

@@ -66,9 +66,9 @@ export function refuseBadVolumeName(volume: string): void {
 }
 
 /**
- * Refuses to copy one volume to another if the controller is too old. It would look for the snapshot among those of the
- * wrong volume, and never finish. The controller is deployed together with the SSM documents, so it is new enough if a
- * session with a manager opens.
+ * Refuses to copy one volume to another if the cluster's controller is too old for that. An old controller would look
+ * for the source's snapshot among the target's snapshots, and never finish. The check opens a session with a manager,
+ * which works only with up-to-date SSM documents, and those are deployed together with the controller.
  * @throws OperateError `CommandRefused`, and the errors of `withSession`
  */
 export async function refuseOlderController(operator: Operator): Promise<void> {

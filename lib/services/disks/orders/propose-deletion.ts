@@ -105,11 +105,11 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
   ).toSorted((a, b) => rankByNewestData(a) - rankByNewestData(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0));
   for (const one of disks) refuseUndeletableDisk(one, needsRelease && one.id === record?.diskId);
   const isAwaited = record?.state === 'wanted';
-  const current = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
-  const backups = chooseBackupsToRetire(current, { disks, isAwaited });
+  const currentBackups = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
+  const backups = chooseBackupsToRetire(currentBackups, { disks, isAwaited });
   if (!needsRelease && !isLost && disks.length === 0 && backups.length === 0) return undefined;
   const scope = { volume, isWhole, needsRelease, isLost, isAwaited, disks, backups };
-  const spared = current.find((one) => !backups.includes(one));
+  const spared = currentBackups.find((one) => !backups.includes(one));
   return {
     ...scope,
     headline: describeHeadline(scope, request.own),
@@ -123,8 +123,8 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
 type DeletionScope = Omit<VolumeDeletion, keyof VolumePlan>;
 
 function describeHeadline({ volume, isWhole, disks }: DeletionScope, prices: OwnPrices): string {
-  const saved = disks.reduce((sum, { disk }) => sum + (disk ? diskPrice(disk, undefined, prices).disk : 0), 0);
-  const saving = saved === 0 ? '' : `, and saves ${formatDollars(saved)} a month`;
+  const monthlySaving = disks.reduce((sum, { disk }) => sum + (disk ? diskPrice(disk, undefined, prices).disk : 0), 0);
+  const saving = monthlySaving === 0 ? '' : `, and saves ${formatDollars(monthlySaving)} a month`;
   return `This deletes ${isWhole ? volume : `an unused disk of ${volume}`}${saving}.`;
 }
 
@@ -177,15 +177,18 @@ function listWarnings(cluster: Cluster, scope: DeletionScope): readonly string[]
 }
 
 /**
- * Chooses the backups that no longer count after a volume's deletion. Copies from another Region keep counting, unless
- * they block a new disk: the deleted disk may be from a test of disaster recovery, while the real cluster in that
- * Region still needs its copies.
+ * Chooses the backups that get the tag `retired` when a volume is deleted, so that a new volume of that name may start
+ * empty. Backups that were copied from another Region are spared, because the deleted disk may be from a test of
+ * disaster recovery, while the real cluster still needs them. They are retired too only if a service is already waiting
+ * for a new disk, which they would block.
  */
 export function chooseBackupsToRetire(
-  current: readonly DiskSnapshot[],
+  currentBackups: readonly DiskSnapshot[],
   { disks, isAwaited }: Pick<VolumeDeletion, 'disks' | 'isAwaited'>,
 ): readonly DiskSnapshot[] {
-  return isAwaited ? current : current.filter((one) => !disks.some(({ zone }) => isFromOtherRegion(one, zone)));
+  return isAwaited
+    ? currentBackups
+    : currentBackups.filter((one) => !disks.some(({ zone }) => isFromOtherRegion(one, zone)));
 }
 
 function describeReuseOfName(spared: DiskSnapshot | undefined): string {

@@ -30,7 +30,10 @@ interface VolumeMove {
   readonly order: DraftOrder;
   readonly step: string;
   readonly warnings: readonly string[];
-  /** Whether the volume's present disk stays behind. */
+  /**
+   * True if the volume gets a new disk on the target machine, so that its present disk is no longer used after the
+   * move.
+   */
   readonly leavesDisk: boolean;
 }
 
@@ -48,20 +51,22 @@ export function proposeMove(situation: DiskSituation, request: MoveRequest): Pla
     .map((volume) => requireDisk(cluster, volume))
     .filter(({ record, seen }) => record.home !== home.logicalId || (seen !== undefined && seen.zone !== home.zone));
   if (moving.length === 0) return undefined;
-  const withData = fromBackup ? moveBackup : moveDisk;
+  const planMoveWithData = fromBackup ? moveBackup : moveDisk;
   const parts = moving.map((disk) => ({
     disk,
-    ...(disk.record.state === 'blank' ? moveWithoutData(disk, home) : withData(situation, disk, home)),
+    ...(disk.record.state === 'blank' ? moveWithoutData(disk, home) : planMoveWithData(situation, disk, home)),
   }));
   const names = moving.map(({ volume }) => volume).join(', ');
   const services = household.services.map(({ name }) => name).join(', ');
   const leftDisks = parts.flatMap(({ disk, leavesDisk }) => (leavesDisk && disk.seen !== undefined ? [disk] : []));
   const [named] = household.volumes;
-  const along = moving.map(({ volume }) => volume).filter((volume) => volume !== named);
+  const accompanyingVolumes = moving.map(({ volume }) => volume).filter((volume) => volume !== named);
   return {
     headline: `${named} moves to ${home.logicalId} in ${home.zone}.`,
     steps: [
-      ...(along.length === 0 ? [] : [`These volumes share a service with it, and move too: ${along.join(', ')}.`]),
+      ...(accompanyingVolumes.length === 0
+        ? []
+        : [`These volumes share a service with it, and move too: ${accompanyingVolumes.join(', ')}.`]),
       ...(services === '' ? [] : [`These services stop, and start again at the new home: ${services}.`]),
       ...parts.map(({ step }) => step),
       ...(fromBackup ? [] : [leftDisks.length === 0 ? WITHIN_ZONE : TO_OTHER_ZONE]),

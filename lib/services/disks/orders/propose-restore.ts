@@ -87,8 +87,8 @@ export function proposeVolumeRestore(situation: DiskSituation, request: RestoreR
  */
 export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: EbsVolumeSeen | number) {
   const { volume, household, own } = request;
-  const [disk, leastGiB] = typeof next === 'number' ? [undefined, next] : [next, 0];
-  const home = chooseHome(cluster, request, disk);
+  const [disk, minimumGiB] = typeof next === 'number' ? [undefined, next] : [next, 0];
+  const home = chooseMachineForDisk(cluster, request, disk);
   const present = listDisks(cluster).find(
     (one) => one.volume === volume && one.seen !== undefined && one.seen.id !== disk?.id,
   );
@@ -99,7 +99,7 @@ export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: 
   const servers = services.filter(({ name }) => !runs.some((one) => one.runsOnce && one.name === name));
   const names = servers.map(({ name }) => name).join(', ');
   const stepsToRepeat = runs.map(({ name, runsOnce }) => (runsOnce ? name : `the release step of ${name}`)).join(', ');
-  const sizeGiB = Math.max(leastGiB, diskRecordOf(cluster, volume)?.sizeGiB ?? 0);
+  const sizeGiB = Math.max(minimumGiB, diskRecordOf(cluster, volume)?.sizeGiB ?? 0);
   const sizeAndPrice = `${sizeGiB} GiB, ${formatDollars(diskPrice({ sizeGiB }, undefined, own).disk)} a month`;
   const steps = [
     disk === undefined
@@ -195,8 +195,9 @@ function requireNamedDisk(cluster: Cluster, volume: string, id: string): EbsVolu
   const refuse = (problem: string, remedy = `\`everswarm volumes ${volume}\` lists its disks.`) =>
     new OperateError('UnfitDisk', problem, remedy);
   if (disk === undefined) throw refuse(`"${id}" is no disk of ${volume}, or lacks its tags`);
-  // Refuses the disk that the volume uses already, unless that disk is tagged as out of use. After the DynamoDB table
-  // was restored from a backup, it can name such a replaced disk, and a person confirms that disk by restoring it.
+  // Restoring the disk that the volume already uses is refused as needless, unless the disk is tagged as out of use.
+  // That happens if the DynamoDB table was restored from a backup, and names a disk that has been replaced since. A
+  // person then restores that disk to confirm that it has the right data.
   if (id === diskRecordOf(cluster, volume)?.diskId && disk.mark === undefined)
     throw refuse(`${volume} has the disk ${id} already`);
   if (disk.state === 'error') throw refuse(`EC2 reports ${id} as damaged`);
@@ -210,7 +211,7 @@ function requireNamedDisk(cluster: Cluster, volume: string, id: string): EbsVolu
 /**
  * Chooses the machine for the restored disk. Volumes that share a service stay together, and a disk stays in its zone.
  */
-function chooseHome(
+function chooseMachineForDisk(
   cluster: Cluster,
   { volume, household, to }: RestoreRequest,
   disk: EbsVolumeSeen | undefined,
@@ -218,12 +219,19 @@ function chooseHome(
   const partner = household.volumes
     .map((one) => diskRecordOf(cluster, one))
     .find((one) => one?.diskId !== undefined && one.volume !== volume);
-  const near = listFittingHomes(cluster, household).filter(({ zone }) => disk === undefined || zone === disk.zone);
-  const usual = near.find(({ logicalId }) => logicalId === (partner ?? diskRecordOf(cluster, volume))?.home);
-  const home = to === undefined ? (usual ?? near[0]) : requireNamedHome(cluster, to, household);
+  const fittingMachines = listFittingHomes(cluster, household).filter(
+    ({ zone }) => disk === undefined || zone === disk.zone,
+  );
+  const usualMachine = fittingMachines.find(
+    ({ logicalId }) => logicalId === (partner ?? diskRecordOf(cluster, volume))?.home,
+  );
+  const home = to === undefined ? (usualMachine ?? fittingMachines[0]) : requireNamedHome(cluster, to, household);
   if (disk !== undefined && home?.zone !== disk.zone) {
-    const [there] = near;
-    const remedy = there === undefined ? adviseSnapshot(cluster, volume, disk.id) : `Use --to ${there.logicalId}.`;
+    const [firstFittingMachine] = fittingMachines;
+    const remedy =
+      firstFittingMachine === undefined
+        ? adviseSnapshot(cluster, volume, disk.id)
+        : `Use --to ${firstFittingMachine.logicalId}.`;
     const problem = home === undefined ? 'which has no home that fits' : `and ${home.logicalId} is in ${home.zone}`;
     throw new OperateError('UnfitHome', `${disk.id} is in ${disk.zone}, ${problem}`, remedy);
   }
@@ -251,7 +259,10 @@ function adviseSnapshot({ name }: Cluster, volume: string, diskId: string): stri
   return `Take a snapshot, and name it with --backup: ${command}`;
 }
 
-/** Warns that the other volumes of the volume's services keep their present data. */
+/**
+ * Warns that a restore or a copy changes only this volume. If its services mount further volumes, those keep their
+ * present data.
+ */
 export function warnOfOtherVolumes({ volumes }: ConnectedVolumes, volume: string): readonly string[] {
   const partners = volumes.filter((one) => one !== volume);
   return partners.length === 0

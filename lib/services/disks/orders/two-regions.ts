@@ -11,11 +11,14 @@ import { OperateError } from '../../../operate/errors.ts';
 import { findLaterCopy, isFromOtherRegion } from '../../model/copied-backups.ts';
 
 /**
- * Refuses to choose a disk by itself if another Region has since copied a newer backup here.
+ * Stops `volumes restore` from using the volume's last disk by default if a newer backup of the volume has been copied
+ * from another Region. The person must then choose between the disk and that backup.
  * @throws OperateError `UnfitDisk`
  */
 export function refuseOutdatedDisk({ cluster, snapshots }: DiskSituation, volume: string, disk: EbsVolumeSeen): void {
-  const backups = snapshots.filter((one) => one.volume === volume && isCurrentBackup(one) && one.state === 'completed');
+  const backups = snapshots.filter(
+    (snapshot) => snapshot.volume === volume && isCurrentBackup(snapshot) && snapshot.state === 'completed',
+  );
   const copy = findLaterCopy(backups, disk);
   if (copy === undefined) return;
   const problem =
@@ -33,7 +36,7 @@ export function refuseRivalBackup(situation: DiskSituation, chosen: DiskSnapshot
   const rival = findRivalBackup(situation, chosen);
   if (rival === undefined || rival.id === chosen.id) return;
   const both = [chosen, rival].map(
-    (one) => `${one.takenIn ?? 'this Region'} took ${describeDiskBackup(one, situation.cluster.now)}`,
+    (snapshot) => `${snapshot.takenIn ?? 'this Region'} took ${describeDiskBackup(snapshot, situation.cluster.now)}`,
   );
   const problem = `${chosen.volume} has run in two Regions, and only you know which data is right: ${both.join('; ')}`;
   throw new OperateError('NotRestorable', problem, `Choose with --backup ${chosen.id} or --backup ${rival.id}.`);
@@ -47,10 +50,11 @@ function findRivalBackup({ cluster, snapshots }: DiskSituation, chosen: DiskSnap
   if (diskId !== undefined && chosen.volumeId === diskId) return undefined;
 
   const { subnets } = cluster.committed.deployment;
-  const isCopy = (one: DiskSnapshot) => subnets.some(({ zone }) => isFromOtherRegion(one, zone));
-  // Whether a snapshot competes with the chosen backup. A newer snapshot does so even if `volumes delete` has tagged it
-  // as retired. That command leaves copies from another Region untagged, so such a copy would otherwise win silently
-  // over the last snapshot of a volume that was restored in this Region.
-  const competes = (one: DiskSnapshot) => isCurrentBackup(one) || (one.isRetired && one.takenAt > chosen.takenAt);
-  return complete.find((one) => isCopy(one) !== isCopy(chosen) && competes(one));
+  const isCopy = (snapshot: DiskSnapshot) => subnets.some(({ zone }) => isFromOtherRegion(snapshot, zone));
+  // Whether a snapshot is an alternative to the chosen backup, so that the person must choose between them. A snapshot
+  // that `volumes delete` has tagged as retired counts too if it is newer. That command doesn't tag the copies from
+  // another Region, so a restore would otherwise silently take an old copy instead of the deleted disk's last snapshot.
+  const isAlternative = (snapshot: DiskSnapshot) =>
+    isCurrentBackup(snapshot) || (snapshot.isRetired && snapshot.takenAt > chosen.takenAt);
+  return complete.find((snapshot) => isCopy(snapshot) !== isCopy(chosen) && isAlternative(snapshot));
 }

@@ -7,7 +7,10 @@ import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
 import type { ServiceChange } from '../../swarm/write-log.ts';
 import { listWrittenServices } from './summarize-writes.ts';
 
-/** A command fails with an error. It also has an outcome if it got as far as judging the stack. */
+/**
+ * How a command has failed. `outcome` has the state of the stack, if the command got as far as checking whether the
+ * stack runs.
+ */
 export interface CommandFailure {
   readonly error: unknown;
   readonly outcome?: StoppedOutcome | undefined;
@@ -89,8 +92,9 @@ export function adviseAfterDeploy(
  * @param hasMigrated whether the failed release has started a migration, whose work the undo can't reverse
  */
 export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: boolean): readonly NextStep[] {
-  // Restoring the volumes is offered only if a migration has run, and not if the backups belong to an older version
-  // than the one that is back. Such a restore would throw away the data written by a version that works.
+  // The suggestions to restore volumes from their backups. They are made only if a migration may have changed the data.
+  // They are also left out if the backups belong to an older version than the one that the automatic rollback has
+  // brought back, because a restore would then throw away data that a working version has written.
   const offers = hasMigrated && !undo.hasBetterTarget ? undo.offers : [];
   if (undo.error === undefined) return [{ kind: 'fix' }, ...offerRestore(offers)];
   if (isOvertaken(undo)) return [inspectStack(stack)];

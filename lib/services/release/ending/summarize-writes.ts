@@ -15,8 +15,8 @@ export function summarizeWrites(
   stack: string,
   migrations: readonly string[] = [],
 ): WriteSummary {
-  // Leaves out the temporary services of migrations and jobs that `rollback --restore` has stopped, because they belong
-  // to no stack.
+  // The summary lists only the stack's own services. `rollback --restore` also stops the temporary services that run
+  // migrations and jobs, but those belong to no stack, so they are filtered out here.
   const changes = listServiceChanges(entries).filter(
     ({ written }) => written?.Labels?.[STOPPED_LABEL] === undefined || written.Labels[STACK_LABEL] === stack,
   );

@@ -39,10 +39,12 @@ export function stoppedSpec(spec: ServiceSpec, volumes: readonly string[]): Serv
   return withValue(marked, CONSTRAINTS, [...new Set([...constraintsOf(spec), NOWHERE])]);
 }
 
-const isMarked = (spec: ServiceSpec): boolean => spec.Labels?.[STOPPED_LABEL] !== undefined;
+const hasStoppedLabel = (spec: ServiceSpec): boolean => spec.Labels?.[STOPPED_LABEL] !== undefined;
 
 function isStopped(spec: ServiceSpec): boolean {
-  return isMarked(spec) && !isScheduled(spec) && (replicasOf(spec) === 0 || constraintsOf(spec).includes(NOWHERE));
+  return (
+    hasStoppedLabel(spec) && !isScheduled(spec) && (replicasOf(spec) === 0 || constraintsOf(spec).includes(NOWHERE))
+  );
 }
 
 export interface StopRequest extends StoppedServices {
@@ -91,7 +93,8 @@ async function stopOnce(session: ManagerSession, request: StopRequest): Promise<
   const isUnfinished = (task: Task): boolean => isOnMachine(task) || task.state === 'new' || task.state === 'pending';
   const temporary = services.filter(
     (service) =>
-      isTemporaryService(service.Spec, stack, names) && (isMarked(service.Spec) || hasTask(service, isUnfinished)),
+      isTemporaryService(service.Spec, stack, names) &&
+      (hasStoppedLabel(service.Spec) || hasTask(service, isUnfinished)),
   );
   const stackServices = services.filter(
     (service) => names.includes(nameOf(service)) && service.Spec.Labels?.[STACK_LABEL] === stack,
@@ -101,8 +104,9 @@ async function stopOnce(session: ManagerSession, request: StopRequest): Promise<
   for (const service of unwritten) await writeService(session, service, stoppedSpec(service.Spec, volumes));
   const left = all.filter((service) => unwritten.includes(service) || hasTask(service, isOnMachine));
   if (left.length > 0) return `stopping ${left.map((service) => shortName(nameOf(service), stack)).join(', ')}`;
-  // The temporary services, and those that the rollback removes, are removed only after their tasks have ended. Swarm
-  // no longer lists the tasks of a removed service, although they may still run.
+  // All tasks have ended, so this now removes the temporary services and the services that the rollback drops. Removing
+  // them earlier would not be safe, because Swarm no longer lists the tasks of a removed service, although they may
+  // still run.
   const ids = all.filter((service) => !stopped.includes(nameOf(service))).map(({ ID }) => ID);
   if (ids.length === 0) return undefined;
   const { exitCode, stderr } = await runDocker(session, ['service', 'rm', ...ids], { seconds: 20 });

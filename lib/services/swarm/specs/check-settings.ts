@@ -28,8 +28,8 @@ export const healthCheckOf = (spec: ServiceSpec | undefined): Healthcheck => con
  * could tell.
  */
 export function healthTestOf(spec: ServiceSpec, image: InspectedImage | undefined): readonly string[] | undefined {
-  const own = healthCheckOf(spec).Test ?? [];
-  return own.length > 0 ? own : image && (image.check?.Test ?? []);
+  const testInSpec = healthCheckOf(spec).Test ?? [];
+  return testInSpec.length > 0 ? testInSpec : image && (image.check?.Test ?? []);
 }
 
 /** Whether a service has a health check. Returns `undefined` if only its unknown image could tell. */
@@ -54,7 +54,10 @@ export function withStart(spec: ServiceSpec, period: Time, pace: Time): ServiceS
   return withValue(withValue(spec, [...CHECK, 'StartPeriod'], period), [...CHECK, 'StartInterval'], pace);
 }
 
-/** Resets the start period and the start interval to those of the Compose files, which `asked` has. */
-export function withAskedStart(spec: ServiceSpec, asked: ServiceSpec): ServiceSpec {
-  return withStart(spec, healthCheckOf(asked).StartPeriod, healthCheckOf(asked).StartInterval);
+/**
+ * Returns `spec` with the health check's start period and start interval as the Compose files set them.
+ * @param composeSpec the service's spec as it was made from the Compose files
+ */
+export function withAskedStart(spec: ServiceSpec, composeSpec: ServiceSpec): ServiceSpec {
+  return withStart(spec, healthCheckOf(composeSpec).StartPeriod, healthCheckOf(composeSpec).StartInterval);
 }

@@ -14,7 +14,10 @@ import {
 export interface CheckState {
   /** The interval between health checks. Under Compose, the first check comes after one interval. */
   readonly interval: Milliseconds;
-  /** True if `deploy` has made the first health checks come sooner. */
+  /**
+   * True if `deploy` has given the health check a short start interval (`EARLY_CHECK_INTERVAL`), so that a starting
+   * task is checked sooner than under Compose.
+   */
   readonly isEarly: boolean;
   /** True if the check calls the client of a database that runs a temporary server at its first start. */
   readonly asksDatabase: boolean;
@@ -29,8 +32,9 @@ export function describeHealthCheck(spec: ServiceSpec): CheckState | undefined {
   const { Interval, StartPeriod, StartInterval } = healthCheckOf(spec);
   const isEarly = StartInterval === EARLY_CHECK_INTERVAL;
   if (!(hasCheck(spec) ?? isEarly)) return undefined;
-  // Estimates the interval of the image's own health check, which the spec doesn't show. If `deploy` has made the first
-  // checks come sooner, it has set a start period that is at least as long as that interval.
+  // An estimate of the health check interval that the image defines, which the service's spec doesn't show. When
+  // `deploy` gives a health check a short start interval, it also sets a start period that is at least as long as the
+  // check's interval. So that start period serves as the estimate.
   const imageInterval = isEarly && StartPeriod !== LONG_START_PERIOD ? StartPeriod : undefined;
   const sharesSocket = mountsOf(spec).some(({ Source, Target }) => Source && SOCKETS.test(Target ?? ''));
   return {

@@ -48,8 +48,9 @@ export function splitFiles(spec: ServiceSpec): {
 }
 
 /**
- * Finds the path of the project file that a config or secret carries, or carries a part of. For a service that copies a
- * project folder into a volume, the plan shows the path within that folder.
+ * Finds the mounted file whose contents, or a part of them, a Docker config or secret holds. `file` is the path in the
+ * container, and `shown` is the path that the plan prints. They differ only for a service that copies a project folder
+ * into a volume, for which the plan prints the path below `copiedFolder`.
  */
 function locateFile(reference: ObjectReference, copiedFolder: string | undefined) {
   const part = pathBelow(PARTS_FOLDER, fileOf(reference));
@@ -64,27 +65,27 @@ type Split = ReturnType<typeof splitFiles>;
 
 /** Lists the mounted files that differ between two specs. Only paths are shown, because a content can be a secret. */
 export function listMountedFileChanges(
-  { files: old }: Split,
-  { files: fresh, rest }: Split,
+  { files: oldFiles }: Split,
+  { files: newFiles, rest }: Split,
 ): readonly SpecDifference[] {
   const isIn = (folder: string) => (path: string) => pathBelow(folder, path) !== undefined;
   const copied = readDeployedMounts(rest.Labels).filter(
     ({ kind, target }) =>
-      kind === 'writable' && [...old.keys()].some(isIn(target)) && ![...fresh.keys()].some(isIn(target)),
+      kind === 'writable' && [...oldFiles.keys()].some(isIn(target)) && ![...newFiles.keys()].some(isIn(target)),
   );
-  const gone = rest.Labels?.[STEP_LABEL] === undefined ? 'removed' : 'is no longer copied';
+  const removalText = rest.Labels?.[STEP_LABEL] === undefined ? 'removed' : 'is no longer copied';
   const moved = copied.map(({ target }) => ({
     kind: 'files' as const,
     what: `files in ${target}`,
     to: 'become writable',
   }));
   const describeChange = (path: string): string => {
-    if (!old.has(path)) return 'added';
-    return fresh.has(path) ? 'changed' : gone;
+    if (!oldFiles.has(path)) return 'added';
+    return newFiles.has(path) ? 'changed' : removalText;
   };
-  const changes = [...new Set([...old.keys(), ...fresh.keys()])]
+  const changes = [...new Set([...oldFiles.keys(), ...newFiles.keys()])]
     .filter((path) => !copied.some(({ target }) => isIn(target)(path)))
-    .filter((path) => !isDeepStrictEqual(old.get(path), fresh.get(path)))
+    .filter((path) => !isDeepStrictEqual(oldFiles.get(path), newFiles.get(path)))
     .sort(compareText)
     .map((path) => ({
       kind: 'files' as const,

@@ -9,7 +9,10 @@ import { replicasOf } from '../../docker/spec-parts.ts';
 import type { TaskFacts } from '../answers.ts';
 import { findStopCause } from './stopped-service.ts';
 
-/** The label of a service that is stopped for a restore. It lists the volumes, and the service's next spec lacks it. */
+/**
+ * The label that `rollback --restore` gives a service when it stops the service. Its value lists the volumes that are
+ * being restored. The label disappears when the service is next deployed or rolled back.
+ */
 export const STOPPED_LABEL = 'everswarm.stopped-for';
 /** The label that records the replicas of an autoscaling service while the service is stopped for a restore. */
 export const STOPPED_AT_LABEL = 'everswarm.stopped-at';
@@ -58,7 +61,10 @@ function classifyService({ Spec, UpdateStatus }: Service, tasks: readonly TaskFa
   return running.length === 0 || wanted.length < (replicas ?? 0) ? 'failed' : 'fine';
 }
 
-/** Explains why a service has no task that should run. Returns `undefined` if only ordinary failures explain it. */
+/**
+ * Decides the condition of a service for which Swarm wants no task to run: `stopped`, `finished` or `failed`. Returns
+ * `undefined` if a long-running service's tasks have simply failed, which the caller judges.
+ */
 function classifyWithoutTask(spec: ServiceSpec, tasks: readonly TaskFacts[]): PriorCondition | undefined {
   if (isStoppedServer(spec, tasks)) return 'stopped';
   const currentTasks = tasks.filter(({ isOutdated }) => !isOutdated);
@@ -72,8 +78,9 @@ function classifyWithoutTask(spec: ServiceSpec, tasks: readonly TaskFacts[]): Pr
 }
 
 /**
- * Whether a server stays down because of its restart policy. A task that a machine's shutdown has interrupted doesn't
- * count here, because it may be a job that seeds a database, which `deploy` must not repeat.
+ * Whether a long-running service stays down because its restart policy lets Swarm start no new task. A task that exited
+ * merely because its machine shut down is not enough for that: the service may be a script that seeds a database, and
+ * `deploy` must not run such a script again.
  */
 function isStoppedServer(spec: ServiceSpec, [newest]: readonly TaskFacts[]): boolean {
   if (newest === undefined || isJob(spec) || runsOnce(spec)) return false;

@@ -8,8 +8,8 @@ export interface GuardedPaths {
   /** The paths that the Compose file mounts writable, and that have no named volume. */
   readonly roots: readonly string[];
   /**
-   * The paths whose data may be lost, as `skip` lines in the Compose file say. A machine reports them separately, so
-   * that they hide no other data.
+   * The paths whose data may be lost, as the Compose file says with lines such as `x-everswarm web:/app/media: skip`. A
+   * machine reports the files at these paths separately, so that they can't hide other data in its report.
    */
   readonly skipped: readonly string[];
 }
@@ -22,15 +22,15 @@ export const UNGUARDED: GuardedPaths = { roots: [], skipped: [] };
  */
 export function guardedIn(spec: ServiceSpec, inFiles: GuardedPaths = UNGUARDED): GuardedPaths {
   const mounts = mountsOf(spec).map((mount) => ({ ...mount, path: normalizeMountPath(mount.Target ?? '') }));
-  const nameless = mounts.filter(
+  const anonymousMounts = mounts.filter(
     ({ Type, Source, ReadOnly, path }) =>
       !Source && !ReadOnly && (isCopyAt(spec.Labels, path) || (Type === 'volume' && !isScratch(path))),
   );
-  const leftOut = [...findMarkedPaths(spec.Labels, 'image'), ...inFiles.roots].filter((root) =>
+  const unmountedRoots = [...findMarkedPaths(spec.Labels, 'image'), ...inFiles.roots].filter((root) =>
     mounts.every(({ path }) => path !== root),
   );
   return {
-    roots: [...new Set([...nameless.map(({ path }) => path), ...leftOut])],
+    roots: [...new Set([...anonymousMounts.map(({ path }) => path), ...unmountedRoots])],
     skipped: [...new Set([...inFiles.skipped, ...findMarkedPaths(spec.Labels, 'skip')])],
   };
 }

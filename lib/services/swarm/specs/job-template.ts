@@ -14,8 +14,8 @@ export function isRun(spec: ServiceSpec): boolean {
 }
 
 /**
- * Whether a service's name shows that it is one run of a scheduled job among the `others`. This serves lists of
- * services that have no labels.
+ * Whether a service is one run of a scheduled job, judged only by its name, which is the name of a job among `others`
+ * followed by a time. Use it instead of `isRun` if the service's labels are not known.
  */
 export function isNamedAsRun(name: string, others: readonly { readonly name: string }[]): boolean {
   return /-\d{12}$/.test(name) && others.some((job) => parseRunDueTime(job.name, name) !== undefined);

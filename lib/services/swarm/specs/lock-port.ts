@@ -31,9 +31,9 @@ export function withLock(spec: ServiceSpec, port: number): ServiceSpec {
 }
 
 /**
- * A port entry that takes the place of the lock port when a service no longer needs the lock. It locks nothing, because
- * the engine publishes it on a free port for each task. Its target port differs from that of any real lock, because
- * Swarm would otherwise not notice the change.
+ * A placeholder for the UDP port that keeps a second task off a disk (the lock port), for a service that no longer
+ * needs the lock. It has no published port, so the engine picks a free one for each task, and it locks nothing. Its
+ * target port differs from that of any real lock, because Swarm would otherwise not notice the change.
  */
 const OPEN_LOCK = {
   Name: LOCK_NAME,
@@ -43,16 +43,18 @@ const OPEN_LOCK = {
 } as const;
 
 /**
- * Removes the port that keeps a second task off a disk (the lock port) from a running service's new spec. If Swarm
- * chooses any of the service's published ports, a placeholder takes its place. With another number of ports, Swarm
- * would choose them again, and once more in a rollback, while the old task still serves the previous ones.
+ * Removes the port that keeps a second task off a disk (the lock port) from a running service's new spec.
+ * If the service also has ports whose numbers Swarm has chosen, the lock port is replaced with a placeholder, so that
+ * the number of ports stays the same. Otherwise Swarm would choose new numbers for those ports, and again in a
+ * rollback, while the old task still serves the previous numbers.
  * Source: github.com/moby/swarmkit, manager/allocator/cnmallocator/portallocator.go, `reconcilePortConfigs`
  */
 export function releaseLockPort(newSpec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
   const spec = withoutLock(newSpec);
-  const isChosen = ({ PublishMode, PublishedPort }: EndpointPort): boolean => PublishMode !== 'host' && !PublishedPort;
-  const isNeeded = portsOf(current).some(isLock) && portsOf(spec).some(isChosen);
-  return isNeeded ? withValue(spec, PORTS, [...portsOf(spec), OPEN_LOCK]) : spec;
+  const isChosenBySwarm = ({ PublishMode, PublishedPort }: EndpointPort): boolean =>
+    PublishMode !== 'host' && !PublishedPort;
+  const needsPlaceholder = portsOf(current).some(isLock) && portsOf(spec).some(isChosenBySwarm);
+  return needsPlaceholder ? withValue(spec, PORTS, [...portsOf(spec), OPEN_LOCK]) : spec;
 }
 
 /**

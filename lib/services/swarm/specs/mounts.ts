@@ -123,7 +123,10 @@ export function isTemplate(volume: string): boolean {
   return volume.includes('{{');
 }
 
-/** Whether a service writes to another service's disk at the same path, as it does after a rename. */
+/**
+ * Whether the service `spec` mounts a disk writable at the same path at which the service `former` does. That is the
+ * case if a service has been renamed.
+ */
 export function takesDiskOf(spec: ServiceSpec, former: ServiceSpec): boolean {
   const listWritableDisks = (serviceSpec: ServiceSpec) =>
     outlineOf(serviceSpec).mounts.filter((one) => one.kind === 'disk' && !one.isReadOnly);

@@ -38,7 +38,10 @@ const UNUSED_RANGE = '192.0.2.0/32';
 
 export const NO_ACCESS: PrivateAccess = { key: undefined, ranges: [] };
 
-/** Whom a private service admits. It admits no request if its labels are invalid. */
+/**
+ * Returns the access key and the IP ranges with which visitors can reach a service's private host. If the service's
+ * labels are invalid, the result has neither, because the host then admits no request.
+ */
 export function admittedTo(spec: ServiceSpec): PrivateAccess {
   const { key, ranges } = readServiceAccess(spec) ?? NO_ACCESS;
   return { key, ranges: ranges.filter((range) => range !== UNUSED_RANGE) };
@@ -70,8 +73,8 @@ export function intersectRanges(ranges: readonly string[], former: readonly stri
   const common = ranges.flatMap((range) =>
     former.some((wide) => covers(wide, range)) ? [range] : former.filter((narrow) => covers(range, narrow)),
   );
-  // The result has at most as many ranges as the longer of the two lists, which is known to fit into one rule of the
-  // load balancer.
+  // The result is cut to the length of the longer input list, because only that many ranges are known to fit into one
+  // rule of the load balancer.
   return [...new Set(common)].slice(0, Math.max(ranges.length, former.length));
 }
 

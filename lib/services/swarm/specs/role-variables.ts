@@ -24,10 +24,14 @@ export interface RoleAccess {
   readonly buckets: ReadonlyMap<string, string>;
 }
 
-/** Sets the variables of a role. A Region that the spec has in one variable stays, and goes into the other one, too. */
+/**
+ * Adds the environment variables with which a service's tasks use an IAM role: its credentials, its buckets and the
+ * Region. If the service already sets `AWS_REGION` or `AWS_DEFAULT_REGION`, that value stays, and also fills the other
+ * of the two variables if that is not set.
+ */
 export function withRole(spec: ServiceSpec, { iamName, token, region, buckets }: RoleAccess): ServiceSpec {
-  const chosen = REGION_VARIABLES.map((name) => variableOf(spec, name)).find(Boolean) ?? region;
-  const regions = REGION_VARIABLES.map((name) => [name, variableOf(spec, name) || chosen] as const);
+  const defaultRegion = REGION_VARIABLES.map((name) => variableOf(spec, name)).find(Boolean) ?? region;
+  const regions = REGION_VARIABLES.map((name) => [name, variableOf(spec, name) || defaultRegion] as const);
   const roleVariables = new Map([...regions, ...buckets, [CREDENTIALS_VARIABLE, `/${iamName}/${token}`]]);
   const others = (containerOf(spec).Env ?? []).filter((one) => !roleVariables.has(one.split('=', 1)[0] ?? ''));
   // The variables are sorted, because another order would make Swarm replace the tasks.

@@ -21,7 +21,10 @@ export function scalingOf(spec: ServiceSpec | undefined): ReplicaWish | undefine
   return spec && parseScalingLabels(spec)?.wish;
 }
 
-/** The most tasks that a replicated service can get; 0 for other services. */
+/**
+ * Returns the highest number of replicas that a service can have: its autoscaling maximum, or else its fixed number.
+ * Returns 0 for a service without replicas, such as a global service.
+ */
 export function maxReplicasOf(spec: ServiceSpec): number {
   return scalingOf(spec)?.max ?? replicasOf(spec) ?? 0;
 }

@@ -4,8 +4,9 @@ import { hasAddress } from '../addressed-service.ts';
 import { withoutLock } from './lock-port.ts';
 
 /**
- * Whether a service has a URL or a fixed published port. A migration often copies the other fields of its application,
- * but two services can't share these. `has_server_port` in templates/everswarm/interrupted.py asks the same.
+ * Whether a service has a URL or a fixed published port, which shows that it is a server and not a migration. Other
+ * settings don't show that, because a migration often copies them from its app, but two services can't have the same
+ * URL or port. `has_server_port` in templates/everswarm/interrupted.py makes the same check.
  */
 export function hasServerPort(spec: ServiceSpec): boolean {
   return hasAddress(spec) || portsOf(withoutLock(spec)).some(({ PublishedPort }) => Boolean(PublishedPort));

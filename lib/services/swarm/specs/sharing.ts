@@ -54,14 +54,15 @@ export function findUnlabelledWriter(
 }
 
 /** Explains why a service's tasks can't all use a disk on one machine, as in `has 3 replicas`. */
-export function describeMultiTaskConflict(spec: ServiceSpec, dissent?: UnlabelledWriter): string | undefined {
+export function describeMultiTaskConflict(spec: ServiceSpec, unlabelledWriter?: UnlabelledWriter): string | undefined {
   const several = describeSeveralTasks(spec);
   const service = outlineOf(spec);
   const { Global, GlobalJob, Replicated } = spec.Mode ?? {};
   if (several === undefined || Global || GlobalJob || !service.mounts.some(({ isShared }) => isShared)) return several;
   const [unshared] = unsharedMounts(service);
   if (unshared !== undefined) return `${several}, and writes to ${unshared.volume}, which is not shared`;
-  if (dissent !== undefined) return `${several}, and ${dissent.other} writes to ${dissent.volume} without the label`;
+  if (unlabelledWriter !== undefined)
+    return `${several}, and ${unlabelledWriter.other} writes to ${unlabelledWriter.volume} without the label`;
   // A service that still has the port which keeps a second task off its disk (the lock port) also has a limit of one
   // replica per node. Neither is a conflict, because both are removed when the volume becomes shared.
   if (lockPortOf(spec) !== undefined) return undefined;
@@ -87,8 +88,9 @@ export function formatSharedVolumeLine(
 }
 
 /**
- * Returns a sentence that suggests the label `shared`, to append to the error that a service with a disk has several
- * replicas. Only a service with a URL gets it, because its volume may hold nothing but uploads.
+ * Returns a hint for the error that a service with a disk has several replicas: the volume could get the label
+ * `shared`. The hint is empty unless the service has a URL, because a web server's volume may hold only uploads, which
+ * are safe to share.
  */
 export function suggestSharedLabel({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
   if (!hasAddress({ Labels: labels }) || isShared || isExternal) return '';
