@@ -77,9 +77,10 @@ export async function readCloudWatchLogs(
 }
 
 /**
- * Lists the newest log streams of a service's tasks. CloudWatch never deletes a stream, and can list either all streams
- * that the service ever had, or the streams of all services by time, to which jobs may add thousands a day. So this
- * reads a page of each list in turn, until one list has the answer.
+ * Lists the newest log streams of a service's tasks. CloudWatch has two ways to list streams, and either can be very
+ * long: by name, which gives all streams that the service ever had, or by time, which includes all other services,
+ * whose jobs may add thousands a day. So this reads a page of each list in turn, and stops as soon as one of them has
+ * shown the service's newest streams.
  */
 async function listTaskStreams(
   client: CloudWatchLogsClient,
@@ -87,9 +88,9 @@ async function listTaskStreams(
   most: number,
 ): Promise<readonly string[]> {
   const prefix = `${service}.`;
-  const lastOf = ({ lastEventTimestamp: last = Number.MAX_VALUE }: LogStream) => last;
-  const isRecent = (stream: LogStream) => lastOf(stream) >= from - LAST_EVENT_LAG;
-  const isWanted = (name: string) => name.startsWith(prefix) && !except.has(name);
+  const lastEventTimeOf = ({ lastEventTimestamp: last = Number.MAX_VALUE }: LogStream) => last;
+  const isRecent = (stream: LogStream) => lastEventTimeOf(stream) >= from - LAST_EVENT_LAG;
+  const isRequested = (name: string) => name.startsWith(prefix) && !except.has(name);
   const lists = [{ logStreamNamePrefix: prefix }, { orderBy: 'LastEventTime', descending: true } as const].map(
     (order) => ({
       isByTime: 'orderBy' in order,
@@ -100,8 +101,10 @@ async function listTaskStreams(
   for (;;) {
     for (const { isByTime, pages, found } of lists) {
       const { logStreams = [], nextToken } = (await pages.next()).value ?? {};
-      const recent = logStreams.filter(isRecent).map((stream) => [stream.logStreamName ?? '', lastOf(stream)] as const);
-      for (const [name, last] of recent.filter(([streamName]) => isWanted(streamName))) found.set(name, last);
+      const recent = logStreams
+        .filter(isRecent)
+        .map((stream) => [stream.logStreamName ?? '', lastEventTimeOf(stream)] as const);
+      for (const [name, last] of recent.filter(([streamName]) => isRequested(streamName))) found.set(name, last);
       const hasNewest = isByTime && (found.size >= most || !logStreams.every(isRecent));
       if (!hasNewest && nextToken !== undefined) continue;
       const newestFirst = [...found].sort(([, a], [, b]) => b - a);

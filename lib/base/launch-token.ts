@@ -36,8 +36,8 @@ export function keyTrialToken(subject: string, digest: string): string {
 }
 
 /**
- * If a client token belongs to an instance that only tests the KMS key for EBS, returns the `subject` that was passed
- * to `keyTrialToken`. Returns `undefined` for any other token.
+ * Recognises the client token of an instance that the controller launched only to test the KMS key for EBS. Returns the
+ * hex digits that identify what was tested (the `subject` of `keyTrialToken`), or `undefined` for any other token.
  */
 export function readKeyTrialToken(token = ''): string | undefined {
   return /^key_([0-9a-f]+)_[0-9a-f]+$/.exec(token)?.[1];

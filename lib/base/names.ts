@@ -46,8 +46,9 @@ export const TAG = {
 } as const;
 
 /**
- * A snapshot with one of these tags never expires, and IAM denies the controller its deletion. Only AWS can set or remove
- * the first one, which each backup of Data Lifecycle Manager has.
+ * The tags that mark an EBS snapshot as a long-term backup. Such a snapshot doesn't expire like one that was taken
+ * before a release, and IAM forbids the controller to delete it. Data Lifecycle Manager puts the `aws:dlm:…` tag on
+ * each of its backups, and only AWS can set or remove that tag.
  */
 export const LASTING_SNAPSHOT_TAGS = ['aws:dlm:lifecycle-policy-id', TAG.mark, TAG.madeBy, TAG.logicalId] as const;
 

@@ -12,11 +12,15 @@ export function policyName(policy: TeamPolicy, { cluster, region }: PolicyPlace 
   return `everswarm-${cluster || '<cluster>'}-${region || '<region>'}-${policy}`;
 }
 
-/** The remedy for a denied call. The command line fills in the placeholders of errors (`lib/cli/needed-policy.ts`). */
+/**
+ * Words the advice for a call that AWS has denied: which IAM policy the user needs. Without `place`, the policy's name
+ * contains `<cluster>` and `<region>`, which the command line replaces before it prints an error
+ * (`lib/cli/needed-policy.ts`).
+ */
 export function askForPolicy(policy: TeamPolicy, place?: PolicyPlace): string {
-  const other = policy === 'view' ? ` or ${policyName('operate', place)}` : '';
+  const alternative = policy === 'view' ? ` or ${policyName('operate', place)}` : '';
   return (
-    `You need the IAM policy ${policyName(policy, place)}${other} (\`everswarm docs team\`). ` +
+    `You need the IAM policy ${policyName(policy, place)}${alternative} (\`everswarm docs team\`). ` +
     "If you have it, or it doesn't exist, update the cluster with `npx cdk deploy`."
   );
 }

@@ -49,7 +49,9 @@ export function findBootProblem(
   }
 }
 
-/** The groups that may launch a machine. */
+/**
+ * Lists the names of the groups for which `swarm.yaml` allows at least one machine, and which so need a boot script.
+ */
 export function listLaunchingGroups({ groups }: ClusterSpec): readonly string[] {
   return Object.entries(groups).flatMap(([name, group]) => (maxMachineCount(group) > 0 ? [name] : []));
 }
@@ -62,9 +64,9 @@ export function findNewBootProblems(after: BootableSpec, before?: BootableSpec):
   return listLaunchingGroups(after.spec).flatMap((group) => {
     const problem = findBootProblem(after, group);
     if (problem === undefined) return [];
-    const isOld =
+    const existedBefore =
       before && listLaunchingGroups(before.spec).includes(group) && findBootProblem(before, group) === problem;
-    return isOld ? [] : [problem];
+    return existedBefore ? [] : [problem];
   });
 }
 

@@ -13,20 +13,23 @@ export const LAUNCH_LIMITS = {
   instances: { size: 1000, refill: 2 },
 } as const;
 
-/** The longest wait for the rate limit. After a longer wait, the plan of the launch would be too old. */
+/**
+ * How long a launch may wait for EC2's rate limit. After a longer wait, the controller's decision to launch the
+ * machines would rest on outdated facts.
+ */
 const MAX_WAIT = 5 * SECOND;
 
 export interface LaunchRateLimiter {
   /**
-   * Waits until a request for this many instances is within the limits, and counts it. If the wait would be longer than
-   * 5 s, it returns at once and counts nothing.
+   * Waits until EC2's rate limits allow a `RunInstances` request for this many instances, and deducts the request from
+   * those limits. If the wait would be longer than 5 s, it returns at once and deducts nothing.
    * @returns 0 if the request may be sent; otherwise the milliseconds after which a new try can succeed
    */
   turn(instances: number): Promise<number>;
   /**
-   * Call it after EC2 refused a request by its rate limit. Other launches in the account use the same limits, so this
-   * assumes that no requests are left. It does not change the count of instances, which would take minutes to refill: EC2
-   * does not say which limit was reached.
+   * Call this after EC2 has throttled a launch. Other launches in the account use the same rate limits, so the limiter
+   * then assumes that no requests are left. It keeps its allowance of instances, because that would take minutes to
+   * refill, and EC2 doesn't say which of the two limits was reached.
    */
   refused(): void;
 }

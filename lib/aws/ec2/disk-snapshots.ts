@@ -66,7 +66,8 @@ function readVerifiedRelease(
 }
 
 /**
- * Whether a snapshot is a backup of the current volume with its name. A new disk for that volume must not start empty.
+ * Whether a snapshot is a regular backup of a volume that nobody has deleted. A snapshot from before a release, or of a
+ * failed disk, is not. If a volume has such a backup, a new disk for that volume must not start empty.
  */
 export function isCurrentBackup(snapshot: Pick<DiskSnapshot, 'isRetired' | 'release' | 'isOfFailedDisk'>): boolean {
   return !snapshot.isRetired && !snapshot.isOfFailedDisk && snapshot.release === undefined;
@@ -133,7 +134,7 @@ export async function readAllSnapshots(ec2: EC2Client, cluster: string) {
 function toDiskSnapshots(described: readonly Snapshot[], cluster: string): DiskSnapshot[] {
   return described
     .flatMap((snapshot) => {
-      const facts = readCommonSnapshotFields(snapshot);
+      const commonFields = readCommonSnapshotFields(snapshot);
       const name = tagOf(snapshot.Tags, TAG.volume);
       const isRetired = tagOf(snapshot.Tags, TAG.mark) === 'retired';
       const isOfFailedDisk = tagOf(snapshot.Tags, TAG.mark) === FAILED_DISK_MARK;
@@ -141,10 +142,10 @@ function toDiskSnapshots(described: readonly Snapshot[], cluster: string): DiskS
       const takenIn = tagOf(snapshot.Tags, TAG.region);
       const lastUse = tagOf(snapshot.Tags, TAG.lastUse);
       const expiresAt = Date.parse(tagOf(snapshot.Tags, 'aws:dlm:expirationTime') ?? '');
-      if (facts === undefined || name === undefined) return [];
+      if (commonFields === undefined || name === undefined) return [];
       return [
         {
-          ...facts,
+          ...commonFields,
           volume: name,
           isRetired,
           ...(isOfFailedDisk && { isOfFailedDisk }),

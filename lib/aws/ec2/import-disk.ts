@@ -14,8 +14,9 @@ export interface DiskImport {
 }
 
 /**
- * Makes a disk from another cluster's backup. This takes the caller's own rights, because no controller may read it.
- * @returns the id of the disk, which has the tag `restoring` until the controller uses it for a requested restore
+ * Creates an EBS disk from another cluster's backup. The command line does this with the user's own IAM permissions,
+ * because a controller may not read the snapshots of another cluster.
+ * @returns the ID of the disk, which has the tag `restoring` until the controller uses it for a requested restore
  * @throws AWS's errors
  */
 export async function importDisk(ec2: EC2Client, diskImport: DiskImport): Promise<string> {

@@ -22,9 +22,10 @@ interface TypeNeed {
 }
 
 /**
- * Refuses groups whose instance type is missing where they need it: a logical ID needs the type in its own zone, and a
- * group with a size in one of the zones. Unchanged groups are skipped, because their machines already run. A fallback
- * type needs as much memory as `instanceType`, but may be missing, because the controller then tries the next type.
+ * Refuses groups whose instance type EC2 doesn't offer where they need it. A machine with a fixed IP address (logical
+ * ID) needs the type in that address's zone, and a group with a `size` in at least one zone. Unchanged groups are
+ * skipped, because their machines already run. A fallback type needs as much memory as `instanceType`, but may be
+ * missing, because the controller then tries the next type.
  *
  * If EC2 doesn't answer, a first deployment continues, because its first launch shows any problem. A later deployment
  * fails, because the controller could terminate a machine and then be unable to launch another.
@@ -35,12 +36,12 @@ export async function refuseMissingTypes(
   after: SpecWithDeployment,
   { ec2 }: { readonly ec2: EC2Client },
 ): Promise<void> {
-  const present = before === undefined ? [] : listNeededTypes(before);
-  const needs = listNeededTypes(after).filter((need) => !present.some((other) => isDeepStrictEqual(other, need)));
+  const previousNeeds = before === undefined ? [] : listNeededTypes(before);
+  const needs = listNeededTypes(after).filter((need) => !previousNeeds.some((other) => isDeepStrictEqual(other, need)));
   if (needs.length === 0) return;
   const types = [...new Set(needs.map(({ type }) => type))];
-  const optional = before === undefined;
-  const offered = await awaitEc2Answer(`which zones have ${types.join(', ')}`, optional, readOfferings(ec2, types));
+  const isOptional = before === undefined;
+  const offered = await awaitEc2Answer(`which zones have ${types.join(', ')}`, isOptional, readOfferings(ec2, types));
   if (offered === undefined) return;
   const problems = needs.flatMap((need) => (isFallback(need) ? [] : (describeMissing(need, offered) ?? [])));
   if (problems.length > 0) {
@@ -49,7 +50,7 @@ export async function refuseMissingTypes(
   }
   // Compare the memory only of types that are offered, because EC2 refuses to describe a type that its Region lacks.
   const available = needs.filter((need) => describeMissing(need, offered) === undefined);
-  for (const need of available) await refuseLessMemory(need, optional, ec2);
+  for (const need of available) await refuseLessMemory(need, isOptional, ec2);
 }
 
 /** Warns of each fallback type that none of its group's zones offers. If EC2 doesn't say, there is no warning. */
@@ -119,10 +120,10 @@ function listNeededTypes(placed: SpecWithDeployment): readonly TypeNeed[] {
  * show its memory, because the validation of `swarm.yaml` has already compared all other types.
  * @throws DeploymentError
  */
-async function refuseLessMemory({ name, type, first }: TypeNeed, optional: boolean, ec2: EC2Client): Promise<void> {
+async function refuseLessMemory({ name, type, first }: TypeNeed, isOptional: boolean, ec2: EC2Client): Promise<void> {
   const types = [type, first];
   if (type === first || types.every((instanceType) => deriveMemoryFromTypeName(instanceType) !== undefined)) return;
-  const sizes = await awaitEc2Answer(`how much memory ${type} has`, optional, readTypeSizes(ec2, types));
+  const sizes = await awaitEc2Answer(`how much memory ${type} has`, isOptional, readTypeSizes(ec2, types));
   const [memory, requiredMemory] = types.map((instanceType) => sizes?.get(instanceType)?.memoryGiB);
   if (memory === undefined || requiredMemory === undefined || memory >= requiredMemory) return;
   const problem = `group "${name}": ${type} in fallbackTypes has only ${memory} GiB of memory`;
@@ -143,13 +144,16 @@ export function listGroupZones(
 }
 
 /**
- * Awaits an answer of EC2. A transient failure gives `undefined` if the answer is `optional`. @throws DeploymentError
+ * Awaits the result of a call to EC2, and turns AWS's errors into a failed deployment. If `isOptional` is true,
+ * throttling and other transient errors give `undefined` instead.
+ * @param question what the call finds out, for the error's message
+ * @throws DeploymentError
  */
-async function awaitEc2Answer<T>(question: string, optional: boolean, answer: Promise<T>): Promise<T | undefined> {
+async function awaitEc2Answer<T>(question: string, isOptional: boolean, answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
-    if (optional && (isThrottle(error) || isTransient(error))) return undefined;
+    if (isOptional && (isThrottle(error) || isTransient(error))) return undefined;
     if (!isAwsError(error)) throw error;
     const problem = `could not find out ${question}`;
     const why = `${errorCode(error)}: ${errorMessage(error)}`;

@@ -1,4 +1,7 @@
-/** Lists the backups of disks without their locks, which takes no right but `ec2:DescribeSnapshots`. */
+/**
+ * Lists the backups of services' disks, without reading which snapshots are locked against deletion. So the functions
+ * here need no IAM permission but `ec2:DescribeSnapshots`.
+ */
 
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { BACKUP_SCHEDULES } from '../../base/names.ts';

@@ -36,7 +36,7 @@ import {
 const MAX_FILTER_VALUES = 200;
 /** The placeholder that EC2 reports as the volume ID of every copied snapshot. */
 const VOLUME_ID_OF_COPIES = 'vol-ffffffff';
-const BY_SCHEDULE = 'aws:dlm:lifecycle-policy-id';
+const LIFECYCLE_POLICY_TAG = 'aws:dlm:lifecycle-policy-id';
 
 const attachmentOf = ({ Attachments = [] }: Volume) => Attachments.find(({ State }) => State !== 'detached');
 
@@ -64,26 +64,28 @@ export async function findLeftoverSnapshots(
 ): Promise<Leftover[]> {
   const tagged = await describeSnapshots(aws.ec2, clusterFilter(cluster));
   const present = await describeVolumes(aws, clusterFilter(cluster));
-  const spared = new Set(present.flatMap((volume) => (attachmentOf(volume) ? [volume.VolumeId] : [])));
+  const attachedVolumeIds = new Set(present.flatMap((volume) => (attachmentOf(volume) ? [volume.VolumeId] : [])));
   const all = [...(await findUntaggedSnapshots(aws, { cluster, history, tagged, present })), ...tagged];
   const locks = await tryReadLocks(aws);
   const series = Map.groupBy(all, (snapshot) => computeSeriesKey(aws, snapshot));
   return all.map((snapshot) => {
     const { SnapshotId: id = '', VolumeId, VolumeSize = 0, StartTime } = snapshot;
-    const relatives = series.get(computeSeriesKey(aws, snapshot)) ?? [];
+    const snapshotsOfSameVolume = series.get(computeSeriesKey(aws, snapshot)) ?? [];
     const copiedFrom = copySourceRegionOf(aws, snapshot.Tags);
     const purpose = copiedFrom === undefined ? describePurpose(snapshot) : `copy from ${copiedFrom}`;
     const isHourlyBackup = purpose === HOURLY_BACKUP;
     const content =
-      relatives.map(describeContent).find(Boolean) ?? describeContentFromHistory(history, VolumeId) ?? VolumeId;
+      snapshotsOfSameVolume.map(describeContent).find(Boolean) ??
+      describeContentFromHistory(history, VolumeId) ??
+      VolumeId;
     const bytes = snapshot.FullSnapshotSizeInBytes ?? VolumeSize * GIB;
     // Snapshots of one volume share their unchanged blocks, and AWS doesn't say how many. So the estimate of the cost
     // counts one snapshot in full, and only an assumed share of each of the others.
     const changed = isHourlyBackup ? CHANGED_PER_HOUR : CHANGED_BETWEEN_BACKUPS;
-    const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : changed)]];
+    const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (snapshotsOfSameVolume[0] === snapshot ? 1 : changed)]];
     const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purpose}${locks ? '' : ', lock unknown'}`;
     const lock = locks?.get(id);
-    const removal = spared.has(VolumeId)
+    const removal = attachedVolumeIds.has(VolumeId)
       ? { stays: `its volume ${VolumeId} is in use` }
       : decideRemoval(aws, snapshot, lock);
     return {
@@ -113,7 +115,10 @@ async function tryReadLocks({ ec2 }: RegionAccess) {
   }
 }
 
-/** A key that is equal for snapshots that share their blocks. */
+/**
+ * Computes a key for grouping the snapshots of the same EBS volume, or the copies of them. Such snapshots share their
+ * unchanged blocks, which lowers their cost.
+ */
 function computeSeriesKey(aws: RegionAccess, snapshot: Snapshot): string | undefined {
   const origin = copySourceRegionOf(aws, snapshot.Tags);
   if (origin !== undefined) return `${origin} ${describeContent(snapshot)}`;
@@ -133,8 +138,9 @@ function decideRemoval(
 }
 
 /**
- * The snapshots of the cluster's volumes that no cluster has tagged, such as CloudFormation's last ones. A tag on a
- * snapshot doesn't make its volume the cluster's: people set it to bring in the data of another cluster or machine.
+ * Finds the snapshots that were taken of the cluster's EBS volumes but lack any cluster's tag, such as the final
+ * snapshots that CloudFormation takes. A tagged snapshot alone doesn't prove that its volume belongs to the cluster,
+ * because people also tag a snapshot to bring in the data of another cluster or machine.
  */
 async function findUntaggedSnapshots(
   aws: RegionAccess,
@@ -147,11 +153,14 @@ async function findUntaggedSnapshots(
 ): Promise<Snapshot[]> {
   const ownerOf = ({ Tags }: Snapshot | Volume) => tagOf(Tags, TAG.cluster);
   const idOf = ({ VolumeId = '' }: Snapshot | Volume) => VolumeId;
-  const proven = new Set([...createdResourceIds(history, 'AWS::EC2::Volume'), ...present.map(idOf)]);
-  const likely = tagged
-    .filter((resource) => describePurpose(resource) !== OTHER && copySourceRegionOf(aws, resource.Tags) === undefined)
+  const ownVolumeIds = new Set([...createdResourceIds(history, 'AWS::EC2::Volume'), ...present.map(idOf)]);
+  const likelyOwnVolumeIds = tagged
+    .filter(
+      (resource) =>
+        describePurpose(resource) !== UNKNOWN_PURPOSE && copySourceRegionOf(aws, resource.Tags) === undefined,
+    )
     .map(idOf);
-  const ids = [...new Set([...proven, ...likely])].filter((id) => id !== VOLUME_ID_OF_COPIES);
+  const ids = [...new Set([...ownVolumeIds, ...likelyOwnVolumeIds])].filter((id) => id !== VOLUME_ID_OF_COPIES);
   const untagged: Snapshot[] = [];
   for (const Values of splitIntoBatches(ids, MAX_FILTER_VALUES)) {
     const filters = [{ Name: 'volume-id', Values }];
@@ -159,16 +168,20 @@ async function findUntaggedSnapshots(
       describeVolumes(aws, filters),
       describeSnapshots(aws.ec2, filters),
     ]);
-    const claimed = snapshots.filter(
-      (resource) => (ownerOf(resource) ?? cluster) !== cluster && !proven.has(idOf(resource)),
+    const snapshotsOfOtherClusters = snapshots.filter(
+      (resource) => (ownerOf(resource) ?? cluster) !== cluster && !ownVolumeIds.has(idOf(resource)),
     );
-    const foreign = new Set([...volumes.filter((resource) => ownerOf(resource) !== cluster), ...claimed].map(idOf));
-    untagged.push(...snapshots.filter((resource) => ownerOf(resource) === undefined && !foreign.has(idOf(resource))));
+    const foreignVolumeIds = new Set(
+      [...volumes.filter((resource) => ownerOf(resource) !== cluster), ...snapshotsOfOtherClusters].map(idOf),
+    );
+    untagged.push(
+      ...snapshots.filter((resource) => ownerOf(resource) === undefined && !foreignVolumeIds.has(idOf(resource))),
+    );
   }
   return untagged;
 }
 
-const OTHER = 'tagged';
+const UNKNOWN_PURPOSE = 'tagged';
 const HOURLY_BACKUP = 'hourly backup';
 
 function describePurpose({ Tags }: Snapshot): string {
@@ -176,7 +189,7 @@ function describePurpose({ Tags }: Snapshot): string {
   if (tagOf(Tags, TAG.release) !== undefined) return 'release';
   if (tagOf(Tags, 'aws:dlm:lifecycle-schedule-name') === BACKUP_SCHEDULES.hourly) return HOURLY_BACKUP;
   if (tagOf(Tags, TAG.mark) === 'retired') return 'retired';
-  return [BY_SCHEDULE, TAG.madeBy].some((key) => tagOf(Tags, key) !== undefined) ? 'backup' : OTHER;
+  return [LIFECYCLE_POLICY_TAG, TAG.madeBy].some((key) => tagOf(Tags, key) !== undefined) ? 'backup' : UNKNOWN_PURPOSE;
 }
 
 function describeContent({ Tags }: Pick<Volume, 'Tags'>): string | undefined {

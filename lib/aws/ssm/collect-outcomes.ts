@@ -18,7 +18,9 @@ export interface CollectOptions {
   /** When the command was started, on the monotonic clock. */
   readonly started: number;
   readonly outcomes: Map<string, CommandOutcome>;
-  /** The machines whose script has finished within `waitSeconds`. */
+  /**
+   * The instance IDs of the machines whose script has finished within the command's regular time limit (`waitSeconds`).
+   */
   readonly punctual: Set<string>;
   /** The shortest time that any earlier SSM command took to return its result. It decides when to poll first. */
   readonly quickest: { milliseconds?: number };
@@ -26,7 +28,10 @@ export interface CollectOptions {
 
 /** The pauses between polls. Systems Manager lists a command after half a second, and most scripts end soon after. */
 const POLL_MILLISECONDS = [500, 250, 500, 750, 1000] as const;
-/** The pauses after an urgent command's first poll. They are short for the second in which most such commands end. */
+/**
+ * The pauses between polls for the result of an SSM command that a person waits for, after the first poll. They are
+ * short during the first second, because most such commands end in that time.
+ */
 const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 125, 125, 125, 125, 250, 500, 500, 1000] as const;
 /**
  * If an SSM command went to at most this many instances, each instance's result is polled with its own call, which
@@ -46,11 +51,11 @@ export async function collectOutcomes(
   const { ssm, clock, order, started, outcomes, quickest } = options;
   const regularDeadline = started + order.waitSeconds * SECOND;
   const sentAt = clock.monotonic();
-  const open = new Set(instanceIds);
-  const pollOpen = (): Promise<ReadonlyMap<string, InvocationPoll>> =>
+  const pendingIds = new Set(instanceIds);
+  const pollPending = (): Promise<ReadonlyMap<string, InvocationPoll>> =>
     instanceIds.length > MAX_POLLED_ONE_BY_ONE
-      ? pollList(ssm, commandId, [...open], order.document)
-      : pollEach(ssm, commandId, [...open]);
+      ? pollList(ssm, commandId, [...pendingIds], order.document)
+      : pollEach(ssm, commandId, [...pendingIds]);
   const intervals = order.isUrgent
     ? [chooseFirstUrgentPause(quickest), ...URGENT_POLL_MILLISECONDS]
     : POLL_MILLISECONDS;
@@ -64,17 +69,18 @@ export async function collectOutcomes(
   };
   const record = (id: string, outcome: CommandOutcome): void => {
     outcomes.set(id, outcome);
-    open.delete(id);
+    pendingIds.delete(id);
     if (outcome.kind !== 'finished') return;
     if (clock.monotonic() < regularDeadline) options.punctual.add(id);
     quickest.milliseconds = Math.min(quickest.milliseconds ?? Infinity, clock.monotonic() - sentAt);
   };
 
-  for (let poll = 0; open.size > 0; poll++) {
-    // An abort ends the sleep early, and `decideOutcome` then ends the invocations that are still open.
+  for (let poll = 0; pendingIds.size > 0; poll++) {
+    // If the signal aborts, the sleep ends early without an error. `decideOutcome` then reports a timeout for each
+    // machine that has no result yet.
     await clock.sleep(pauseBefore(poll), order.signal).catch(() => undefined);
     const undelivered: string[] = [];
-    for (const [id, seen] of await pollOpen()) {
+    for (const [id, seen] of await pollPending()) {
       const outcome = decideOutcome(options, id, seen);
       if (outcome === undefined) continue;
       record(id, outcome);
@@ -89,15 +95,19 @@ function getsOwnCommand({ alone }: TimedCommand, instanceId: string): boolean {
   return alone?.has(instanceId) === true;
 }
 
-/** How many seconds to wait for a machine's running script. The limit is longer if most other machines are late too. */
+/**
+ * Chooses how many seconds to wait for a script that still runs on a machine: the regular limit (`waitSeconds`), or the
+ * longer one (`majoritySeconds`) if many machines are late.
+ */
 function chooseLimitSeconds({ order, punctual, clock, started }: CollectOptions, hasOwnCommand: boolean): number {
   const { instanceIds, waitSeconds, majoritySeconds = waitSeconds } = order;
   if (clock.monotonic() < started + waitSeconds * SECOND) return waitSeconds;
   const peers = instanceIds.filter((id) => getsOwnCommand(order, id) === hasOwnCommand);
-  const late = peers.filter((id) => !punctual.has(id)).length;
-  // The longer time limit applies only if at least half of these machines are late. A single late worker never extends
-  // it, so that the worker can't delay the controller (Safety 17).
-  return late * 2 >= peers.length && (late > 1 || hasOwnCommand) ? majoritySeconds : waitSeconds;
+  const lateCount = peers.filter((id) => !punctual.has(id)).length;
+  // The longer time limit applies only if at least half of the comparable machines are late: those that got a command
+  // of their own, such as managers, or else all others. A single late worker never extends the limit, so that the
+  // worker can't delay the controller (Safety 17).
+  return lateCount * 2 >= peers.length && (lateCount > 1 || hasOwnCommand) ? majoritySeconds : waitSeconds;
 }
 
 /**

@@ -29,8 +29,8 @@ export interface CommandRequest {
    */
   readonly waitSeconds?: number | undefined;
   /**
-   * A longer time limit for scripts, which applies if no majority of the machines has finished in time. The machines
-   * that get a command of their own (`alone`) are counted separately from the others.
+   * A longer time limit that replaces `waitSeconds` if no majority of the machines has finished its script within
+   * `waitSeconds`. The machines that get a command of their own (`alone`) are counted separately from the others.
    * @default `waitSeconds`
    */
   readonly majoritySeconds?: number | undefined;
@@ -87,7 +87,7 @@ export function createCommandRunner(options: {
         outcomes: new Map(),
         punctual: new Set(),
       };
-      await Promise.all(groupIntoCommands(order).map((ids) => runOn(sending, ids)));
+      await Promise.all(groupIntoCommands(order).map((ids) => runOnMachines(sending, ids)));
       return sending.outcomes;
     },
   };
@@ -98,8 +98,9 @@ interface Sending extends CollectOptions {
 }
 
 /**
- * Returns the machines of each command. Systems Manager sends a command to one machine, and to further ones only when that
- * one has taken it. So a dead machine may hold up the others, and only many machines share a command.
+ * Splits the machines into lists of instance IDs, one list for each SendCommand call. Systems Manager delivers a
+ * command to one machine first, and to further machines only when that one has accepted it, so a dead machine can hold
+ * up the others. Each machine therefore gets a command of its own, unless there are more than ten.
  * Source: https://docs.aws.amazon.com/systems-manager/latest/userguide/send-commands-multiple.html
  */
 function groupIntoCommands({ instanceIds, alone }: CommandRequest): readonly (readonly string[])[] {
@@ -116,34 +117,36 @@ function groupIntoCommands({ instanceIds, alone }: CommandRequest): readonly (re
  * machine, so they get a second command, in reverse order. A machine that receives both commands makes the change only
  * once (`lib/controller/act/script.ts`).
  */
-async function runOn(sending: Sending, instanceIds: readonly string[]): Promise<void> {
+async function runOnMachines(sending: Sending, instanceIds: readonly string[]): Promise<void> {
   const { order } = sending;
   const repeats: Promise<void>[] = [];
   const collect = (sent: SentCommand) =>
     collectOutcomes(sending, sent, (undelivered) => {
       if (sent.instanceIds.length === 1 || order.deliverySeconds >= order.waitSeconds) return;
       const withLongerDelivery = { ...sending, order: { ...order, deliverySeconds: order.waitSeconds } };
-      const second = runOn(withLongerDelivery, undelivered.toReversed());
+      const repeatedCommand = runOnMachines(withLongerDelivery, undelivered.toReversed());
       // The repeated command is awaited only at the end of this function. The empty handler keeps Node.js from treating
       // an earlier error as an unhandled rejection.
-      second.catch(() => undefined);
-      repeats.push(second);
+      repeatedCommand.catch(() => undefined);
+      repeats.push(repeatedCommand);
     });
-  await Promise.all((await send(sending, instanceIds)).map(collect));
+  await Promise.all((await sendToAvailableAgents(sending, instanceIds)).map(collect));
   await Promise.all(repeats);
 }
 
 /**
- * Sends the command to all instances that have an agent. If one has none, SendCommand refuses the whole call
- * (`InvalidInstanceId`) and does not say which one it is. Then this asks which agents are online. That list can be minutes
- * old: if all are online, it sends to each half separately.
+ * Sends the command to those instances whose SSM agent is available. If one instance has no agent, SendCommand refuses
+ * the whole call (`InvalidInstanceId`) without naming that instance. This function then asks Systems Manager which
+ * agents are online, and sends to those. That list can be minutes old, so if it shows all agents as online, the
+ * function tries each half of the instances separately.
  */
-async function send(sending: Sending, instanceIds: readonly string[]): Promise<SentCommand[]> {
+async function sendToAvailableAgents(sending: Sending, instanceIds: readonly string[]): Promise<SentCommand[]> {
   if (instanceIds.length === 0) return [];
   try {
     return [await sendPinned(sending, instanceIds)];
   } catch (error) {
-    if (isThrottle(error) && (await pauseIfTimeRemains(sending))) return await send(sending, instanceIds);
+    if (isThrottle(error) && (await pauseIfTimeRemains(sending)))
+      return await sendToAvailableAgents(sending, instanceIds);
     if (errorCode(error) === 'InvalidInstanceId') return await sendToOnline(sending, instanceIds);
     const isDocumentError = error instanceof DocumentError;
     if (!isDocumentError && !isAwsError(error) && !(error instanceof IncompleteAnswerError)) throw error;
@@ -167,8 +170,10 @@ async function pauseIfTimeRemains({ clock, order, started }: Sending): Promise<b
 }
 
 /**
- * Sends a command with the document's hash, and once more if Systems Manager knows the document by another hash.
- * @throws DocumentError if the document is not the deployed one
+ * Sends a command together with the expected hash of its SSM document, so that Systems Manager runs no other content.
+ * If the command is refused only because AWS computes another hash for the same content, it is sent again with AWS's
+ * hash.
+ * @throws DocumentError if the document is missing, or its content has been changed
  */
 async function sendPinned(sending: Sending, instanceIds: readonly string[]): Promise<SentCommand> {
   const { pins, order } = sending;
@@ -211,8 +216,8 @@ async function sendToOnline(sending: Sending, instanceIds: readonly string[]): P
   }
   const online = await readOnlineAgents(ssm, instanceIds).catch((error: unknown) => {
     if (!isAwsError(error)) throw error;
-    // If the SSM agents' states can't be read, assume that all are online. Splitting the list then finds the offline
-    // ones.
+    // If Systems Manager can't say which SSM agents are online, assume that all are. The code below then sends the
+    // command to each half of the instances separately, until the offline ones are found.
     return new Set(instanceIds);
   });
   const reachable = instanceIds.filter((id) => online.has(id));
@@ -220,9 +225,9 @@ async function sendToOnline(sending: Sending, instanceIds: readonly string[]): P
     for (const id of instanceIds) {
       if (!online.has(id)) outcomes.set(id, { kind: 'offline', reason: 'its SSM agent is not online' });
     }
-    return await send(sending, reachable);
+    return await sendToAvailableAgents(sending, reachable);
   }
   const middle = Math.ceil(instanceIds.length / 2);
   const halves = [instanceIds.slice(0, middle), instanceIds.slice(middle)];
-  return (await Promise.all(halves.map((half) => send(sending, half)))).flat();
+  return (await Promise.all(halves.map((half) => sendToAvailableAgents(sending, half)))).flat();
 }

@@ -5,7 +5,8 @@ import { releasedDocuments } from './documents/released-documents.ts';
 import { type CommandRunner, createCommandRunner } from './run-command.ts';
 
 /**
- * The codes of a document that isn't deployed. A role of `grantOperate` may send only the deployed documents, so it is
+ * The error codes which mean that the cluster doesn't have the SSM document that was sent. "Access denied" is among
+ * them, because an operator's IAM policy (`grantOperate`) allows only the deployed documents. An operator is therefore
  * denied where other callers are told that the document is missing.
  */
 const NOT_DEPLOYED: ReadonlySet<string> = new Set(['DocumentMissing', 'AccessDeniedException']);

@@ -13,7 +13,7 @@ const text = z.string().transform(printableLine);
 /** A service that writes to a disk, or that wrote to it last. */
 export type DiskUse = Stored<typeof DISK_USE>;
 const DISK_USE = z.object({
-  /** The service's name without the stack's. */
+  /** The service's name without the stack's prefix, such as `db` for `shop_db`. */
   service: text,
   /** Where the service mounts the disk. */
   path: text,
@@ -26,8 +26,9 @@ const DISK_USE = z.object({
   /** The paths inside the disk that are hidden by other mounts, or by `VOLUME`s of the image. @default none */
   covered: z.array(text).optional(),
   /**
-   * New services that started without this disk while its service still ran, and so may be that service under a new
-   * name. @default none
+   * The names of services that may be this service under a new name, because they were added without this disk while
+   * this service still ran. A rename can take two deployments: one adds the new service, and the next removes the old
+   * one. @default none
    */
   successors: z.array(text).optional(),
 });

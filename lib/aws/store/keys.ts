@@ -101,10 +101,10 @@ export function eventKey(event: EventRecord, serial: number, id: string): string
 }
 
 /**
- * The sort key of an event that EventBridge has yet to get. An event that is logged again after a crash gets the same
- * key. Events about services have their own prefix, because an older controller reads `UNSENT#`, and sends nothing
- * while an event there has a type that it doesn't know.
- * @param id the ID of the notice. It is hashed, because DynamoDB refuses long keys.
+ * The sort key of an event that still has to be sent to EventBridge. An event that is logged again after a crash gets
+ * the same key. Events about services have a prefix of their own, which hides them from the controllers of older
+ * versions. Those read the prefix `UNSENT#`, and send nothing at all if they find an event of an unknown type there.
+ * @param id the ID of the event's notification. It is hashed, because DynamoDB refuses long keys.
  */
 export function unsentKey(id: string): string {
   return `${PREFIX.unsent}${id.startsWith(SERVICE_NOTICE) ? '-SERVICE' : ''}#${textHash(id)}`;

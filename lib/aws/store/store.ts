@@ -136,7 +136,10 @@ const STACK_SETBACK = z.object({
    * has no release of the stack, or the event log doesn't know it
    */
   returnsTo: z.object({ number: count, commit: cleanText.optional(), at: time.optional() }).optional(),
-  /** The disks of the stack's last release. @default an earlier version of Everswarm made that release */
+  /**
+   * Which volume each service mounted at which path in the stack's last release. @default unknown, because an earlier
+   * version of Everswarm made that release
+   */
   mounts: STACK_MOUNTS.optional(),
   wasRemoved: z.boolean(),
   /**
@@ -327,8 +330,9 @@ export interface Store {
   /** Deletes the item of an unreadable record. @throws LeaseLostError */
   discard(lease: Lease, record: UnreadableRecord): Promise<void>;
   /**
-   * Stores the record of a rollout. If an operator has made a decision since the last `load()`, only the field `good`
-   * is stored, so that the decision stays in force.
+   * Stores the record of a group's rollout. If an operator has paused or resumed the rollout since the last `load()`,
+   * that decision must stay in force. Then only the field `good` is stored, which names the group's last working
+   * configuration.
    * @throws LeaseLostError
    */
   putRollout(lease: Lease, record: RolloutRecord): Promise<void>;
@@ -354,9 +358,9 @@ export interface Store {
    */
   setRetry(retry: LaunchRetry): Promise<void>;
   /**
-   * Stores an operator's request for a recovery, without the lease. `undefined` withdraws it. A recovery that has begun
-   * stays in force.
-   * @returns the request in force
+   * Stores an operator's request to start a new Swarm from one manager's state (a recovery), without the controller's
+   * lock. `undefined` withdraws the request. Once the controller has begun a recovery, the request can't be changed.
+   * @returns the request that is stored afterwards
    */
   setRecovery(recovery: Recovery | undefined): Promise<Recovery | undefined>;
   /**
@@ -389,8 +393,8 @@ export interface Store {
     events: readonly EventRecord[],
   ): Promise<boolean>;
   /**
-   * Stores the record of which services are down or in other trouble, and adds the given events to the log. It is
-   * `putRevised` for the kind `watch`.
+   * Stores the record of which services are down or in other trouble, and adds the given events to the log in the same
+   * transaction. This is a shorthand for `putRevised('watch', …)`.
    */
   putWatch(record: WatchRecord & { readonly revision: number }, events: readonly EventRecord[]): Promise<boolean>;
   /** Lists the events that EventBridge has not got yet, oldest first. An event is given up after a day. */

@@ -31,7 +31,7 @@ const MIN_LENGTH_INSIDE_WORDS = 8;
  * If a text was cut with `…`, it may end in the beginning of a secret. This is how many of the secret's first
  * characters are searched for before the `…`.
  */
-const BEFORE_CUT = 4;
+const TRUNCATED_PREFIX_LENGTH = 4;
 const LETTER = /[\p{L}\p{N}]/u;
 
 /**
@@ -58,14 +58,14 @@ export class Mask {
    */
   add(text: string, shown: string, hasParts = false): void {
     if (text === '') return;
-    const known = this.#entries.get(text);
-    if (known?.shown === HIDDEN) known.shown = shown;
-    if (known !== undefined && (known.hasParts || !hasParts)) return;
-    const entry = known ?? { text, letters: extractLetters(text), shown, hasParts };
+    const existingEntry = this.#entries.get(text);
+    if (existingEntry?.shown === HIDDEN) existingEntry.shown = shown;
+    if (existingEntry !== undefined && (existingEntry.hasParts || !hasParts)) return;
+    const entry = existingEntry ?? { text, letters: extractLetters(text), shown, hasParts };
     entry.hasParts = hasParts;
     this.#entries.set(text, entry);
     const { all } = entry.letters;
-    if (all.length < MIN_MATCH && known === undefined) this.#short.push(entry);
+    if (all.length < MIN_MATCH && existingEntry === undefined) this.#short.push(entry);
     for (let at = Math.min(all.length - MIN_MATCH, hasParts ? all.length : 0); at >= 0; at--) {
       const key = all.slice(at, at + MIN_MATCH);
       this.#index.set(key, (this.#index.get(key) ?? new Map<Entry, number>()).set(entry, at));
@@ -141,7 +141,7 @@ export class Mask {
   *#findTruncatedSecrets(text: string): Generator<Span> {
     for (const { index: end } of text.matchAll(/…/g)) {
       for (const { text: secret } of [...this.#entries.values()].filter(({ hasParts }) => hasParts)) {
-        const start = text.lastIndexOf(secret.slice(0, BEFORE_CUT), end - 1);
+        const start = text.lastIndexOf(secret.slice(0, TRUNCATED_PREFIX_LENGTH), end - 1);
         if (start >= 0 && secret.startsWith(text.slice(start, end))) yield { start, end, shown: HIDDEN };
       }
     }
@@ -181,7 +181,10 @@ function includePunctuation(text: string, span: Omit<Span, 'shown'>, match: Lett
   return { start, end };
 }
 
-/** Whether a text is only ordinary words. A secret that begins with `shop-production` must not hide them elsewhere. */
+/**
+ * Whether a text consists only of ordinary words and small numbers. Such a part of a secret is not hidden, because a
+ * secret that begins with `shop-production` would otherwise hide those words in all output.
+ */
 function isPhrase(text: string): boolean {
   return text.split(/[^\p{L}\p{N}]+/u).every((word) => /^([A-Z]?[a-z]{0,11}|\d{1,2})$/.test(word));
 }

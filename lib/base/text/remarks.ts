@@ -68,8 +68,8 @@ export function splitNotes(notes: readonly Note[]): SplitNotes {
 }
 
 /**
- * Does what `splitNotes` does, for the lines that the plan of `everswarm deploy` shows below a service: `lines` has all
- * their texts, and `remarks` repeats the lines that only inform, with their kinds.
+ * Converts the lines that the plan of `everswarm deploy` shows below a service to the form that `-o json` prints:
+ * `lines` has all their texts, and `remarks` repeats the lines that only inform, with their kinds.
  */
 export function splitLines(
   lines: readonly Note[],
@@ -78,7 +78,10 @@ export function splitLines(
   return { lines: notes, ...remarks };
 }
 
-/** Reverses `splitNotes`: gives each text its kind back, if it had one. */
+/**
+ * Converts a command's notes back from the form that `-o json` prints (`splitNotes`). A text that only informs becomes
+ * a `Remark` with its kind again, and all others stay plain strings.
+ */
 export function joinNotes({ notes, remarks = [] }: SplitNotes): readonly Note[] {
   return notes.map((text) => remarks.find((candidate) => candidate.text === text) ?? text);
 }

@@ -10,7 +10,10 @@ import type { ActionOutcome } from '../plan/action-outcome.ts';
 export interface BalancerReadOptions {
   /** The number of the controller's lock (the lease), which grows each time that an invocation takes the lock. */
   readonly fence: number;
-  /** If `isHurried` is true, the read postpones target groups instead of waiting for AWS's rate limit. */
+  /**
+   * If true, the controller doesn't wait for AWS's rate limit. It skips the target groups whose targets it can't read
+   * at once, and reads them later.
+   */
   readonly isHurried: boolean;
   readonly signal: AbortSignal;
 }

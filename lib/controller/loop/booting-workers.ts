@@ -21,7 +21,10 @@ function listWorkers({ sizedGroups }: Cluster): readonly InstanceSeen[] {
   return sizedGroups.flatMap(({ group, instances }) => (group.spec.flavor === 'swarm-worker' ? instances : []));
 }
 
-/** Lists the instance IDs of new workers whose SSM agent is worth a short wait, unless that would delay other work. */
+/**
+ * Lists the instance IDs of the recently launched workers whose SSM agent is not online yet, so that the controller can
+ * briefly wait for those agents. The list is empty if such a wait would delay other work.
+ */
 export function listBootingWorkers(cluster: Cluster, { actions, isPressing, askCanWait }: Plan): readonly string[] {
   const { agentsOnline } = cluster.observation;
   const hasOtherWork = actions.some((action) => action.kind !== 'removeNodes' && !isBookkeeping(action));
@@ -51,26 +54,30 @@ export async function awaitAgents(
     // A failed read of AWS is ignored here, because the next round of the repair loop reads again and reports the
     // failure.
     const reading = deps.observe().catch(() => undefined);
-    const seen = await awaitAtMost(reading, { clock, timeout: deadline - clock.monotonic(), signal });
-    if (seen?.agentsOnline.seen !== true) return {};
-    const agents = seen.agentsOnline.value;
+    const newerObservation = await awaitAtMost(reading, { clock, timeout: deadline - clock.monotonic(), signal });
+    if (newerObservation?.agentsOnline.seen !== true) return {};
+    const agents = newerObservation.agentsOnline.value;
     const online = booting.filter((id) => agents.has(id));
-    return online.length > 0 ? mergeWorkerUpdates(cluster, seen, online) : undefined;
+    return online.length > 0 ? mergeWorkerUpdates(cluster, newerObservation, online) : undefined;
   };
   return await pollUntilDecided(readAgents, { clock, interval: AGENT_POLLING.interval });
 }
 
 /**
- * Updates the controller's list of instances and SSM agents from a newer read of AWS, but only for workers whose agent
- * has come online or that have finished terminating. Everything else stays as it was, because the planner relies on
- * those facts being older than the managers' reports.
+ * Merges a newer read of AWS into the controller's list of instances and SSM agents, but only for the workers whose
+ * agent has come online or that have finished terminating. All other entries keep their older values, because the
+ * planner assumes that AWS was read before the managers gave their reports.
  */
-function mergeWorkerUpdates(cluster: Cluster, seen: Observation, online: readonly string[]): Partial<Observation> {
+function mergeWorkerUpdates(
+  cluster: Cluster,
+  newerObservation: Observation,
+  online: readonly string[],
+): Partial<Observation> {
   const { instances, agentsOnline } = cluster.input.observation;
   const shuttingDownIds = new Set(
     listWorkers(cluster).flatMap(({ id, state }) => (state === 'shutting-down' ? id : [])),
   );
-  const updated = seen.instances.filter(
+  const updated = newerObservation.instances.filter(
     ({ id, state }) => online.includes(id) || (shuttingDownIds.has(id) && state === 'terminated'),
   );
   const byId = new Map(updated.map((instance) => [instance.id, instance]));

@@ -12,13 +12,15 @@ import { mustStop } from '../../cluster/unreadable.ts';
  */
 export interface Chore {
   /**
-   * What triggers this background work: the clock (cron jobs) or the load (autoscaling). It runs while a service has
-   * that trigger, or DynamoDB has the work's record.
+   * What triggers this background work: the clock (cron jobs) or the load (autoscaling). The work runs if a service's
+   * labels ask for cron jobs or autoscaling respectively, or if DynamoDB still has a record from the work's earlier
+   * runs.
    */
   readonly follows: NonNullable<ListedService['follows']>;
   /**
-   * Tells whether DynamoDB has a record of this background work. If so, the controller keeps its lock (the lease) until
-   * the work is done. Otherwise the work may find the lock released, and be unable to act.
+   * Whether DynamoDB has a record from earlier runs of this background work, which suggests that it will run again. The
+   * controller then keeps its lock (the lease) until the work is done. Without a record, the lock may be released
+   * before the work starts, which then can't act.
    */
   hasRecord(records: Records): boolean;
   run(context: ChoreContext): Promise<void>;
@@ -75,7 +77,10 @@ export class Chores {
     this.#options = options;
   }
 
-  /** Remembers the newest records from DynamoDB, so that pausing the controller also stops running background work. */
+  /**
+   * Remembers the controller's newest records from DynamoDB. They say whether an operator has paused the controller, in
+   * which case cron jobs and autoscaling that already run must send no more commands.
+   */
   see({ records }: Cluster): void {
     this.#records = records;
   }
@@ -97,8 +102,8 @@ export class Chores {
     const isAllowed = () =>
       this.#records?.pause === undefined && this.#records?.mode !== 'removing' && !mustStop(this.#records ?? {});
     const isFresh = () => !input.signal.aborted && clock.monotonic() - startedAt <= CHORE_TIMEOUT;
-    // Check the controller's lock before the other conditions, because Lambda may freeze the function while it renews
-    // the lock.
+    // Check the controller's lock first. That check may renew the lock, and Lambda may freeze the function meanwhile,
+    // so the other two conditions would be outdated if they were checked earlier.
     const mayAct = async () => (await holdsLease()) && isAllowed() && isFresh();
     for (const chore of chores) {
       const hasWork =

@@ -6,8 +6,9 @@ import { findLaunchRequestProblem, findUnbuildableGroups } from '../act/machines
 import { readLastGoodGroups } from './last-good-groups.ts';
 
 /**
- * Finds out which configurations new machines can be launched with. The planner can't do that itself, because this
- * needs the boot script's templates and earlier versions of the cluster's settings.
+ * Finds the groups whose launch request can't be built from the current `swarm.yaml`, and reads the last working
+ * configuration of each group that may have to fall back to it. The planner can't do that itself, because it takes the
+ * boot script's templates, and earlier versions of `swarm.yaml` from DynamoDB.
  */
 export async function readConfigurations(
   store: Pick<Store, 'version'>,

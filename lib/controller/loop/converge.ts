@@ -145,29 +145,32 @@ async function passAndReport(
     remaining() - HAND_OVER_BEFORE_END,
   );
   if (delay !== undefined) return delay;
-  if (mayAwaitLeader(result, recorder.status)) return LEADER_CHECK_INTERVAL;
+  if (mayHaveJustLostLeader(result, recorder.status)) return LEADER_CHECK_INTERVAL;
   if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run);
-  // The status in DynamoDB says when each of the controller's waits began, such as the wait for a machine to boot. If
-  // the status arrived only after this round had planned, run another round that knows those times.
+  // The status in DynamoDB says since when the controller has been waiting for each thing, such as a machine's boot. If
+  // the read of that status finished only after this round had made its plan, the plan lacked those times, so run
+  // another round.
   const hasStatusArrivedLate = !knewStatus && recorder.isRead;
   return hasStatusArrivedLate ? 0 : 'done';
 }
 
 /**
- * True while a manager that seems slow may have just lost its leader. The loop then keeps running, so that the alarm
- * about a lost quorum doesn't wait for the next scheduled invocation.
+ * True if the managers stopped answering only seconds ago, and Docker's requests hang on one of them, as they do right
+ * after the loss of the Swarm's leader. The repair loop then keeps running, so that the alarm about a lost quorum
+ * doesn't have to wait for the next scheduled invocation.
  */
-function mayAwaitLeader({ cluster }: PassResult, status: ClusterStatus | undefined): boolean {
+function mayHaveJustLostLeader({ cluster }: PassResult, status: ClusterStatus | undefined): boolean {
   const { silentSince = -Infinity } = status ?? {};
-  const isNew = cluster.observation.at - silentSince < HANGS_WITHOUT_LEADER;
-  return isNew && cluster.trustedAnswers.some(({ isEngineLate }) => isEngineLate);
+  const isSilenceRecent = cluster.observation.at - silentSince < HANGS_WITHOUT_LEADER;
+  return isSilenceRecent && cluster.trustedAnswers.some(({ isEngineLate }) => isEngineLate);
 }
 
 /**
- * Adds one round to a repair loop that would end while its status or its events are not written.
- *
- * @throws DynamoDB's error if the extra round can't write them either. No repair is left that could suffer, and the
- * alarm about the failed invocation notifies people, which the unwritten events can't do.
+ * Adds one more round if the repair loop is about to end although its status or its events could not be written to
+ * DynamoDB.
+ * @throws DynamoDB's error if the extra round can't write them either. The repairs are over by then, so the error
+ * interrupts none. It sets off the alarm about a failing controller, which notifies people in place of the unwritten
+ * events.
  */
 function retryFailedRecording(next: NextPass, { keeper, recorder }: ConvergenceRun, state: LoopState): NextPass {
   if (recorder.error === undefined) {
@@ -199,8 +202,9 @@ async function handOver({ keeper, recorder, remaining }: ConvergenceRun): Promis
 }
 
 /**
- * Selects the actions that decide the pause before the loop's next round. Failures of work that no repair needs, such
- * as a backup check, are left out, so that they don't slow a repair down.
+ * Selects the performed actions whose outcomes decide how long the repair loop pauses before its next round. During a
+ * repair, failures of unrelated work such as a backup check are left out, because they would lengthen the pause and so
+ * slow the repair down.
  */
 function selectActionsForPace({ cluster, plan, performed }: PassResult): PassResult['performed'] {
   if (!isRepairing(cluster, plan)) return performed;

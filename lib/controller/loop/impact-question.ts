@@ -26,24 +26,28 @@ export function createImpactQuestion(
   { cluster, plan }: { readonly cluster: Cluster; readonly plan: Plan },
 ): ((signal: AbortSignal) => Promise<Partial<Observation>>) | undefined {
   const { askAboutImpact: question } = plan;
-  const earlier = cluster.observation.impact;
+  const earlierImpact = cluster.observation.impact;
   if (question === undefined || !hasQuorum(cluster)) return undefined;
-  // Disrupting a working machine can wait, but the repair of a dead machine can't (Safety 37). So if a repair may be
-  // due, the controller first plans again without disrupting working machines. It asks which services a disruption
-  // would stop only if that second plan repairs nothing.
+  // Finding out which services would stop takes time, and is only needed to disrupt a working machine. That can wait,
+  // but the repair of a dead machine can't (Safety 37). So if a repair may be due, the controller postpones the check
+  // and plans again without disrupting any working machine. It makes the check only if that second plan repairs
+  // nothing.
   const isUrgent = plan.actions.some(mayBeRepair) || side.mustWait(IMPACT_WORK, cluster, plan);
-  if (isUrgent && earlier === undefined) return async () => ({ impact: POSTPONED });
-  if (isUrgent && earlier?.isPostponed === true) return undefined;
+  if (isUrgent && earlierImpact === undefined) return async () => ({ impact: POSTPONED });
+  if (isUrgent && earlierImpact?.isPostponed === true) return undefined;
   return async (signal) => {
     const seen = await side.timed(IMPACT_WORK, () => deps.askAboutImpact(cluster, question, signal), signal);
     const unanswered = { copies: undefined, launch: undefined };
     const answers = question.instanceIds.map((id) => [id, seen?.machines.get(id) ?? unanswered] as const);
-    const workloads = seen?.workloads ?? earlier?.workloads;
-    return { impact: { workloads, machines: new Map([...(earlier?.machines ?? []), ...answers]) } };
+    const workloads = seen?.workloads ?? earlierImpact?.workloads;
+    return { impact: { workloads, machines: new Map([...(earlierImpact?.machines ?? []), ...answers]) } };
   };
 }
 
-/** Asks the machines what a disruption would stop, and at the same time asks EC2 whether successors could launch. */
+/**
+ * Finds out what would happen if the controller disrupted these machines. It asks the machines which services would
+ * stop, and at the same time asks EC2, with a dry run, whether replacements for the machines could launch.
+ */
 export async function gatherImpact(
   {
     runner,
@@ -56,7 +60,7 @@ export async function gatherImpact(
   const { workloads } = cluster.observation.impact ?? {};
   const [seen, launches] = await Promise.all([
     observeImpact(runner, { via: cluster.swarm.via, instanceIds, workloads, signal }),
-    trySuccessors(ec2, cluster, replacedIds),
+    dryRunReplacements(ec2, cluster, replacedIds),
   ]);
   const machines = [...seen.machines].map(([id, { copies }]) => [id, { copies, launch: launches.get(id) }] as const);
   return { ...seen, machines: new Map(machines) };
@@ -66,7 +70,7 @@ export async function gatherImpact(
  * Asks EC2 whether these machines' replacements could launch. One dry run stands for all machines of a group, because
  * EC2 allows only a few launch requests a second.
  */
-async function trySuccessors(
+async function dryRunReplacements(
   ec2: AwsClients['ec2'],
   cluster: Cluster,
   instanceIds: readonly string[],

@@ -9,21 +9,24 @@ import type { Records } from '../../cluster/records.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 
 /**
- * Reads the last good configuration of each group whose rollout is paused, and of the groups in `others`. Lost machines
- * of these groups are replaced with that configuration.
+ * Reads from earlier versions of `swarm.yaml` the last configuration with which a group's machines became healthy. It
+ * does so for each group whose rollout is paused, and for the groups in `additionalGroups`. The controller replaces
+ * lost machines of these groups with that configuration, and not with the newest.
  */
 export async function readLastGoodGroups(
   store: Pick<Store, 'version'>,
   { rollouts }: Pick<Records, 'rollouts'>,
-  others?: ReadonlySet<string>,
+  additionalGroups?: ReadonlySet<string>,
 ): Promise<{
   readonly lastGoodGroups: ReadonlyMap<string, LastGoodGroup>;
   readonly unreadable: readonly UnreadableRecord[];
 }> {
   const unreadable: UnreadableRecord[] = [];
-  const paused = [...rollouts.values()].filter(({ group, pause }) => pause !== undefined || others?.has(group));
+  const selectedRollouts = [...rollouts.values()].filter(
+    ({ group, pause }) => pause !== undefined || additionalGroups?.has(group),
+  );
   const groups = await Promise.all(
-    paused.map(async ({ group, good }): Promise<[string, LastGoodGroup][]> => {
+    selectedRollouts.map(async ({ group, good }): Promise<[string, LastGoodGroup][]> => {
       if (good === undefined) return [];
       const committed = await store.version(good.version).catch((error: unknown) => {
         // Only this group of machines needs the old version of the settings, so a failed read must not stop other

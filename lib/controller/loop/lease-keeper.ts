@@ -3,12 +3,12 @@ import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 
 /**
- * The controller's lock lasts 30 s. An action may start within this time after its last renewal, by the monotonic
- * clock.
+ * How long after the last renewal of the controller's lock an action may still start, by the monotonic clock. The lock
+ * itself lasts 30 s.
  */
-const FRESH_FOR_EFFECTS = 20 * SECOND;
+const MAX_RENEWAL_AGE = 20 * SECOND;
 /** The controller renews its lock this often, because each renewal also reads whether a new event has woken it. */
-const RENEW_EVERY = SECOND;
+const RENEWAL_INTERVAL = SECOND;
 
 /**
  * Keeps the lease, the expiring lock in DynamoDB that lets only one invocation of the controller act. Renews it while
@@ -22,8 +22,9 @@ export class LeaseKeeper {
   #wakeUpCount: number;
   #lost: LeaseLostError | undefined;
   /**
-   * Whether this invocation has not given up the controller's lock yet. It resolves to false once a request to release
-   * the lock has succeeded, or has failed with an error and so may have succeeded.
+   * Resolves to true while this invocation keeps the controller's lock. It resolves to false once the invocation has
+   * released the lock, and also if the request to release it has failed with an error, because DynamoDB may have
+   * carried it out anyway.
    */
   #isKept = Promise.resolve(true);
 
@@ -55,7 +56,7 @@ export class LeaseKeeper {
     if (this.#lost !== undefined) throw this.#lost;
     // Check in a loop, because Lambda may freeze the function during a renewal until the renewed lock has expired as
     // well.
-    while (this.#clock.monotonic() - this.#renewedAt >= FRESH_FOR_EFFECTS) await this.renew();
+    while (this.#clock.monotonic() - this.#renewedAt >= MAX_RENEWAL_AGE) await this.renew();
   }
 
   /**
@@ -106,7 +107,7 @@ export class LeaseKeeper {
   async #renewUntil(signal: AbortSignal, onWakeUp: () => void): Promise<void> {
     for (;;) {
       const knownWakeUps = this.#wakeUpCount;
-      const slept = await this.#clock.sleep(RENEW_EVERY, signal).then(
+      const slept = await this.#clock.sleep(RENEWAL_INTERVAL, signal).then(
         () => true,
         () => false,
       );

@@ -11,8 +11,9 @@ import { attemptsOf, hasOwnBackoff, isFailureOf } from '../plan/failing-actions.
 import type { PassResult } from './pass.ts';
 
 /**
- * How long an action must keep failing before its failure is marked as lasting (`isLasting`). The time depends on
- * whether the error asks for a retry with backoff, or for a retry soon.
+ * How long an action must keep failing before its failure is marked as lasting (`isLasting`). An error that usually
+ * ends by itself and is retried `soon`, such as a busy resource, gets more time than an error that is retried with
+ * `backoff`.
  */
 const LASTING_AFTER: Readonly<Record<FailedOutcome['retry'], Milliseconds>> = {
   backoff: 30 * SECOND,
@@ -23,7 +24,10 @@ const LASTING_AFTER: Readonly<Record<FailedOutcome['retry'], Milliseconds>> = {
  * action, so that the next attempt still knows since when the action has been failing.
  */
 const FAILURE_LIFETIME = LIMITS.restartAgain + 2 * MINUTE;
-/** These error codes mean that the action was not tried. A machine that is still booting has a timeout of its own. */
+/**
+ * The error codes which mean that an action was not even tried, so that they don't count as its failure.
+ * `BootNotFinished` can't go on unnoticed, because a machine's boot has a timeout of its own.
+ */
 const CODES_OF_UNTRIED_ACTIONS: ReadonlySet<string> = new Set(['Outdated', 'BootNotFinished']);
 const MAX_CAUSE_LENGTH = 400;
 
@@ -35,14 +39,14 @@ export function noteFailures(
   let failures = cluster.input.lastFailures?.filter((failure) => at - failure.at < FAILURE_LIFETIME) ?? [];
   for (const { action, outcome } of performed) {
     if (!outcome.ok && CODES_OF_UNTRIED_ACTIONS.has(outcome.code)) continue;
-    const earlier = failures.find((failure) => isFailureOf(action, failure));
-    failures = failures.filter((failure) => failure !== earlier);
+    const earlierFailure = failures.find((failure) => isFailureOf(action, failure));
+    failures = failures.filter((failure) => failure !== earlierFailure);
     if (outcome.ok || hasOwnBackoff(action)) continue;
     // Don't record a transient failure of an action on a volume's disk. A disk may be busy for a long time, and the
     // wait for a disk has a timeout of its own.
     if (outcome.retry === 'soon' && attemptsOf(action).length > 0) continue;
-    const since = earlier?.since ?? at;
-    const isLasting = earlier?.isLasting === true || at - since >= LASTING_AFTER[outcome.retry];
+    const since = earlierFailure?.since ?? at;
+    const isLasting = earlierFailure?.isLasting === true || at - since >= LASTING_AFTER[outcome.retry];
     failures.push({ ...describeFailure(cluster, action, outcome), since, at, isLasting });
   }
   return failures;

@@ -14,8 +14,9 @@ const MAX_FINDINGS = 15;
 const MAX_SYMPTOMS = 150;
 
 /**
- * Lists the services that failed the last check. They count even before people are notified, so that the diagnosis
- * already has their cause when the mail is sent.
+ * Lists the services that were down or crashing when the controller last checked them, as input for the diagnosis of
+ * the cluster's problems. A service is listed even before people are notified about it, so that its cause is already
+ * known when the mail is sent.
  */
 function listTroubledServices({ records }: Cluster): readonly DiagnosedService[] {
   return (records.watch?.services ?? [])

@@ -9,7 +9,10 @@ const MAX_DELAY = 5 * SECOND;
  * The longest pause between rounds of the repair loop while machines refuse commands, such as a join during their boot.
  */
 const MAX_DELAY_WHILE_REFUSED = 2 * SECOND;
-/** The longest pause between rounds of the repair loop while services are down until the controller acts again. */
+/**
+ * The longest pause between rounds of the repair loop while services wait for the controller's next action
+ * (`Plan.isPressing`). It is short, because the pause prolongs their downtime.
+ */
 const MAX_DELAY_WHILE_PRESSING: Milliseconds = 500;
 const GROWTH = 1.5;
 

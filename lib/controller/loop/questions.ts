@@ -26,7 +26,8 @@ interface Planned {
 }
 
 /**
- * The names of this file's work that no repair needs. The status stores and shows a name if that work fails or is slow.
+ * The names of the optional checks in this file, which repairs don't depend on. If a check fails or is slow, the
+ * cluster's status stores and shows it under this name.
  */
 const WORK = {
   addresses: 'listing the addresses',
@@ -37,7 +38,10 @@ const WORK = {
   agents: 'awaiting the agents of new workers',
 } as const;
 
-/** Creates the question that asks machines for their own reports. A machine without an answer counts as silent. */
+/**
+ * Creates a function that asks machines for their state through Systems Manager. A machine that gives no answer counts
+ * as silent.
+ */
 export function createProbeQuestion(
   { deps, side }: Pass,
   { cluster, plan }: Planned,
@@ -52,7 +56,8 @@ export function createProbeQuestion(
     const answers = await askMachines(
       { probe: deps.probe.bind(deps), listAddresses },
       {
-        // SSM refuses a whole command if one of its machines lacks the cluster's tag.
+        // Leave out the machines that have lost the cluster's tag. IAM allows the controller's SSM commands only on
+        // tagged machines, so one such machine would make the whole command fail.
         instanceIds: unanswered.filter((id) => cluster.instancesById.get(id)?.untagged !== true),
         witnesses: cluster.trustedManagers,
         hasIngress: cluster.committed.deployment.ingress !== undefined,
@@ -95,9 +100,10 @@ interface SideQuestion {
 }
 
 /**
- * Chooses the next optional request for facts, which no repair needs: about the load balancer, new workers, networks, a
- * new AMI, or the CPU and memory that services reserve. Returns `undefined` if no request is left.
- * @param asked the names of the requests made so far in this round. This function adds the name of the chosen request
+ * Chooses what the controller reads next among the facts that repairs don't depend on: the state of the load balancer,
+ * of new workers, of the overlay networks or of a new AMI, or the CPU and memory that services reserve. Returns the
+ * function that reads them, or `undefined` if nothing is left to read.
+ * @param asked the names of the reads made so far in this round. This function adds the name of the chosen read
  */
 export function chooseSideQuestion(pass: Pass, planned: Planned, asked: Set<string>): Question | undefined {
   const { cluster, plan } = planned;
@@ -113,7 +119,8 @@ function listBalancerQuestions(pass: Pass, { cluster, plan }: Planned): readonly
   if (balancer === BALANCER_NOT_READ) {
     return [{ work: BALANCER_WORK, ask: async () => ({ balancer: await seeBalancer(pass, ingress) }) }];
   }
-  // With nothing else to do, there is time to wait for AWS's rate limit and read the remaining targets.
+  // The quick read of the load balancer has skipped some target groups. If the plan has no actions, there is time to
+  // wait for AWS's rate limit and read their targets.
   if (hasPostponedTargets(balancer) && plan.actions.length === 0) {
     return [
       { work: ALL_TARGETS_WORK, ask: async (urgent) => ({ balancer: await seeBalancer(pass, ingress, urgent) }) },
@@ -123,8 +130,8 @@ function listBalancerQuestions(pass: Pass, { cluster, plan }: Planned): readonly
 }
 
 /**
- * Lists the optional requests for facts that the plan wants and that need a Swarm with a quorum, in the order of
- * asking.
+ * Lists the optional checks that the plan asks for and that need a Swarm with a quorum, in the order in which they run:
+ * new workers' SSM agents, the overlay networks, a new AMI, and what the services reserve.
  */
 function listSwarmQuestions(pass: Pass, { cluster, plan }: Planned): readonly SideQuestion[] {
   if (cluster.swarm.kind !== 'quorum') return [];

@@ -19,7 +19,7 @@ export async function readFacts(pass: Pass): Promise<PassFacts | undefined> {
   const [{ committed, records }, observation, balancer] = await Promise.all([
     stored,
     observe(pass),
-    stored.then(({ committed: found }) => seeBalancerUnlessSlow(pass, found?.deployment.ingress)),
+    stored.then(({ committed: storedSpec }) => seeBalancerUnlessSlow(pass, storedSpec?.deployment.ingress)),
   ]);
   if (committed === undefined) return undefined;
   const configurations = await readConfigurations(store, { committed, records });
@@ -50,9 +50,10 @@ async function observe({ deps, side }: Pass): Promise<Observation> {
 }
 
 /**
- * Runs `work`, which waits for machines. Aborts the work's signal if an event wakes the controller meanwhile and EC2
- * alone shows something else to do, so that the replacement of a dead machine doesn't wait for any machine's answer.
- * @param planned the actions that the controller already performs or will perform, which don't count as urgent
+ * Runs `work`, which waits for answers from machines, and interrupts it if something more urgent comes up. When an
+ * event wakes the controller meanwhile, this reads AWS again and makes a plan. If that plan has a new action, such as
+ * replacing a dead machine, the work's signal aborts, so that the action doesn't wait for any machine's answer.
+ * @param planned the actions that the controller already performs or will perform, which don't count as new
  */
 export async function unlessUrgent<T>(
   pass: Pass,
@@ -62,17 +63,18 @@ export async function unlessUrgent<T>(
   const { deps, keeper } = pass;
   const urgent = new AbortController();
   const keyOf = (action: Action) => `${action.kind} ${subjectOf(action)}`;
-  const known = new Set(planned.map(keyOf));
-  const check = async () => {
+  const plannedKeys = new Set(planned.map(keyOf));
+  const abortIfUrgent = async () => {
     const facts = await readFacts(pass);
     if (facts === undefined) return;
     const { actions } = (deps.plan ?? plan)(new Cluster({ ...facts, now: deps.clock.now() }));
-    if (actions.some((action) => !isBookkeeping(action) && !known.has(keyOf(action)))) urgent.abort('urgent work');
+    if (actions.some((action) => !isBookkeeping(action) && !plannedKeys.has(keyOf(action))))
+      urgent.abort('urgent work');
   };
   // An error of the check for urgent work is ignored, because the only consequence is that `work` isn't cut short.
   const result = await keeper.during(
     () => work(urgent.signal),
-    () => void check().catch(() => undefined),
+    () => void abortIfUrgent().catch(() => undefined),
   );
   return { result, interrupted: urgent.signal.aborted };
 }

@@ -84,13 +84,14 @@ export async function reconcile(deps: ReconcileDependencies, remaining: () => nu
   const side = new SideWork(deps.clock);
   const { convergence, status } = await convergeUnderLease(deps, { side, remaining });
   if (convergence.outcome !== 'whole' && convergence.outcome !== 'held') return convergence;
-  // The stored status lists which background work is failing. But the check of the services ends only after the
-  // controller's lock is released. If that check has just begun to fail, or works again, the stored list is out of
-  // date, and the repair loop must run once more to update it.
+  // The status in DynamoDB lists which background work is failing, such as the check of the services. That check may
+  // end only after the controller has written the status and released its lock. If the check has just begun to fail, or
+  // works again, the stored list is outdated, and the repair loop must run once more to update it.
   side.forgetInherited();
-  const stored = status?.held.filter(({ rule }) => rule === 'side-work') ?? [];
-  const isReported = stored.length === side.held.length && stored.every(({ subject }) => side.isFailing(subject));
-  if (isReported || remaining() <= 2 * HAND_OVER_BEFORE_END) return convergence;
+  const storedFailures = status?.held.filter(({ rule }) => rule === 'side-work') ?? [];
+  const isStatusCurrent =
+    storedFailures.length === side.held.length && storedFailures.every(({ subject }) => side.isFailing(subject));
+  if (isStatusCurrent || remaining() <= 2 * HAND_OVER_BEFORE_END) return convergence;
   return (await convergeUnderLease({ ...deps, watch: undefined }, { side, remaining })).convergence;
 }
 

@@ -5,8 +5,8 @@ import type { ServicesCheck } from '../../cluster/services/judge.ts';
 
 /**
  * When a command such as `everswarm deploy` fails and finds services down, it logs an event. This is how long the
- * controller relies on that event. The time covers only two checks of the services, because later trouble may come from
- * the next deployment.
+ * controller takes that event as confirmation that those services are down. It is only long enough for two of the
+ * controller's own checks, because a later outage may be caused by the next deployment.
  */
 const REPORT_LIFETIME = 130 * SECOND;
 const MAX_EVENTS = 200;

@@ -3,9 +3,15 @@ import type { Observation } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { Pass } from './pass.ts';
 
-/** Repairs wait no longer than this for the load balancer. */
+/**
+ * The timeout for the quick read of the load balancer in each round of the repair loop. It is short, because repairs
+ * wait for that read.
+ */
 const READ_TIMEOUT = 5 * SECOND;
-/** The timeout for reading all targets, which is enough for 99 services. Urgent work ends this read earlier. */
+/**
+ * The timeout for reading the targets of all the load balancer's target groups, which is enough for 99 services. The
+ * read ends earlier if the controller gets something urgent to do.
+ */
 const FULL_READ_TIMEOUT = 25 * SECOND;
 /**
  * A read of the load balancer is aborted this long before its timeout, so that it has time to return what it has found.
@@ -21,8 +27,8 @@ export const BALANCER_WORK = 'reading the load balancer';
 export const ALL_TARGETS_WORK = 'reading all targets of the load balancer';
 
 /**
- * Stands for the load balancer's state if the controller has skipped reading it, because the last read was slow. The
- * controller reads the load balancer later in the same round, if there is no repair to do.
+ * A placeholder for the load balancer's state, used if the controller has skipped reading that state because the
+ * previous read was slow. If there is no repair to do, the controller reads the load balancer later in the same round.
  */
 export const BALANCER_NOT_READ = { seen: false, reason: 'the last read was slow, and repairs come first' } as const;
 
@@ -37,8 +43,9 @@ export async function seeBalancerUnlessSlow(
 }
 
 /**
- * Reads the load balancer within a timeout. No call to AWS starts after the timeout.
- * @param urgent ends the read early. Without it, the read postpones targets instead of waiting for AWS's rate limit
+ * Reads the load balancer's rules and targets within a timeout, after which no further call to AWS starts.
+ * @param urgent if given, the read waits for AWS's rate limit until it has all targets, or until this signal aborts.
+ * Otherwise the read is quick, and skips the target groups that it would have to wait for
  * @returns `undefined` if the cluster has no load balancer
  */
 export async function seeBalancer(
@@ -70,7 +77,10 @@ export async function seeBalancer(
   }
 }
 
-/** True if the read of the load balancer has postponed the targets of some target group. */
+/**
+ * True if the quick read of the load balancer has skipped a target group, because AWS's rate limit left no call for
+ * reading its targets.
+ */
 export function hasPostponedTargets(balancer: Observation['balancer']): boolean {
   return balancer?.seen === true && balancer.value.routes.some(({ unread }) => unread?.isPostponed === true);
 }

@@ -47,7 +47,10 @@ export interface ServiceWatchOptions {
 const CHECK_INTERVAL = 30 * SECOND;
 /** A check of the services that takes longer, for example because Lambda froze the function, gives no verdict. */
 const CHECK_TIMEOUT = 30 * SECOND;
-/** Targets of the load balancer that are not read within this time stay unknown. */
+/**
+ * How long a check of the services may read the health of the load balancer's targets. The health of targets that have
+ * not been read by then counts as unknown.
+ */
 const TARGETS_TIMEOUT = 15 * SECOND;
 /** If a machine's monitor doesn't answer within this time, the next check asks it again. */
 const MONITORS_TIMEOUT = 15 * SECOND;
@@ -105,7 +108,7 @@ export class ServiceWatch {
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
     if (chooseManagersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
-    this.#running = this.#check(cluster, holdsLease)
+    this.#running = this.#checkServices(cluster, holdsLease)
       .catch((error: unknown) => this.#fail('checking the services', error))
       .finally(() => {
         this.#running = undefined;
@@ -113,8 +116,8 @@ export class ServiceWatch {
   }
 
   /**
-   * True while work for cron jobs or autoscaling runs or is about to, which needs the controller's lock (the lease).
-   * The check of the services itself needs no lock.
+   * True if the controller must keep its lock (the lease), because work for cron jobs or autoscaling runs or is about
+   * to start. Checking whether the services are up needs no lock.
    */
   get needsLease(): boolean {
     return this.#chores.areRunning || (this.#running !== undefined && this.#chores.areExpected);
@@ -151,19 +154,19 @@ export class ServiceWatch {
     return this.#invocationEnd.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
   }
 
-  async #check(cluster: Cluster, holdsLease: ChoreInput['holdsLease']): Promise<void> {
+  async #checkServices(cluster: Cluster, holdsLease: ChoreInput['holdsLease']): Promise<void> {
     const { store, clock, correlationId, onEvents } = this.#options;
-    const listed = this.#list(cluster).then((listing) => {
+    const listed = this.#listServices(cluster).then((listing) => {
       if (!this.#isLate() && hasQuorum(cluster)) {
         this.#chores.start({ ...listing, cluster, signal: this.#invocationEnd.signal, holdsLease });
       }
       const services = listing.list.services.map((service) => withMachineNames(cluster, service));
       return { list: { ...listing.list, services }, now: clock.now() };
     });
-    const tried = listed.then(({ list }) => this.#judgeContainerStarts(cluster, list));
+    const containerStarts = listed.then(({ list }) => this.#judgeContainerStarts(cluster, list));
     const [{ list, now }, machines, balancer, findings] = await Promise.all([
       listed,
-      tried,
+      containerStarts,
       this.#refreshBalancer(cluster),
       this.#askMonitors(cluster),
     ]);
@@ -171,7 +174,7 @@ export class ServiceWatch {
     const { revision = 0, services: before = [], machines: previousMachines = [] } = cluster.records.watch ?? {};
     const isRollingOut = [...cluster.records.operations.values()].some(({ kind }) => kind !== 'settings');
     const hasDeadAddress = createDeadUrlCheck(cluster, balancer);
-    const verdict = await this.#judge(before, { list, hasDeadAddress, isRollingOut, now });
+    const verdict = await this.#judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
     const lastList = updateKnownServices(cluster, list, now);
     const isListStored = lastList === cluster.records.watch?.known;
     const previousCertificates = cluster.records.watch?.certificates ?? [];
@@ -201,10 +204,11 @@ export class ServiceWatch {
   }
 
   /**
-   * Decides which services are down or back. Reads which services a failed deploy has found down only if that could
-   * make a notification due earlier, so that a healthy cluster pays nothing for the read.
+   * Decides which services have gone down or are back. If people have not yet been notified about a service in trouble,
+   * this also reads from the event log whether a failed `everswarm deploy` has found that service down, which makes the
+   * notification due earlier. A healthy cluster never pays for that read.
    */
-  async #judge(before: readonly WatchedService[], check: ServicesCheck): Promise<ServicesVerdict> {
+  async #judgeServices(before: readonly WatchedService[], check: ServicesCheck): Promise<ServicesVerdict> {
     const { store, clock, onError } = this.#options;
     const verdict = judgeServices(before, check);
     if (verdict.services.every(({ toldAt }) => toldAt !== undefined)) return verdict;
@@ -240,7 +244,7 @@ export class ServiceWatch {
     return suspects.map((suspect) => judgeStartSuspect(suspect, trials?.get(suspect.instanceId), now));
   }
 
-  async #list(cluster: Cluster): Promise<Pick<ChoreInput, 'list' | 'via'>> {
+  async #listServices(cluster: Cluster): Promise<Pick<ChoreInput, 'list' | 'via'>> {
     let reason = 'no manager answers';
     for (const via of chooseManagersToAsk(cluster)) {
       const list = await this.#options.list(via, this.#invocationEnd.signal, buildSiteQuestion(cluster));
@@ -274,8 +278,9 @@ export class ServiceWatch {
 }
 
 /**
- * Chooses the managers that may list the services. Such a manager must have a leader, but the quorum need not be
- * proven, because the other managers may only be silent (Safety 25).
+ * Chooses the managers to ask for the list of services, in the order of asking. A manager qualifies if it knows the
+ * Swarm's leader. The quorum need not be proven, because the other managers may work although they don't answer the
+ * controller (Safety 25).
  */
 function chooseManagersToAsk({ swarm, quorum, trustedAnswers }: Cluster): readonly string[] {
   if (quorum.kind === 'unknown') {

@@ -6,22 +6,27 @@ import type { Held, Plan } from '../plan/action.ts';
 import { describeSideWork, isBookkeeping } from '../plan/action-table.ts';
 import { holdForSideWork } from '../plan/scope.ts';
 
-/** Reports that work which no repair needs has failed. @param work the work's name, e.g. `checking the services` */
+/**
+ * Reports the failure of background work that repairs don't depend on.
+ * @param work the work's name, e.g. `checking the services`
+ */
 export type OnFailure = (work: string, error: unknown) => void;
 
 /**
- * A failure of work that no repair needs is forgotten after this long, unless it recurs. All such work is tried more
- * often.
+ * How long the controller remembers that some background work, such as a backup check, has failed. All background work
+ * runs more often than this, so a failure that persists is noted again before it expires.
  */
 const FAILURE_LIFETIME = 2 * MINUTE;
 /**
- * Work that no repair needs counts as slow if it takes this long, which is just below the timeout of one call to AWS.
+ * Background work, such as a backup check, counts as slow if it takes this long. The value is just below the timeout of
+ * one call to AWS.
  */
 export const SLOW_WORK_THRESHOLD = 4.5 * SECOND;
 /**
- * How long the controller skips background work during repairs after the work was slow: `first` after one slow run,
- * `again` after further ones. Skipping it until the repairs end is no option, because they may never end. `again` is
- * longer than the minute between scheduled invocations, so that the work is still paused when a repair begins.
+ * How long slow background work is skipped while a repair is under way: `first` after one slow run, and `again` after
+ * each further one. The work can't be skipped until all repairs end, because they may never end. `again` is longer than
+ * the minute between the controller's scheduled invocations, so that the pause from one invocation still applies if a
+ * repair begins in the next.
  */
 const PAUSE = { first: 20 * SECOND, again: 75 * SECOND } as const;
 /**
@@ -47,13 +52,17 @@ export class SideWork {
   readonly #clock: Clock;
   readonly #failures = new Map<string, Failure>();
   readonly #slowUntil = new Map<string, Timestamp>();
-  #isSettled = false;
+  #hasForgottenInherited = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Runs work that no repair needs. If it throws, notes the failure and returns `undefined`. @throws LeaseLostError */
+  /**
+   * Runs background work that repairs don't depend on. If the work throws, this notes the failure under the name
+   * `work`, and returns `undefined`.
+   * @throws LeaseLostError
+   */
   async attempt<T>(work: string, run: () => Promise<T> | T): Promise<T | undefined> {
     try {
       const result = await run();
@@ -83,7 +92,10 @@ export class SideWork {
     this.#failures.delete(work);
   }
 
-  /** Notes how long some work that no repair needs took. Slow work is paused during repairs. */
+  /**
+   * Notes how long a run of some background work took. If the run was slow, that work is skipped for a while during
+   * repairs.
+   */
   took(work: string, milliseconds: number): void {
     const pause = this.#slowUntil.has(work) ? PAUSE.again : PAUSE.first;
     if (milliseconds < SLOW_WORK_THRESHOLD) this.#slowUntil.delete(work);
@@ -92,7 +104,7 @@ export class SideWork {
 
   /** Takes over which background work fails or is slow from the status that an earlier invocation has stored. */
   inherit({ held, slow = [] }: Pick<ClusterStatus, 'held' | 'slow'>): void {
-    if (this.#isSettled) return;
+    if (this.#hasForgottenInherited) return;
     this.note(
       held.filter(({ subject }) => !this.#failures.has(subject)),
       { isInherited: true },
@@ -106,8 +118,9 @@ export class SideWork {
   }
 
   /**
-   * Remembers which background work has failed. A plan or a status lists such failures among its postponed actions
-   * (`held`), with the rule `side-work`. Entries with other rules are ignored.
+   * Remembers the failures of background work that a plan or a stored status reports. Both list such failures together
+   * with the postponed actions (`held`), where they have the rule `side-work`. All other entries of that list are
+   * ignored.
    */
   note(held: readonly HeldNoted[], { isInherited = false } = {}): void {
     const at = this.#clock.monotonic();
@@ -118,10 +131,11 @@ export class SideWork {
   }
 
   /**
-   * Forgets the failures that earlier invocations have stored. Call it once all work has had a chance to fail again.
+   * Forgets the failures of background work that were only taken from the status of an earlier invocation. Call this
+   * once all background work has run in this invocation, because work that still fails has been noted again by then.
    */
   forgetInherited(): void {
-    this.#isSettled = true;
+    this.#hasForgottenInherited = true;
     for (const [work, { isInherited }] of this.#failures) if (isInherited) this.#failures.delete(work);
   }
 
@@ -138,7 +152,10 @@ export class SideWork {
     return this.#clock.now() < (this.#slowUntil.get(work) ?? 0);
   }
 
-  /** True if this work, which no repair needs, must be skipped for now, because it is slow and would delay a repair. */
+  /**
+   * True if this background work must be skipped for now, because it was slow recently and would delay the repair that
+   * is under way.
+   */
   mustWait(work: string, cluster: Cluster, plan: Plan): boolean {
     return this.isSlow(work) && isRepairing(cluster, plan);
   }

@@ -102,23 +102,24 @@ function awaitsOnlyMaintenanceWindow({ held }: Pick<Plan, 'held'>): boolean {
 }
 
 /**
- * Lists the actions that the controller postpones (holds) as unsafe, each with the time when that began. If the
- * machines weren't asked, some may be unknown, so those of the previous status are kept.
+ * Lists for the cluster's status the actions that the controller postpones (holds) as unsafe, each with the time when
+ * it was first postponed. If the controller didn't ask the machines in this round, its plan may lack some of those
+ * actions, so the entries of the previous status are kept.
  */
 function noteHeld(
   before: readonly HeldNoted[],
   held: readonly Held[],
   { asked, knowsNetwork, at }: { readonly asked: boolean; readonly knowsNetwork: boolean; readonly at: number },
 ): readonly HeldNoted[] {
-  const earlier = new Map(before.map((entry) => [heldKey(entry), entry]));
-  const now = held.map(({ rule, subject, reason, waitKind }) => {
-    const since = earlier.get(heldKey({ rule, subject }))?.since ?? at;
+  const previousByKey = new Map(before.map((entry) => [heldKey(entry), entry]));
+  const currentEntries = held.map(({ rule, subject, reason, waitKind }) => {
+    const since = previousByKey.get(heldKey({ rule, subject }))?.since ?? at;
     return { rule, subject, reason, since, ...(waitKind && { waitKind }) };
   });
-  const known = new Set(now.map(heldKey));
+  const currentKeys = new Set(currentEntries.map(heldKey));
   const isUnknown = (entry: HeldNoted) =>
     entry.rule !== 'side-work' && (!asked || (needsNetworkCheck(entry) && !knowsNetwork));
-  return [...now, ...before.filter((entry) => isUnknown(entry) && !known.has(heldKey(entry)))];
+  return [...currentEntries, ...before.filter((entry) => isUnknown(entry) && !currentKeys.has(heldKey(entry)))];
 }
 
 /**
@@ -170,14 +171,17 @@ function noteForeignNodes(
   at: number,
 ): StrangersNoted | undefined {
   if (seen === undefined) return before;
-  const known = new Map(before?.nodes.map((node) => [node.id, node]));
+  const previousById = new Map(before?.nodes.map((node) => [node.id, node]));
   const nodes = seen
     .slice(0, MAX_NAMED_FOREIGN_NODES)
-    .map((node) => known.get(node.id) ?? { id: node.id, what: describeForeignSwarmNode(node), since: at });
+    .map((node) => previousById.get(node.id) ?? { id: node.id, what: describeForeignSwarmNode(node), since: at });
   return nodes.length === 0 ? undefined : { nodes };
 }
 
-/** Describes the foreign nodes that have been in the Swarm long enough to report, by node ID. */
+/**
+ * Finds the Swarm's nodes that are on no machine of the cluster (foreign nodes), and have been there long enough to be
+ * reported. Returns a description of each, by node ID.
+ */
 export function findConfirmedForeignNodes(status: ClusterStatus | undefined): ReadonlyMap<string, string> {
   const nodes =
     status?.strangers?.nodes.filter(({ since }) => (status?.at ?? 0) - since >= FOREIGN_NODE_CONFIRMED_AFTER) ?? [];

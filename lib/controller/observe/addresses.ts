@@ -36,7 +36,10 @@ interface MachinesToAsk {
   readonly signal: AbortSignal;
 }
 
-/** Probes machines. Meanwhile, the managers among them list the services that want a URL. */
+/**
+ * Asks machines for their state and their view of the Swarm. If the cluster has a load balancer, it asks the managers
+ * at the same time which services want a URL, and adds that list to their answers.
+ */
 export async function askMachines(
   questions: MachineQuestions,
   { instanceIds, witnesses, hasIngress, signal }: MachinesToAsk,

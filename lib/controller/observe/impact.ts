@@ -39,7 +39,10 @@ interface ImpactOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Asks a manager what runs where, and then asks the machines what they have on their own disks. */
+/**
+ * Collects what is needed to tell which services would stop without these machines. It asks a manager which services
+ * run on which nodes, and then asks the machines which volumes and images they have locally.
+ */
 export async function observeImpact(runner: Runner, options: ImpactOptions): Promise<ImpactSeen> {
   const { via, instanceIds, signal } = options;
   const workloads = options.workloads ?? (await listWorkloads(runner, via, signal));

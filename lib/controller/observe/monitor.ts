@@ -22,8 +22,8 @@ export function parseMonitorReport(text: string, instanceId: string): readonly M
 }
 
 /**
- * Chooses which machines to ask about memory and disk space: those with tasks or with a warning. In a large Swarm, the
- * machines take turns by the minute.
+ * Chooses which machines to ask about memory and disk space: those that run tasks, and those with an open warning about
+ * either. If there are more than 50, they are split into batches, and each minute another batch is asked.
  */
 function chooseMachinesToMonitor(cluster: Cluster): readonly string[] {
   if (!hasQuorum(cluster)) return [];
@@ -37,8 +37,8 @@ function chooseMachinesToMonitor(cluster: Cluster): readonly string[] {
     return isReachable && (tasks !== 0 || warned.has(instance.id)) ? [instance.id] : [];
   });
   const machines = [...new Set(ids)].sort();
-  const turns = Math.ceil(machines.length / MACHINES_PER_CHECK);
-  return machines.filter((_, index) => index % turns === Math.floor(now / MINUTE) % turns);
+  const batchCount = Math.ceil(machines.length / MACHINES_PER_CHECK);
+  return machines.filter((_, index) => index % batchCount === Math.floor(now / MINUTE) % batchCount);
 }
 
 /**

@@ -8,16 +8,19 @@ import { parseProbeReport } from './reports/probe-report.ts';
 interface ProbeOptions {
   readonly runner: CommandRunner;
   readonly instanceIds: readonly string[];
-  /** The machines whose view of the Swarm counts. Only their long lists of nodes are read to the end. @default none */
+  /**
+   * The instance IDs of the managers whose reports about the Swarm the controller trusts. If a list of nodes is too
+   * long for one report, its remaining pages are read only from these managers. @default none
+   */
   readonly witnesses?: ReadonlySet<string> | undefined;
   /** When this signal aborts, machines that have not answered count as silent. @default it never aborts */
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * How long the controller waits for the machines' reports while no majority of the managers has answered. This is
- * longer than it waits for a few late machines, because a manager's script may take 13 s to list nodes and services. It
- * can't be much longer, because a repair must begin within 20 s of asking.
+ * The longer timeout for the machines' reports, which applies if no majority of the managers has answered within the
+ * regular timeout. It is needed because a manager's script may take 13 s to list nodes and services. It can't be much
+ * longer, because a repair may only rely on reports that are at most 20 s old.
  */
 const MAJORITY_TIMEOUT_SECONDS = 16;
 
@@ -36,14 +39,16 @@ export async function probeMachines(options: ProbeOptions): Promise<Map<string, 
   const prover = chooseQuorumProver(answers);
   if (prover === undefined || signal?.aborted === true) return outcomes;
   const proof = (await runProbe(options, [prover], 'prove')).get(prover);
-  // Use the manager's second report only if its test write has proved the quorum. Otherwise it may only have timed out.
+  // Replace the manager's first report only if the second one says that the test write has succeeded, which proves the
+  // quorum. A failed write proves nothing, because it may only have timed out.
   if (proof?.kind === 'answered' && proof.probe.hasCommitted === true) outcomes.set(prover, proof);
   return outcomes;
 }
 
 /**
- * Runs the probe script on machines, and parses their reports. If a list of nodes is too long for one report, its other
- * pages are read only from a trusted manager that is the leader or has committed a write. Otherwise, or if that fails,
+ * Runs the script that reports a machine's state (the probe) on these machines, and parses their reports. If a list of
+ * nodes is too long for one report, its remaining pages are read only from a trusted manager that is the Swarm's
+ * leader, or has proved the quorum with a test write. In all other cases, and if that read fails, the report's
  * `nodesComplete` is false.
  */
 async function runProbe(
@@ -59,10 +64,10 @@ async function runProbe(
     parameters: {},
     signal,
   });
-  const read = [...outcomes].map(([id, outcome]) => [id, readOutcome(id, outcome)] as const);
+  const parsedOutcomes = [...outcomes].map(([id, outcome]) => [id, readOutcome(id, outcome)] as const);
   return new Map(
     await Promise.all(
-      read.map(async ([id, { outcome, more }]): Promise<[string, ProbeOutcome]> => {
+      parsedOutcomes.map(async ([id, { outcome, more }]): Promise<[string, ProbeOutcome]> => {
         if (outcome.kind === 'silent' || more === undefined || witnesses?.has(id) !== true) return [id, outcome];
         if (!isLeader(outcome.probe) && outcome.probe.hasCommitted !== true) return [id, outcome];
         const first = outcome.probe.nodes ?? [];

@@ -68,14 +68,14 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
   readonly deployment: SwarmDeployment;
   /** Alarms for the person on call, and the topic that receives them. */
   readonly alarms: SwarmAlarms;
-  /** The construct that sends messages by e-mail and to a chat, or `undefined` if the spec declares no `notify`. */
+  /** The construct that sends messages by e-mail and to a chat, or `undefined` if `swarm.yaml` declares no `notify`. */
   readonly notify: SwarmNotify | undefined;
   /** The dashboard's functions. `swarm.console.widget.function.grantInvoke(role)` lets a role see the cluster. */
   readonly console: SwarmConsole;
   readonly dashboard: SwarmDashboard;
-  /** The log group that receives the containers' output, if the spec declares `logs: cloudwatch`. */
+  /** The log group that receives the containers' output, if `swarm.yaml` declares `logs: cloudwatch`. */
   readonly containerLogs: ILogGroup;
-  /** The load balancer for services; `undefined` if the spec declares no `ingress`. */
+  /** The load balancer for services; `undefined` if `swarm.yaml` declares no `ingress`. */
   readonly ingress: SwarmIngress | undefined;
   readonly publicAddresses: readonly string[] | undefined;
   /** The managed policies for people and CI. */
@@ -140,7 +140,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
       logRetention,
     });
     const reconcile = this.controller.reconcile.function;
-    const entry = new ClusterParameter(this, 'Entry', {
+    const clusterParameter = new ClusterParameter(this, 'Entry', {
       cluster,
       tableName: table.tableName,
       reconcileFunctionName: reconcile.functionName,
@@ -163,7 +163,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     });
     // The dashboard waits for the cluster's SSM parameter, so that a second cluster with the same name fails at that
     // parameter before it can overwrite this dashboard.
-    this.dashboard.node.addDependency(entry);
+    this.dashboard.node.addDependency(clusterParameter);
     this.deployment = new SwarmDeployment(this, 'Deployment', {
       spec,
       deployment: {
@@ -185,7 +185,17 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     });
     const { controller, console, dashboard } = this;
     this.deployment.runsAfter(new SwarmBackups(this, 'Backups', { spec, controller: controller.reconcile.role }));
-    this.deployment.runsAfter(network, roles, templates, documents, table, controller, console, dashboard, entry);
+    this.deployment.runsAfter(
+      network,
+      roles,
+      templates,
+      documents,
+      table,
+      controller,
+      console,
+      dashboard,
+      clusterParameter,
+    );
     this.deployment.runsAfter(logGroup, protection, ...reserved, registries, ...logicalIds);
     if (this.ingress !== undefined) {
       this.ingress.allow(controller.reconcile.role, this.deployment.handler.role);
@@ -206,10 +216,18 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     // With this dependency, CloudFormation deletes the function for notifications before the machines, so their
     // termination sends no message.
     this.notify?.node.addDependency(this.deployment);
-    const operated = { spec, tableArn: table.tableArn, logGroup, reconcileFunctionArn: reconcile.functionArn };
-    const viewed = { dashboardName: dashboard.dashboardName, widgetFunctionArn: console.widget.function.functionArn };
-    this.policies = new TeamPolicies(this, 'Policies', { ...operated, ...viewed });
-    this.policies.node.addDependency(entry);
+    const operatePolicyProps = {
+      spec,
+      tableArn: table.tableArn,
+      logGroup,
+      reconcileFunctionArn: reconcile.functionArn,
+    };
+    const viewPolicyProps = {
+      dashboardName: dashboard.dashboardName,
+      widgetFunctionArn: console.widget.function.functionArn,
+    };
+    this.policies = new TeamPolicies(this, 'Policies', { ...operatePolicyProps, ...viewPolicyProps });
+    this.policies.node.addDependency(clusterParameter);
     this.github = github && new GitHubAccess(this, 'GitHub', { github, policy: this.policies.deploy, logRetention });
     this.deployment.runsAfter(this.policies, ...(this.github ? [this.github] : []));
     this.ingress?.checksBefore(this.node.children.filter((part) => part !== this.ingress));
@@ -235,7 +253,10 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     return this.roles.of(flavor);
   }
 
-  /** A role from the spec's `roles`, e.g. for `queue.grantSendMessages(…)`. @throws Error if the spec lacks it */
+  /**
+   * Returns an IAM role that `swarm.yaml` declares under `roles`, e.g. for `queue.grantSendMessages(…)`.
+   * @throws Error if no role of that name is declared
+   */
   serviceRole(name: string): iam.Role {
     return this.services.role(name);
   }
@@ -259,16 +280,18 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
   }
 
   /**
-   * Grants what `everswarm deploy` and the other commands for services need, e.g. to the role of a CI workflow. It may not
-   * change the spec. **This equals root access to the machines**, because a container can mount the disk of its machine.
+   * Grants what `everswarm deploy` and the other commands for services need, e.g. to the role of a CI workflow. It
+   * doesn't allow changing the cluster's `swarm.yaml`. **This equals root access to the machines**, because a container
+   * can mount the disk of its machine.
    */
   grantDeploy(grantee: iam.IGrantable): iam.Grant {
     return this.policies.grant(grantee, 'Deploy');
   }
 
   /**
-   * Allows `everswarm status`, `doctor`, `cluster events`, `volumes`, and the dashboard without its buttons. It changes
-   * nothing and reads no stored secret. It can read the spec, the keys of private hosts, and the output of Run Command.
+   * Allows `everswarm status`, `doctor`, `cluster events`, `volumes`, and the dashboard without its buttons. The
+   * grantee can change nothing and read no stored secret, but can read the cluster's `swarm.yaml`, the keys of private
+   * hosts, and the output of Run Command.
    */
   grantView(grantee: iam.IGrantable): iam.Grant {
     return this.policies.grant(grantee, 'View');

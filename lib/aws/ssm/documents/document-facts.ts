@@ -24,9 +24,9 @@ export interface DocumentFacts {
   readonly description: string;
   /** The document's parameters by name. SSM checks a value against its pattern before it inserts it into the script. */
   readonly parameters: Readonly<Record<string, ParameterFacts>>;
-  /** The agent stops the script after this time. */
+  /** How long the document's script may run on a machine before the SSM agent stops it. */
   readonly executionSeconds: number;
-  /** If the agent does not take the command within this time, its machine counts as offline. */
+  /** How long a machine's SSM agent may take to accept the command. After that, the machine counts as offline. */
   readonly deliverySeconds: number;
   /**
    * How long the controller waits for the script's result: at most 20 s, because it must then renew its lock (lease). A
@@ -35,24 +35,24 @@ export interface DocumentFacts {
   readonly waitSeconds: number;
 }
 
-const REPORT = { parameters: {}, executionSeconds: 20, deliverySeconds: 5, waitSeconds: 12 } as const;
+const REPORT_DEFAULTS = { parameters: {}, executionSeconds: 20, deliverySeconds: 5, waitSeconds: 12 } as const;
 
 const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
   probe: {
     description: 'Reports the state of this machine, of its engine, and of the Swarm as it sees it',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   prove: {
     description: 'Has the Swarm commit a write that changes nothing, then reports the same as the probe',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   addresses: {
     description: 'Lists the services that want an address on the load balancer',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   services: {
     description: 'Lists all services of the Swarm with the state of their tasks',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
     parameters: {
       sites: {
         description: "Ports of the Swarm's machines at which to request the services' hosts, comma-separated",
@@ -63,22 +63,22 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
   },
   'start-trial': {
     description: 'Starts and removes an empty container, and reports whether this machine can start tasks',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
     executionSeconds: 45,
     waitSeconds: 20,
   },
   jobs: {
     description: 'Lists the services with a schedule, and their runs',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   'job-runs': JOB_RUNS_FACTS,
   loads: {
     description: 'Lists what the services of the Swarm reserve, and where their tasks are',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   usage: {
     description: 'Reports the CPU and memory that this machine and its tasks use',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
     parameters: {
       reader: {
         description: 'Who asks. The figures are the mean since that reader last asked',
@@ -90,19 +90,19 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
   },
   monitor: {
     description: 'Keeps the monitor of memory and disk space running, and reports what it has found',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
     executionSeconds: 30,
     waitSeconds: 15,
   },
   replicas: {
     description: 'Lists the services whose replicas follow their CPU, with their tasks',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   scale: SCALE_FACTS,
   impact: IMPACT_FACTS,
   reservations: {
     description: 'Lists the reservations and limits of all services, and where their tasks run',
-    ...REPORT,
+    ...REPORT_DEFAULTS,
   },
   'swarm-init': {
     description: 'Initialises the Swarm on its first manager, once',

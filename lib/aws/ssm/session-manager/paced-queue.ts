@@ -9,22 +9,25 @@ const PAUSE_MS = 1.1;
  */
 const MAX_LATE_MS = 16;
 
-/** Passes items on in their order, and no faster than AWS's own programs send messages. An item waits only once. */
+/**
+ * A queue that hands its items to a callback in their order, and no faster than AWS's Session Manager plugin sends
+ * messages. Adding an item that is already in the queue has no effect.
+ */
 export class PacedQueue<T> {
-  readonly #pass: (item: T) => void;
+  readonly #deliver: (item: T) => void;
   readonly #waiting = new Set<T>();
   #nextAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(pass: (item: T) => void) {
-    this.#pass = pass;
+  constructor(deliver: (item: T) => void) {
+    this.#deliver = deliver;
   }
 
   add(item: T): void {
     this.#waiting.add(item);
     if (this.#timer !== undefined) return;
     this.#nextAt = Math.max(this.#nextAt, performance.now());
-    this.#passDue();
+    this.#deliverDueItems();
   }
 
   delete(item: T): void {
@@ -35,18 +38,18 @@ export class PacedQueue<T> {
     this.#waiting.clear();
   }
 
-  #passDue(): void {
+  #deliverDueItems(): void {
     const now = performance.now();
     this.#nextAt = Math.max(this.#nextAt, now - MAX_LATE_MS);
     this.#timer = undefined;
     for (const item of this.#waiting) {
       if (this.#nextAt > now) {
-        this.#timer = setTimeout(() => this.#passDue(), this.#nextAt - now);
+        this.#timer = setTimeout(() => this.#deliverDueItems(), this.#nextAt - now);
         return;
       }
       this.#waiting.delete(item);
       this.#nextAt += PAUSE_MS;
-      this.#pass(item);
+      this.#deliver(item);
     }
   }
 }

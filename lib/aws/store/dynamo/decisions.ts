@@ -25,9 +25,10 @@ const RECOVERY = { '#recovery': 'recovery', '#begunAt': 'begunAt' };
 const COUNT = { '#decisions': 'decisions' };
 
 /**
- * Writes operators' requests to DynamoDB: the only state that is also written without the controller's lock (lease).
- * `decisions` on a rollout's item counts them, so that the controller can't undo a request that it has not seen.
- * @param decisionsSeen the number of decisions in the newest `load()`, by the sort key of the rollout
+ * Creates the methods of `Store` that write operators' requests to DynamoDB, such as pausing a rollout. Operators write
+ * them without the controller's lock (lease). So the attribute `decisions` on a rollout's item counts its pauses and
+ * resumptions, which keeps the controller from overwriting a request that it has not seen.
+ * @param decisionsSeen returns that count as the newest `load()` has read it, by the sort key of the rollout
  */
 export function createDecisionMethods(
   table: DynamoTable,

@@ -51,16 +51,19 @@ export function holdsLease(table: DynamoTable, lease: Lease) {
 export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods> {
   const key = leaseKey(table);
   const update = { TableName: table.table, Key: key };
-  const denied = { ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
-  const itemThatDenied = (error: unknown): LeaseItem => readLease(key, readItemFromError(error) ?? {});
+  const returnItemOnFailure = { ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
+  const readUnchangedItem = (error: unknown): LeaseItem => readLease(key, readItemFromError(error) ?? {});
 
-  /** Returns the item after the update, or the existing item if the condition failed. */
-  async function attempt(what: string, command: UpdateCommand): Promise<{ done: boolean; item: LeaseItem }> {
+  /**
+   * Sends a conditional update of the DynamoDB item with the controller's lock. Returns the updated item, or the
+   * unchanged item with `done: false` if the condition failed.
+   */
+  async function tryUpdate(what: string, command: UpdateCommand): Promise<{ done: boolean; item: LeaseItem }> {
     try {
       const { Attributes } = await retryRefused(table.clock, what, () => table.client.send(command));
       return { done: true, item: readLease(key, Attributes ?? {}) };
     } catch (error) {
-      if (isConditionalCheckFailed(error)) return { done: false, item: itemThatDenied(error) };
+      if (isConditionalCheckFailed(error)) return { done: false, item: readUnchangedItem(error) };
       throw error;
     }
   }
@@ -77,11 +80,11 @@ export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods
 
     async acquire(owner): Promise<LeaseAcquisition> {
       const now = table.clock.now();
-      const { done, item } = await attempt(
+      const { done, item } = await tryUpdate(
         'the acquisition of the lease',
         new UpdateCommand({
           ...update,
-          ...denied,
+          ...returnItemOnFailure,
           UpdateExpression:
             'SET #owner = :me, leaseUntil = :until, wanted = if_not_exists(wanted, :zero) ADD fence :one',
           ConditionExpression: `${CLAUSE.isFree} OR ${CLAUSE.hasExpired}`,
@@ -105,11 +108,11 @@ export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods
     },
 
     async renew(lease) {
-      const { done, item } = await attempt(
+      const { done, item } = await tryUpdate(
         'the renewal of the lease',
         new UpdateCommand({
           ...update,
-          ...denied,
+          ...returnItemOnFailure,
           UpdateExpression: 'SET leaseUntil = :until',
           ConditionExpression: CLAUSE.isMine,
           ExpressionAttributeNames: OWNER,
@@ -126,11 +129,11 @@ export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods
     },
 
     async release(lease, seen): Promise<LeaseRelease> {
-      const { done, item } = await attempt(
+      const { done, item } = await tryUpdate(
         'the release of the lease',
         new UpdateCommand({
           ...update,
-          ...denied,
+          ...returnItemOnFailure,
           UpdateExpression: 'SET done = :seen REMOVE #owner, leaseUntil',
           ConditionExpression: `${CLAUSE.isMine} AND ${CLAUSE.noNewWakeUp}`,
           ExpressionAttributeNames: OWNER,

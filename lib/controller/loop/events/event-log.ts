@@ -24,8 +24,8 @@ export function createActionEvents(
       kind: outcome.ok ? 'action' : 'action-failed',
       name: action.kind,
       subject: subjectOf(action),
-      // Empty parts are left out of the event's text. `outcome.detail` can be empty, because some scripts print
-      // nothing.
+      // The event's text joins why the action was taken and how it ended. Empty parts are left out, because
+      // `outcome.detail` is empty if a script prints nothing.
       reason: (outcome.ok ? [action.reason, outcome.detail] : [action.reason, outcome.code, outcome.message])
         .filter((part) => part !== '')
         .join(': '),
@@ -71,24 +71,24 @@ function findHealthChange(before: ClusterStatus | undefined, now: ClusterStatus,
 }
 
 function findNewlyPostponedActions(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
-  const known = new Set(before?.held.map(({ rule, subject }) => `${rule} ${subject}`));
+  const previousKeys = new Set(before?.held.map(({ rule, subject }) => `${rule} ${subject}`));
   return now.held
-    .filter(({ rule, subject }) => !known.has(`${rule} ${subject}`))
+    .filter(({ rule, subject }) => !previousKeys.has(`${rule} ${subject}`))
     .map(({ rule, subject, reason }) => ({ kind: 'held', name: rule, subject, reason }));
 }
 
 /** Warns once about each group that doesn't shrink because its machines hold local data. */
 function findGroupsKeptForData(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
-  const known = new Set(before?.loads?.kept?.map(({ group }) => group));
+  const reportedGroups = new Set(before?.loads?.kept?.map(({ group }) => group));
   return (now.loads?.kept ?? [])
-    .filter(({ group }) => !known.has(group))
+    .filter(({ group }) => !reportedGroups.has(group))
     .map(({ group, reason }) => ({ kind: 'warning', name: LOCAL_DATA_RULE, subject: group, reason }));
 }
 
 function findNewForeignNodes(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
-  const known = findConfirmedForeignNodes(before);
+  const reportedNodes = findConfirmedForeignNodes(before);
   return [...findConfirmedForeignNodes(now)]
-    .filter(([nodeId]) => !known.has(nodeId))
+    .filter(([nodeId]) => !reportedNodes.has(nodeId))
     .map(([nodeId, description]) => ({
       kind: 'warning',
       name: 'stranger',

@@ -9,12 +9,12 @@ import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 export function noteMachines(cluster: Cluster, before: MachinesNoted = { inService: [], lost: [] }): MachinesNoted {
   // While the cluster is being deleted, its machines are terminated on purpose, so they don't count as lost.
   if (cluster.records.mode === 'removing') return before;
-  const known = before.inService
+  const previouslyInService = before.inService
     .flatMap((id) => cluster.instancesById.get(id) ?? [])
     .filter((instance) => !isBeingRemoved(cluster, instance));
   const working = cluster.machines.filter((machine) => isInService(cluster, machine)).map(({ instance }) => instance);
-  const inService = new Set([...known.filter(isLive), ...working].map(({ id }) => id));
-  const lost = known.filter((instance) => !isLive(instance)).flatMap(toLostMachine);
+  const inService = new Set([...previouslyInService.filter(isLive), ...working].map(({ id }) => id));
+  const lost = previouslyInService.filter((instance) => !isLive(instance)).flatMap(toLostMachine);
   return {
     inService: [...inService].sort(compareText),
     lost: selectStillMissing(cluster, [...before.lost, ...lost], working),
@@ -29,8 +29,9 @@ function toLostMachine({ id, group, logicalId, state, ended }: InstanceSeen): re
 }
 
 /**
- * Leaves out lost machines that have a healthy successor or are no longer declared. In a group declared by size, any
- * new machine can be the successor, so the oldest loss is over as soon as fewer machines are missing.
+ * Selects the lost machines that are still missing: those that have no healthy replacement yet, and that `swarm.yaml`
+ * still declares. In a group with a `size`, no new machine replaces a particular lost one. There, the machines that
+ * were lost first count as replaced first.
  */
 function selectStillMissing(
   { groups }: Cluster,
@@ -44,9 +45,9 @@ function selectStillMissing(
       const missing = Math.max(0, spec.allocation.size - healthy.length);
       return lostInGroup.slice(Math.max(0, lostInGroup.length - missing));
     }
-    const unfilled = new Set(
+    const vacantIpAddresses = new Set(
       sortedLogicalIdsOf(spec).filter((id) => !healthy.some(({ logicalId }) => logicalId === id)),
     );
-    return lostInGroup.filter(({ logicalId }) => logicalId !== undefined && unfilled.has(logicalId));
+    return lostInGroup.filter(({ logicalId }) => logicalId !== undefined && vacantIpAddresses.has(logicalId));
   });
 }

@@ -66,14 +66,17 @@ export class BalancerMemory {
   }
 
   /**
-   * Whether a target group's cached targets may be read again. False if none are cached, because that means that they
-   * are already being read, or that an action is changing them.
+   * Whether the caller may refresh a target group's cached targets from AWS. False if the cache has no targets for the
+   * group, because then another read is already under way, or an action of the controller is changing the targets.
    */
   mayRefresh(groupArn: string): boolean {
     return this.#targets.has(groupArn);
   }
 
-  /** Caches the targets that `read` finds, and keeps the group's cached targets until the answer arrives. */
+  /**
+   * Replaces a target group's cached targets by those that `read` finds. Until the answer arrives, the previous targets
+   * stay in the cache.
+   */
   async refreshTargets(groupArn: string, now: number, read: () => Promise<readonly TargetSeen[]>): Promise<void> {
     const token = Symbol(groupArn);
     this.#reading.set(groupArn, token);

@@ -25,7 +25,10 @@ export interface ReaderParts {
 interface ReadOptions {
   /** Reads only the targets of the services with these IDs, and never from the cache. @default all services */
   readonly services?: readonly string[] | undefined;
-  /** If true, the read postpones unknown targets instead of waiting for AWS's rate limit. @default false */
+  /**
+   * If true, the read doesn't wait for AWS's rate limit. Target groups that are not cached and can't be read at once
+   * are skipped, and marked as postponed. @default false
+   */
   readonly isHurried?: boolean;
   /** When this signal aborts, no further call starts, and targets that have not arrived stay unknown. */
   readonly signal?: AbortSignal;
@@ -64,7 +67,7 @@ async function readServiceIds(
   { signal }: ReadOptions,
 ): Promise<ReadonlyMap<string, string>> {
   const serviceIds = new Map(arns.flatMap((arn) => toEntryIfDefined(arn, memory.serviceOf(arn))));
-  const unknown = arns.filter((arn) => !serviceIds.has(arn));
+  const uncachedArns = arns.filter((arn) => !serviceIds.has(arn));
   const read = async (batch: readonly string[]) => {
     await pace.turn({ reads: 1 }, signal);
     if (signal?.aborted) throw new ObservationError('DescribeTags', 'Late', TIMED_OUT);
@@ -73,7 +76,7 @@ async function readServiceIds(
       memory.noteService(arn, serviceId, clock.monotonic());
     }
   };
-  await Promise.all(splitIntoBatches(unknown, ARNS_PER_CALL).map(read));
+  await Promise.all(splitIntoBatches(uncachedArns, ARNS_PER_CALL).map(read));
   return serviceIds;
 }
 
@@ -89,24 +92,24 @@ async function readGroupTargets(
   const arnsToRefresh = memory.inTurn().slice(0, again);
   const problems = new Map<string, string>();
   const reads: Promise<void>[] = [];
-  const start = (arn: string) => {
+  const startRead = (arn: string) => {
     problems.set(arn, TIMED_OUT);
     const read = memory.readTargets(arn, clock.monotonic(), () => readTargets(client, arn, signal));
-    const failed = (error: unknown) => {
+    const noteFailure = (error: unknown) => {
       if (error instanceof ObservationError) problems.set(arn, error.reason);
       else if (signal?.aborted !== true) throw error;
     };
-    reads.push(read.catch(failed));
+    reads.push(read.catch(noteFailure));
     // Mark the read's error as handled for now. It is thrown below, after the waits for the rate limit.
     reads.at(-1)?.catch(() => undefined);
   };
   for (const arn of requestedArns.filter((candidateArn) => memory.targetsOf(candidateArn) === undefined)) {
     if (!isHurried) await pace.turn({ reads: 1 }, signal);
     if (signal?.aborted || (isHurried && !pace.takeSpare(0))) break;
-    start(arn);
+    startRead(arn);
   }
   for (const arn of arnsToRefresh)
-    if (signal?.aborted !== true && pace.takeSpare(CALLS_RESERVED_FOR_ACTIONS)) start(arn);
+    if (signal?.aborted !== true && pace.takeSpare(CALLS_RESERVED_FOR_ACTIONS)) startRead(arn);
   await Promise.race([Promise.all(reads), waitForAbort(signal)]);
   return (arn) => {
     const targets = memory.targetsOf(arn);
@@ -128,7 +131,10 @@ function waitForAbort(signal: AbortSignal | undefined): Promise<void> {
   });
 }
 
-/** How old the cached state of targets may be. With these ages, checking 99 services takes about 50 reads a minute. */
+/**
+ * How old a target group's cached health may be for judging whether its service is up: `healthy` applies if the group
+ * had a healthy target, and `dead` otherwise. With these ages, checking 99 services takes about 50 reads a minute.
+ */
 const MAX_TARGET_AGE = { healthy: 110 * SECOND, dead: 25 * SECOND } as const;
 
 /**

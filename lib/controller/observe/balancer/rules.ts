@@ -24,7 +24,10 @@ export interface OwnRule extends RuleSeen {
 export interface ListenerRules {
   /** The forwarding rules that the controller has created for this cluster, in the order in which AWS tries them. */
   readonly own: readonly OwnRule[];
-  /** The rules that the controller has created to restrict access to services. They are not among `own`. */
+  /**
+   * The rules that the controller has created to restrict who may reach a private service. The list `own` doesn't
+   * include them.
+   */
   readonly guards: readonly GuardSeen[];
   readonly foreignPriorities: readonly number[];
 }
@@ -89,7 +92,10 @@ function toListedRule({ RuleArn, Priority, Conditions = [], Actions = [] }: Rule
     paths,
     ...(cookies.length > 0 && { cookies }),
     ...(ranges.length > 0 && { ranges }),
-    /** Only rules that look like the controller's have their tags read, which saves calls. */
+    /**
+     * Whether the rule looks as if the controller had created it. Only a rule's tags can prove that, and reading the
+     * tags of just these rules saves calls.
+     */
     mayBeOwn:
       isNoServiceResponse ||
       paths.includes(KEY_PAGE_PATH) ||

@@ -87,8 +87,9 @@ export async function observeInfrastructure(options: {
 }
 
 /**
- * Reads the account's default KMS key for EBS. If a policy forbids that, the key counts as a customer's key, and a test
- * launch shows whether it works.
+ * Reads the account's default KMS key for EBS. If an IAM policy forbids the read, the result is a placeholder that
+ * counts as a customer managed key. The controller then launches a test instance to find out whether it can use that
+ * key.
  */
 export function observeDefaultKey(ec2: EC2Client, clock: Clock): Promise<Sighting<string>> {
   const read = readDefaultKey(ec2).catch((error: unknown) => {

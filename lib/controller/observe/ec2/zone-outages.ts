@@ -12,10 +12,11 @@ import { classifyInstances, type InstancesRead } from './instances.ts';
 type Attachment = Pick<InterfaceSeen | EbsVolumeSeen, 'zone' | 'attachedTo'>;
 
 /**
- * Reads the instances zone by zone, by their IDs, after a request for all of them has failed, as it does during an
- * outage of a zone. The IDs come from the cluster's network interfaces and EBS volumes, since every instance has a root
- * volume.
- * @throws the first error, if it has another cause or none of several zones can be read
+ * Reads the cluster's instances zone by zone, by their IDs. This is the fallback after a request for all instances has
+ * failed, as it does during an outage of a zone. The IDs come from the cluster's network interfaces and EBS volumes,
+ * which reveal every instance, because each has a root volume.
+ * @throws `failure`, the error of the request for all instances, if no outage of a zone explains it, or if none of
+ * several zones can be read
  */
 export async function readAroundOutages(
   ec2: EC2Client,
@@ -41,8 +42,8 @@ export async function readAroundOutages(
       }
     }),
   );
-  // If several zones all fail, the cause is hardly an outage of a zone. A single failing zone may be one, because a
-  // cluster may have all its machines there.
+  // If the cluster has machines in several zones and none can be read, the cause is hardly the outage of a zone, so the
+  // original error is thrown. If all machines are in a single zone, its failure does count as an outage.
   if (zones.size > 1 && outages.length === zones.size) throw failure;
   return { ...classifyInstances(described.flat(), cluster), outages };
 }

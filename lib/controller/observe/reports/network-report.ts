@@ -19,22 +19,25 @@ import {
 
 const VERSION = 'everswarm-network 1';
 
-/** Parses a manager's list of DNS names to look up. The result is the parameter that the other machines take. */
+/**
+ * Parses a manager's list of the DNS names that machines should look up to check the overlay networks. The list stays
+ * encoded, because it is passed to those machines as the parameter `lookups` of the SSM document `network`.
+ */
 export function parseLookups(text: string, instanceId: string): string | undefined {
-  return unlessInvalid(() =>
+  return parseOrUndefined(() =>
     requireMatch('lookups', parseFields(text, instanceId, ['lookups']).required('lookups'), LOOKUPS_PATTERN),
   );
 }
 
 export function parseNetworkReport(text: string, instanceId: string): NetworkSeen | undefined {
-  return unlessInvalid(() => {
+  return parseOrUndefined(() => {
     const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space']);
     const space = facts.optional('space');
-    const [known = '', unknown = '', ...rest] = facts.required('forwarding').split(' ');
+    const [lostCount = '', hopelessCount = '', ...rest] = facts.required('forwarding').split(' ');
     if (rest.length > 0) throw new ReportError(`"forwarding" is ${quoteReportValue(facts.required('forwarding'))}`);
     return {
-      lostEntries: parseWholeNumber('forwarding', known),
-      hopelessEntries: parseWholeNumber('forwarding', unknown),
+      lostEntries: parseWholeNumber('forwarding', lostCount),
+      hopelessEntries: parseWholeNumber('forwarding', hopelessCount),
       wrongNames: parseWrongNames(facts.required('names')),
       ...(space !== undefined && { space: parseSpace(space) }),
     };
@@ -67,7 +70,7 @@ function parseFields(text: string, instanceId: string, names: readonly string[])
   return facts;
 }
 
-function unlessInvalid<T>(parse: () => T): T | undefined {
+function parseOrUndefined<T>(parse: () => T): T | undefined {
   try {
     return parse();
   } catch (error) {

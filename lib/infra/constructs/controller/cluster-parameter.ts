@@ -6,10 +6,11 @@ import { SPEC_FORMAT } from '../../../spec/stored/formats.ts';
 import { ownRegistry } from '../machines/image-repository.ts';
 
 /**
- * Up to this version of the stored `swarm.yaml` format, the command line can infer the version from the stack's SSM
- * documents (`formatByDocuments`). Only newer versions are written into the cluster's SSM parameter.
+ * The command line must know which format of the stored `swarm.yaml` a cluster's controller can read. Up to this
+ * format, it infers that from the stack's SSM documents (`formatByDocuments`). So only the number of a newer format is
+ * written into the cluster's SSM parameter.
  */
-const SHOWN_BY_DOCUMENTS = 4;
+const LAST_INFERRED_FORMAT = 4;
 
 export interface ClusterParameterProps {
   readonly cluster: string;
@@ -26,7 +27,7 @@ export class ClusterParameter extends Construct {
   constructor(scope: Construct, id: string, props: ClusterParameterProps) {
     super(scope, id);
     const { cluster, tableName: table, reconcileFunctionName: reconcileFunction } = props;
-    const format = SPEC_FORMAT > SHOWN_BY_DOCUMENTS && { specFormat: SPEC_FORMAT };
+    const format = SPEC_FORMAT > LAST_INFERRED_FORMAT && { specFormat: SPEC_FORMAT };
     new StringParameter(this, 'Parameter', {
       parameterName: clusterParameterName(cluster),
       description: `The everswarm command line finds the Swarm "${cluster}" through this parameter`,

@@ -91,8 +91,9 @@ export class SwarmDeployment extends Construct {
         Deployment: deployment,
         InstanceProfiles: props.instanceProfiles,
         ...(retainsStateVolumes(props.volumeRemovalPolicy) && { RetainsVolumes: 'true' }),
-        // This property exists to make CloudFormation call the function again after an update of Everswarm, because the
-        // responses of earlier versions lack these attributes, and CloudFormation calls only if a property changes.
+        // Names the attributes that the template reads from the function's response. Responses of earlier Everswarm
+        // versions lack these attributes, and CloudFormation calls the function again only if a property changes. So
+        // this property forces that call after an update of Everswarm.
         Answers: hasOnlyManager(spec) ? 'OnlyManager,Warnings' : 'Warnings',
       },
     });

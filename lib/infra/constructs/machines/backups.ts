@@ -25,13 +25,13 @@ export class SwarmBackups extends Construct {
   constructor(scope: Construct, id: string, { spec, controller }: SwarmBackupsProps) {
     super(scope, id);
     const { cluster } = spec;
-    const manage = new iam.ManagedPolicy(this, 'Manage', {
+    const controllerPolicy = new iam.ManagedPolicy(this, 'Manage', {
       description: 'Lets the controller choose the volumes with backups, and restore them',
       roles: [controller],
       statements: [...controllerBackupStatements(this, cluster), ...lockStatements(this, spec)],
     });
     const wildcards = [...backupWildcards(this), ...copyWildcards(this, spec)];
-    acknowledgeWildcards(manage, wildcards);
+    acknowledgeWildcards(controllerPolicy, wildcards);
     const diskBackup = diskBackupOf(spec);
     const declared = [
       ...declaredBackups(spec),
@@ -57,8 +57,9 @@ export class SwarmBackups extends Construct {
           schedules: backupSchedules(this, backup),
         },
       });
-      // With `-c renew=true`, the lifecycle policy is created again. CloudFormation can't read such a policy, so
-      // `--revert-drift` doesn't notice that somebody changed or deleted it.
+      // `cdk deploy -c renew=true` creates the lifecycle policy again, which repairs a policy that somebody has changed
+      // or deleted. `cdk deploy --revert-drift` can't do that, because CloudFormation can't read the state of such a
+      // policy.
       renewIfAsked(policy);
     }
   }

@@ -52,11 +52,12 @@ export class TeamPolicies extends Construct {
     };
     const stack = Stack.of(this);
     const place = { cluster: spec.cluster, region: stack.region };
-    const named = (rights: Rights, name: string) => this.managedIn(stack, rights, name).policy;
-    this.view = named('View', policyName('view', place));
-    this.deploy = named('Deploy', policyName('deploy', place));
-    this.operate = named('Operate', policyName('operate', place));
-    this.amis = this.statements.Amis.length === 0 ? undefined : named('Amis', `${policyName('operate', place)}-amis`);
+    const createNamedPolicy = (rights: Rights, name: string) => this.managedIn(stack, rights, name).policy;
+    this.view = createNamedPolicy('View', policyName('view', place));
+    this.deploy = createNamedPolicy('Deploy', policyName('deploy', place));
+    this.operate = createNamedPolicy('Operate', policyName('operate', place));
+    this.amis =
+      this.statements.Amis.length === 0 ? undefined : createNamedPolicy('Amis', `${policyName('operate', place)}-amis`);
   }
 
   /**
@@ -74,17 +75,18 @@ export class TeamPolicies extends Construct {
         else policy.attachToGroup(principal);
         return grant;
       })
-      .reduce((grants, one) => grants.combine(one));
+      .reduce((grants, nextGrant) => grants.combine(nextGrant));
   }
 
   /**
-   * Finds or creates a managed policy. Another stack gets its own copy, so that the cluster's stack doesn't depend on
-   * it.
+   * Finds or creates the managed policy with a set of permissions in the given CDK stack. If a user or group is in
+   * another stack than the cluster, that stack gets its own copy of the policy, so that the cluster's stack doesn't
+   * depend on the other stack.
    */
   private managedIn(stack: Stack, rights: Rights, name?: string): Managed {
     const key = `${stack.node.path} ${rights}`;
-    const known = this.policies.get(key);
-    if (known !== undefined) return known;
+    const existingPolicy = this.policies.get(key);
+    if (existingPolicy !== undefined) return existingPolicy;
     const [scope, id] = stack === Stack.of(this) ? [this, rights] : [stack, `${Names.uniqueId(this)}${rights}`];
     // The policy is minimised even without the CDK's feature flag, because `operate` is near IAM's size limit.
     const document = new iam.PolicyDocument({ minimize: true });
@@ -92,10 +94,10 @@ export class TeamPolicies extends Construct {
     const policy = new iam.ManagedPolicy(scope, id, { document, ...(name && { managedPolicyName: name }) });
     // The policy `operate` leaves out the optional permission to tag a disk with where it is used, because of IAM's
     // size limit. The policy `deploy` has that permission.
-    const fitting = this.statements.Operate.filter(({ sid }) => sid !== NOTE_LAST_USE);
-    const statements = rights === 'Operate' ? packStatements(fitting) : this.statements[rights];
+    const requiredOperateStatements = this.statements.Operate.filter(({ sid }) => sid !== NOTE_LAST_USE);
+    const statements = rights === 'Operate' ? packStatements(requiredOperateStatements) : this.statements[rights];
     const wildcardResources = new Set(
-      statements.flatMap(({ resources }) => resources).filter((one) => one.includes('*')),
+      statements.flatMap(({ resources }) => resources).filter((resourceArn) => resourceArn.includes('*')),
     );
     const reason = 'The calls only read, or a name or a condition limits them to this cluster.';
     acknowledgeWildcards(
@@ -117,5 +119,5 @@ function grantAll(grantee: iam.IGrantable, statements: readonly iam.PolicyStatem
     .map(({ actions, resources, conditions }) =>
       iam.Grant.addToPrincipal({ grantee, actions, resourceArns: resources, conditions }),
     )
-    .reduce((all, one) => all.combine(one));
+    .reduce((all, nextGrant) => all.combine(nextGrant));
 }

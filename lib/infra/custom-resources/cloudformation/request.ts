@@ -98,7 +98,8 @@ export function parseDeclared(request: DeploymentRequest, cluster: string, isRol
   const result = PROPERTIES.safeParse(request.ResourceProperties);
   if (!result.success) throw invalidProperties(result.error);
   const { Cluster, Spec, Deployment: created, InstanceProfiles: profiles, RetainsVolumes } = result.data;
-  // In a rollback, `swarm.yaml` is parsed as a stored version, because it was accepted once, perhaps under other rules.
+  // In a rollback, `swarm.yaml` is parsed as leniently as a version from DynamoDB. It was accepted once, perhaps by
+  // another version of Everswarm with other rules, and so must not be refused now.
   const spec = (isRollback ? readStoredSpec : deserializeSpec)(Spec, 'Spec');
   refuseOtherCluster([Cluster, spec.cluster], cluster);
   const deployment = { ...created, resource: physicalIdOf(request, cluster) };

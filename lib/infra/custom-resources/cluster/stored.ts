@@ -7,8 +7,9 @@ import type { CommittedSpec } from '../../../spec/spec.ts';
 
 export interface StoredCluster extends StoredState {
   /**
-   * Set if the stored `swarm.yaml` can't be parsed. `committed` is then its copy from the history of versions, if that
-   * can be parsed.
+   * What is wrong with the newest `swarm.yaml` in DynamoDB, or `undefined` if it can be parsed. DynamoDB also keeps
+   * each version in a history. If the newest item is unreadable but its copy there is not, the field `committed` has
+   * that copy.
    */
   readonly unreadable: UnreadableSpec | undefined;
 }

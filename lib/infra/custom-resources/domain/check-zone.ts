@@ -9,7 +9,7 @@ export interface WantedZone {
   readonly domain: string;
   /** ID of the hosted zone. */
   readonly zone: string;
-  /** Names of the records that the stack is about to create. */
+  /** The names of the DNS records that the CloudFormation stack is about to create in the hosted zone. */
   readonly records: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export async function checkZone(
           `Then wait until \`dig NS ${name}\` shows them`;
     throw unusableDomainError('zone', zone, problem, remedy);
   }
-  for (const record of records) await refuseTaken(tools.route53, zone, record);
+  for (const record of records) await refuseExistingRecord(tools.route53, zone, record);
 }
 
 interface ZoneSeen {
@@ -87,7 +87,7 @@ function findDelegationProblem(delegation: Delegation, { name, servers }: ZoneSe
 /** The record types that would send visitors elsewhere, or that can't exist beside an alias record. */
 const CONFLICTING_TYPES: ReadonlySet<string | undefined> = new Set(['A', 'AAAA', 'CNAME']);
 
-async function refuseTaken(route53: Route53Client, HostedZoneId: string, record: string): Promise<void> {
+async function refuseExistingRecord(route53: Route53Client, HostedZoneId: string, record: string): Promise<void> {
   const { ResourceRecordSets = [] } = await route53.send(
     new ListResourceRecordSetsCommand({ HostedZoneId, StartRecordName: record }),
   );

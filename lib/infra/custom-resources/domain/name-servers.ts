@@ -18,8 +18,11 @@ export type Delegation =
 
 /** A resolver's error codes if the name doesn't exist, or has no records of the requested type. */
 export const NO_RECORD_CODES: ReadonlySet<string> = new Set(['ENOTFOUND', 'ENODATA']);
-/** What a resolver says if the servers of a domain don't answer for it. It also says so when it has a problem itself. */
-const FAILED: ReadonlySet<string> = new Set(['ESERVFAIL', 'EREFUSED']);
+/**
+ * A DNS resolver's error codes if a domain's name servers don't answer for that domain. The resolver gives the same
+ * codes when it has a problem itself.
+ */
+const SERVER_FAILURE_CODES: ReadonlySet<string> = new Set(['ESERVFAIL', 'EREFUSED']);
 const ATTEMPTS = 3;
 const PAUSE = 2 * SECOND;
 
@@ -35,7 +38,7 @@ export async function findNameServers(
   for (let name = domain; ; name = parentOf(name)) {
     const answer = await queryNameServers(name, resolveNs, clock);
     if (typeof answer !== 'string') return { kind: 'servers', name, servers: answer };
-    if (FAILED.has(answer)) {
+    if (SERVER_FAILURE_CODES.has(answer)) {
       // The parent domain is asked too. If the resolver answers for that, the resolver works, and the domain's name
       // servers are at fault.
       const parentAnswer = await queryNameServers(parentOf(zone), resolveNs, clock);
@@ -48,7 +51,7 @@ export async function findNameServers(
 
 /** Asks DNS for the name servers of one name, and returns them or the code of the error. */
 async function queryNameServers(name: string, resolveNs: ResolveNs, clock: Clock): Promise<readonly string[] | string> {
-  const isTransient = (error: unknown) => FAILED.has(dnsCodeOf(error));
+  const isTransient = (error: unknown) => SERVER_FAILURE_CODES.has(dnsCodeOf(error));
   try {
     const servers = await retry(() => resolveNs(name), { clock, interval: PAUSE, maxAttempts: ATTEMPTS, isTransient });
     return servers.length === 0 ? 'ENODATA' : servers.map(plainName);

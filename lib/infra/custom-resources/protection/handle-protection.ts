@@ -43,7 +43,8 @@ async function serve(
   const { RequestType: type } = request;
   try {
     if (!properties.success) {
-      // A resource with invalid properties was never created, so it protects nothing.
+      // A custom resource with invalid properties was never created and has protected no table, so its deletion
+      // succeeds at once.
       if (type === 'Delete') return { status: 'SUCCESS', data: {} };
       throw invalidProperties(properties.error);
     }

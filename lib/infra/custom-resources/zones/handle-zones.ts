@@ -8,7 +8,7 @@ import { preferOffering, readAvailableZones, readZonesOfStack } from './read-zon
 
 export interface ZonesInvocation extends IncomingRequest {
   readonly ec2: EC2Client;
-  /** The instance types in the spec. New subnets get zones that offer them, if there are enough such zones. */
+  /** The instance types in `swarm.yaml`. New subnets get zones that offer them, if there are enough such zones. */
   readonly instanceTypes: readonly string[];
 }
 
@@ -19,12 +19,13 @@ const PROPERTIES = z.object({
 });
 
 /**
- * Answers a request for `Custom::EverswarmZones`: the availability zones of the cluster's own subnets, as the attributes
- * `Zone1`, `Zone2` and so on.
+ * Answers a request for `Custom::EverswarmZones` with the availability zones of the cluster's own subnets, as the
+ * attributes `Zone1`, `Zone2` and so on.
  *
- * The zones are a part of the physical ID. CloudFormation passes it to every later request, so an update gives the same
- * zones again. If the ID lacks a zone, the stack's subnets have it: after the roll-back of a change that removed a zone,
- * or in a stack from before this resource existed.
+ * The zones' names are a part of the resource's physical ID. CloudFormation passes that ID with every later request, so
+ * an update gives the same zones again. If the ID names too few zones, the others are read from the stack's existing
+ * subnets. That happens after the rollback of a change that removed a zone, and in a stack from before this resource
+ * existed.
  *
  * The function only reads, so it doesn't need to know who sent the request.
  */
@@ -63,10 +64,10 @@ async function findZonesInUse(
   { PhysicalResourceId, StackId }: DeploymentRequest,
   blocks: readonly string[],
 ): Promise<readonly (string | undefined)[]> {
-  const known = PhysicalResourceId?.split('/')[1]?.split(',') ?? [];
-  if (known.length >= blocks.length) return known;
-  const ofStack = await readZonesOfStack(ec2, StackId, blocks);
-  return blocks.map((_, index) => known[index] ?? ofStack[index]);
+  const zonesInPhysicalId = PhysicalResourceId?.split('/')[1]?.split(',') ?? [];
+  if (zonesInPhysicalId.length >= blocks.length) return zonesInPhysicalId;
+  const zonesOfSubnets = await readZonesOfStack(ec2, StackId, blocks);
+  return blocks.map((_, index) => zonesInPhysicalId[index] ?? zonesOfSubnets[index]);
 }
 
 /** The physical ID of a resource whose creation failed. CloudFormation deletes it. */

@@ -17,10 +17,10 @@ import { removeAddresses } from './remove-addresses.ts';
 import { tearDown } from './tear-down.ts';
 
 /**
- * Handles CloudFormation's Delete: terminates the machines, unless another custom resource has taken the cluster over.
- * It reads only the cluster's name and whether it has a load balancer, so that it also works after a creation with
- * invalid properties.
- * @returns the volumes with state that no stack deletes
+ * Handles CloudFormation's Delete request: terminates the machines, unless another custom resource has taken the
+ * cluster over. It reads only two of the request's properties, the cluster's name and whether there is a load balancer,
+ * so that it also works after a creation that failed because of invalid properties.
+ * @returns the EBS volumes that stay, because CloudFormation didn't create them
  */
 export async function handleDelete(
   request: DeploymentRequest,
@@ -48,9 +48,10 @@ export async function handleDelete(
 }
 
 /**
- * The physical ID of the custom resource to delete. If CloudFormation has cancelled a creation, it sends a made-up ID
- * (https://github.com/aws/aws-cdk/pull/36951). If the update that is rolled back has added the cluster to the stack,
- * that ID means the resource that created the cluster.
+ * Finds the physical ID of the custom resource that a Delete request is for. That is usually the ID in the request. But
+ * after CloudFormation has cancelled a resource's creation, it sends a made-up ID
+ * (https://github.com/aws/aws-cdk/pull/36951). If that happens in the rollback of the stack update that created the
+ * cluster, the request is for the resource that stored the first version of `swarm.yaml`.
  */
 async function findResourceToDelete(
   { PhysicalResourceId: id }: DeploymentRequest,
@@ -63,9 +64,10 @@ async function findResourceToDelete(
 }
 
 /**
- * Why the machines must stay although this custom resource is deleted, or `undefined` if they must go. An update also
- * deletes the former resource of a renamed construct, a replaced one, and a new one whose creation failed. AWS doesn't
- * document whether the stack still lists a replaced one, so the stored `swarm.yaml` also names its resource.
+ * Explains why the machines must stay although this custom resource is deleted, or returns `undefined` if they must be
+ * terminated. They stay if another custom resource manages the cluster. That happens in a stack update that renames the
+ * construct, replaces the resource, or fails to create a new one. AWS doesn't document whether the stack still lists a
+ * replaced resource, so the `swarm.yaml` in DynamoDB also records which resource has stored it.
  */
 function explainWhyMachinesStay(
   id: string | undefined,
@@ -96,12 +98,13 @@ async function keepCluster(
   const event = { at: clock.now(), subject: cluster, fence: undefined };
   await store.log([{ ...event, kind: 'action', name: 'keep-cluster', reason }]);
   if (committed === undefined || committed.deployment.resource !== id) return;
-  // The creation of this custom resource failed after it had stored its `swarm.yaml`, so the previous version is
-  // restored here. CloudFormation sends no request for the older resource that stays, because that has not changed.
-  const former = await findLastVersionOfOtherResource(committed, store);
-  if (former === undefined) return;
-  const restored = await store.commit(committed.version, { ...former, committedAt: clock.now() });
-  const why = `version ${restored.version} restores version ${former.version}, because the deployment after it failed`;
+  // This custom resource has stored the newest `swarm.yaml`, but its creation then failed, and the older custom
+  // resource stays. Restore that older resource's version here, because CloudFormation sees no change in the older
+  // resource, and so sends no request for it.
+  const previousVersion = await findLastVersionOfOtherResource(committed, store);
+  if (previousVersion === undefined) return;
+  const restored = await store.commit(committed.version, { ...previousVersion, committedAt: clock.now() });
+  const why = `version ${restored.version} restores version ${previousVersion.version}, because the deployment after it failed`;
   await store.log([{ ...event, kind: 'spec', name: 'commit', reason: why }]);
   await wakeReconciler(tools, 'everswarm.deployment');
 }

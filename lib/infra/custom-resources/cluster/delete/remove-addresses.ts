@@ -29,16 +29,16 @@ export async function removeAddresses(
   { balancer: client, cluster, clock }: Pick<DeploymentTools, 'balancer' | 'cluster' | 'clock'>,
   limit: TimeLimit,
 ): Promise<void> {
-  let left: readonly string[] | undefined;
+  let groupsInUse: readonly string[] | undefined;
   const tryToRemove = async (): Promise<true | undefined> => {
-    // "Not found" leads to a retry, because AWS refuses to list the tags of several target groups if one has just been
-    // deleted, even one of another cluster.
-    left = await ifAvailable(() => ignoreNotFound(() => removeOnce(client, cluster)));
-    return left?.length === 0 || undefined;
+    // After a "not found" error the attempt is repeated. AWS answers a request for the tags of several target groups
+    // with that error if one of them has just been deleted, even if it belonged to another cluster.
+    groupsInUse = await ifAvailable(() => ignoreNotFound(() => removeOnce(client, cluster)));
+    return groupsInUse?.length === 0 || undefined;
   };
   if (await pollWithinLimit(tryToRemove, { clock, interval: POLL_INTERVAL }, limit)) return;
 
-  const found = left === undefined ? 'AWS did not answer' : `still in use: ${left.join(', ')}`;
+  const found = groupsInUse === undefined ? 'AWS did not answer' : `still in use: ${groupsInUse.join(', ')}`;
   throw new DeploymentError(
     'AddressesLeft',
     `the load balancer's target groups of cluster "${cluster}" were not deleted in time; ${found}. ` +
@@ -61,16 +61,16 @@ async function removeOnce(client: ElasticLoadBalancingV2Client, cluster: string)
   for (const balancer of new Set(clusterGroups.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns))) {
     await ignoreNotFound(() => removeRules(client, cluster, balancer));
   }
-  const left: string[] = [];
+  const groupsInUse: string[] = [];
   for (const { TargetGroupArn, TargetGroupName = '' } of clusterGroups) {
     try {
       await ignoreNotFound(() => client.send(new DeleteTargetGroupCommand({ TargetGroupArn })));
     } catch (error) {
       if (!isBusyResource(error)) throw error;
-      left.push(TargetGroupName);
+      groupsInUse.push(TargetGroupName);
     }
   }
-  return left;
+  return groupsInUse;
 }
 
 async function removeRules(client: ElasticLoadBalancingV2Client, cluster: string, balancer: string): Promise<void> {

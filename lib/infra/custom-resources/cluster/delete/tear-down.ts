@@ -21,14 +21,12 @@ const POLL_INTERVAL = 3 * SECOND;
 const EMPTY_CHECKS = 2;
 
 /**
- * Terminates the cluster's machines, which CloudFormation doesn't know, and waits until nothing is attached to them.
- * CloudFormation then deletes volumes and addresses itself.
- *
- * This function takes the controller's lock (lease) and sets the mode `removing`, so that the controller launches no
- * machines, now or later. It waits for recent launches by their records, because EC2 may not list their machines yet.
- * It is safe to repeat at any point, and on a cluster that was never created.
- *
- * @returns the volumes with state that no stack deletes
+ * Terminates the cluster's machines, which CloudFormation doesn't know, and waits until nothing is attached to them, so
+ * that CloudFormation can delete their volumes and IP addresses. This function takes the controller's lock (lease) and
+ * stores the mode `removing`, so that the controller launches no machines, now or later. It also waits for machines
+ * that DynamoDB records as just launched, because EC2 may not list them yet. It is safe to repeat at any point, and on
+ * a cluster that was never created.
+ * @returns the EBS volumes that stay, because CloudFormation didn't create them
  * @throws DeploymentError when the time is up; AWS's own errors when it refuses
  */
 export async function tearDown(tools: DeploymentTools, limit: TimeLimit): Promise<KeptVolumes> {
@@ -58,14 +56,15 @@ async function stopController(tools: DeploymentTools, limit: TimeLimit): Promise
   const { records } = await loadStored(store);
   // A pause of the controller that a person has set is left alone. So is a pause record that can't be parsed, because
   // it may be a person's, and stops the controller too.
-  const isOurs = filterUnreadable(records, 'pause').length === 0 && (records.pause?.by ?? PAUSED_BY) === PAUSED_BY;
-  if (isOurs) await store.setPause({ by: PAUSED_BY, reason: 'the stack is being deleted', at: clock.now() });
+  const mayChangePause =
+    filterUnreadable(records, 'pause').length === 0 && (records.pause?.by ?? PAUSED_BY) === PAUSED_BY;
+  if (mayChangePause) await store.setPause({ by: PAUSED_BY, reason: 'the stack is being deleted', at: clock.now() });
   try {
     const lease = await awaitLease(tools, limit);
     await store.put(lease, 'mode', 'removing');
     return lease;
   } finally {
-    if (isOurs) await store.setPause(undefined);
+    if (mayChangePause) await store.setPause(undefined);
   }
 }
 
@@ -84,8 +83,11 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
     const instances = (await ifAvailable(() => readInstances(tools.ec2, cluster)))?.instances;
     for (const { id } of instances ?? []) listedIds.add(id);
     const unlistedLaunches = pendingLaunches(records, { listed: listedIds, sentUntil: at, now: clock.now() });
-    const gone = instances !== undefined && notTerminated(instances).length === 0 && unlistedLaunches.length === 0;
-    const attached = gone ? await ifAvailable(() => listAttachments(tools.ec2, cluster, [...listedIds])) : undefined;
+    const areAllTerminated =
+      instances !== undefined && notTerminated(instances).length === 0 && unlistedLaunches.length === 0;
+    const attached = areAllTerminated
+      ? await ifAvailable(() => listAttachments(tools.ec2, cluster, [...listedIds]))
+      : undefined;
     emptyChecks = attached?.length === 0 ? emptyChecks + 1 : 0;
     if (emptyChecks === EMPTY_CHECKS) return 'all gone';
     if (instances !== undefined) await requestTermination(tools.ec2, notTerminated(instances));

@@ -51,10 +51,12 @@ export interface ApplyContext {
 }
 
 /**
- * Stores the new `swarm.yaml` (the spec) in DynamoDB and wakes the controller. Does neither if it is in force already.
- * @param context `former` is the spec that CloudFormation had before, if the request contains it. In a rollback, the
- * groups return to their earlier AMIs and instance types without a check, because machines run with them.
- * @throws DeploymentError, ImageError; nothing was stored if the spec itself was refused
+ * Stores the new `swarm.yaml` in DynamoDB and wakes the controller. Does neither if the cluster already has these
+ * settings. In a rollback, the groups return to their earlier AMIs and instance types without a check, because machines
+ * already run with those.
+ * @param context its field `former` is the `swarm.yaml` of CloudFormation's previous template, if the request contains
+ * that
+ * @throws DeploymentError, ImageError; nothing was stored if `swarm.yaml` itself was refused
  */
 export async function applySpec(
   declared: DeclaredCluster,
@@ -79,7 +81,7 @@ async function commit(
     const stored = await loadStored(store);
     const newest = newestVersion(stored);
     const running = await adoptExistingResources(declared, { stored, context, tools }, limit);
-    await refuseHarm(declared, stored, context, tools);
+    await refuseDamagingChange(declared, stored, context, tools);
     const images = await checkAndPinImages(declared, { stored, context, tools }, running);
     const dropped = findDroppedParts(declared.spec, stored, context);
     const proposed = { ...declared, images };
@@ -108,9 +110,10 @@ interface CommitAttempt {
 }
 
 /**
- * If DynamoDB has no `swarm.yaml`, the cluster is either new or has lost its DynamoDB table. This takes over the
- * machines that still run, or else prepares the volumes for the first launch.
- * @returns the AMIs of the running machines; `undefined` for a new cluster, and for a cluster with a stored spec
+ * Prepares a cluster for which DynamoDB has no readable `swarm.yaml`. If machines still run, the cluster has only lost
+ * its stored state, and this takes the machines over. Otherwise the cluster is new, and this prepares its EBS volumes
+ * for the first launch.
+ * @returns the AMIs of the running machines; `undefined` for a new cluster, and if DynamoDB has a `swarm.yaml`
  */
 async function adoptExistingResources(
   declared: DeclaredCluster,
@@ -134,16 +137,18 @@ async function checkAndPinImages(
 ): Promise<CommittedSpec['images']> {
   const { spec } = declared;
   const { isRollback } = context;
-  const earlier = isRollback ? await findImagesOfEqualVersion(spec, newestVersion(stored), tools.store) : undefined;
-  if (earlier === undefined) await refuseMissingTypes(stored.committed, declared, tools);
+  const rollbackImages = isRollback
+    ? await findImagesOfEqualVersion(spec, newestVersion(stored), tools.store)
+    : undefined;
+  if (rollbackImages === undefined) await refuseMissingTypes(stored.committed, declared, tools);
 
   const specs = listPreviousSpecs(stored, context);
   // If no `swarm.yaml` is stored but machines run, the cluster is not new: it has only lost its DynamoDB table.
   const hasLostSpec = specs.length === 0 && running !== undefined;
   if (!isRollback && !hasLostSpec) await refuseDeniedCopyRegion(spec, specs, tools);
 
-  const known = stored.committed ?? (running && { spec, images: running.images });
-  return earlier ?? (await pinImages(spec, known, tools, tools.clock.now()));
+  const previousPins = stored.committed ?? (running && { spec, images: running.images });
+  return rollbackImages ?? (await pinImages(spec, previousPins, tools, tools.clock.now()));
 }
 
 /**
@@ -185,18 +190,19 @@ async function commitUnlessOvertaken(
 }
 
 /**
- * Refuses a new `swarm.yaml` that would take a network interface, a volume or a disk from a machine, or with which new
- * machines could not boot or join the Swarm.
+ * Refuses a new `swarm.yaml` that would damage the cluster. That is so if a machine would lose its network interface,
+ * its own EBS volume or a service's disk, or if new machines could not boot or join the Swarm.
  * @throws DeploymentError
  */
-async function refuseHarm(
+async function refuseDamagingChange(
   declared: DeclaredCluster,
   { committed, records, unreadable }: StoredCluster,
   { former, isRollback }: ApplyContext,
   tools: DeploymentTools,
 ): Promise<void> {
-  // If the stored `swarm.yaml` can't be parsed, the previous template's is compared instead, because only `cdk deploy`
-  // changes resources. That doesn't work in a rollback, where the previous template is the one that failed.
+  // The new `swarm.yaml` is compared with the one in DynamoDB. If that can't be parsed, the one in CloudFormation's
+  // previous template serves as well, because only `cdk deploy` changes AWS resources. It doesn't serve in a rollback,
+  // where the previous template is the one that failed.
   const before = committed ?? (unreadable === undefined || isRollback ? undefined : former);
   if (before !== undefined) {
     refuseOverlayChange(before, declared);

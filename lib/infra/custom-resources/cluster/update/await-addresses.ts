@@ -55,8 +55,10 @@ export async function awaitAddresses(update: Update, tools: Tools, limit: TimeLi
     if (clock.monotonic() + POLL_INTERVAL > Math.min(movedAt + RULE_TIMEOUT, limit.giveUpAt)) return 'timeout';
     // The rules are checked only once the controller has run with the new `swarm.yaml`. Until then, it may still delete
     // rules from the listener that stays.
-    const isKnown = ((await ifAvailable(() => store.status()))?.specVersion ?? 0) >= version;
-    const unmoved = isKnown ? await ifAvailable(() => findUnmovedRules(before.listenerArn, after, tools)) : undefined;
+    const hasControllerSeenSpec = ((await ifAvailable(() => store.status()))?.specVersion ?? 0) >= version;
+    const unmoved = hasControllerSeenSpec
+      ? await ifAvailable(() => findUnmovedRules(before.listenerArn, after, tools))
+      : undefined;
     if (unmoved?.length === 0) return 'moved';
     if (unmoved !== undefined && unmoved.length < (left?.length ?? Number.POSITIVE_INFINITY))
       movedAt = clock.monotonic();
@@ -85,8 +87,8 @@ function createNotMovedError(left: readonly OwnRule[] | undefined): DeploymentEr
 }
 
 /**
- * The cluster's rules that the listener `from` has and the listener `to` still lacks. Returns `undefined` if a rule was
- * deleted during the read.
+ * Finds the services' rules that the load balancer's previous listener (`from`) has and its new listener (`to`) still
+ * lacks. Returns `undefined` if a rule was deleted during the read, so that the caller must try again.
  */
 async function findUnmovedRules(
   from: string,

@@ -30,7 +30,7 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
     status = await store.status();
     if (!isAfterCommit(status, committed)) return undefined;
     if (status.whole || waitsOnlyForVolumes(status, committed)) return true;
-    if (clock.now() - committed.committedAt >= REFUSAL_GRACE) await endIfRefused(status, committed, tools);
+    if (clock.now() - committed.committedAt >= REFUSAL_GRACE) await throwIfLaunchesRefused(status, committed, tools);
     return undefined;
   };
   if (await pollWithinLimit(checkWhole, { clock, interval: PAUSES }, limit)) return;
@@ -40,24 +40,26 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
 }
 
 /**
- * Whether all machines are in service, and only services' volumes still have problems. That counts as success: an
- * existing cluster can have a volume that needs a person, which the deployment did not cause and its rollback would not
- * fix.
+ * Whether all machines work, and the only remaining problems are about services' volumes. The deployment then counts as
+ * successful. An existing cluster can have a volume that needs a person's help, but `cdk deploy` didn't cause that, and
+ * a rollback wouldn't fix it.
  */
 function waitsOnlyForVolumes({ held, waiting, machines }: ClusterStatus, { spec }: CommittedSpec): boolean {
   const blocking = held.filter(({ rule }) => !['side-work', 'inodes', 'certificate'].includes(rule));
   const subjects = [...blocking, ...waiting].map(({ subject }) => subject);
-  // The machines are counted too, because the controller's status doesn't yet list those that it has just launched as
-  // something to wait for.
-  const declared = Object.values(spec.groups).reduce((sum, group) => sum + machineCount(group), 0);
-  return subjects.length > 0 && subjects.every(isVolumeSubject) && (machines?.inService.length ?? 0) >= declared;
+  // Also compare the number of working machines with the number in `swarm.yaml`, because the controller's status doesn't
+  // yet list a machine that it has only just launched as something to wait for.
+  const declaredMachineCount = Object.values(spec.groups).reduce((sum, group) => sum + machineCount(group), 0);
+  return (
+    subjects.length > 0 && subjects.every(isVolumeSubject) && (machines?.inService.length ?? 0) >= declaredMachineCount
+  );
 }
 
 /**
  * Throws if EC2 refuses launches. Only launches since the new `swarm.yaml` was stored count, because this deployment
  * may have fixed the cause of earlier refusals.
  */
-async function endIfRefused(
+async function throwIfLaunchesRefused(
   { held }: ClusterStatus,
   { committedAt }: CommittedSpec,
   { store, cluster }: DeploymentTools,
@@ -65,9 +67,9 @@ async function endIfRefused(
   const refused = held.filter(({ rule }) => rule === 'refused');
   if (refused.length === 0) return;
   const { records } = await store.load();
-  const tried = [...records.launches.values()].filter(({ intendedAt }) => intendedAt >= committedAt);
+  const recentLaunches = [...records.launches.values()].filter(({ intendedAt }) => intendedAt >= committedAt);
   const recentRefusals = refused.filter(({ subject }) =>
-    tried.some(({ slot, group }) => group === subject || slot === slotOfLogicalId(subject)),
+    recentLaunches.some(({ slot, group }) => group === subject || slot === slotOfLogicalId(subject)),
   );
   if (recentRefusals.length === 0) return;
   const reasons = [...Map.groupBy(recentRefusals, ({ reason }) => reason)].map(

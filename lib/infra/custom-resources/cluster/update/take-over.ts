@@ -31,8 +31,8 @@ export interface TakenOver {
 
 /**
  * Rebuilds the controller's records from the running machines after its DynamoDB table was lost: which launch each
- * machine comes from, and each group's AMI. With these, the controller neither replaces a machine nor launches one
- * twice. It finds the Swarm by asking the managers.
+ * machine comes from, and each group's AMI. With these records, the controller neither replaces a machine nor launches
+ * one twice. The Swarm itself needs no record, because the controller learns its state from the managers.
  * @returns `undefined` if the cluster has no machines, as at a first deployment
  * @throws ObservationError, AWS's errors
  */
@@ -95,7 +95,7 @@ function inferImages(machines: readonly Machine[], { spec }: DeclaredCluster): T
         pin: { imageId, rootDeviceName, pinnedAt: seen.launchedAt },
         hash: seen.configHash,
       }))
-      .find((one) => configHash(group, one.pin, name) === one.hash)?.pin;
+      .find((candidate) => configHash(group, candidate.pin, name) === candidate.hash)?.pin;
     return pin === undefined ? [] : [[name, pin] as const];
   });
   return Object.fromEntries(pins);
@@ -111,8 +111,8 @@ function reconstructLaunches(
     logicalId === undefined ? slotOfZone(group, zone) : slotOfLogicalId(logicalId),
   );
   return [...slots].flatMap(([slot, inSlot]) => {
-    const last = Math.max(...inSlot.map(({ seen }) => seen.generation ?? 0));
-    const launch = inSlot.filter(({ seen }) => seen.generation === last);
+    const lastGeneration = Math.max(...inSlot.map(({ seen }) => seen.generation ?? 0));
+    const launch = inSlot.filter(({ seen }) => seen.generation === lastGeneration);
     const [first] = launch;
     return first === undefined ? [] : [reconstructLaunch(slot, first, launch, volumes, declared)];
   });
@@ -126,15 +126,18 @@ function reconstructLaunch(
   { deployment }: DeclaredCluster,
 ): LaunchRecord {
   const { group = '', generation = 0, logicalId, launchedAt, subnetId = '' } = seen;
-  const volumeId = volumes.find((one) => one.attachedTo === seen.id && one.logicalId === logicalId)?.id;
+  const volumeId = volumes.find(
+    (candidate) => candidate.attachedTo === seen.id && candidate.logicalId === logicalId,
+  )?.id;
   const interfaceId = described.NetworkInterfaces?.[0]?.NetworkInterfaceId ?? '';
   return {
     slot,
     group,
     generation,
     count: launch.length,
-    // Some fields of the launch request are left empty. Only its placement still matters, because the controller never
-    // repeats a launch that succeeded long ago.
+    // Some fields of the original launch request are unknown, and are left empty. That does no harm, because the
+    // controller never repeats a launch that succeeded long ago. It only still needs `placement`: the subnet, or the
+    // network interface and EBS volume.
     request: {
       clientToken: described.ClientToken ?? '',
       launchTemplate: deployment.launchTemplates[group] ?? { id: '', version: '' },
@@ -147,7 +150,7 @@ function reconstructLaunch(
       tags: {},
     },
     state: 'launched',
-    instanceIds: launch.map((one) => one.seen.id),
+    instanceIds: launch.map((candidate) => candidate.seen.id),
     intendedAt: launchedAt,
     launchedAt,
     confirmedAt: undefined,

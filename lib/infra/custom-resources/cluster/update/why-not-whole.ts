@@ -21,17 +21,21 @@ export async function whyNotWhole(
     return 'the controller has not completed a pass since it got the new configuration';
   }
   const events = await store.events(200, committed.committedAt);
-  // The last termination is reported too, because it says why a machine never became healthy. The status only says that
-  // launches keep failing.
-  const ended = events.find(({ kind, name }) => kind === 'action' && name === 'terminate');
+  // Also report the controller's last termination of a machine, because that event says why the machine never became
+  // healthy. The controller's status only says that launches keep failing.
+  const lastTermination = events.find(({ kind, name }) => kind === 'action' && name === 'terminate');
   const failures = events
     .filter(({ kind, name }) => (kind === 'action-failed' && name !== 'deploy') || kind === 'error')
     .map(({ name, subject, reason }) => `failed: ${name} ${subject}: ${reason}`);
-  const all = [
-    ...(ended === undefined ? [] : [`last terminated: ${ended.subject}: ${ended.reason}`]),
+  const reasons = [
+    ...(lastTermination === undefined
+      ? []
+      : [`last terminated: ${lastTermination.subject}: ${lastTermination.reason}`]),
     ...status.held.map(({ rule, subject, reason }) => `held: ${rule} ${subject}: ${reason}`),
     ...status.waiting.map(({ what, subject }) => `waiting: ${what} ${subject}`),
     ...new Set(failures),
   ];
-  return all.length === 0 ? 'nothing is blocked, it only needs more time' : all.slice(0, MAX_REASONS).join('; ');
+  return reasons.length === 0
+    ? 'nothing is blocked, it only needs more time'
+    : reasons.slice(0, MAX_REASONS).join('; ');
 }
