@@ -71,10 +71,11 @@ function findLateBackup(
   key: string,
   backup: BackupSpec | undefined,
 ): Omit<OverdueBackup, 'logicalId'> | undefined {
-  const seen = backupCheck?.volumes[key];
-  if (backup === undefined || seen === undefined) return undefined;
-  const isLate = now - (seen.newest ?? seen.since) > backupIntervalHours(backup) * HOUR + LIMITS.backupLate;
-  return isLate ? { every: backup.every, newest: seen.newest } : undefined;
+  const checkedBackups = backupCheck?.volumes[key];
+  if (backup === undefined || checkedBackups === undefined) return undefined;
+  const isLate =
+    now - (checkedBackups.newest ?? checkedBackups.since) > backupIntervalHours(backup) * HOUR + LIMITS.backupLate;
+  return isLate ? { every: backup.every, newest: checkedBackups.newest } : undefined;
 }
 
 /** A backup setting (`hourly`, `lock` or `copyTo`) that is not met. It raises the same alarm as an overdue backup. */
@@ -91,8 +92,9 @@ export function fingerprintSchedules({ every, hourly, copyTo }: DiskBackupSpec):
 }
 
 /**
- * Finds backup settings that aren't met. Volumes whose backups are overdue altogether are left out, as all else is late
- * too.
+ * Finds the volumes whose backups don't meet a setting in `swarm.yaml` (`every`, `hourly`, `lock` or `copyTo`). A
+ * volume without any recent backup is left out, because `findOverdueDiskBackups` reports it, and its locks and copies
+ * are late for the same reason.
  */
 export function findBackupTroubles(cluster: Cluster): readonly BackupTrouble[] {
   const { committed, records, now } = cluster;
@@ -101,9 +103,13 @@ export function findBackupTroubles(cluster: Cluster): readonly BackupTrouble[] {
   if (declared === undefined || check === undefined) return [];
   return [...(records.disks?.values() ?? [])].flatMap(({ volume, diskId }) => {
     const key = diskBackupKey(volume);
-    const seen = check.volumes[key];
-    if (diskId === undefined || seen === undefined || findLateBackup(cluster, key, declared) !== undefined) return [];
-    const troubles = [...findLateSchedules(seen, declared, now), ...findLateLocks(seen, declared, now)];
+    const checkedBackups = check.volumes[key];
+    if (diskId === undefined || checkedBackups === undefined || findLateBackup(cluster, key, declared) !== undefined)
+      return [];
+    const troubles = [
+      ...findLateSchedules(checkedBackups, declared, now),
+      ...findLateLocks(checkedBackups, declared, now),
+    ];
     return troubles.map(([kind, predicate]) => ({ volume, kind, what: `${volume} ${predicate}` }));
   });
 }

@@ -53,8 +53,9 @@ export class Cluster implements PlanInput {
   readonly lastLoads: PlanInput['lastLoads'];
   readonly now: Timestamp;
   /**
-   * The constructor's argument, unchanged. In the other fields, tags that nothing proves are ignored
-   * (`withOwnResources`), and the machines of zones that EC2 can't describe are added (`withUnknownMachines`).
+   * The constructor's argument, unchanged. The other fields of this class hold a corrected copy: it ignores tags that
+   * claim a resource for a machine without proof (`withOwnResources`), and it includes the machines in zones that EC2
+   * can't describe now (`withUnknownMachines`).
    */
   readonly input: PlanInput;
   /** The instances by their ID. */
@@ -87,7 +88,7 @@ export class Cluster implements PlanInput {
   #allManagers: readonly Manager[] | undefined;
   #healthy: ReadonlySet<string> | undefined;
   #disks: readonly Disk[] | undefined;
-  readonly #workers = new Map<string, Health>();
+  readonly #workerHealthById = new Map<string, Health>();
 
   constructor(input: PlanInput) {
     this.input = input;
@@ -274,9 +275,10 @@ export class Cluster implements PlanInput {
 
   /** The health of a machine that is or should be a worker in the Swarm. */
   workerHealth(instance: InstanceSeen): Health {
-    const known = this.#workers.get(instance.id) ?? withStatusChecks(this, instance, judgeWorkerHealth(this, instance));
-    this.#workers.set(instance.id, known);
-    return known;
+    const health =
+      this.#workerHealthById.get(instance.id) ?? withStatusChecks(this, instance, judgeWorkerHealth(this, instance));
+    this.#workerHealthById.set(instance.id, health);
+    return health;
   }
 }
 

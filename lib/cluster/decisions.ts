@@ -18,7 +18,10 @@ export const RECOVERY = z.object({
   snapshots: z.record(z.string(), z.string()).optional(),
   by: z.string(),
   requestedAt: time,
-  /** When the controller began to discard the other managers' state. From then on, the request can't be changed. */
+  /**
+   * When the controller began the recovery by discarding the Swarm state of all managers except the `survivor`. From
+   * then on, the operator can't change the recovery.
+   */
   begunAt: time.optional(),
 });
 
@@ -59,7 +62,10 @@ export const MACHINE_ORDER = z.object({
    * launched (`--force`). @default false
    */
   isForced: z.boolean().optional(),
-  /** True if the person has not seen what this request would cost, and so accepts no loss. @default false */
+  /**
+   * True if the person has made this request without seeing which services it would stop and which data it would lose,
+   * as in the dashboard. The controller then treats no such loss as accepted. @default false
+   */
   isUnreviewed: z.boolean().optional(),
   by: z.string(),
   reason: z.string(),

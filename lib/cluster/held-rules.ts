@@ -32,8 +32,9 @@ const SYMPTOMS = [
 export type HeldSymptom = (typeof SYMPTOMS)[number];
 
 /**
- * The reasons (rules) that the controller reports when service names or forwarding entries are wrong in an overlay
- * network. The controller doesn't check the networks each time it reads the cluster.
+ * The names (rules) under which the controller reports faults of overlay networks: tasks can't find services by name
+ * (`names`), or a machine has lost its forwarding entries for other machines (`forwarding`). They have their own list,
+ * because the controller doesn't check the networks each time it reads the cluster.
  */
 const NETWORK_RULES = ['names', 'forwarding'] as const;
 

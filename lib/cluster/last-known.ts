@@ -28,7 +28,10 @@ const KNOWN_DISK = z.object({
 export type KnownMachineDisks = Stored<typeof KNOWN_MACHINE_DISKS>;
 const KNOWN_MACHINE_DISKS = z.object({
   instanceId: z.string(),
-  /** How many of a manager's disks were almost full. For a worker, the count is at most one. */
+  /**
+   * How many of the machine's own disks were almost full. A manager's root disk and its EBS volume with Docker's data
+   * count separately, while a worker counts at most once.
+   */
   full: count,
   /** A clause that says which disk of the machine is running out of inodes. */
   inodeShortage: z.string().optional(),

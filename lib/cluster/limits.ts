@@ -47,7 +47,7 @@ export const LIMITS = {
    * for the message on how to move the disk.
    */
   strandedBackups: 12 * MINUTE,
-  /** A machine must look broken for this long before a repair. */
+  /** How long a machine must look broken before the controller repairs it, so that a short hiccup causes no repair. */
   suspicion: 60 * SECOND,
   /** The pause between two restarts of Docker on a machine that may not be replaced. */
   restartAgain: 5 * MINUTE,
@@ -99,7 +99,10 @@ export const LIMITS = {
   askInTurn: MINUTE,
   /** The maximum number of nodes that one command changes. That many take a manager some seconds. */
   nodesInCommand: 100,
-  /** The maximum number of label sets in one command. An SSM document and its parameters may have 64 KB together. */
+  /**
+   * How many different sets of node labels one Run Command may apply to the Swarm's nodes. The limit keeps the command
+   * small, because an SSM document and its parameters may have only 64 KB together.
+   */
   labelSets: 10,
   /** The controller waits this long for the tasks of a drained node, in addition to their longest stop grace period. */
   drain: 2 * MINUTE,
@@ -111,8 +114,9 @@ export const LIMITS = {
    */
   names: 2 * MINUTE,
   /**
-   * Voluntary work waits this long until the load balancer has stopped or started to send requests to a manager. AWS lists
-   * a deregistered target for 70 s.
+   * How long the controller postpones a planned drain or replacement of a manager, until the load balancer has stopped
+   * sending requests to that manager, or has started sending them to a new one. AWS lists a deregistered target for 70
+   * s.
    */
   balancer: 2 * MINUTE,
   /**
@@ -130,7 +134,10 @@ export const LIMITS = {
    * Swarm places a task at once if a machine can run it. So if a task is unplaced for this long, no machine can run it.
    */
   placement: 15 * SECOND,
-  /** A machine whose tasks fit on the others stays for this long, because the next task may need it. */
+  /**
+   * How long an autoscaling group keeps a machine whose tasks would fit on the other machines. The machine isn't
+   * removed at once, because the next task may need it.
+   */
   spare: 10 * MINUTE,
   /**
    * If a group grows again right after shrinking, the time for which spare machines stay doubles, up to this maximum.
@@ -165,7 +172,10 @@ export const LIMITS = {
   settings: 60 * SECOND,
   /** The pause before settings are applied again doubles each time, up to this maximum. */
   settingsCap: 15 * MINUTE,
-  /** The record that a manager handed over its leadership lasts this long. */
+  /**
+   * How long the controller remembers that a manager has handed the Swarm's leadership to another manager before its
+   * own replacement.
+   */
   handedOver: 10 * MINUTE,
   /** The checks and the snapshot before the replacement of an only manager stay valid for this long. */
   outageChecks: 30 * MINUTE,
@@ -203,19 +213,31 @@ export const LIMITS = {
   trialAgain: 6 * DAY,
   /** How often the controller checks the age of the backups. */
   backupCheck: HOUR,
-  /** One check of the backups records at most this many expired snapshots of releases. */
+  /**
+   * How many expired snapshots the controller notes for deletion in one check of the backups. These are the snapshots
+   * that `everswarm deploy` takes before a release.
+   */
   expiredSnapshots: 200,
   /** The controller deletes at most this many expired snapshots in one round, with concurrent requests. */
   deletedSnapshots: 10,
   /** Backups that are late by more than this are reported. They begin up to an hour after their time. */
   backupLate: 3 * HOUR,
-  /** A backup schedule is reported if a check finds it this late. */
+  /**
+   * How late a disk's hourly or regular backup may be, at the controller's check of the backups, before that schedule
+   * is reported as late.
+   */
   scheduleLate: 2 * HOUR,
   /** A backup's copy in another Region is reported if it is this late. AWS promises no speed for copies. */
   copyLate: 6 * HOUR,
-  /** A backup's missing lock is reported when checks have failed to set it for this long, which means twice. */
+  /**
+   * How long the controller may fail to lock a backup against deletion before it reports that. The backups are checked
+   * hourly, so the report follows the second failed attempt.
+   */
   lockLate: 30 * MINUTE,
-  /** One check locks at most this many backups in each Region. EC2 throttles more. */
+  /**
+   * How many backups in each Region the controller locks against deletion in one check of the backups. EC2 would
+   * throttle more requests.
+   */
   lockedBackups: 50,
   /**
    * The hourly check of the backups is slow if it sets locks or calls another Region. It then waits up to this long for
@@ -225,8 +247,9 @@ export const LIMITS = {
   /** Maximum age of the join tokens, unless the deployment sets another. */
   tokenRotationHours: 24,
   /**
-   * Join tokens are old after this long, or after this many missed rotations. The controller doesn't rotate them while a
-   * machine is unhealthy, which can take days.
+   * The Swarm's join tokens are reported as too old after this long (`oldTokens`), or after this many missed rotations
+   * (`missedRotations`). The limits are generous, because the controller doesn't rotate the tokens while a machine is
+   * unhealthy, which can take days.
    */
   oldTokens: 7 * DAY,
   missedRotations: 3,

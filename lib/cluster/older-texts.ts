@@ -107,7 +107,10 @@ export function parseOlderWait(text: string): WaitReason | undefined {
   return undefined;
 }
 
-/** The text by which older versions and users' programs know a wait, or `undefined` if the kind is newer than they. */
+/**
+ * Formats what the controller waits for as the fixed English text that version 0.2.0 stored, because older versions and
+ * users' programs recognise a wait by that text. Returns `undefined` for a kind of wait that 0.2.0 didn't have.
+ */
 export function formatOlderWait({ kind, details }: WaitReason): string | undefined {
   const remaining = [...details];
   return OLDER_WAIT_TEXTS[kind]?.replaceAll(PLACEHOLDER, () => remaining.shift() ?? '');

@@ -59,8 +59,9 @@ function isOwnInterface({ privateIp, subnetId }: InterfaceSeen, logicalId: strin
 function isOwnVolume(volume: EbsVolumeSeen, logicalId: string, facts: Facts): boolean {
   if (isSuperseded(volume, logicalId, facts)) return false;
   if (isProvenOwnVolume(volume, logicalId, facts)) return true;
-  // Nothing proves that the volume belongs to this IP address. Its tag is believed only in a cluster that an older
-  // version deployed, because those versions didn't record which EBS volumes CloudFormation had created.
+  // Only the EBS volume's tag says that it belongs to this IP address, and anybody could have set the tag. That is not
+  // enough if the deployment has recorded which EBS volumes CloudFormation created. Older versions didn't record that,
+  // so in their clusters the tag is believed unless another volume is proven to belong there.
   if (facts.committed.deployment.volumes !== undefined) return false;
   const { volumes } = facts.observation;
   return !volumes.some((other) => other.logicalId === logicalId && isProvenOwnVolume(other, logicalId, facts));

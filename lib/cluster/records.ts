@@ -149,7 +149,10 @@ const ROLLOUT_PAUSE = z.object({
   at: time,
 });
 
-/** Decisions about a group's rollouts. The instances' tags show the progress. */
+/**
+ * What the controller stores about the rollouts that replace a group's machines: the last configuration that worked,
+ * and whether a rollout is paused. The progress is not stored, because the instances' tags show it.
+ */
 export type RolloutRecord = Stored<typeof ROLLOUT>;
 export const ROLLOUT = z.object({
   group: z.string(),
@@ -173,7 +176,10 @@ export const GROUP_SIZE = z.object({
   reason: z.string(),
   /** When the controller last made the group smaller. @default never */
   shrunkAt: time.optional(),
-  /** The milliseconds for which a machine must be spare before it is removed. @default `LIMITS.spare` */
+  /**
+   * How many milliseconds a machine of this autoscaling group must be unneeded, because its tasks fit on the other
+   * machines, before the controller removes it. @default `LIMITS.spare`
+   */
   patience: count.optional(),
   /** Instance ids of the machines that leave first, because their tasks fit on the others. */
   leaving: z.array(z.string()).optional(),
@@ -195,8 +201,9 @@ export const BACKUP_CHECK = z.object({
    */
   volumes: z.record(z.string(), CHECKED_BACKUPS),
   /**
-   * The expired snapshots of releases. The controller deletes no other snapshots. `undefined` if the cluster has no
-   * snapshot of a release at all, not even an unexpired one.
+   * The snapshots that `everswarm deploy` took before releases, and that have expired. The controller deletes these,
+   * and no other snapshots. The list is empty if none has expired, and `undefined` if the cluster has no such snapshot
+   * at all.
    */
   expired: z.array(EXPIRED_SNAPSHOT).optional(),
 });
@@ -227,7 +234,10 @@ export const IMAGE_CHECK = z.object({
    * configuration fails, the controller waits for another AMI.
    */
   refreshedTo: z.string().optional(),
-  /** The hash of the last configuration that got another AMI because its own AMI was withdrawn. */
+  /**
+   * The hash of the group's configuration after the controller last replaced an AMI that EC2 no longer offers. A
+   * rollout to that configuration counts as unavoidable.
+   */
   withdrawnTo: z.string().optional(),
   /** True if there is a newer AMI, but the update was postponed because it would have lost local data. */
   isHeld: z.boolean().optional(),
@@ -235,7 +245,10 @@ export const IMAGE_CHECK = z.object({
   trial: TRIAL.optional(),
 });
 
-/** A running machine that looks broken. */
+/**
+ * The record that a running machine looks broken, in which way, and since when. The controller repairs the machine only
+ * if the fault lasts.
+ */
 export type Suspicion = Stored<typeof SUSPICION>;
 export const SUSPICION = z.object({
   instanceId: z.string(),
@@ -266,7 +279,10 @@ export const OPERATION = z.discriminatedUnion('kind', [
      */
     kind: z.enum(['leaving', 'rolling', 'handed-over']),
   }),
-  /** The machine got the settings with this hash, last at `appliedAt`. Its node doesn't show them yet. */
+  /**
+   * The controller has sent the machine new engine labels, and waits until its Swarm node shows them. `hash` identifies
+   * the labels, and `appliedAt` is when they were last sent.
+   */
   z.object({ ...OPERATION_FIELDS, kind: z.literal('settings'), hash: z.string(), appliedAt: time }),
 ]);
 
@@ -275,7 +291,10 @@ export type MissingStateVolume = Stored<typeof MISSING_VOLUME>;
 export const MISSING_VOLUME = z.object({
   logicalId: z.string(),
   since: time,
-  /** True if a recovery has discarded the volume's state. If the volume appears again, it must never be used. */
+  /**
+   * True if a recovery of the Swarm has gone ahead without this missing EBS volume. If the volume appears again, it
+   * must never be used, because it holds the state of the Swarm from before the recovery.
+   */
   givenUp: z.boolean().optional(),
   /**
    * The ID of the EBS volume that the controller has created in place of the missing one, if the IP address never had a

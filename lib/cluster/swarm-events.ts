@@ -130,7 +130,10 @@ export interface EventNotice extends Omit<SwarmEventDetail, 'version' | 'cluster
   readonly type: SwarmEventType;
 }
 
-/** The fields of a paused `RolloutRecord`. Using that type would bring all schemas into the package's public types. */
+/**
+ * The fields of a `RolloutRecord` that the event `Rollout Paused` needs. They are repeated here, because importing
+ * `RolloutRecord` would bring all Zod schemas into the package's public types.
+ */
 type PausedRollout = { readonly group: string; readonly pause?: { readonly at: number } | undefined };
 
 /**

@@ -10,7 +10,7 @@ export interface UnreadableRecord {
   readonly id: string | undefined;
   /** The item's sort key. */
   readonly key: string;
-  /** What is wrong with the item. */
+  /** Why the DynamoDB item can't be parsed, in words for an error message. */
   readonly found: string;
 }
 
@@ -35,10 +35,11 @@ export type SkippableWork =
 /** The work that the controller postpones (holds) while a record that the work depends on is unreadable. */
 export interface HeldWork {
   /**
-   * What is postponed in addition to `work`:
-   * - `its slot`: launches for the IP address, or the group and zone, that the unreadable record's ID names.
-   * - `its volume`, `its paused group`: work on the volume or the paused group that the ID names.
-   * - `all logical IDs`: work on all machines with fixed IP addresses.
+   * Which machines, volume or group the controller leaves alone while the record is unreadable, in addition to skipping
+   * `work`:
+   * - `its slot`: nothing is launched for the IP address, or the group and zone, that the record's ID names.
+   * - `its volume`, `its paused group`: no work is done on the volume or the paused group that the ID names.
+   * - `all logical IDs`: no work is done on any machine with a fixed IP address.
    * @default nothing
    */
   readonly subject?: 'its slot' | 'its volume' | 'its paused group' | 'all logical IDs';
@@ -90,11 +91,11 @@ export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | HeldWork |
   pause: 'stop',
 };
 
-type Known = Pick<Records, 'unreadable'>;
+type UnreadableRecords = Pick<Records, 'unreadable'>;
 
 /** The unreadable records of these kinds. */
 export function filterUnreadable(
-  { unreadable = [] }: Known,
+  { unreadable = [] }: UnreadableRecords,
   ...kinds: readonly RecordKind[]
 ): readonly UnreadableRecord[] {
   return unreadable.filter(({ kind }) => kinds.includes(kind));
@@ -112,12 +113,12 @@ export const RECOVERY_RECORD_KINDS = [
 ] as const;
 
 /** The volumes for which the record of the disk, or of an operator's request, is unreadable. */
-export function unreadableVolumes(records: Known): readonly string[] {
+export function unreadableVolumes(records: UnreadableRecords): readonly string[] {
   return [...new Set(filterUnreadable(records, ...VOLUME_RECORD_KINDS).flatMap(({ id }) => id ?? []))];
 }
 
 /** True if an unreadable record may say that the controller is paused, or that the cluster is being deleted. */
-export function mustStop({ unreadable = [] }: Known): boolean {
+export function mustStop({ unreadable = [] }: UnreadableRecords): boolean {
   return unreadable.some(({ kind }) => IF_UNREADABLE[kind] === 'stop');
 }
 

@@ -5,7 +5,10 @@ import { printable } from '../base/text/printable.ts';
 export interface SpecProblem {
   /** The field that has the problem, e.g. `groups.managers.allocation.logicalIds[1]`; empty for the whole document. */
   readonly path: string;
-  /** The refused value; `undefined` if it is missing or the path says enough. */
+  /**
+   * The invalid value, which the message quotes. `undefined` if the field is missing, or if the message is clear with
+   * the field's path alone.
+   */
   readonly value: unknown;
   /** What is wrong, e.g. `is outside every subnet`. */
   readonly found: string;
@@ -13,7 +16,10 @@ export interface SpecProblem {
   readonly remedy: string;
   /** Where the problem is in the source text; `undefined` if the source has no lines. */
   readonly position: Position | undefined;
-  /** The file, if the error has problems of several files. */
+  /**
+   * The name of the file that has this problem, if one error reports problems of several files. @default the error's
+   * own `source`
+   */
   readonly source?: string | undefined;
 }
 

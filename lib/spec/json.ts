@@ -94,18 +94,18 @@ export function joinSpec({ spec, access }: SplitSpec, source: string): ClusterSp
   if (access === undefined) return readStoredSpec(spec, source);
   const problems = createProblems(() => undefined);
   const [mainFields, { serving, ...declared } = {}] = [spec, access].map((text) =>
-    fieldsOf(parseJson(text, problems, source)),
+    toObjectOrEmpty(parseJson(text, problems, source)),
   );
-  const groups = Object.entries(fieldsOf(mainFields?.['groups'])).map(([name, group]) => {
+  const groups = Object.entries(toObjectOrEmpty(mainFields?.['groups'])).map(([name, group]) => {
     return [
       name,
-      { ...fieldsOf(group), ...(Array.isArray(serving) && serving.includes(name) && { servesRoles: true }) },
+      { ...toObjectOrEmpty(group), ...(Array.isArray(serving) && serving.includes(name) && { servesRoles: true }) },
     ];
   });
   return readStoredSpec(JSON.stringify({ ...mainFields, ...declared, groups: Object.fromEntries(groups) }), source);
 }
 
-const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
+const toObjectOrEmpty = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
 
 /**
  * Copies each group's `servesRoles` (whether its machines give IAM credentials to containers) from the stored JSON,

@@ -97,7 +97,7 @@ export interface NetworkSpec {
 }
 
 export interface OverlaySpec {
-  /** CIDR block, outside the VPC. */
+  /** The CIDR block from which Docker takes the addresses of all overlay networks. It must not overlap with the VPC. */
   readonly cidr: string;
   /** Prefix length of each overlay network. A new Swarm uses 22 instead of 24 if `cidr` is a /12 or larger. */
   readonly subnetMask: number;
@@ -308,7 +308,7 @@ export interface Deployment {
    * software (a flavor) opens a port to addresses outside the cluster.
    */
   readonly publicAddresses?: readonly string[] | undefined;
-  /** The load balancer; `undefined` if the spec declares none. */
+  /** The load balancer that CloudFormation has created; `undefined` if `swarm.yaml` declares no `ingress`. */
   readonly ingress?: IngressDeployment | undefined;
   /** The real IAM name of each role, by the role's name in `swarm.yaml`. */
   readonly roles?: Readonly<Record<string, string>> | undefined;

@@ -86,8 +86,10 @@ function keepLastAddress(
   route: RouteSeen | undefined,
   services: readonly AddressedService[],
 ): RequestedAddress | undefined {
-  const last = hasPrivateLabels(labels) ? undefined : readLastAddress(route, name);
-  return last === undefined || listBarredPorts(services, id).includes(last.port) ? undefined : last;
+  const currentAddress = hasPrivateLabels(labels) ? undefined : readLastAddress(route, name);
+  return currentAddress === undefined || listBarredPorts(services, id).includes(currentAddress.port)
+    ? undefined
+    : currentAddress;
 }
 
 const KEY_WITHOUT_HTTPS = {
@@ -121,7 +123,7 @@ function dropUncoveredHosts(
  * have a rule already come first, and then the oldest services.
  */
 function fitIntoRuleQuota(
-  all: readonly ServiceAddress[],
+  candidates: readonly ServiceAddress[],
   seen: BalancerSeen | undefined,
   routes: ReadonlyMap<string, RouteSeen>,
 ) {
@@ -135,7 +137,7 @@ function fitIntoRuleQuota(
   const addresses: ServiceAddress[] = [];
   const leftOut: ServiceAddress[] = [];
   const usedRuleIds = new Set<string>();
-  for (const address of all.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const address of candidates.toSorted((a, b) => rank(a) - rank(b))) {
     const newRuleIds = listNeededRuleIds([address]).filter((id) => !usedRuleIds.has(id));
     const fits = usedRuleIds.size + newRuleIds.length <= ruleQuota;
     (fits ? addresses : leftOut).push(address);
@@ -156,13 +158,15 @@ function joinHostAndPath(host: string, { path }: RequestedAddress): string {
 }
 
 /**
- * Ranks a service's claim to a host and path, and the higher number wins. A service with the rule comes first. If a
- * cluster loses its domain, all rules are deleted with their listener. Then a target group without a rule shows which
- * service had a URL before.
+ * Ranks how strong a service's claim to a host and path is when several services want them. The higher number wins:
+ * - 2: the load balancer already sends these requests to the service.
+ * - 1: the service has a target group but no rule. It had a URL before the cluster lost its domain, which deletes all
+ * rules with their listener.
+ * - 0: any other service.
  */
-function rankClaim(routes: ReadonlyMap<string, RouteSeen>, wish: RequestedAddress, host: string): 0 | 1 | 2 {
-  if (hasRule(routes, wish, host)) return 2;
-  const route = routes.get(wish.serviceId);
+function rankClaim(routes: ReadonlyMap<string, RouteSeen>, requested: RequestedAddress, host: string): 0 | 1 | 2 {
+  if (hasRule(routes, requested, host)) return 2;
+  const route = routes.get(requested.serviceId);
   return route !== undefined && lastRuleOf(route) === undefined ? 1 : 0;
 }
 

@@ -19,15 +19,15 @@ export const NO_SERVICE = { status: 404, contentType: 'text/plain', body: 'No se
 
 export interface GuardRule {
   /**
-   * The ID of this extra rule of a private URL, `<service ID>/<kind>`. It is in the tag where a main rule has the
-   * service ID.
+   * The ID of this extra rule of a private URL, `<service ID>/<kind>`. It is stored in the same tag of the load
+   * balancer rule in which a service's main rule has only the service ID.
    */
   readonly id: string;
   /**
-   * What the guard does:
-   * - `ranges` admits the allowed IP ranges of a URL that also has a key.
-   * - `wall` refuses all other requests, which would otherwise match a wider rule.
-   * - `page` serves the page that stores a key in the browser.
+   * What this extra load balancer rule of a private URL does:
+   * - `ranges` admits the allowed IP ranges of a URL that also has an access key.
+   * - `wall` refuses all other requests for the URL, which could otherwise match a wider rule.
+   * - `page` serves the page that stores an access key in the browser.
    */
   readonly kind: 'ranges' | 'wall' | 'page';
   readonly conditions: RuleConditions;

@@ -114,17 +114,20 @@ function checkPublicRuleLimits(hosts: readonly string[], path: string, report: R
   return [];
 }
 
-/** Returns a private service's hosts, or none if it admits nobody or if they don't fit beside its key or IP ranges. */
+/**
+ * Returns a private service's host names if they fit into the load balancer's rules together with the service's access
+ * key or IP ranges. Otherwise reports the problem and returns no host names. A service that admits nobody (`access` is
+ * `undefined`) gets no host names either.
+ */
 function checkPrivateRuleLimits(
-  place: Pick<RequestedAddress, 'hosts' | 'path'>,
+  url: Pick<RequestedAddress, 'hosts' | 'path'>,
   access: PrivateAccess | undefined,
   report: ReportLabel,
 ): readonly string[] {
   if (access === undefined) return [];
-  const { hosts } = place;
+  const { hosts } = url;
   const { ranges } = access;
-  if ([buildRuleConditions({ ...place, access }), { ...buildRuleConditions(place), ranges }].every(fitsRule))
-    return hosts;
+  if ([buildRuleConditions({ ...url, access }), { ...buildRuleConditions(url), ranges }].every(fitsRule)) return hosts;
   const [label, values] =
     ranges.length > hosts.length ? [PRIVATE_LABELS.allow, ranges] : [PRIVATE_LABELS.privateHost, hosts];
   const remedy =

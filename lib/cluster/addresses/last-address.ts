@@ -4,7 +4,8 @@ import { hasGate } from './conditions.ts';
 import { EVERY_HOST, type RequestedAddress } from './labels.ts';
 
 /**
- * Maps each service ID to its target group and load balancer rule. Of several groups, the one with requests is used.
+ * Maps each service ID to the service's target group and load balancer rule. If a service has several target groups, a
+ * group to which a rule sends requests is preferred.
  */
 export function routesByService(seen: BalancerSeen | undefined): ReadonlyMap<string, RouteSeen> {
   const rank = ({ rule, strayRule }: RouteSeen) => {
@@ -17,7 +18,10 @@ export function routesByService(seen: BalancerSeen | undefined): ReadonlyMap<str
   return new Map(routes.map((route) => [route.serviceId, route]));
 }
 
-/** The rule that sends requests to a target group. While the cluster is getting a domain, this is the old HTTP rule. */
+/**
+ * The load balancer rule that sends requests to a service's target group. While the cluster is getting its first
+ * domain, the HTTPS listener may have no such rule yet, and the old rule on the HTTP listener is returned.
+ */
 export function lastRuleOf(route: RouteSeen | undefined): RuleSeen | undefined {
   return route?.rule ?? route?.strayRule;
 }
@@ -26,8 +30,8 @@ export function lastRuleOf(route: RouteSeen | undefined): RuleSeen | undefined {
 const UNKNOWN_PORT = 0;
 
 /**
- * Describes what a service has on the load balancer, as if its labels asked for that. Returns `undefined` if the
- * service has no working public URL.
+ * Reads the URL that a service currently has from its load balancer rule and target group, in the same form as a URL
+ * that labels ask for. Returns `undefined` if the service has no working public URL.
  */
 export function readLastAddress(route: RouteSeen | undefined, service: string): RequestedAddress | undefined {
   const port = route?.unread === undefined ? route && findTargetPort(route) : UNKNOWN_PORT;

@@ -16,14 +16,14 @@ export const NOT_COVERED = "is not covered by the load balancer's certificate";
 
 /** Says that the load balancer's certificate doesn't cover one of the service's hosts. */
 export function describeUncoveredHost(
-  wish: RequestedAddress,
+  requested: RequestedAddress,
   host: string,
   secureHosts: readonly string[],
 ): AddressProblem {
-  const { serviceId, service } = wish;
-  const covered = `a host name that it covers (${shortList([...new Set(secureHosts)])})`;
-  const remedy = `${covered}, or ${EVERY_HOST} for every other name, or cover it under \`ingress\` in swarm.yaml`;
-  return { serviceId, service, place: chooseHostLabel(wish), value: host, found: NOT_COVERED, remedy };
+  const { serviceId, service } = requested;
+  const useCoveredHost = `a host name that it covers (${shortList([...new Set(secureHosts)])})`;
+  const remedy = `${useCoveredHost}, or ${EVERY_HOST} for every other name, or cover it under \`ingress\` in swarm.yaml`;
+  return { serviceId, service, place: chooseHostLabel(requested), value: host, found: NOT_COVERED, remedy };
 }
 
 /**

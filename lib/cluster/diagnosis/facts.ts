@@ -73,9 +73,10 @@ export function listHoldSymptoms(
 
 /** Lists the services that use one of these volumes. Without a quorum, it uses the services that were last known. */
 export function findVolumeUsers(cluster: Cluster, volumes: readonly string[]): readonly string[] {
-  const known = cluster.records.watch?.known?.services ?? [];
-  const used = volumesByService(cluster) ?? new Map(known.map((service) => [service.name, service.volumes]));
-  return [...used]
+  const lastKnownServices = cluster.records.watch?.known?.services ?? [];
+  const serviceToVolumes =
+    volumesByService(cluster) ?? new Map(lastKnownServices.map((service) => [service.name, service.volumes]));
+  return [...serviceToVolumes]
     .filter(([, serviceVolumes]) => serviceVolumes.some((volume) => volumes.includes(volume)))
     .map(([name]) => name);
 }

@@ -81,9 +81,12 @@ function isDown({ cluster, lost }: DiagnosisFacts, { instance, logicalId, health
 const TRANSIENT_RULES: readonly string[] = ['suspicion', 'one-at-a-time', 'backoff'];
 
 function chooseRepairStep({ held }: DiagnosisFacts, { name, health }: DeclaredMachine): FindingStep {
-  const hold = held.find(({ subject, rule }) => subject === name && !TRANSIENT_RULES.includes(rule));
-  if (hold !== undefined) {
-    return askToRun(`everswarm docs held-${hold.rule}`, (command) => `The repair is on hold. Follow ${command}.`);
+  const postponedRepair = held.find(({ subject, rule }) => subject === name && !TRANSIENT_RULES.includes(rule));
+  if (postponedRepair !== undefined) {
+    return askToRun(
+      `everswarm docs held-${postponedRepair.rule}`,
+      (command) => `The repair is on hold. Follow ${command}.`,
+    );
   }
   if (health?.kind === 'broken') return leaveToController('restarts Docker there, or else replaces the machine');
   return leaveToController('is starting a new machine with the same IP address and disks');
@@ -129,7 +132,7 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
   const hasLogicalId = slot === record.request.tags[TAG.logicalId];
   const effect = `The group ${group} gets no new machine until a launch succeeds.`;
   const outage = hasLogicalId ? describeOutage(facts, slot) : { effect, symptoms: listDisplacedServiceSymptoms(facts) };
-  const holds = ['refused', 'parked', 'backoff'].flatMap((rule) =>
+  const postponedLaunchKeys = ['refused', 'parked', 'backoff'].flatMap((rule) =>
     [slot, group].map((subject) => SYMPTOM.hold(rule, subject)),
   );
   return {
@@ -139,12 +142,14 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
     cause: describeLaunchError(record, error),
     effect: outage.effect,
     nextStep: chooseLaunchStep(record, error),
-    symptoms: [...outage.symptoms, ...holds, SYMPTOM.alarm('launches-parked')],
+    symptoms: [...outage.symptoms, ...postponedLaunchKeys, SYMPTOM.alarm('launches-parked')],
   };
 }
 
 /**
- * Whether a failed launch still matters. Its record stays after the group has got a machine elsewhere, or needs none.
+ * True if a failed launch is still a problem to report: launches have kept failing, or the group needs a new machine.
+ * The record alone doesn't show that, because it stays after the group has got a machine in another zone, or no longer
+ * needs one.
  */
 function isStillFailing(cluster: Cluster, { group: name, failures, confirmedAt }: LaunchRecord): boolean {
   const group = cluster.groups.find((candidate) => candidate.name === name);
@@ -187,7 +192,7 @@ export const findFullManagerDisks: FindingSource = (facts) =>
           effect: 'On a full disk, Docker cannot pull images or start tasks.',
           symptoms: listServiceSymptoms(facts, ({ cause }) => isFull || cause === 'start-fails'),
         };
-    const holds = [SYMPTOM.hold('volume-full', logicalId), SYMPTOM.hold('inodes', instanceId)];
+    const postponedActionKeys = [SYMPTOM.hold('volume-full', logicalId), SYMPTOM.hold('inodes', instanceId)];
     return {
       kind: 'machine-disk-full',
       subject: logicalId,
@@ -195,7 +200,7 @@ export const findFullManagerDisks: FindingSource = (facts) =>
       cause: `The ${name} on the manager ${logicalId} is almost full: ${left}.`,
       effect,
       nextStep: chooseSpaceStep(disk),
-      symptoms: [...symptoms, ...holds, SYMPTOM.hold(TASKS_FAIL, logicalId), SYMPTOM.alarm('disk-full')],
+      symptoms: [...symptoms, ...postponedActionKeys, SYMPTOM.hold(TASKS_FAIL, logicalId), SYMPTOM.alarm('disk-full')],
     };
   });
 

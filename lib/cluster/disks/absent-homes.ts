@@ -28,7 +28,7 @@ function judgePresence(cluster: Cluster, logicalId: string): 'present' | 'absent
   return machine.state === 'unknown' && !awaitsManagerAnswers(cluster) ? 'absent' : 'unknown';
 }
 
-function lastAbsenceOf({ input }: Cluster, logicalId: string): AbsentHome | undefined {
+function findRecordedAbsence({ input }: Cluster, logicalId: string): AbsentHome | undefined {
   return input.lastKnown?.absentHomes?.find((absence) => absence.logicalId === logicalId);
 }
 
@@ -38,7 +38,7 @@ export function findAbsentHomes(cluster: Cluster): readonly AbsentHome[] {
   return [...diskAddresses].flatMap((logicalId) => {
     const presence = judgePresence(cluster, logicalId);
     if (presence === 'present') return [];
-    return lastAbsenceOf(cluster, logicalId) ?? (presence === 'absent' ? { logicalId, since: cluster.now } : []);
+    return findRecordedAbsence(cluster, logicalId) ?? (presence === 'absent' ? { logicalId, since: cluster.now } : []);
   });
 }
 
@@ -47,7 +47,7 @@ export function findAbsentHomes(cluster: Cluster): readonly AbsentHome[] {
  * moving the disk. Otherwise returns `undefined`.
  */
 export function measureStrandedTime(cluster: Cluster, { record }: Disk): number | undefined {
-  const lasted = cluster.now - (lastAbsenceOf(cluster, record.home)?.since ?? cluster.now);
+  const lasted = cluster.now - (findRecordedAbsence(cluster, record.home)?.since ?? cluster.now);
   if (lasted < LIMITS.stranded || record.state !== 'used') return undefined;
   return judgePresence(cluster, record.home) === 'absent' ? lasted : undefined;
 }

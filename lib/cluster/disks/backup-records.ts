@@ -15,7 +15,10 @@ const BACKUP_SUMMARY = z.object({
       /** When the data in the newest complete copy was backed up. */
       takenAt: time.optional(),
       lockedUntil: time.optional(),
-      /** Why the other Region didn't list its backups. The record then keeps the last known times. */
+      /**
+       * The error with which the Region of the copies failed to list them. If it is set, `takenAt` and `lockedUntil`
+       * are the last values that were known.
+       */
       unknown: z.string().optional(),
     })
     .optional(),
@@ -30,7 +33,8 @@ export const CHECKED_BACKUPS = z.object({
   newest: time.optional(),
   /** When the complete backup began that a restore of the disk would use. */
   restorable: time.optional(),
-  // The remaining fields are set only if the backup settings include `hourly`, `lock` or `copyTo`.
+  // The fields from here on describe a volume's schedules, locks and copies. They are set only if the backup settings
+  // in `swarm.yaml` include `hourly`, `lock` or `copyTo`.
   ...BACKUP_SUMMARY.shape,
   /**
    * The backup schedules that the controller has been checking, with the times of its first (`since`) and last

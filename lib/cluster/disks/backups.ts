@@ -36,9 +36,15 @@ export interface RegionBackups {
   readonly region: string;
   /** The backups in the Region, the newest first, or `undefined` if the Region didn't list them. */
   readonly backups: readonly DiskBackup[] | undefined;
-  /** Why the backups are unknown or, if they are listed, why their locks are unknown. */
+  /**
+   * The error that kept the Region from listing its backups. If `backups` is set, only the listing of their locks has
+   * failed.
+   */
   readonly unknown?: string;
-  /** Set if the Region has denied the request: to the whole account, or perhaps only to this caller. */
+  /**
+   * Set if the Region has refused to list its backups for lack of permission. With `account`, the whole AWS account may
+   * not use the Region. With `caller`, perhaps only the calling IAM user or role lacks the permission.
+   */
   readonly deniedTo?: 'account' | 'caller';
 }
 

@@ -13,7 +13,10 @@ export interface CopyRisk {
  */
 export const MAX_CONCURRENT_COPIES = 20;
 
-/** Describes the risk that the account may not use the Region of `copyTo`. `reason` is the error in AWS's own words. */
+/**
+ * Warns that backups can't be copied, because the AWS account is denied access to the Region that should get the copies
+ * (`copyTo`). `reason` is the error in AWS's own words.
+ */
 export function describeDeniedRegion(region: string, reason: string): CopyRisk {
   return {
     what:

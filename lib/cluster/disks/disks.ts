@@ -30,7 +30,7 @@ export interface Disk {
 export function listDisks(cluster: Cluster): readonly Disk[] {
   const { disks, diskOrders } = cluster.records;
   if (disks === undefined || disks.size === 0) return [];
-  const homes = new Map(listHomes(cluster.committed).map((home) => [home.logicalId, home]));
+  const machinesByAddress = new Map(listHomes(cluster.committed).map((home) => [home.logicalId, home]));
   return [...disks.values()]
     .sort((a, b) => compareText(a.volume, b.volume))
     .map((record) => {
@@ -42,7 +42,7 @@ export function listDisks(cluster: Cluster): readonly Disk[] {
         record,
         order: order?.at === record.doneOrder ? undefined : order,
         seen: diskById(cluster, diskId),
-        home: homes.get(record.home),
+        home: machinesByAddress.get(record.home),
         machine,
         link: offeredDisksOn(cluster, machine?.id)?.find(
           (offered) => offered.volume === volume && offered.diskId === diskId,

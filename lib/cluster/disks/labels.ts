@@ -24,7 +24,10 @@ export interface DiskWish {
   readonly sizeGiB: number;
   /** The fixed IP address of the machine for which a new disk is created. Changing it never moves an existing disk. */
   readonly home: string;
-  /** An existing disk from an earlier deployment, which a person has seen in the plan. @default a new disk */
+  /**
+   * The ID of an existing EBS volume from an earlier deployment, which the volume should get back as its disk. The plan
+   * of `everswarm deploy` has shown this disk to a person. @default a new disk
+   */
   readonly diskId?: string | undefined;
 }
 

@@ -20,7 +20,10 @@ export interface LocalVolume {
   readonly isGlobal: boolean;
   /** The live machines that are known to have the volume's data, sorted. */
   readonly instanceIds: readonly string[];
-  /** True if one of the volume's services has no task, so that any machine may have the data. */
+  /**
+   * True if it is unknown which machine has the volume's data, because a service that uses the volume has no task whose
+   * node would show that. Any machine may then have the data.
+   */
   readonly isAnywhere: boolean;
 }
 
@@ -42,19 +45,22 @@ interface VolumeEvidence {
   readonly service?: string;
   readonly isGlobal?: boolean;
   readonly isAnywhere?: boolean;
-  /** The machines that have the volume's data, each named by its instance ID or its fixed IP address. */
+  /**
+   * The machines that have the local volume's data, each named by its instance ID or its fixed IP address. An entry is
+   * `undefined` for a Swarm node whose machine is unknown.
+   */
   readonly machines: readonly (string | undefined)[];
 }
 
-const surveyCache = new WeakMap<Cluster, LocalVolumeSurvey>();
+const localVolumesCache = new WeakMap<Cluster, LocalVolumeSurvey>();
 
 /**
  * Lists the local volumes from the managers' reports and the controller's records. The result is cached per cluster.
  */
 export function surveyLocalData(cluster: Cluster): LocalVolumeSurvey {
-  const data = surveyCache.get(cluster) ?? readLocalData(cluster);
-  surveyCache.set(cluster, data);
-  return data;
+  const localVolumes = localVolumesCache.get(cluster) ?? readLocalData(cluster);
+  localVolumesCache.set(cluster, localVolumes);
+  return localVolumes;
 }
 
 function readLocalData(cluster: Cluster): LocalVolumeSurvey {

@@ -20,14 +20,14 @@ export interface MachineDisks extends KnownMachineDisks {
 
 /** The machines whose own disks are in trouble now, or were when they last answered. The managers come first. */
 export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisks[] {
-  const before = new Map(cluster.input.lastKnown?.machineDisks?.map((known) => [known.instanceId, known]));
+  const before = new Map(cluster.input.lastKnown?.machineDisks?.map((diskState) => [diskState.instanceId, diskState]));
   const fullNow = [
     ...findFullDisksOfManagers(cluster).map(({ instanceId }) => instanceId),
     ...findFullWorkers(cluster, (id) => reportedSpace(cluster, id)),
   ];
   const troubled = cluster.instances.filter(isLive).flatMap(({ id: instanceId, logicalId }) => {
     const space = reportedSpace(cluster, instanceId);
-    const known =
+    const diskState =
       space === undefined
         ? judgeDisksWithoutReport(cluster, before.get(instanceId) ?? { instanceId, full: 0 })
         : {
@@ -35,8 +35,9 @@ export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisk
             full: fullNow.filter((id) => id === instanceId).length,
             inodeShortage: describeMachineInodeShortage(space),
           };
-    if (known.full === 0 && known.inodeShortage === undefined && known.agentFailsSince === undefined) return [];
-    return [{ ...known, isManager: logicalId !== undefined && cluster.managerIds.declared.has(logicalId) }];
+    if (diskState.full === 0 && diskState.inodeShortage === undefined && diskState.agentFailsSince === undefined)
+      return [];
+    return [{ ...diskState, isManager: logicalId !== undefined && cluster.managerIds.declared.has(logicalId) }];
   });
   return troubled.toSorted((a, b) => Number(b.isManager) - Number(a.isManager));
 }

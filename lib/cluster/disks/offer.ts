@@ -24,9 +24,9 @@ export function judgeDiskOffer(cluster: Cluster, disk: Disk): DiskOffer {
   const isListedDown = nodes.length > 0 && nodes.every(({ state }) => state === 'down');
   if (isListedDown || isDead(cluster, machine)) return 'missing';
 
-  const known = lastKnownDiskOf(cluster, disk);
-  if (known === undefined) return mayStillBoot(cluster, machine) ? 'missing' : 'unknown';
-  const wasOffered = known.offered?.instanceId === machine.id && known.offered.diskId === record.diskId;
+  const lastKnown = lastKnownDiskOf(cluster, disk);
+  if (lastKnown === undefined) return mayStillBoot(cluster, machine) ? 'missing' : 'unknown';
+  const wasOffered = lastKnown.offered?.instanceId === machine.id && lastKnown.offered.diskId === record.diskId;
   return wasOffered ? 'unknown' : 'missing';
 }
 

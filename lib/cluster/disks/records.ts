@@ -5,19 +5,23 @@ import { count, type Stored, time } from '../stored.ts';
 export type DiskObstacle = Stored<typeof DISK_OBSTACLE>;
 const DISK_OBSTACLE = z.object({
   /**
-   * The operation on the disk that has failed, given as the text of what the controller was waiting for, such as an
-   * attachment. The failure delays only that operation.
+   * Which operation on the disk has failed, as the text of what the controller was waiting for, such as `disk vol-0ab1
+   * to be attached to i-0cd2`. The failure delays only that operation.
    */
   step: z.string(),
   /**
-   * The machine-readable kind of what the volume waited for. Controllers up to 0.2.0 stored only the text in `step`.
+   * Which operation on the disk has failed, as a stable name for programs, such as `diskAttached`. Controllers up to
+   * 0.2.0 stored only the text in `step`.
    */
   kind: z.string().optional(),
   details: z.array(z.string()).optional(),
   /** Why the disk is stuck, in words for people, including what to do. */
   reason: z.string(),
   at: time,
-  /** True if nothing failed: a snapshot or a copy only needs time. */
+  /**
+   * True if the operation on the disk has not failed, but waits for a snapshot or a copy of data to finish, so that no
+   * person needs to act.
+   */
   isPassing: z.boolean().optional(),
   /** Instance ids of the machines that have a local volume with this name. */
   localOn: z.array(z.string()).optional(),
@@ -30,9 +34,12 @@ const DISK_CHANGE = z.object({
    * The time of the operator's request (`DiskOrder.at`) that this progress belongs to. The time identifies the request.
    */
   order: time,
-  /** True from when the volume's services must stop. */
+  /** True once the move or restore has reached the step at which the services that use the volume must stop. */
   isStopping: z.boolean().optional(),
-  /** The snapshot that carries the data to another zone. */
+  /**
+   * The snapshot from which the new disk is created when a volume moves to another availability zone, because an EBS
+   * volume can't leave its zone.
+   */
   snapshotId: z.string().optional(),
   /** The new disk that replaces the volume's current disk. */
   diskId: z.string().optional(),
@@ -94,8 +101,9 @@ export const DISK = z.object({
    */
   isReserved: z.boolean().optional(),
   /**
-   * Set if some workers have not reserved the volume's name for the EBS disk, and a person has decided to do without
-   * the data that they may have. The controller asks those workers again, at growing intervals.
+   * Set if the volume gets its disk although some workers have not reserved the volume's name, and so may have a local
+   * volume with that name. A person has decided to do without any data there. The controller keeps asking those workers
+   * to reserve the name, at growing intervals.
    */
   waiver: z.object({ since: time, askedAt: time }).optional(),
   /**
@@ -118,37 +126,38 @@ export const DISK = z.object({
   doneOrder: time.optional(),
 });
 
-const ORDERED = {
+const REQUEST_FIELDS = {
   volume: z.string(),
   by: z.string(),
   /** When the operator made the request. This time also identifies the request. */
   at: time,
 };
-const AT_HOME = { ...ORDERED, home: z.string() };
+const REQUEST_FIELDS_WITH_MACHINE = { ...REQUEST_FIELDS, home: z.string() };
 
 /** An operator's request (order) about one volume, such as a move. It lasts until it is carried out or withdrawn. */
 export type DiskOrder = Stored<typeof DISK_ORDER>;
 export const DISK_ORDER = z.discriminatedUnion('what', [
-  z.object({ ...AT_HOME, what: z.literal('move') }),
+  z.object({ ...REQUEST_FIELDS_WITH_MACHINE, what: z.literal('move') }),
   /**
    * Replaces the volume's disk with a new disk from the snapshot, even if the current disk is missing or unreachable.
    */
   z.object({
-    ...AT_HOME,
+    ...REQUEST_FIELDS_WITH_MACHINE,
     what: z.literal('restore'),
     snapshotId: z.string(),
     /** The name of the volume that the snapshot was taken of, as its tags must show. @default the restored volume */
     copyOf: z.string().optional(),
   }),
   /**
-   * Makes an existing EBS volume with the right tags the volume's disk. It must be in the zone of the machine `home`.
+   * A request to use the existing EBS volume `diskId` as the disk of the Docker volume. The EBS volume must have the
+   * tags of such a disk, and must be in the zone of the machine with the fixed IP address `home`.
    */
-  z.object({ ...AT_HOME, what: z.literal('adopt'), diskId: z.string() }),
+  z.object({ ...REQUEST_FIELDS_WITH_MACHINE, what: z.literal('adopt'), diskId: z.string() }),
   /**
    * Gives a local volume a disk, with the data of the machine `from`: a fixed IP address or an instance id. Without
    * `from`, the disk begins empty. Every machine keeps its local volume under another name.
    */
-  z.object({ ...AT_HOME, what: z.literal('copy'), sizeGiB: count, from: z.string().optional() }),
+  z.object({ ...REQUEST_FIELDS_WITH_MACHINE, what: z.literal('copy'), sizeGiB: count, from: z.string().optional() }),
   /** Detaches the disk, tags it `retired` and forgets it. After that, only a person can delete the disk. */
-  z.object({ ...ORDERED, what: z.literal('release') }),
+  z.object({ ...REQUEST_FIELDS, what: z.literal('release') }),
 ]);

@@ -10,13 +10,14 @@ type DiskRecords = Pick<Records, 'disks' | 'unreadable'>;
  * local volumes with these names. An existing local volume with such a name is left alone.
  */
 export function namesToReserve(records: DiskRecords): readonly string[] {
-  const unknown = filterUnreadable(records, 'disks').flatMap(({ id = '' }) => (isVolumeName(id) ? id : []));
-  return [...listVolumeNames(records, () => true), ...unknown];
+  const unreadableNames = filterUnreadable(records, 'disks').flatMap(({ id = '' }) => (isVolumeName(id) ? id : []));
+  return [...listVolumeNames(records, () => true), ...unreadableNames];
 }
 
 /**
- * The volume names that a manager reserves before it starts a restored Swarm. The manager renames a local volume with
- * such a name. So names that still wait for their first disk are left out, as their local volume may be the only data.
+ * Lists the volume names that a manager reserves for EBS disks before it starts a restored Swarm. If the manager has a
+ * local volume with such a name, it renames that local volume. Volumes that still wait for their first disk are
+ * therefore left out, because the local volume may be the only copy of their data.
  */
 export function namesToTakeOver(records: DiskRecords): readonly string[] {
   return listVolumeNames(

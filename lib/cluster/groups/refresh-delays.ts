@@ -33,15 +33,19 @@ export function findRefreshRefusal(cluster: Cluster, { name, spec }: Group): Ref
 /** True if the controller has found a newer AMI for the group, but has postponed the update. */
 export function wasRefreshHeld(cluster: Cluster, group: Group): boolean {
   const check = cluster.records.imageChecks?.get(group.name);
-  // After a person has updated the group's AMI, its expiry is later than the check, which is then outdated.
+  // The stored check for a newer AMI counts only if it was made after the group's current AMI became due for an update.
+  // If a person has updated the AMI since the check, the new AMI is due later, and the check is outdated.
   return check?.isHeld === true && check.at >= (imageExpiry(cluster, group) ?? Number.POSITIVE_INFINITY);
 }
 
-/** Finds why an AMI update waits for a person. If the managers can't list the volumes, the stored reason is used. */
+/**
+ * Says why a group's update to a newer AMI is postponed until a person acts, or returns `undefined` if it isn't. If the
+ * managers can't list all volumes now, the reason comes from the controller's last check for a newer AMI.
+ */
 export function findHeldRefresh(cluster: Cluster, group: Group): RefreshHold | undefined {
-  const hold = wasRefreshHeld(cluster, group) ? findRefreshRefusal(cluster, group) : undefined;
-  if (hold === undefined || surveyLocalData(cluster).isComplete) return hold;
-  return { ...hold, reason: cluster.records.imageChecks?.get(group.name)?.problem ?? hold.reason };
+  const refusal = wasRefreshHeld(cluster, group) ? findRefreshRefusal(cluster, group) : undefined;
+  if (refusal === undefined || surveyLocalData(cluster).isComplete) return refusal;
+  return { ...refusal, reason: cluster.records.imageChecks?.get(group.name)?.problem ?? refusal.reason };
 }
 
 export function countHeldRefreshes(cluster: Cluster): number {

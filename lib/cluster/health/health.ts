@@ -27,7 +27,10 @@ export type Health =
   | {
       readonly kind: 'unknown';
       readonly reason: string;
-      /** The reason without its general advice. @default the reason has no advice */
+      /**
+       * A short form of `reason` that only says what is wrong, without the advice on what to do. @default `reason`
+       * contains no advice
+       */
       readonly summary?: string;
     }
   /** The controller can't repair the machine. Only a person, EC2 or the repair of other machines can help. */

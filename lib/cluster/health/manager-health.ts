@@ -20,11 +20,16 @@ import { mayStillBoot, silentHealth, unansweredHealth } from './silence.ts';
 
 export function judgeManagerHealth(cluster: Cluster, logicalId: string, instance: InstanceSeen): Health {
   const health = judgeRestartingMachine(cluster, instance) ?? judgeByAnswer(cluster, logicalId, instance);
-  const full = describeFullStateVolume(cluster, instance);
-  if (full === undefined || health.kind !== 'broken' || NEVER_BOOTED.has(health.symptom)) return health;
+  const fullVolumeAdvice = describeFullStateVolume(cluster, instance);
+  if (fullVolumeAdvice === undefined || health.kind !== 'broken' || NEVER_BOOTED.has(health.symptom)) return health;
   // On a full EBS volume only a restart is tried: a new machine would get the same volume, and rejoining needs space
   // too.
-  return { kind: 'broken', symptom: 'volume-full', reason: `${health.reason}, and ${full}`, remedies: ['restart'] };
+  return {
+    kind: 'broken',
+    symptom: 'volume-full',
+    reason: `${health.reason}, and ${fullVolumeAdvice}`,
+    remedies: ['restart'],
+  };
 }
 
 /**
@@ -154,9 +159,9 @@ function judgeWithoutQuorum(cluster: Cluster, probe: MachineProbe): Health {
 }
 
 /**
- * True if a manager without a listed node is surely in no Swarm, because a quorum says so or no Swarm exists yet. In
- * the second case another manager must have answered, and this machine must not be the one that was asked to initialise
- * the Swarm.
+ * True if a manager for which the Swarm lists no node is surely in no Swarm. That is certain in two cases:
+ * - The Swarm has a quorum, so its list of nodes is reliable.
+ * - No Swarm exists yet, another manager has answered, and this manager was never asked to initialise the Swarm.
  */
 function isSurelyOutsideSwarm(cluster: Cluster, { logicalId }: InstanceSeen): boolean {
   const { swarm, records } = cluster;

@@ -33,8 +33,9 @@ export function findSharedFault({ records, instancesById }: Cluster, group: Grou
 }
 
 /**
- * Finds a fault of the whole group that makes replacing this machine pointless for now. In a group with fixed IP
- * addresses, the newest machine stays until the others have been replaced, because its EBS volume may be damaged.
+ * Finds the reason not to replace this machine yet: a new machine of its group is just as unhealthy, so another
+ * replacement probably won't help. In a group with fixed IP addresses, that new machine is not replaced again until the
+ * others have been, because the cause may be its own damaged EBS volume.
  */
 export function findFaultKeepingMachine(
   cluster: Cluster,

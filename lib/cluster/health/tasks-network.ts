@@ -14,8 +14,8 @@ export function machinesWithTasks(cluster: Cluster): readonly string[] {
   const ids = cluster.swarm.nodes.flatMap(({ id, state, tasks }) => {
     const instance = cluster.instanceOfNode(id);
     if (instance === undefined || !isLive(instance) || state !== 'ready') return [];
-    // `tasks` is `undefined` in a large Swarm, whose leader doesn't count tasks. The machine is then assumed to have
-    // some.
+    // Include a machine if it has tasks, or if its disk was full at its last report. In a large Swarm the leader
+    // doesn't count tasks, so `tasks` is `undefined`, and the machine is assumed to have some.
     return tasks !== 0 || wereFull.has(instance.id) ? [instance.id] : [];
   });
   const isSingleManagerOrNone = ids.length < 2 && ids.every((id) => cluster.trustedManagers.has(id));

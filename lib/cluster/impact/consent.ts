@@ -21,7 +21,10 @@ export type DisruptionCause =
   | 'failed-ami'
   /** A person has changed the group's configuration, or has updated the group to a newer AMI. */
   | 'declared-change'
-  /** A person has declared fewer machines, or managers without workloads. */
+  /**
+   * A person has changed `swarm.yaml` so that it has fewer machines, or so that the managers run no services
+   * (`workloads: false`).
+   */
   | 'declared-removal'
   /** The controller updates the group to a newer AMI by itself. */
   | 'refresh'
@@ -52,8 +55,8 @@ const CONTROLLER = 'the controller';
 export function classifyDisruption(cluster: Cluster, disruption: Disruption): DisruptionCause {
   const { instance, kind } = disruption;
   const group = cluster.groups.find(({ name }) => name === instance.group);
-  const ordered = findRequestedCause(cluster, disruption);
-  if (ordered !== undefined) return ordered;
+  const requestedCause = findRequestedCause(cluster, disruption);
+  if (requestedCause !== undefined) return requestedCause;
   const hasUndeclaredAddress = instance.logicalId !== undefined && cluster.formerIds.includes(instance.logicalId);
   if (group === undefined || hasUndeclaredAddress) return 'declared-removal';
   if (kind === 'restart') return 'controller';

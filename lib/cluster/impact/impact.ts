@@ -16,7 +16,7 @@ import { isUnknownToLeader, takesTasks } from '../swarm/swarm-view.ts';
 import { meetsConstraints, Places } from './places.ts';
 import { findWorkerOfNode, needsRepair, replaceWorkerClaims } from './worker-claims.ts';
 
-/** Something that stops the tasks of a machine. */
+/** A planned drain, restart, replacement or removal of a machine, each of which stops the machine's tasks. */
 export interface Disruption {
   readonly instance: InstanceSeen;
   /**
@@ -39,8 +39,8 @@ export type ImpactLoss =
   | { readonly kind: 'missing-image'; readonly service: string; readonly image: string }
   | { readonly kind: 'local-data'; readonly volume: string; readonly services: readonly string[] }
   /**
-   * The machine is the service's only healthy target in the load balancer. With `movesWithTask`, a new target appears
-   * where the task moves.
+   * The machine is the service's only healthy target in the load balancer. `movesWithTask` is true if the port is
+   * published with `mode: host`, so that the machine which gets the task becomes the new target.
    */
   | { readonly kind: 'last-target'; readonly service: string; readonly movesWithTask: boolean }
   /** In a cluster without a load balancer, the machine has the last task of the proxy through which visitors come. */
@@ -245,7 +245,9 @@ function findLastProxies(context: DisruptionContext, paused: readonly WorkloadSe
 }
 
 /**
- * True if every known site is down already. Without any known site, the proxy may serve unknown ones, so this is false.
+ * True if all services that the cluster's own proxy serves are down already, so that stopping the proxy loses nothing.
+ * False if no service has a host name in its labels, because the proxy may then serve sites that Everswarm doesn't
+ * know.
  */
 function areAllSitesDown({ cluster }: DisruptionContext): boolean {
   const sites = cluster.observation.impact?.workloads?.services.filter(({ hosts }) => hosts.length > 0) ?? [];

@@ -19,8 +19,11 @@ export function meetsConstraints({ constraints }: WorkloadSeen, { attributes }: 
 /** Simulates where a disrupted machine's tasks could move: tracks the remaining nodes and the room left on them. */
 export class Places {
   readonly #nodes: Map<string, NodeRoomSeen>;
-  /** By node id: the service of each task on the node. */
-  readonly #tasks = new Map<string, WorkloadSeen[]>();
+  /**
+   * The tasks on each node, by node ID. A task is represented by its service, so a service with two tasks on a node is
+   * listed twice.
+   */
+  readonly #tasksByNode = new Map<string, WorkloadSeen[]>();
 
   constructor(nodes: readonly NodeRoomSeen[], services: readonly WorkloadSeen[]) {
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
@@ -40,7 +43,7 @@ export class Places {
 
   #canRun(service: WorkloadSeen, node: NodeRoomSeen): boolean {
     const { reserved, maxPerNode, hostPorts } = service;
-    const neighbours = this.#tasks.get(node.id) ?? [];
+    const neighbours = this.#tasksByNode.get(node.id) ?? [];
     const hasRoom = reserved.cpus <= node.free.cpus && reserved.memoryMiB <= node.free.memoryMiB;
     const isBelowMaximum =
       maxPerNode === 0 || neighbours.filter((neighbour) => neighbour === service).length < maxPerNode;
@@ -49,8 +52,8 @@ export class Places {
   }
 
   #addTask(nodeId: string, service: WorkloadSeen): void {
-    const tasks = this.#tasks.get(nodeId) ?? [];
+    const tasks = this.#tasksByNode.get(nodeId) ?? [];
     tasks.push(service);
-    this.#tasks.set(nodeId, tasks);
+    this.#tasksByNode.set(nodeId, tasks);
   }
 }

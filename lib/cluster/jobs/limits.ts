@@ -8,7 +8,8 @@ export const JOB_LIMITS = {
   /** How many ended runs of one job keep their service, and so their output. The newest failed run stays too. */
   kept: 3,
   /**
-   * A cron job's run still starts if it is at most this late. The controller wakes at an unknown second of each minute.
+   * How long after its scheduled time a cron job's run may start and still count as on time. Some delay is normal,
+   * because the controller wakes at an unknown second of each minute.
    */
   lateness: 2.5 * MINUTE,
   /** If several runs of a cron job were missed, only the newest is made up, and only if it is at most this late. */
@@ -19,7 +20,10 @@ export const JOB_LIMITS = {
   start: 5 * MINUTE,
   /** How long a machine gets to stop a run, in addition to `stop_grace_period`. Then Swarm removes the run's task. */
   stop: 2 * MINUTE,
-  /** How long a voluntary drain waits for the runs on its machine. */
+  /**
+   * How long the controller postpones a machine's drain so that the cron jobs running there can finish. This applies
+   * only to drains that can wait, and not to repairs.
+   */
   drain: 5 * MINUTE,
   /** The minimum time between two events of the same type about one job. */
   quiet: 360 * MINUTE,

@@ -30,14 +30,14 @@ const RUN = z.object({
   /** The reason for the outcome, such as `it exited with 3`. It never contains text from containers or workers. */
   why: z.string().optional(),
   /**
-   * How many scheduled runs this entry stands for. Skipped or missed runs in a row share an entry, under the newest
-   * `due`.
-   * @default 1
+   * How many scheduled runs of the cron job this entry stands for. Consecutive runs that were skipped or missed share
+   * one entry, whose `due` is the scheduled time of the newest. @default 1
    */
   count: count.optional(),
   /**
-   * Reserves the start of this run: only the manager `via` may create the run's service, and only once. Set until the
-   * controller has seen that service.
+   * Which manager (`via`) may start this run of the cron job, and since when. Only that manager may create the run's
+   * Swarm service, and only once, so that the run never starts twice. The field is removed once the controller has seen
+   * that service.
    */
   claim: z.object({ via: z.string(), at: time }).optional(),
   /** When the run's service was created. */
@@ -66,7 +66,10 @@ export type JobNewsRecord = Stored<typeof JOB_NOTIFICATIONS>;
 const JOB_NOTIFICATIONS = z.object({
   /** When the controller last logged this type of event (`Job Failed` or `Job Missed`) for the job. */
   toldAt: time.optional(),
-  /** The runs that the next event will report. */
+  /**
+   * The failed or missed runs that no event has reported yet. The job's next `Job Failed` or `Job Missed` event reports
+   * them.
+   */
   untold: UNREPORTED_RUNS.optional(),
 });
 
@@ -85,8 +88,9 @@ const JOB = z.object({
    */
   decidedUntil: time,
   /**
-   * When the controller found the job without a record while a machine was outside the Swarm, where an unrecorded run
-   * may continue. The field is cleared when no machine from before that time is outside the Swarm.
+   * When the controller noticed that this cron job's record was lost. While the field is set, the job starts no run,
+   * because a machine outside the Swarm may still execute a run that nobody knows of. The field is cleared once no
+   * machine that was launched before this time is outside the Swarm.
    */
   forgottenAt: time.optional(),
   /** The job's runs, the newest first. */

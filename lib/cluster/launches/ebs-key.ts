@@ -5,8 +5,8 @@ export const AWS_EBS_KEY = 'alias/aws/ebs';
 export const KEY_ARN = /^arn:[\w-]+:kms:[\w-]+:\d{12}:key\/[\w-]+$/;
 
 /**
- * Says how to let the controller use the account's own default key. Unlike `volumeKey`, this works on a running
- * cluster.
+ * Tells users how to allow the controller to use the KMS key that their account has set as its default for EBS. The
+ * advice names the setting `ebsKeys`, because unlike `volumeKey` it can be changed on a running cluster.
  */
 export function allowKeyRemedy(key = ''): string {
   const arn = KEY_ARN.test(key) ? key : '<ARN of the key>';

@@ -64,7 +64,9 @@ export function chooseNextFallback(
 }
 
 /**
- * The instance type of an up-to-date machine that runs on a fallback type, even if the spec no longer lists that type.
+ * Returns a machine's instance type if the machine has its group's current configuration, but was launched with a
+ * fallback type because EC2 lacked the usual type. That also holds if `fallbackTypes` in `swarm.yaml` no longer lists
+ * the type. Returns `undefined` for any other machine.
  */
 export function fallbackTypeOf({ group, instance }: Pick<Machine, 'group' | 'instance'>): string | undefined {
   const isFallback = instance.configHash === group.hash && instance.instanceType !== group.spec.instanceType;

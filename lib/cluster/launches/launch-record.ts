@@ -86,7 +86,10 @@ export const LAUNCH = z.object({
   confirmedAt: time.optional(),
   /** How many launches in a row before this one never became healthy. */
   failures: count,
-  /** How many of the `failures` were machines that EC2 neither refused nor terminated. @default all of them */
+  /**
+   * How many of the failed launches in a row (`failures`) gave a machine that never became healthy. Launches that EC2
+   * refused, or whose instance EC2 itself terminated, don't count. @default all of them
+   */
   failedMachines: count.optional(),
   /** The AWS error code and message of the last launch, if it failed. */
   lastError: z.string().optional(),

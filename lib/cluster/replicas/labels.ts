@@ -16,7 +16,8 @@ export const REPLICA_LIMITS = {
    */
   services: 100,
   /**
-   * The minimum CPU reservation, in thousandths of a processor. Below it, a health check alone would look like load.
+   * The minimum CPU reservation of an autoscaled service, in thousandths of a processor. CPU use is measured against
+   * the reservation, so with a smaller one, the health check alone would make the service grow.
    */
   leastReserved: 10,
 } as const;
@@ -44,12 +45,15 @@ export interface ReplicaFacts {
   readonly mode: 'replicated' | 'global' | 'job';
   /** The CPU reservation of one task, in thousandths of a processor, or 0 without a reservation. */
   readonly reserved: number;
-  /** The CPU limit of one task, in thousandths of a processor, or 0 without a limit. */
+  /** The CPU limit of one task, in thousandths of a processor, or 0 if the service declares no limit. */
   readonly limit: number;
 }
 
 export interface ReplicaProblem {
-  /** What to change: one of the two labels, or another part of the service. */
+  /**
+   * Which setting of the service the user must change: the label `everswarm.replicas` (`range`), the label
+   * `everswarm.cpu` (`cpu`), or the service's CPU reservation, CPU limit, mode, cron schedule or volume.
+   */
   readonly about: 'range' | 'cpu' | 'reservation' | 'limit' | 'mode' | 'schedule' | 'volume';
   /** What is wrong, as a clause with the value, such as `everswarm.cpu is "high"`. */
   readonly found: string;
@@ -67,8 +71,8 @@ export function readReplicaLabels(facts: ReplicaFacts): ReplicaReading | undefin
   if (rangeText === undefined && cpuText === undefined) return undefined;
   const range = readRange(rangeText);
   const cpu = readTarget(cpuText);
-  const unfit = findUnsuitableKind(facts);
-  if (unfit !== undefined) return { problems: [unfit] };
+  const kindProblem = findUnsuitableKind(facts);
+  if (kindProblem !== undefined) return { problems: [kindProblem] };
   const resourceProblems = findResourceProblems(facts, 'target' in cpu ? cpu.target : 0);
   if ('about' in range) return { problems: [range, ...('about' in cpu ? [cpu] : []), ...resourceProblems] };
   if ('about' in cpu) return { problems: [cpu, ...resourceProblems] };
@@ -82,9 +86,9 @@ export function describeReplicaProblem({ found, remedy }: ReplicaProblem): strin
 
 function readRange(text: string | undefined): Pick<ReplicaWish, 'min' | 'max'> | ReplicaProblem {
   const problem = (remedy: string) => describeLabelProblem('range', text, remedy);
-  const [, least, most] = /^ *(\d{1,9}) *- *(\d{1,9}) *$/.exec(text ?? '') ?? [];
-  if (least === undefined) return problem('Write the least and the most replicas, such as 2-10.');
-  const [min, max] = [Number(least), Number(most)];
+  const [, minText, maxText] = /^ *(\d{1,9}) *- *(\d{1,9}) *$/.exec(text ?? '') ?? [];
+  if (minText === undefined) return problem('Write the least and the most replicas, such as 2-10.');
+  const [min, max] = [Number(minText), Number(maxText)];
   if (min < 1) return problem('Begin with 1 or more, because a service without tasks shows no load.');
   if (Math.max(min, max) > REPLICA_LIMITS.replicas) return problem(`Use at most ${REPLICA_LIMITS.replicas} replicas.`);
   return min > max ? problem('Write the smaller number first.') : { min, max };

@@ -92,6 +92,9 @@ export const SCALING = z.object({
   revision: count,
   /** The scaled services, sorted by name. */
   services: z.array(SCALED_SERVICE),
-  /** How many services have the labels but exceed the cluster's limit, and so keep their replicas. @default 0 */
+  /**
+   * How many services ask for autoscaling but don't get it, because the cluster already has the maximum number of
+   * autoscaled services. Their replicas stay unchanged. @default 0
+   */
   unlisted: count.optional(),
 });

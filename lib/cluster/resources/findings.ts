@@ -27,7 +27,7 @@ export const MEMORY_KILLS = z.object({
   count: z.int().min(1),
   /** How many of the killed processes were only child processes, so that their task kept running. */
   survived: amount,
-  /** Seconds since the last kill. */
+  /** The seconds since the kernel last killed one of the service's processes for lack of memory. */
   age: amount,
   memory: z.object({
     total: z.int().min(1),
@@ -45,7 +45,7 @@ export type DiskUser = Stored<typeof DISK_USER>;
 const DISK_USER = z.discriminatedUnion('kind', [
   // The space of ended tasks and unused images, which the machine's cleanup of Docker would remove.
   z.object({ kind: z.literal('removable'), bytes: amount }),
-  // The images that the cleanup keeps.
+  // The disk space of the container images that the machine's regular cleanup of Docker doesn't remove.
   z.object({ kind: z.literal('images'), bytes: amount }),
   z.object({
     kind: z.literal('task'),

@@ -51,7 +51,10 @@ function formatProcessCount(count: number): string {
   return `${spellNumber(count)} ${count === 1 ? 'process' : 'processes'}`;
 }
 
-/** Explains kills of a service that has reached its own limit. */
+/**
+ * Explains that the kernel has killed processes of a service because the service reached its own memory limit, and
+ * recommends a higher limit if the machine has room for it.
+ */
 export function adviseOnOwnLimit({ service, limit, count, survived, memory }: MemoryKills): MemoryAdvice {
   const current = limit ?? 0;
   const killed = `the kernel has killed ${formatProcessCount(count)} of ${service} in the last 10 min`;
@@ -76,9 +79,10 @@ function adviseOnCulprit({ service, isDatabase }: ServiceMemory, memory: Machine
 }
 
 /**
- * Explains kills on a machine that has run out of memory. The service that the kernel killed is often not the one to blame.
- * @param kills of one machine
- * @returns `undefined` if there are no kills, or it is unknown which services used the memory
+ * Explains that the kernel has killed processes because a whole machine ran out of memory, and names the service to
+ * blame. That is often not the service whose processes were killed.
+ * @param kills the killed processes on one machine, by service
+ * @returns `undefined` if nothing was killed, or it is unknown which services used the memory
  */
 export function adviseOnFullMachine(kills: readonly MemoryKills[], machine: string): MemoryAdvice | undefined {
   const [newest] = kills.toSorted((a, b) => a.age - b.age);

@@ -78,8 +78,8 @@ const MAX_PER_MACHINE = 5;
 function withKnownServices(kills: MemoryKills, isKnown: (service: string) => boolean): MemoryKills {
   const { services, rest } = kills.memory;
   const unknownBytes = services.reduce((sum, { service, bytes }) => (isKnown(service) ? sum : sum + bytes), 0);
-  const known = services.filter(({ service }) => isKnown(service));
-  return { ...kills, memory: { ...kills.memory, services: known, rest: rest + unknownBytes } };
+  const knownServices = services.filter(({ service }) => isKnown(service));
+  return { ...kills, memory: { ...kills.memory, services: knownServices, rest: rest + unknownBytes } };
 }
 
 function findMemoryWarnings(kills: readonly MemoryKills[], machine: string): readonly FoundWarning[] {
@@ -161,7 +161,7 @@ function findMachineWarnings(machine: MachineFindings, check: WarningsCheck): re
  * The key that identifies a warning. It leaves out the machine, so that a service with tasks on several machines gets
  * only one warning of each kind.
  */
-function keyOf({ kind, service }: FoundWarning): string {
+function buildWarningKey({ kind, service }: FoundWarning): string {
   return `${kind} ${service}`;
 }
 
@@ -180,17 +180,17 @@ function judgeUnconfirmedWarning(
 
 export function judgeWarnings(before: readonly ServiceWarning[], check: WarningsCheck): WarningsVerdict {
   const { now, services } = check;
-  const notified = new Map(before.map((warning) => [keyOf(warning), warning.notifiedAt]));
+  const notified = new Map(before.map((warning) => [buildWarningKey(warning), warning.notifiedAt]));
   const current = new Map<string, ServiceWarning>();
   for (const machine of check.machines) {
     for (const warning of findMachineWarnings(machine, check)) {
-      const key = keyOf(warning);
+      const key = buildWarningKey(warning);
       if (current.has(key) && warning.isQuiet) continue;
       current.set(key, { ...warning, instanceId: machine.instanceId, seenAt: now, notifiedAt: notified.get(key) });
     }
   }
   const earlier = before
-    .filter((warning) => !current.has(keyOf(warning)))
+    .filter((warning) => !current.has(buildWarningKey(warning)))
     .flatMap((warning) => judgeUnconfirmedWarning(warning, check));
   const all = [...current.values(), ...earlier].slice(0, MAX_WARNINGS);
   const isDue = ({ service, victims, isQuiet, isOver, notifiedAt }: ServiceWarning) =>

@@ -10,7 +10,10 @@ export interface BalancerSeen {
   readonly foreignPriorities: readonly number[];
 }
 
-/** A target group of a service, and its rule. After a crash, the rule may be missing. */
+/**
+ * A service's target group on the load balancer, and the listener rule that sends requests to it. The rule may be
+ * missing if the controller crashed before it had created both.
+ */
 export interface RouteSeen {
   /** The ID of the Swarm service, from the target group's tag. */
   readonly serviceId: string;
@@ -20,8 +23,9 @@ export interface RouteSeen {
   readonly protocol: 'http' | 'https';
   readonly rule: RuleSeen | undefined;
   /**
-   * Further rules that lead to this target group. Two controller runs can each create a rule if the first run was
-   * frozen meanwhile. A rule that only exists so that AWS checks the group's health is listed here too. @default none
+   * The listener rules besides `rule` that forward to this target group. A duplicate arises if a controller run is
+   * frozen, and it and the next run each create the rule. The list also has any rule that exists only to make AWS check
+   * the target group's health. @default none
    */
   readonly surplusRules?: readonly RuleSeen[] | undefined;
   /**
@@ -30,8 +34,8 @@ export interface RouteSeen {
    */
   readonly isSpare?: boolean | undefined;
   /**
-   * A rule from before the cluster had a domain. It is on the listener that should now only redirect, where rules take
-   * precedence over the redirect. @default none
+   * The service's rule on the HTTP listener, left over from before the cluster had a domain. That listener should now
+   * only redirect to HTTPS, but this rule takes precedence over the redirect. @default none
    */
   readonly strayRule?: RuleSeen | undefined;
   /**
@@ -41,10 +45,14 @@ export interface RouteSeen {
    * @default false
    */
   readonly isUsedElsewhere?: boolean | undefined;
-  /** The registered targets. If `unread` is set, the list is empty and says nothing. */
+  /**
+   * The targets that are registered in the target group. If `unread` is set, the targets are unknown, and the empty
+   * list doesn't mean that there are none.
+   */
   readonly targets: readonly TargetSeen[];
   /**
-   * Why the targets are unknown. With `isPostponed`, AWS was not asked, to stay within its rate limits. @default known
+   * Set if the target group's targets are unknown, with the reason. `isPostponed` is true if the controller didn't ask
+   * AWS for them, in order to stay within AWS's rate limits. @default the targets are known
    */
   readonly unread?: { readonly reason: string; readonly isPostponed: boolean } | undefined;
 }
@@ -63,7 +71,10 @@ export interface RuleSeen {
 }
 
 export interface GuardSeen extends RuleSeen {
-  /** The `GuardRule.id` in the rule's tag. */
+  /**
+   * The ID of this extra rule of a private URL, such as `<service ID>/wall`, as read from the rule's tag. See
+   * `GuardRule.id`.
+   */
   readonly id: string;
   /** The target group to which the rule forwards, or `undefined` if the load balancer answers by itself. */
   readonly targetGroupArn: string | undefined;

@@ -4,14 +4,18 @@ import type { ResourcesSeen } from './loads-seen.ts';
 export interface ImpactQuestion {
   /** The machines that the controller is about to drain, restart or replace. */
   readonly instanceIds: readonly string[];
-  /** The disrupted machines that would be replaced, so that EC2 must allow the launch of a new machine. */
+  /**
+   * Those of `instanceIds` that the controller would replace. For each of them, it checks that EC2 would allow the
+   * launch of the new machine.
+   */
   readonly replacedIds: readonly string[];
 }
 
 /** What the controller has learned in this round about the harm of draining, restarting or replacing machines. */
 export interface ImpactSeen {
   /**
-   * True if the controller has not asked yet, because a repair would have had to wait for the answers. @default false
+   * True if the controller has put off asking what a drain or replacement would stop, because waiting for the answers
+   * would have delayed a repair. The other fields are then empty. @default false
    */
   readonly isPostponed?: boolean;
   /** The Swarm's services and nodes, or `undefined` if the manager did not list them. */

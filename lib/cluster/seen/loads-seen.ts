@@ -22,7 +22,7 @@ export interface LoadReport {
 }
 
 export interface ResourcesSeen {
-  /** Thousandths of a processor. */
+  /** The amount of CPU, in thousandths of a processor. */
   readonly cpus: number;
   readonly memoryMiB: number;
 }
@@ -49,6 +49,9 @@ export interface TasksSeen {
   /** The node of the tasks, or `undefined` if Swarm has not placed them. */
   readonly nodeId: string | undefined;
   readonly count: number;
-  /** Why no machine can take the tasks, in Swarm's words. `undefined` if Swarm has not tried to place them yet. */
+  /**
+   * Swarm's own message on why no machine can take these tasks, such as `no suitable node`. `undefined` if Swarm has
+   * not tried to place the tasks yet.
+   */
   readonly refusal?: string | undefined;
 }

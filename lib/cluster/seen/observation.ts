@@ -138,7 +138,10 @@ export interface InstanceSeen {
   readonly ended?: string | undefined;
   /** When the instance's last stop or termination began, or `undefined` if EC2 does not say. */
   readonly endedAt?: Timestamp | undefined;
-  /** True if someone removed the cluster's tag. Systems Manager refuses commands to such a machine. */
+  /**
+   * True if somebody has removed the cluster's tag from the instance. The controller can't send commands to such a
+   * machine, because Systems Manager refuses them.
+   */
   readonly untagged?: boolean;
   /** Set if the instance is no machine, and only tests the KMS key for EBS. */
   readonly keyTrial?: { readonly subject: string; readonly wasTerminatedOnRequest: boolean };
@@ -162,7 +165,10 @@ export interface EbsVolumeSeen {
   readonly id: string;
   /** The group in the volume's tag. Only root volumes have this tag. */
   readonly group?: string | undefined;
-  /** When EC2 created the volume. This only serves to choose between kept volumes, so a missing value is no error. */
+  /**
+   * When EC2 created the EBS volume. It serves to tell older from newer volumes of the same fixed IP address, and
+   * nothing fails if EC2 doesn't report it.
+   */
   readonly createdAt: Timestamp | undefined;
   readonly logicalId: string | undefined;
   readonly zone: string;
@@ -260,7 +266,10 @@ export interface MachineProbe {
   readonly volumes?: VolumeUseSeen | 'unknown' | undefined;
   /** The EBS disks of services that the machine has made available to Docker. @default none */
   readonly disks?: readonly DiskLink[] | undefined;
-  /** True if the Swarm committed a write of this manager just before it listed the nodes. @default false */
+  /**
+   * True if this manager changed something in the Swarm successfully just before it listed the nodes. That proves a
+   * quorum, because Raft commits a write only with a majority. @default false
+   */
   readonly hasCommitted?: boolean;
 }
 
@@ -312,7 +321,10 @@ export interface SwarmNode {
   readonly settings: string | undefined;
   /** True if a node label says that the controller has drained the node. */
   readonly drainedByUs: boolean;
-  /** Hash of the node labels that the controller set, `''` for none; `undefined` if the report does not say. */
+  /**
+   * The hash of the node labels that the controller has set on this node. It is `''` if the controller has set none,
+   * and `undefined` if the manager's report doesn't include the hash.
+   */
   readonly labelled: string | undefined;
   /** The number of the node's tasks, including those that are stopping after a drain. `undefined` if not counted. */
   readonly tasks: number | undefined;

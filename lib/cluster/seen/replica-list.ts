@@ -25,7 +25,7 @@ export const UPDATE_STATES = [
 export interface ListedAutoscaledService extends ReplicaFacts {
   readonly id: string;
   readonly name: string;
-  /** Swarm's `Version.Index`. */
+  /** The service's version in Swarm (`Version.Index`), which grows with each change of the service. */
   readonly version: number;
   /** The service's declared replicas, or 0 unless its mode is `replicated`. */
   readonly replicas: number;

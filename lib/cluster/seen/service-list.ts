@@ -45,7 +45,9 @@ export interface ListedService {
   readonly isWatched: boolean;
   /** True if one of the service's tasks has just exited with 0, and Swarm has started it again at once. */
   readonly repeats?: true;
-  /** True if all tasks of the service ran until a machine went down a few seconds ago. */
+  /**
+   * True if the service lacks tasks only because a machine went down a few seconds ago. Until then, all its tasks ran.
+   */
   readonly wasJustWhole?: true;
   /** True if the service lacks a task that should still run, and its restart policy forbids Swarm to start another. */
   readonly isAbandoned?: true;
@@ -55,7 +57,10 @@ export interface ListedService {
   readonly follows?: 'clock' | 'load';
   /** The nodes on which the service's tasks fail to start. @default none, also in the report of an older cluster */
   readonly failedStarts?: readonly FailedStart[];
-  /** The instance ids of the machines with `failedStarts`. `withMachineNames` adds them. */
+  /**
+   * The instance IDs of the machines on which the service's tasks fail to start, for messages. The manager reports only
+   * node IDs (`failedStarts`), and `withMachineNames` adds this field.
+   */
   readonly failsOn?: readonly string[];
   /**
    * The results of HTTP requests to the service's hosts, in a cluster without a load balancer.
@@ -96,7 +101,10 @@ export interface FailedStart {
  * `start-trial`.
  */
 export interface StartTrial {
-  /** What became of a container that needs no registry, volume, port, network or log server. */
+  /**
+   * Whether the machine could start a test container. That container needs no registry, volume, port, network or log
+   * server, so a failure points to the machine itself.
+   */
   readonly container: 'started' | 'failed' | 'unknown';
   /** The ids of VXLAN interfaces that are outside of Docker's networks. */
   readonly leftovers: readonly number[];

@@ -10,9 +10,13 @@ export interface ServicesSeen {
   /** How many of all the Swarm's services are being updated. */
   readonly updating: number;
   readonly services: readonly SwarmService[];
-  /** True if the report had no space for all of `services`. @default false */
+  /**
+   * True if the list `services` is incomplete, because the manager's report had reached its size limit. @default false
+   */
   readonly lacksSome?: boolean | undefined;
-  /** The services with one of `HOST_LABELS`. @default none */
+  /**
+   * The services that ask for a URL, with a label for a public or a private host name (`HOST_LABELS`). @default none
+   */
   readonly addressed?: readonly AddressedService[] | undefined;
   /**
    * True if the list of services with a URL (`addressed`) may be incomplete: the leader could not list them all, or the

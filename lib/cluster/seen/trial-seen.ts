@@ -11,7 +11,10 @@ export interface TrialQuestion {
    * If set, a manager also sends HTTP requests to the sites of the cluster's own proxy. @default there can be no sites
    */
   readonly sites?: SiteQuestion | undefined;
-  /** The manager that lists the services and requests their sites. @default the one that gets all other questions */
+  /**
+   * The instance ID of the manager that lists the services and sends the HTTP requests to their sites. @default the
+   * manager that gets the controller's other commands
+   */
   readonly visitor?: string | undefined;
 }
 

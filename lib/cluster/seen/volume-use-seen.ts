@@ -5,7 +5,10 @@ import type { DiskFault } from '../disks/records.ts';
 export interface VolumeUseSeen {
   /** The services that ask for a disk or mount a local volume. */
   readonly services: readonly VolumeUserSeen[];
-  /** The nodes that have labels for disks. This list is never cut. */
+  /**
+   * The Swarm nodes whose labels say that a volume's disk is attached to them, each with the names of those volumes.
+   * This list is complete even if the manager's report was truncated.
+   */
   readonly labelled: readonly { readonly nodeId: string; readonly volumes: readonly string[] }[];
   /**
    * The volume names that this manager has reserved for EBS disks, so that no local volume gets them. This list is
@@ -13,8 +16,8 @@ export interface VolumeUseSeen {
    */
   readonly reserved?: readonly string[];
   /**
-   * True if the manager's report was truncated, so that some `services` or their `nodeIds` are missing. The report
-   * names each disk once before it lists anything else.
+   * True if the manager's report was truncated, so that some `services` or their `nodeIds` are missing. The requested
+   * disks are the last to be lost, because the report begins by naming each of them once.
    */
   readonly isCut: boolean;
 }
@@ -30,8 +33,8 @@ export interface VolumeUserSeen {
    */
   readonly local: readonly string[];
   /**
-   * For a replicated service with local volumes: the nodes that run its tasks, or ran the last ones. Empty means any
-   * node.
+   * The nodes that have the data of a replicated service's local volumes: those that run its tasks, or ran its last
+   * tasks. An empty list means that the data may be on any node.
    */
   readonly nodeIds: readonly string[];
 }

@@ -98,11 +98,17 @@ interface ServiceJudgement {
   readonly readiness: EventReadiness;
   /** How the service's trouble has ended, such as `it works again`, for the event `Service Back`. */
   readonly ending?: string;
-  /** True if the service is forgotten after this check, unless an event names it. */
+  /**
+   * True if the controller doesn't store the service as failing for its next check, unless a `Service Down` event names
+   * the service in this check.
+   */
   readonly isTransient?: boolean;
   /** True if a command has found the service down, so that its event waits for no other service. */
   readonly isReported?: boolean;
-  /** True if the service's trouble has lasted long enough for an event, but may be due to a deployment or a rollout. */
+  /**
+   * True if the service has failed long enough for a `Service Down` event, but causes none yet, because a deployment or
+   * a replacement of machines may explain the failure.
+   */
   readonly isExcused?: boolean;
 }
 
@@ -118,10 +124,10 @@ interface SymptomaticService {
  */
 export function judgeServices(before: readonly WatchedService[], check: ServicesCheck): ServicesVerdict {
   const listed = new Map(check.list.services.map((service) => [service.name, service]));
-  const known = new Map(before.map((service) => [service.name, service]));
+  const previouslyFailing = new Map(before.map((service) => [service.name, service]));
   // The services that were failing before come first, so that `MAX_WATCHED_SERVICES` never drops one of them.
-  const judgements = [...new Set([...known.keys(), ...listed.keys()])]
-    .flatMap((name) => judgeService(known.get(name), listed.get(name), check) ?? [])
+  const judgements = [...new Set([...previouslyFailing.keys(), ...listed.keys()])]
+    .flatMap((name) => judgeService(previouslyFailing.get(name), listed.get(name), check) ?? [])
     .slice(0, MAX_WATCHED_SERVICES)
     .sort((a, b) => compareText(a.watched.name, b.watched.name));
 
@@ -270,8 +276,8 @@ function judgeWorkingAgain(
 }
 
 /**
- * True if all tasks run and none has failed since the previous check. A crash loop may still continue, but if it turns
- * out to be over, this check counts towards `Service Back`.
+ * True if all of the service's tasks run, and none has failed since the controller's previous check. It is too early to
+ * tell whether a crash loop has ended. If it has, this check counts as one of those that `Service Back` needs.
  */
 function hasWorkedSinceLastCheck({ running, wanted, failures: [newest = 0] }: ListedService): boolean {
   return running >= wanted && newest >= ALERT_TIMES.quiet;
@@ -344,16 +350,17 @@ function recordUnreportedFailure(
   const loop = symptom.kind === 'crashes' ? keepLatestFailures(findCrashLoop(service)) : [];
   const [newestFailureAge = 0] = loop;
   const since = before?.since ?? now - (loop.at(-1) ?? 0);
-  const counted = countChecks(now, before, findStartOfLoop(loop, now));
-  // Whether a rollout that moves the service's tasks explains the problem. This is decided again whenever the count of
-  // checks starts at 1, because after a gap in the checks the problem may be a new one.
-  const isMoved = counted.checks === 1 ? isRollingOut && service.isStarting : before?.isMoved === true;
+  const checkCount = countChecks(now, before, findStartOfLoop(loop, now));
+  // True if the service only lacks tasks because the controller is draining or replacing machines, and Swarm is moving
+  // the tasks. This is decided at the problem's first check, and again after a long gap between checks, because the
+  // problem may be a new one by then.
+  const isMoved = checkCount.checks === 1 ? isRollingOut && service.isStarting : before?.isMoved === true;
   const runsBetweenCrashes = loop.length > 0 && service.running >= service.wanted;
   const watched = {
     name: service.name,
     ...symptom,
     since,
-    ...counted,
+    ...checkCount,
     ...(isMoved && { isMoved }),
     ...(service.follows === 'load' && { wanted: before?.wanted ?? service.wanted }),
     ...(runsBetweenCrashes && { worksSince: now - newestFailureAge }),
@@ -378,8 +385,8 @@ function judgeUnreportedFailure(
   if (check.reportedDown?.has(service.name)) return { watched, readiness: 'causesEvent', isReported: true };
 
   const age = check.now - watched.since;
-  // How long the problem has been watched without interruption. It is 0 after a gap in the checks, so that a deployment
-  // from before the gap no longer explains the problem.
+  // How long the controller has seen the service's problem without a long gap between its checks. After such a gap this
+  // is 0, so that a deployment from before the gap no longer counts as the problem's cause.
   const seenFor = watched.seenAt === undefined ? 0 : age;
   const mayBeDeployment =
     age < ALERT_TIMES.excuse && (watched.isMoved === true || isBeingDeployed(service, symptom, seenFor));
@@ -406,15 +413,16 @@ function rateUnreportedFailure(
   const byChecks = limitByChecks(rateByDuration(lasted, ALERT_TIMES.lasting), isLooping ? checks + 1 : checks);
   if (byChecks === 'joinsEvent' && !isLooping && checks < REQUIRED_CHECKS) return 'needsAnotherCheck';
 
-  // The time between a crash loop's first and last task failure can be enough for an event by itself. Swarm has
-  // recorded those times, so the controller needn't confirm them with further checks.
+  // Also rate the failure by the time from the crash loop's first task failure to its last. If that time is long
+  // enough, `Service Down` needs no further checks by the controller, because Swarm has recorded those times.
   const byFailures = rateByDuration((loop.at(-1) ?? 0) - newestFailureAge, ALERT_TIMES.lasting);
   return byFailures === 'causesEvent' || byChecks === 'notReady' ? byFailures : byChecks;
 }
 
 /**
- * Judges a service whose tasks have failed twice and far apart, which is one failure short of a crash loop. It causes
- * no `Service Down` event, but is named in another service's event, because the cause is probably shared.
+ * Judges a service whose tasks have failed twice and far apart, which is one failure short of a crash loop. Such a
+ * service causes no `Service Down` event of its own. If another service causes one, the event names this service too,
+ * because the two probably fail for the same reason.
  */
 function judgeEarlySlowLoop(service: ListedService, now: Timestamp): ServiceJudgement | undefined {
   const loop = findCrashLoop(service, 2);

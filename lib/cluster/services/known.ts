@@ -7,8 +7,8 @@ import { takeWithinBytes } from '../stored.ts';
 import type { KnownServices } from './records.ts';
 
 /**
- * How many bytes the stored list of services may take, which views show while no manager answers. About 100 services
- * fit. The list must stay small, because every run of the controller reads it.
+ * How many bytes the stored list of services may take. The dashboard and the commands show that list while no manager
+ * answers. About 100 services fit. The list must stay small, because every run of the controller reads it.
  */
 const MAX_BYTES = 10_000;
 /** How often an unchanged list of services is stored again with a new time. */
@@ -20,14 +20,14 @@ const RENEW_INTERVAL = 5 * MINUTE;
  */
 export function updateKnownServices(cluster: Cluster, list: ServiceList, now: number): KnownServices | undefined {
   const before = cluster.records.watch?.known;
-  const earlier = new Map(before?.services.map((entry) => [entry.name, entry]));
+  const previousByName = new Map(before?.services.map((entry) => [entry.name, entry]));
   const addresses = cluster.serviceAddresses?.addresses;
   const volumes = volumesByService(cluster);
-  const all = list.services
+  const entries = list.services
     .filter(({ follows, wanted }) => follows !== 'clock' && wanted > 0)
     .map(({ name, running, wanted, visits }) => {
-      const address = addresses ? addresses.find(({ service }) => service === name) : earlier.get(name)?.address;
-      const serviceVolumes = volumes ? volumes.get(name) : earlier.get(name)?.volumes;
+      const address = addresses ? addresses.find(({ service }) => service === name) : previousByName.get(name)?.address;
+      const serviceVolumes = volumes ? volumes.get(name) : previousByName.get(name)?.volumes;
       return {
         name,
         running,
@@ -38,7 +38,7 @@ export function updateKnownServices(cluster: Cluster, list: ServiceList, now: nu
       };
     })
     .sort((a, b) => Number(!(a.address ?? a.sites)) - Number(!(b.address ?? b.sites)) || compareText(a.name, b.name));
-  const services = takeWithinBytes(all, MAX_BYTES);
+  const services = takeWithinBytes(entries, MAX_BYTES);
   if (services.length === 0) return undefined;
   const isSame = JSON.stringify(services) === JSON.stringify(before?.services);
   return before !== undefined && isSame && now - before.at < RENEW_INTERVAL ? before : { at: now, services };

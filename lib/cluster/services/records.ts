@@ -9,8 +9,9 @@ const WATCHED_SERVICE = z.object({
   name: z.string(),
   kind: z.enum(TROUBLE_KINDS),
   /**
-   * Why the service fails (`ServiceCause`). Controllers up to 0.2.0 stored none, and newer ones may store an unknown
-   * one.
+   * Why the service fails, as one of the names in `ServiceCause`, such as `tasks-missing`. Any string is allowed,
+   * because a newer controller may store a name that this version doesn't know. Controllers up to 0.2.0 didn't store
+   * this field.
    */
   cause: z.string().optional(),
   /**

@@ -52,8 +52,8 @@ export function keepLatestFailures(loop: readonly number[]): readonly number[] {
 }
 
 /**
- * True if only failures of an earlier trouble suggest that the crash loop continues. A missing task is then a new
- * trouble.
+ * True if a service's crash loop has ended, and only seems to continue because its list of failed tasks includes
+ * failures of an earlier outage. A task that is missing now then counts as a new problem.
  */
 export function isCrashLoopOver(service: ListedService): boolean {
   const loop = findCrashLoop(service);
@@ -154,8 +154,8 @@ export function createRouteFinder(
   balancer = observation.balancer,
 ): (service: string) => RouteSeen | undefined {
   const ids = new Map(serviceAddresses?.addresses.map(({ service, serviceId }) => [service, serviceId]));
-  const all = balancer?.seen === true ? balancer.value.routes : [];
-  const inUse = all.filter(({ isSpare, rule }) => isSpare !== true && rule !== undefined);
+  const allRoutes = balancer?.seen === true ? balancer.value.routes : [];
+  const inUse = allRoutes.filter(({ isSpare, rule }) => isSpare !== true && rule !== undefined);
   const routes = new Map(inUse.map((route) => [route.serviceId, route]));
   return (service) => {
     const serviceId = ids.get(service);
@@ -172,10 +172,10 @@ export function createDeadUrlCheck(
   if (!balancer.seen || serviceAddresses === undefined) return () => undefined;
   const isListTruncated = swarm.kind === 'quorum' && swarm.services?.isCut === true;
   const addressed = new Set(serviceAddresses.addresses.map(({ service }) => service));
-  const routeOf = createRouteFinder({ serviceAddresses, swarm, observation }, balancer);
+  const findRoute = createRouteFinder({ serviceAddresses, swarm, observation }, balancer);
   return (service) => {
     if (!addressed.has(service)) return isListTruncated ? undefined : false;
-    const route = routeOf(service);
+    const route = findRoute(service);
     // A service without a load balancer rule doesn't count as down here, because the controller separately reports each
     // rule that it can't create.
     if (route === undefined) return false;

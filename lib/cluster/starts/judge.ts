@@ -12,7 +12,10 @@ import type { FailedStart, ServiceList, StartTrial } from '../seen/service-list.
 import { isStartFaultProven } from './faults.ts';
 import type { WatchedMachine } from './records.ts';
 
-/** How many names and IDs are stored per machine. The machines share one DynamoDB item with the watched services. */
+/**
+ * How many service names and VXLAN IDs are stored for each machine on which tasks fail to start. The numbers are small,
+ * because all these machines and all failing services share one DynamoDB item.
+ */
 const MAX_STORED = { services: 3, vxlans: 32 } as const;
 
 export interface StartSuspect {
@@ -23,14 +26,14 @@ export interface StartSuspect {
 
 /** Finds the machines with failed task starts, and those with a proven fault, to which Swarm may give no more tasks. */
 export function findStartSuspects(cluster: ClusterWithQuorum, list: ServiceList, now: number): readonly StartSuspect[] {
-  const known = new Map(cluster.records.watch?.machines?.map((entry) => [entry.instanceId, entry]));
-  const all = list.services.flatMap(({ name: service, failedStarts = [] }) =>
+  const recordedMachines = new Map(cluster.records.watch?.machines?.map((entry) => [entry.instanceId, entry]));
+  const allFailures = list.services.flatMap(({ name: service, failedStarts = [] }) =>
     failedStarts.map((entry) => ({ ...entry, service, at: now - entry.age })),
   );
-  const byMachine = Map.groupBy(all, ({ nodeId }) => cluster.swarm.machines.get(nodeId));
+  const byMachine = Map.groupBy(allFailures, ({ nodeId }) => cluster.swarm.machines.get(nodeId));
   const suspects = cluster.instances
     .filter(isLive)
-    .map(({ id }) => ({ instanceId: id, before: known.get(id), failures: byMachine.get(id) ?? [] }));
+    .map(({ id }) => ({ instanceId: id, before: recordedMachines.get(id), failures: byMachine.get(id) ?? [] }));
   const proven = suspects.filter(({ before }) => isStartFaultProven(before));
   const others = suspects.filter(({ before, failures }) => !isStartFaultProven(before) && failures.length > 0);
   return [...proven, ...others].slice(0, LIMITS.command);

@@ -1,7 +1,10 @@
 import * as z from 'zod';
 import { count, type Stored, time } from '../stored.ts';
 
-/** A machine on which tasks have failed before their program started. The check of the services records it. */
+/**
+ * What the controller stores about a machine on which tasks have failed before their program started. It updates this
+ * record when it checks the services.
+ */
 export type WatchedMachine = Stored<typeof WATCHED_MACHINE>;
 export const WATCHED_MACHINE = z.object({
   instanceId: z.string(),

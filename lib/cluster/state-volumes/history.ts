@@ -17,7 +17,8 @@ export function findStateVolumeHistory(
   const record = records.launches.get(slotOfLogicalId(logicalId));
   const placement = record?.request.placement;
   if (placement?.kind !== 'interface' || placement.volumeId !== volume.id) return undefined;
-  // The volume is `used` if the last launch became healthy. Otherwise it keeps the history that is stored in that
-  // launch's request, so that a failed launch doesn't make a used volume look new.
+  // The EBS volume counts as `used` if the last machine that was launched with it became healthy. Otherwise, return
+  // what was known about the volume before that launch, which the launch request has stored. That way a failed launch
+  // doesn't make a used volume look new.
   return record?.confirmedAt === undefined ? placement.volumeHistory : 'used';
 }

@@ -28,16 +28,16 @@ export function isMarkedAsOurs(node: SwarmNode): boolean {
  * address. The hostname decides only if the node's or the machine's address is unknown, or if the machine is gone.
  */
 export function findMachineOfNode(cluster: Cluster, node: SwarmNode): string | undefined {
-  const named = instanceIdOf(node);
+  const idInHostname = instanceIdOf(node);
   const address = listNodeAddresses(node).find(isKnownAddress);
   const instance = cluster.instancesById.get(node.hostname);
-  if (address === undefined || instance?.privateIp === address) return named;
-  if (instance !== undefined && (!isLive(instance) || instance.privateIp === undefined)) return named;
-  // The hostname doesn't fit, so the node belongs to the machine that has its IP address. A node that is down is an
-  // exception, because it may belong to an earlier machine with that address.
+  if (address === undefined || instance?.privateIp === address) return idInHostname;
+  if (instance !== undefined && (!isLive(instance) || instance.privateIp === undefined)) return idInHostname;
+  // The node's hostname names no live machine at the node's IP address. So look for the machine that has this IP
+  // address instead. Skip that if the node is down, because it may belong to an earlier machine with the same address.
   const [occupant, ...others] = node.state === 'down' ? [] : machinesAt(cluster, address);
   if (occupant !== undefined && others.length === 0) return occupant.id;
-  return instance === undefined ? named : undefined;
+  return instance === undefined ? idInHostname : undefined;
 }
 
 /** The cluster's live machines at this address. */
@@ -65,8 +65,8 @@ function listNodeAddresses({ address, raft }: SwarmNode): readonly string[] {
  * address. The node's address must match too, because a copied daemon.json copies the label.
  */
 export function isMemberOf({ address, logicalId: label, raft }: SwarmNode, logicalId: string): boolean {
-  const known = raft === undefined ? '' : stripPort(raft.address);
-  if (isKnownAddress(known)) return known === logicalId;
+  const raftHost = raft === undefined ? '' : stripPort(raft.address);
+  if (isKnownAddress(raftHost)) return raftHost === logicalId;
   return label === logicalId && (address === logicalId || !isKnownAddress(address));
 }
 

@@ -52,8 +52,8 @@ export function judgeQuorum(cluster: Cluster): QuorumVerdict {
     if (mayHaveQuorum && silent > 0) return { kind: 'unknown', silent };
     return { kind: 'lost', missing: Math.max(1, needed - count('led') - count('leaderless')) };
   }
-  // From here on, the controller has sent no health probe yet. A manager whose SSM agent is offline counts as not
-  // answering even without a probe.
+  // The rest of this function handles the case that the controller has not probed the managers yet. Even so, a manager
+  // whose SSM agent is offline already counts as not answering (`silent`).
   if (mayHaveQuorum && count('notAsked') === 0) return { kind: 'unknown', silent };
   if (outage?.failing !== undefined) return { kind: 'lost', missing: 1 };
   const isOutOfReach = managers.length >= needed && managers.every(({ state }) => state === 'unknown');

@@ -15,7 +15,10 @@ export interface QuorumWitness {
    */
   readonly complete: boolean;
   readonly services: MachineProbe['services'];
-  /** True if the Swarm committed a write of this manager just before it listed the nodes. */
+  /**
+   * True if this manager changed something in the Swarm successfully just before it listed the nodes. That proves a
+   * quorum, because Raft commits a write only with a majority.
+   */
   readonly hasCommitted: boolean;
 }
 
@@ -32,7 +35,10 @@ export function leaderOf({ voters }: QuorumWitness): SwarmNode | undefined {
   return voters.find((node) => node.raft?.leader === true);
 }
 
-/** Finds the voting managers that report the same leader as `witness` does. */
+/**
+ * Finds the managers that agree with one manager (`witness`) on who leads the Swarm. Only managers that it lists as
+ * members of the Raft group count.
+ */
 export function findAgreeingWitnesses(
   witness: QuorumWitness,
   witnesses: readonly QuorumWitness[],
@@ -60,8 +66,8 @@ export function isQuorumProven(witness: QuorumWitness, witnesses: readonly Quoru
 export function chooseQuorumProver(probes: readonly MachineProbe[]): string | undefined {
   const witnesses = probes.flatMap(toQuorumWitness).sort((a, b) => compareText(a.instanceId, b.instanceId));
   if (witnesses.some((witness) => isQuorumProven(witness, witnesses))) return undefined;
-  const able = witnesses.filter((witness) => leaderOf(witness) !== undefined && isMajorityReachable(witness));
-  return (able.find((witness) => leaderOf(witness)?.id === witness.nodeId) ?? able[0])?.instanceId;
+  const candidates = witnesses.filter((witness) => leaderOf(witness) !== undefined && isMajorityReachable(witness));
+  return (candidates.find((witness) => leaderOf(witness)?.id === witness.nodeId) ?? candidates[0])?.instanceId;
 }
 
 function isMajorityReachable({ voters }: QuorumWitness): boolean {

@@ -36,7 +36,8 @@ function isAway(cluster: Cluster, view: QuorumView, node: SwarmNode): boolean {
 }
 
 /**
- * Finds a manager node's machine. Returns `undefined` if it is gone, and `unknown` if the node is on no known machine.
+ * Finds the EC2 instance of a manager's Swarm node. Returns `undefined` if the manager's fixed IP address has no live
+ * instance, and `unknown` if the node can't be matched with any machine of the cluster.
  */
 function findVoterMachine(cluster: Cluster, view: QuorumView, node: SwarmNode): InstanceSeen | undefined | 'unknown' {
   const logicalId = [...cluster.managerIds.all].find((id) => isMemberOf(node, id));

@@ -39,7 +39,10 @@ export interface QuorumView {
   readonly agreeingManagers: readonly { readonly instanceId: string; readonly nodeId: string }[];
   /** Addresses of healthy managers for new nodes to join, the leader's first. */
   readonly joinAddresses: readonly string[];
-  /** Services with a label of Everswarm; `undefined`: no manager could list them. */
+  /**
+   * The services whose labels ask for a URL, or let the controller move their tasks. `undefined` if no manager could
+   * list the services.
+   */
   readonly services: ServicesSeen | undefined;
 }
 
@@ -68,7 +71,7 @@ export function buildSwarmView(cluster: Cluster): SwarmView {
   if (cluster.observation.probes === undefined) return { kind: 'notAsked' };
   const answers = cluster.trustedAnswers;
 
-  const clusterIds = [...new Set(answers.flatMap(clusterIdOf))].sort(compareText);
+  const clusterIds = [...new Set(answers.flatMap(listReportedClusterId))].sort(compareText);
   const [clusterId, ...others] = clusterIds;
   if (clusterId === undefined) return buildViewWithoutClusterId(cluster);
   if (others.length > 0) return { kind: 'split', clusterIds };
@@ -174,7 +177,9 @@ function buildQuorumView({ witness, leader, agreeing }: Election, machines: Quor
   };
 }
 
-/** The services of the first manager that could list them, sorted by id. */
+/**
+ * Returns the list of services from the first of these managers that could list them, with the services sorted by ID.
+ */
 function pickFirstServiceList([manager, ...others]: readonly QuorumWitness[]): QuorumView['services'] {
   if (manager === undefined) return undefined;
   if (manager.services === 'unknown') return pickFirstServiceList(others);
@@ -184,23 +189,26 @@ function pickFirstServiceList([manager, ...others]: readonly QuorumWitness[]): Q
   return { ...all, services: [...services].sort((a, b) => compareText(a.id, b.id)) };
 }
 
-/** Adds the leader's task counts. Only the leader counts tasks, and `witness` may be another manager. */
+/**
+ * Returns the nodes that one manager (`witness`) has listed, each with its number of tasks. The numbers come from the
+ * leader's list, because only the leader counts tasks.
+ */
 function withTaskCounts(witness: QuorumWitness, leader: QuorumWitness | undefined): readonly SwarmNode[] {
   if (leader === undefined || leader === witness) return witness.nodes;
-  const counted = new Map(leader.nodes.map(({ id, tasks, stopGrace }) => [id, { tasks, stopGrace }]));
-  return witness.nodes.map((node) => (node.tasks === undefined ? { ...node, ...counted.get(node.id) } : node));
+  const taskCounts = new Map(leader.nodes.map(({ id, tasks, stopGrace }) => [id, { tasks, stopGrace }]));
+  return witness.nodes.map((node) => (node.tasks === undefined ? { ...node, ...taskCounts.get(node.id) } : node));
 }
 
 /**
  * Returns the ID of the Swarm that a machine is in as a list of one, or an empty list outside a Swarm. An engine in the
  * state `error` may still report an ID.
  */
-function clusterIdOf(probe: MachineProbe): string[] {
+function listReportedClusterId(probe: MachineProbe): string[] {
   if (probe.engine.state !== 'up' || probe.engine.clusterId === undefined) return [];
   return [probe.engine.clusterId];
 }
 
-/** True if the majority lists this node as a working voter. */
+/** True if a node is a working manager that can vote: the Swarm lists it as ready, and Raft lists it as reachable. */
 export function isHealthyVoter(node: SwarmNode): boolean {
   return node.state === 'ready' && node.raft?.reachability === 'reachable';
 }

@@ -26,16 +26,16 @@ export function takeTrialBaseline(cluster: ClusterWithQuorum, seen: TrialSeen): 
   const listeners = [...(seen.listeners?.values() ?? [])];
   const isListening = ({ name }: PlacedService) => listeners.some((onMachine) => onMachine.get(name) === true);
   return {
-    services: versionsOf(working),
-    listening: versionsOf(working.filter(isListening)),
-    withSites: versionsOf(working.filter(hasAnsweringSites)),
+    services: listVersions(working),
+    listening: listVersions(working.filter(isListening)),
+    withSites: listVersions(working.filter(hasAnsweringSites)),
     unhealthyManagers: findUnhealthyManagers(cluster, working),
     cutNetworks: findNetworksCutEverywhere(cluster, [...seen.reach.values()]).slice(0, MAX.networks),
     hadWrongNames: machinesWithWrongNames(cluster).some(({ wrong }) => wrong.lastFor >= LIMITS.names),
   };
 }
 
-function versionsOf(services: readonly PlacedService[]): string[] {
+function listVersions(services: readonly PlacedService[]): string[] {
   return services.map(({ version }) => version);
 }
 

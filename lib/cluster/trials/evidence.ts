@@ -11,7 +11,10 @@ export interface TrialEvidence {
   readonly listeners?: ServiceListeners | undefined;
 }
 
-/** The result of one check of a new AMI, with unstored facts that decide how long a failure must last to count. */
+/**
+ * The result of one check of a new AMI. Besides the fields that DynamoDB stores, it has the facts that decide how long
+ * a failure must last before the AMI is rejected.
+ */
 export interface TrialJudgement extends TrialFinding {
   /** True if no slow start of a service can explain the failure. @default false */
   readonly rulesOutSlowStart?: boolean;

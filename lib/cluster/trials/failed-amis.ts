@@ -26,8 +26,8 @@ export function findFailedAmis(cluster: Cluster): readonly FailedAmi[] {
 function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
   const trial = cluster.records.imageChecks?.get(group.name)?.trial;
   if (trial?.failure === undefined) return undefined;
-  // The AMI's failed test no longer counts if a person has chosen the same AMI again since, or if a new test of it has
-  // begun.
+  // True if the group should get the failed AMI after all, because a person has chosen it again or a new test of it has
+  // begun. Its old failure is then no longer reported.
   const isWantedAgain = group.hash === trial.hash && group.trial?.record === undefined;
   if (isWantedAgain) return undefined;
   const failed = { group: group.name, imageId: trial.imageId, pinnedAt: trial.pinnedAt, why: trial.failure.why };
@@ -35,9 +35,9 @@ function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
   const instance = withAmi.find(isLive);
   const outage = isOnlyManager(group.spec) ? findOngoingOutage(cluster) : undefined;
   if (instance === undefined) return withAmi.some(({ id }) => id === outage?.instanceId) ? failed : undefined;
-  const isCovered = outage !== undefined && cluster.now < outageChecksExpiry(outage);
+  const hasValidOutageChecks = outage !== undefined && cluster.now < outageChecksExpiry(outage);
   const needsPerson =
-    isOnlyManager(group.spec) && !isCovered && findOutageConsent(cluster, { group, instance }) === undefined;
+    isOnlyManager(group.spec) && !hasValidOutageChecks && findOutageConsent(cluster, { group, instance }) === undefined;
   return needsPerson ? { ...failed, awaitsConsentAt: instance.logicalId } : failed;
 }
 

@@ -18,11 +18,11 @@ const BAD_GATEWAY = 502;
 /** Judges the services that worked before the new AMI. Returns `undefined` if all of them still work. */
 export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialJudgement | undefined {
   const hasDeadAddress = createDeadUrlCheck(cluster);
-  const healthOfCandidate = readCandidateHealth(cluster, evidence);
+  const getCandidateHealth = readCandidateHealth(cluster, evidence);
   const findings = servicesOnTrial(evidence).flatMap((service) => {
     const symptom = findServiceSymptom(service, hasDeadAddress(service.name));
     const symptomJudgement = symptom && judgeSymptom(cluster, evidence, { service, symptom });
-    const isUnhealthyTarget = symptom === undefined && healthOfCandidate(service.name) === 'unhealthy';
+    const isUnhealthyTarget = symptom === undefined && getCandidateHealth(service.name) === 'unhealthy';
     return (
       symptomJudgement ??
       (isUnhealthyTarget ? describeUnhealthyTarget(evidence, service) : undefined) ??
@@ -35,19 +35,20 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
 }
 
 /**
- * Chooses the service's result that decides the test of the AMI. A slow start outweighs other failures, because
- * services may fail until their dependency runs.
+ * Chooses, among the results for the single services, the one that becomes the result of this check of the new AMI. A
+ * service that is still starting outweighs most failures, because other services may fail until the service that they
+ * depend on runs.
  */
 function chooseFinding(findings: readonly TrialJudgement[], evidence: TrialEvidence): TrialJudgement | undefined {
   const failures = findings.filter(({ kind }) => kind === 'fails');
-  const rejections = failures.find(
+  const rejectedStart = failures.find(
     (failure) => failure.rulesOutSlowStart === true && failure.lastFailedAt !== undefined,
   );
   const starting = findings.find(({ kind }) => kind === 'starting');
   if (failures.length === 0) return starting ?? findings[0];
   const strongest =
     failures.find((failure) => failure.rulesOutSlowStart) ?? failures.find((failure) => !failure.isPast) ?? failures[0];
-  return rejections ?? starting ?? findClosedPort(evidence) ?? strongest;
+  return rejectedStart ?? starting ?? findClosedPort(evidence) ?? strongest;
 }
 
 /** Finds a service that has not opened its port yet. Without a health check, Swarm calls a task `running` at once. */
@@ -104,8 +105,9 @@ function classifySymptom(
       return { kind: 'fails', lastFailedAt: now - age, rulesOutSlowStart: service.lastEnd === 'rejected' };
     }
     case 'address': {
-      // A program that is still warming up has not opened its port yet, or answers late or with an error of its own. So
-      // a slow start is ruled out only if the port is open and requests still can't connect.
+      // Decide whether the service's URL may fail only because its program starts slowly. Such a program has not opened
+      // its port yet, or answers late or with an error of its own. So a slow start is ruled out only if the port is
+      // open and requests still can't connect.
       const answer = service.visits?.find(hasVisitFailed)?.answer;
       const isCutOff = answer === 'refused' || answer === BAD_GATEWAY;
       return { kind: 'fails', rulesOutSlowStart: isListening && isCutOff };

@@ -28,13 +28,13 @@ export function judgeTrial(cluster: ClusterWithQuorum, evidence: TrialEvidence):
  * True until the load balancer has checked the machine with the new AMI, and so has shown whether visitors get through.
  */
 export function awaitsLoadBalancer(cluster: ClusterWithQuorum, evidence: TrialEvidence): boolean {
-  const healthOfCandidate = readCandidateHealth(cluster, evidence);
-  return servicesOnTrial(evidence).some(({ name }) => healthOfCandidate(name) === 'unknown');
+  const getCandidateHealth = readCandidateHealth(cluster, evidence);
+  return servicesOnTrial(evidence).some(({ name }) => getCandidateHealth(name) === 'unknown');
 }
 
 /**
- * True if a failure has continued for long enough to reject the new AMI. A crash loop continues only as far as its last
- * failure, because the task that runs now may be the one that stays.
+ * True if a failure has continued for long enough to reject the new AMI. For a crash loop, only the time up to its last
+ * task failure counts, because the task that runs now may keep running.
  * @param since when the AMI's test first saw the failure, in milliseconds since the epoch
  */
 export function hasFailureLasted(cluster: ClusterWithQuorum, failure: TrialJudgement, since: number): boolean {

@@ -4,11 +4,17 @@ import { count, type Stored, time } from '../stored.ts';
 /** What worked with the previous AMI. Only that must work with the new AMI. */
 export type TrialBaseline = Stored<typeof BASELINE>;
 const BASELINE = z.object({
-  /** The `version` of each service that worked. */
+  /**
+   * The services that worked with the previous AMI. Each is stored as a hash of its ID and settings
+   * (`TaskPlaces.version`), so that a service no longer matches after a release.
+   */
   services: z.array(z.string()),
-  /** The `version` of each working service that had opened a TCP port. @default none */
+  /** The working services that had opened a TCP port, each as a hash of its ID and settings. @default none */
   listening: z.array(z.string()).optional(),
-  /** The `version` of each working service whose sites answered, in a cluster without a load balancer. @default none */
+  /**
+   * The working services whose sites answered HTTP requests, each as a hash of its ID and settings. Only for a cluster
+   * without a load balancer. @default none
+   */
   withSites: z.array(z.string()).optional(),
   /** The IP addresses of the managers that failed the load balancer's checks already. @default none */
   unhealthyManagers: z.array(z.string()).optional(),

@@ -22,22 +22,24 @@ export function hasAnsweringSites({ visits }: PlacedService): boolean {
 
 /** The IP addresses of the managers that fail the load balancer's check for one of these services. */
 export function findUnhealthyManagers(cluster: Cluster, services: readonly PlacedService[]): string[] {
-  const routeOf = createRouteFinder(cluster);
-  const targets = services.flatMap(({ name }) => routeOf(name)?.targets ?? []);
+  const findRoute = createRouteFinder(cluster);
+  const targets = services.flatMap(({ name }) => findRoute(name)?.targets ?? []);
   return [...new Set(targets.filter(({ state }) => state === 'unhealthy').map(({ address }) => address))].sort();
 }
 
 /**
- * Chooses the manager that sends HTTP requests to the sites: the one with the new AMI, as it prefers its own proxy.
- * Returns `undefined` if any manager may.
+ * Chooses the manager that sends HTTP requests to the sites while a new AMI is tested. That is the manager with the new
+ * AMI, because a manager prefers the proxy on its own machine, and so tests that machine. Returns `undefined` if any
+ * manager may send the requests.
  */
 export function chooseVisitor({ trustedManagers, committed }: Cluster, candidateId: string): string | undefined {
   return trustedManagers.has(candidateId) && listSitePorts(committed.spec).length > 0 ? candidateId : undefined;
 }
 
 /**
- * Finds a site that answered before the new AMI, and to which a manager can no longer connect. Alerts ignore that,
- * because a security group may be the cause. The AMI's test ignores it only where a security group can be.
+ * Finds a site that answered before the new AMI, and to which a manager can no longer connect. Alerts always ignore
+ * such a site, because a security group may block the manager. The AMI's test ignores it only if that is possible: the
+ * cluster has several machines, and the web ports aren't open to everybody.
  */
 export function findUnreachableSite(cluster: ClusterWithQuorum, evidence: TrialEvidence, service: PlacedService) {
   const mayBeFiltered = cluster.machines.length > 1 && !areSitesPublic(cluster.committed.spec);
@@ -63,9 +65,9 @@ export function readCandidateHealth(
   if (balancer === undefined || address === undefined) return () => 'healthy';
   if (baseline.unhealthyManagers?.includes(address)) return () => 'healthy';
   if (!balancer.seen || cluster.serviceAddresses === undefined) return () => 'unknown';
-  const routeOf = createRouteFinder(cluster);
+  const findRoute = createRouteFinder(cluster);
   return (service) => {
-    const route = routeOf(service);
+    const route = findRoute(service);
     return route === undefined ? 'healthy' : findTargetHealth(route, address);
   };
 }

@@ -6,7 +6,10 @@ import { isWaitKind, WAIT_CLAUSES, type WaitClause, type WaitReason } from './wa
  * `kind` nor `details`.
  */
 export interface StoredWait {
-  /** A fixed text, which older versions and users' programs read. Show `describeWait` to people instead. */
+  /**
+   * What the controller waits for, as a fixed English text that older versions and users' programs rely on. To show the
+   * wait to people, use `describeWait` instead.
+   */
   readonly what: string;
   /** What is waiting: a machine's fixed IP address, an instance ID, a group, a service or a volume. */
   readonly subject: string;

@@ -32,7 +32,10 @@ export const IDLE = {
 /** The number of CloudWatch alarms that are free in each AWS account. */
 const FREE_ALARMS = 10;
 
-/** An item that is free for the first cluster of an account, because AWS gives each account a free allowance. */
+/**
+ * One item of the controller's cost. `free` is true if AWS's free allowance for each account covers the item, so that
+ * it costs nothing for the account's first cluster.
+ */
 export interface ControllerItem extends CostItem {
   readonly free: boolean;
 }

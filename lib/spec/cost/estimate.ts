@@ -14,11 +14,11 @@ import { STORAGE_PRICES } from './stored-items.ts';
 /** What a cluster costs while all of its machines run. All amounts are US dollars a month. */
 export interface CostEstimate {
   readonly groups: readonly GroupCost[];
-  /** The cost of the load balancer without any requests. It has no items if the spec declares no `ingress`. */
+  /** The cost of the load balancer without any requests. It has no items if `swarm.yaml` declares no `ingress`. */
   readonly balancer: Omit<GroupCost, 'name'>;
   /** The cost of the disks that hold the services' volumes; `undefined` if there are no disks. */
   readonly disks?: Omit<GroupCost, 'name'>;
-  /** The cost of chat notifications; `undefined` if the spec declares no chat. */
+  /** The cost of chat notifications; `undefined` if `swarm.yaml` declares no `notify.chat`. */
   readonly notify?: Omit<GroupCost, 'name'>;
   /**
    * The cost of the services' IAM roles, each of which needs a secret; `undefined` without roles. S3 buckets are left
@@ -34,7 +34,9 @@ export interface CostEstimate {
   };
   /** The total cost for the first cluster of an account, which can use AWS's free allowances. */
   readonly month: number;
-  /** The total cost with as many machines as the spec allows. `undefined` if all groups have fixed sizes. */
+  /**
+   * The total cost if every autoscaling group grows to its maximum size. `undefined` if all groups have fixed sizes.
+   */
   readonly atMost?: number;
   /** The cost of CPU credits for each burstable type. The totals leave it out, because it depends on the load. */
   readonly cpuCredits: readonly CpuCredits[];
@@ -57,7 +59,7 @@ interface GroupCost {
 
 /**
  * Estimates the monthly cost of a cluster.
- * @param diskSizes the sizes of the services' disks in GiB, which the spec doesn't contain
+ * @param diskSizes the sizes of the services' disks in GiB, which `swarm.yaml` doesn't contain
  * @throws UnknownPriceError
  */
 export function estimateCost(

@@ -23,7 +23,9 @@ export function sumStorageCosts(billed: readonly BilledUnits[], ownPrices: OwnPr
   return billed.reduce((sum, [unit, amount]) => sum + amount * (ownPrices.get(unit) ?? PRICES[unit]), 0);
 }
 
-/** Lists what AWS bills for an EBS volume. A volume type that a spec can't declare is priced as gp3. */
+/**
+ * Lists what AWS bills for an EBS volume. A volume type that `swarm.yaml` doesn't offer, such as st1, is priced as gp3.
+ */
 export function listBilledVolumeUnits(type: string, sizeGiB: number, iops: number): readonly BilledUnits[] {
   if (type !== 'io1' && type !== 'io2') return [[type === 'gp2' ? type : 'gp3', sizeGiB]];
   return [

@@ -111,16 +111,16 @@ function checkSoftware(
 }
 
 function checkParameters(name: string, { flavors, parameters }: GroupSpec, problems: SpecProblems): void {
-  const known = [...new Set(flavors.flatMap((flavor) => Object.keys(flavor.parameters)))];
-  for (const parameter of Object.keys(parameters).filter((key) => !known.includes(key))) {
-    const suggestion = suggest(parameter, known);
+  const parameterNames = [...new Set(flavors.flatMap((flavor) => Object.keys(flavor.parameters)))];
+  for (const parameter of Object.keys(parameters).filter((key) => !parameterNames.includes(key))) {
+    const suggestion = suggest(parameter, parameterNames);
     const hint = suggestion === undefined ? '' : ` (did you mean \`${suggestion}\`?)`;
     const found = `is not a parameter of the group's flavor${hint}`;
     problems.add(
       ['groups', name, 'parameters', parameter],
       undefined,
       found,
-      known.join(', ') || 'a flavor that has parameters',
+      parameterNames.join(', ') || 'a flavor that has parameters',
     );
   }
 }

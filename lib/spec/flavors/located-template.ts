@@ -13,7 +13,10 @@ export interface LoadedFlavor {
 /** A file, a command or an included text of a flavor, and where its author wrote it. */
 export interface LocatedTemplate {
   readonly kind: 'file' | 'setup' | 'start' | 'health' | 'include';
-  /** The path on the machine, or the name in `{{> name}}`; empty for commands. */
+  /**
+   * What identifies the template: for a file, its path on the machine, and for an included text, the name in `{{>
+   * name}}`. Empty for a command.
+   */
   readonly name: string;
   readonly text: string;
   /** The place of the template's entry in `flavor.yaml`. */

@@ -11,8 +11,9 @@ import type { LoadedFlavor } from './located-template.ts';
 import type { FolderReader } from './template-files.ts';
 
 /**
- * Reads `swarm.yaml` with the flavor folders that it names, validates it, and fills in the defaults. The spec then contains
- * all templates, so a machine that is replaced later gets exactly the same files.
+ * Reads `swarm.yaml` with the software folders (flavors) that it names, validates it, and fills in the defaults. The
+ * result contains all templates from those folders, so that a machine which is replaced later gets exactly the same
+ * files.
  * @throws SpecError that lists every problem, or the error of Node.js for an unreadable file
  */
 export async function readSpec(

@@ -55,7 +55,10 @@ export function toUnixScript(text: string): string {
 
 interface IncludingTemplate {
   readonly text: string;
-  /** Whether a shell runs the template. If so, the shell also runs whatever the template includes. */
+  /**
+   * True if the template is a script or a command, which a shell runs. The templates that it includes then become part
+   * of that script, and so get Unix line ends too.
+   */
   readonly runs: boolean;
 }
 
@@ -87,7 +90,10 @@ async function readInclude(folder: FlavorFolder, name: string, from: IncludingTe
   return { kind: 'include', name, text, declared: undefined, at };
 }
 
-/** Lists the names in a template's `{{> name}}`. The validation of the spec reports a template that can't be parsed. */
+/**
+ * Lists the names of the templates that a template includes with `{{> name}}`. Returns none if the template can't be
+ * parsed, because the validation of `swarm.yaml` reports that mistake later.
+ */
 function listIncludedNames(template: string): readonly string[] {
   const names: string[] = [];
   class Includes extends Handlebars.Visitor {

@@ -13,9 +13,9 @@ export function fallbackTypesOf({ instanceType, fallbackTypes }: GroupTypes): re
 }
 
 /**
- * Chooses the instance types to try when EC2 lacks the usual type, for a machine with an earlier configuration of its
- * group. Changing `fallbackTypes` replaces no machine, so the newest list applies wherever it fits the earlier instance
- * type.
+ * Chooses the instance types to try when EC2 lacks a group's usual type. The machine may be launched with an earlier
+ * configuration of the group (`former`), as in a paused rollout. Changing `fallbackTypes` replaces no machine, so the
+ * list in the `newest` configuration also applies to that machine, wherever it fits the earlier instance type.
  */
 export function chooseFallbackInstanceTypes(former: GroupTypes, newest: GroupTypes): readonly string[] {
   if (former.instanceType === newest.instanceType) return newest.fallbackTypes ?? [];
@@ -27,8 +27,8 @@ export function chooseFallbackInstanceTypes(former: GroupTypes, newest: GroupTyp
 /** Refuses each fallback type that can't stand in for the group's `instanceType`. @param path the path of the list */
 export function checkFallbackTypes(group: GroupTypes, path: SpecPath, problems: SpecProblems): void {
   for (const [index, type] of (group.fallbackTypes ?? []).entries()) {
-    const unfit = explainUnsuitableType(type, group.instanceType);
-    if (unfit !== undefined) problems.add([...path, index], type, unfit.found, unfit.allowed);
+    const problem = explainUnsuitableType(type, group.instanceType);
+    if (problem !== undefined) problems.add([...path, index], type, problem.found, problem.allowed);
   }
 }
 

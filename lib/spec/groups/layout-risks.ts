@@ -10,12 +10,12 @@ import { architectureOf } from './instance-type.ts';
 const USUAL_HOST = 10;
 
 /**
- * Describes the zones whose failure would cost the quorum. Returns `undefined` if there are none, or if the cluster has
- * only one manager.
- * @param before the currently deployed spec, whose managers should stay
+ * Warns if the failure of one availability zone would cost the Swarm its quorum, and suggests better addresses for the
+ * managers. Returns `undefined` if no zone's failure would, or if the cluster has only one manager.
+ * @param before the currently deployed `swarm.yaml`, whose managers the suggestion tries to keep
  */
 export function describeZoneRisk(spec: ClusterSpec, before = spec): string | undefined {
-  const managers = managersOf(spec);
+  const managers = listManagerAddresses(spec);
   // A single manager never survives the loss of its zone. That gets no warning, because a user who declares only one
   // manager has accepted the risk.
   if (managers.length <= 1) return undefined;
@@ -24,18 +24,18 @@ export function describeZoneRisk(spec: ClusterSpec, before = spec): string | und
   const fatal = [...byZone.values()].filter((inZone) => managers.length - inZone.length < majority);
   if (fatal.length === 0) return undefined;
   const lists = fatal.map((inZone) => inZone.join(', ')).join(', or that of ');
-  const better = spreadManagers(spec, before);
+  const suggestedAddresses = suggestManagerAddresses(spec, before);
   const remedy =
-    better === undefined
+    suggestedAddresses === undefined
       ? 'Spread at least three managers over three zones. In a Region with two zones, every cluster has this risk.'
-      : `The subnet of an address is its zone. For three zones, write:\nlogicalIds: [${better.join(', ')}]`;
+      : `The subnet of an address is its zone. For three zones, write:\nlogicalIds: [${suggestedAddresses.join(', ')}]`;
   return (
     `Group "${managerGroup(spec).name}" loses its quorum (${majority} of ${managers.length} managers) ` +
     `if one availability zone fails: that of ${lists}. ${remedy}`
   );
 }
 
-function managersOf(spec: ClusterSpec): readonly string[] {
+function listManagerAddresses(spec: ClusterSpec): readonly string[] {
   const allocation = hasSwarm(spec) ? managerGroup(spec).group.allocation : undefined;
   return allocation?.kind === 'logicalIds' ? allocation.logicalIds : [];
 }
@@ -44,9 +44,9 @@ function managersOf(spec: ClusterSpec): readonly string[] {
  * Suggests manager addresses that survive the loss of a zone, changing as few addresses as possible.
  * @returns `undefined` if the network lacks the zones or the addresses
  */
-function spreadManagers(spec: ClusterSpec, before: ClusterSpec): readonly string[] | undefined {
-  const managers = managersOf(spec);
-  const isNew = (logicalId: string) => Number(!managersOf(before).includes(logicalId));
+function suggestManagerAddresses(spec: ClusterSpec, before: ClusterSpec): readonly string[] | undefined {
+  const managers = listManagerAddresses(spec);
+  const isNew = (logicalId: string) => Number(!listManagerAddresses(before).includes(logicalId));
   const oldestFirst = managers.toSorted((a, b) => isNew(a) - isNew(b));
   const taken = new Set([spec, before].flatMap(declaredLogicalIds).map(({ logicalId }) => logicalId));
   const maxInZone = Math.floor(managers.length / 2);
@@ -72,8 +72,9 @@ function findFreeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: numb
 }
 
 /**
- * Warns about groups whose processor architecture is new to the services. Returns `undefined` if there are none.
- * @param before the currently deployed spec, for whose processors the images were built
+ * Warns about groups with a processor architecture on which no services have run so far, because the services' images
+ * may not run there. Returns `undefined` if there are no such groups.
+ * @param before the currently deployed `swarm.yaml`, for whose processors the images were built
  */
 export function describeProcessorRisk(spec: ClusterSpec, before: ClusterSpec): string | undefined {
   const former = listGroupsWithServices(before);

@@ -24,7 +24,10 @@ const FIXED_ADDRESS_DEFAULTS: Omit<UpdatePolicy, 'refresh'> = {
   healthySeconds: 30,
 };
 
-/** The update policy of a group that declares none. Specs stored before the field `update` existed get it too. */
+/**
+ * Returns the update policy of a group that declares no `update`. It also applies to configurations that a cluster
+ * stored before that field existed.
+ */
 export function defaultUpdate(kind: Allocation['kind'], image: AmiChoice['source']['kind']): UpdatePolicy {
   // Only an SSM parameter can point to a newer AMI, so only then are the machines regularly updated to the newest AMI
   // (`refresh`). A fixed AMI ID never changes.

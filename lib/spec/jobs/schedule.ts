@@ -103,9 +103,9 @@ function parseCron(expression: string, timezone = 'UTC'): Cron | undefined {
 
 function checkTimezone(timezone: string): Complaint | undefined {
   if (/^[A-Za-z][\w/+-]*$/.test(timezone) && isKnownZone(timezone)) return undefined;
-  const known = Intl.supportedValuesOf('timeZone');
+  const zoneNames = Intl.supportedValuesOf('timeZone');
   const city = `/${timezone.toLowerCase().replaceAll(' ', '_')}`;
-  const suggestion = known.find((name) => name.toLowerCase().endsWith(city)) ?? suggest(timezone, known);
+  const suggestion = zoneNames.find((name) => name.toLowerCase().endsWith(city)) ?? suggest(timezone, zoneNames);
   return ['is no time zone', suggestion ?? 'a name such as Europe/Berlin or UTC'];
 }
 

@@ -168,7 +168,10 @@ function readOverlay(value: Record<string, unknown>, vpc: string, problems: Spec
   return cidr === undefined || subnetMask === undefined ? undefined : { cidr, subnetMask };
 }
 
-/** Reads one group of the spec. @param logs the cluster's `logs`, which applies unless the group declares its own */
+/**
+ * Reads one entry of `groups` in `swarm.yaml`.
+ * @param logs the top-level setting `logs`, which applies unless the group declares its own
+ */
 function readGroup(name: string, value: unknown, logs: LogsName, problems: SpecProblems): DraftGroup {
   const path = ['groups', name];
   const refused = {
@@ -317,9 +320,9 @@ function readValues(
   path: SpecPath,
   problems: SpecProblems,
 ): Readonly<Record<string, Json>> {
-  const read = Object.entries(value).flatMap(([name, entry]): [string, Json][] => {
-    const known = readValue(PARAMETER_NAME, name, [...path, name], problems);
-    return known === undefined ? [] : [[name, JSON_VALUE.parse(entry)]];
+  const entries = Object.entries(value).flatMap(([name, entry]): [string, Json][] => {
+    const validName = readValue(PARAMETER_NAME, name, [...path, name], problems);
+    return validName === undefined ? [] : [[name, JSON_VALUE.parse(entry)]];
   });
-  return Object.fromEntries(read);
+  return Object.fromEntries(entries);
 }

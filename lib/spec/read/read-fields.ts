@@ -17,9 +17,9 @@ export function readFields<S extends Shape<S>>(
   path: SpecPath,
   problems: SpecProblems,
 ): Values<S> {
-  const known = Object.keys(shape);
+  const allowedKeys = Object.keys(shape);
   for (const key of Object.keys(value)) {
-    if (!known.includes(key) && !isExtension(key)) refuseUnknown(key, known, path, problems);
+    if (!allowedKeys.includes(key) && !isExtension(key)) refuseUnknown(key, allowedKeys, path, problems);
   }
   const values: Values<S> = {};
   for (const key in shape) {

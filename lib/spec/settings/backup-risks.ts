@@ -4,7 +4,10 @@ import type { ClusterSpec, Deployment } from '../spec.ts';
 import { computeBackupRetentionDays, lockDaysOf } from './disk-backup.ts';
 import { diskBackupOf } from './disks.ts';
 
-/** Warns that locked backups cost money that can't be taken back. Returns `undefined` if the spec locks nothing. */
+/**
+ * Warns that a locked backup can't be deleted early, so that its storage must be paid until the lock ends. Returns
+ * `undefined` if `swarm.yaml` doesn't lock backups.
+ */
 export function describeBackupLockRisk(spec: ClusterSpec): string | undefined {
   const days = lockDaysOf(diskBackupOf(spec));
   if (days === undefined) return undefined;
@@ -41,23 +44,23 @@ export function formatBackupKeyWarning(spec: ClusterSpec, keys: CustomerKeys): s
 
 /** The risks that a change of `volumes.backup` brings. */
 export function listBackupChangeRisks(before: ClusterSpec, after: ClusterSpec, keys: CustomerKeys): readonly string[] {
-  const [old, wanted] = [diskBackupOf(before), diskBackupOf(after)];
+  const [old, changed] = [diskBackupOf(before), diskBackupOf(after)];
   const risks: (string | undefined)[] = [];
-  const isProtectionChanged = old?.lock !== wanted?.lock || old?.copyTo !== wanted?.copyTo;
+  const isProtectionChanged = old?.lock !== changed?.lock || old?.copyTo !== changed?.copyTo;
   if (isProtectionChanged) risks.push(describeBackupLockRisk(after), formatBackupKeyWarning(after, keys));
   const lockDays = lockDaysOf(old);
-  if (lockDays !== undefined && wanted !== undefined && computeBackupRetentionDays(wanted) < lockDays + 1) {
+  if (lockDays !== undefined && changed !== undefined && computeBackupRetentionDays(changed) < lockDays + 1) {
     risks.push(
       `Backups stay locked for up to ${lockDays} days, and AWS never deletes one that expires during its lock. ` +
         `Change \`lock\` now, and \`keep\` or \`every\` ${lockDays} days later.`,
     );
   }
-  if (old?.hourly !== undefined && wanted?.hourly === undefined) {
+  if (old?.hourly !== undefined && changed?.hourly === undefined) {
     risks.push(
       'Without `hourly`, the existing hourly backups no longer expire. `everswarm doctor` lists them for you to delete.',
     );
   }
-  if (old?.copyTo !== undefined && old.copyTo !== wanted?.copyTo) {
+  if (old?.copyTo !== undefined && old.copyTo !== changed?.copyTo) {
     risks.push(
       `Copies of backups and secrets can stay in ${old.copyTo}, and cost money. Delete those that you don't need.`,
     );

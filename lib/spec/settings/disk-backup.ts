@@ -29,8 +29,8 @@ export function readDiskBackup(value: z.output<typeof BACKUP>, problems: SpecPro
   if (value === 'none') return value;
   const problemsBefore = problems.all.length;
   const backup = { ...DEFAULT_BACKUP, ...readFields(DISK_BACKUP_FIELDS, [], value, PATH, problems) };
-  // If a backup setting is invalid, its default has taken its place. The checks below are then skipped, because their
-  // advice would be about values that the user didn't write.
+  // Skip the checks that compare the backup settings with each other if one of the settings is invalid. That setting
+  // has been replaced by its default, so the advice would be about a value that the user didn't write.
   if (problems.all.length > problemsBefore) return backup;
   if (backup.hourly !== undefined && backupIntervalHours(backup) === 1) {
     problems.add([...PATH, 'hourly'], backup.hourly, 'adds nothing to `every: 1h`', '`every: 24h`, or no `hourly`');

@@ -29,7 +29,7 @@ export const VOLUMES_FIELDS = {
 };
 const PATH: SpecPath = ['volumes'];
 
-const FAULTS = {
+const WINDOW_PROBLEMS = {
   form: ['is not a weekly window', WINDOWS],
   zone: ['has an unknown time zone', 'a name such as Europe/Berlin or America/New_York, or none for UTC'],
   length: ['is too short', `at least ${SHORTEST_WINDOW_MINUTES} minutes, and less than a day`],
@@ -45,8 +45,9 @@ export function readDiskSettings(
 ): DiskSettings | undefined {
   const { window, beforeRelease, ...fields } = readFields(VOLUMES_FIELDS, [], value, PATH, problems);
   const backup = fields.backup && readDiskBackup(fields.backup, problems);
-  const read = window === undefined || window === ANY_TIME ? undefined : readWindow(window);
-  if (typeof read === 'string') problems.add([...PATH, 'window'], window, FAULTS[read][0], FAULTS[read][1]);
+  const parsedWindow = window === undefined || window === ANY_TIME ? undefined : readWindow(window);
+  if (typeof parsedWindow === 'string')
+    problems.add([...PATH, 'window'], window, WINDOW_PROBLEMS[parsedWindow][0], WINDOW_PROBLEMS[parsedWindow][1]);
   if (backup === undefined && window === undefined && beforeRelease === undefined) return undefined;
   return {
     ...(backup !== undefined && { backup }),
@@ -66,7 +67,10 @@ export function checkDiskSettings({ volumes, groups }: DraftSpec, problems: Spec
   );
 }
 
-/** The backups of the services' disks. A cluster with a Swarm has them unless the spec declares `backup: none`. */
+/**
+ * Returns the backup settings for the services' disks, or `undefined` if the disks get no backups. A cluster with a
+ * Swarm has backups by default, unless `swarm.yaml` says `backup: none` under `volumes`.
+ */
 export function diskBackupOf({ groups, volumes }: Pick<ClusterSpec, 'groups' | 'volumes'>): DiskBackupSpec | undefined {
   if (!hasSwarm({ groups }) || volumes?.backup === 'none') return undefined;
   return volumes?.backup ?? DEFAULT_BACKUP;

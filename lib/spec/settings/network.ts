@@ -18,8 +18,9 @@ export function subnetBlocks(network: Subnets): string[] {
 }
 
 /**
- * The overlay networks' addresses if the spec declares none. They must not overlap with the VPC. A VPC is at most a /16,
- * so one half of 10.0.0.0/8, Docker's own default, is always free.
+ * Chooses the address range for the overlay networks if `swarm.yaml` declares none. The range must not overlap with the
+ * VPC, so it is the half of 10.0.0.0/8, Docker's own default, that the VPC doesn't use. A VPC is at most a /16, so one
+ * half is always free.
  */
 export function defaultOverlay(vpc: string): OverlaySpec {
   const block = parseCidr(vpc);

@@ -130,7 +130,9 @@ class NodeReader {
   #readMergedMaps(value: unknown, path: SpecPath, depth: number): object[] {
     const target = isAlias(value) ? this.#targets.get(value) : value;
     const maps = isSeq(target) ? target.items : [value];
-    // The last mapping is read first, so that the recorded positions belong to the mapping that wins.
+    // Read the merged mappings in reverse order. If several have the same key, YAML uses the value of the first
+    // mapping. Reading that mapping last makes error messages point to its value, because each read overwrites the
+    // key's recorded position.
     return maps
       .toReversed()
       .map((mergedNode) => {

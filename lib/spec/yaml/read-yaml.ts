@@ -47,7 +47,7 @@ export function readYaml(rawText: string, { problemsAt, kindOf }: YamlOptions): 
     return refuse(`the document has ${text.length} characters`, `at most ${MAX_CHARACTERS} characters`);
   }
   const lines = new LineCounter();
-  const place = (path: SpecPath, offset: number) => positions.set(keyOf(path), positionOf(lines, offset));
+  const place = (path: SpecPath, offset: number) => positions.set(buildPathKey(path), offsetToPosition(lines, offset));
   const documents = unlessTooDeep(() => parseDocuments(text, lines));
   const tooDeep = () => refuse('the document is nested too deeply', `at most ${MAX_DEPTH} levels`);
   if (documents === undefined) return tooDeep();
@@ -88,11 +88,11 @@ function parseDocuments(text: string, lineCounter: LineCounter): readonly Docume
   return [...parseAllDocuments(text, options)];
 }
 
-function keyOf(path: SpecPath): string {
+function buildPathKey(path: SpecPath): string {
   return JSON.stringify(path);
 }
 
-function positionOf(lines: LineCounter, offset: number): Position {
+function offsetToPosition(lines: LineCounter, offset: number): Position {
   const { line, col } = lines.linePos(offset);
   return { line, column: col };
 }
@@ -100,7 +100,7 @@ function positionOf(lines: LineCounter, offset: number): Position {
 /** The position of a path. A missing value has the position of its nearest parent. */
 function locateNearest(positions: ReadonlyMap<string, Position>, path: SpecPath): Position | undefined {
   for (let length = path.length; length >= 0; length--) {
-    const position = positions.get(keyOf(path.slice(0, length)));
+    const position = positions.get(buildPathKey(path.slice(0, length)));
     if (position !== undefined) return position;
   }
   return undefined;

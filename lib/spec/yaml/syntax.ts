@@ -5,8 +5,11 @@ import { MAX_DEPTH } from './nodes.ts';
 /** The most errors to report. A text that isn't YAML causes an error for nearly every character. */
 const MAX_ERRORS = 10;
 
-/** Tokens of the lexer that mark the kind of the next one, and are no part of the text. */
-const CONTROL = ['\u0002', '\u0018', '\u001f'];
+/**
+ * The control characters that the YAML lexer inserts between its tokens to announce what follows. They aren't in the
+ * file, so they must not be counted in an offset.
+ */
+const LEXER_CONTROL_TOKENS = ['\u0002', '\u0018', '\u001f'];
 
 export interface SyntaxProblem {
   /** Where the problem is in the text, in characters from 0. */
@@ -28,7 +31,7 @@ export function describeYamlSyntaxErrors(text: string, errors: readonly YAMLErro
     // The parser notices a missing closing quote only at the end of the file, so that error is shown where the last
     // quoted text begins.
     const offset = /^Missing closing/.test(error.message) ? findLastOpeningQuote(text) : error.pos[0];
-    const line = lineAt(text, offset);
+    const line = findLineAt(text, offset);
     // Only the first syntax error of each line is reported, because the later errors in the line follow from it.
     if (seen.has(line.start)) continue;
     seen.add(line.start);
@@ -46,7 +49,7 @@ function findInvisibleCharacter(text: string): SyntaxProblem | undefined {
   let previous = '';
   for (const token of new Lexer().lex(text)) {
     if (token === SCALAR_MARK) previous = /^[|>]/.test(previous) ? 'block' : 'plain';
-    if (CONTROL.includes(token)) continue;
+    if (LEXER_CONTROL_TOKENS.includes(token)) continue;
     const index = previous === 'plain' ? findInvisibleCharacterIndex(token) : -1;
     if (index !== -1) {
       const found = `the line contains ${characterName(token.charAt(index))}, perhaps copied from a web page`;
@@ -76,7 +79,7 @@ function findLastOpeningQuote(text: string): number {
   let offset = 0;
   let lastQuoteOffset = 0;
   for (const token of new Lexer().lex(text)) {
-    if (CONTROL.includes(token)) continue;
+    if (LEXER_CONTROL_TOKENS.includes(token)) continue;
     if (/^["']/.test(token)) lastQuoteOffset = offset;
     offset += token.length;
   }
@@ -88,7 +91,7 @@ interface Line {
   readonly text: string;
 }
 
-function lineAt(text: string, offset: number): Line {
+function findLineAt(text: string, offset: number): Line {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const end = text.indexOf('\n', start);
   return { start, text: text.slice(start, end === -1 ? undefined : end) };

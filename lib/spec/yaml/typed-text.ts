@@ -24,7 +24,7 @@ export interface TypedTextSurprise {
   readonly found: string;
   /** What to write instead, as the end of a sentence that begins with "Use". */
   readonly remedy: string;
-  /** Where the problem is, in characters from the beginning of the value. */
+  /** Where the mistake is in the YAML value, as the number of characters from the value's beginning. @default 0 */
   readonly offset?: number;
 }
 
@@ -84,7 +84,10 @@ function findAlteredValue({ value, source: typedText = '' }: Scalar, kind: TextK
   return { found, remedy: `quotes to keep it as text: "${source}"${maySuggestParsedValue ? `, or ${value}` : ''}` };
 }
 
-/** What YAML removes before or after a text: an anchor that nothing uses, and what it takes for a comment. */
+/**
+ * Finds a part of an unquoted value that YAML silently drops: a first word such as `&name`, which it takes for an
+ * anchor although nothing refers to it, or everything after ` #`, which it takes for a comment.
+ */
 function findLostText(
   { anchor, value, range }: Scalar,
   kind: TextKind,
@@ -110,14 +113,16 @@ function findLostText(
 function findPastedCharacter(command: string, isPlain: boolean): TypedTextSurprise | undefined {
   const { masked } = maskQuotes(command);
   const offset = findInvisibleCharacterIndex(masked);
-  // Points the error at the beginning of the value if that is quoted or a block. Escapes and indentation make the
-  // character's exact place in the file unknown there.
-  const place = (surprise: TypedTextSurprise): TypedTextSurprise => (isPlain ? surprise : { ...surprise, offset: 0 });
-  if (offset !== -1) return place(describeInvisibleCharacter(command, offset));
+  // Sets the position for the error message. In an unquoted value, that is the wrong character itself. In a quoted
+  // value or a block, it is the value's beginning, because escapes and indentation hide the character's exact place in
+  // the file.
+  const withErrorPosition = (surprise: TypedTextSurprise): TypedTextSurprise =>
+    isPlain ? surprise : { ...surprise, offset: 0 };
+  if (offset !== -1) return withErrorPosition(describeInvisibleCharacter(command, offset));
   const word = /(?:^|[\s=(])([\u2018-\u201f\u00ab]|[\u2013\u2014](?=[\w-]))/.exec(masked);
   const character = word?.[1];
   if (word === null || character === undefined) return undefined;
   const found = `has a word that begins with ${character}, which a shell doesn't know`;
   const remedy = /[\u2013\u2014]/.test(character) ? 'a hyphen: -' : 'straight quotes: " or \'';
-  return place({ found, remedy, offset: word.index + word[0].length - 1 });
+  return withErrorPosition({ found, remedy, offset: word.index + word[0].length - 1 });
 }
