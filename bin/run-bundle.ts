@@ -35,13 +35,13 @@ interface Cache {
 export async function runBundle(file: string, folder: string): Promise<void> {
   const source = readFileSync(file);
   const cache = locateCache(file, source, folder);
-  const cachedData = cache && readCode(cache);
+  const cachedData = cache && readCachedCode(cache);
   const script = new Script(source.toString(), { filename: file, ...(cachedData && { cachedData }) });
   const cachedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
   process.once('exit', () => {
     if (cache === undefined || (cachedBytes > 0 && performance.now() < LONG_COMMAND_MS)) return;
     const code = script.createCachedData();
-    if (code.length > cachedBytes * WORTHWHILE_GROWTH) writeCode(cache, code);
+    if (code.length > cachedBytes * WORTHWHILE_GROWTH) writeCachedCode(cache, code);
   });
   await script.runInThisContext()(createRequire(file), pathToFileURL(file).href);
 }
@@ -53,13 +53,13 @@ export async function runBundle(file: string, folder: string): Promise<void> {
 function locateCache(file: string, source: Buffer, folder: string): Cache | undefined {
   const { crc32 }: Partial<typeof zlib> = zlib;
   if (crc32 === undefined) return undefined;
-  // The cache file is named after the user, the Node.js version, the processor and the place of the installation. The
-  // name leaves out the bundle's own folder, so that a newer build of the same package or clone overwrites the old
-  // cache.
-  const name = [process.getuid?.(), process.version, process.arch, crc32(dirname(dirname(file)))].join('-');
+  // The name of the cache file. It consists of the user's ID, the Node.js version, the processor, and a hash of the
+  // folder two levels above the bundle. Each build may have a folder of its own below that, so a newer build of the
+  // same package or clone gets the same name, and overwrites the old cache.
+  const cacheFileName = [process.getuid?.(), process.version, process.arch, crc32(dirname(dirname(file)))].join('-');
   const sourceChecksum = crc32(source);
   return {
-    path: join(folder, name),
+    path: join(folder, cacheFileName),
     checksum: (code) => Buffer.from(Uint32Array.of(crc32(code, sourceChecksum)).buffer),
   };
 }
@@ -67,7 +67,7 @@ function locateCache(file: string, source: Buffer, folder: string): Cache | unde
 /**
  * Reads the cached code if its checksum is right. V8 checks only the source's length, and may crash on damaged code.
  */
-function readCode({ path, checksum }: Cache): Buffer | undefined {
+function readCachedCode({ path, checksum }: Cache): Buffer | undefined {
   return tryFileOperation(() => {
     const content = readIfPrivate(path);
     if (content === undefined) return undefined;
@@ -93,7 +93,7 @@ function readIfPrivate(path: string): Buffer | undefined {
   }
 }
 
-function writeCode({ path, checksum }: Cache, code: Buffer): void {
+function writeCachedCode({ path, checksum }: Cache, code: Buffer): void {
   const temporaryPath = `${path}.${process.pid}`;
   tryFileOperation(() => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

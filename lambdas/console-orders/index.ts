@@ -12,8 +12,9 @@ import { carryOutDashboardOrder } from './carry-out.ts';
 const logger = new Logger({ serviceName: 'everswarm-console-orders' });
 
 /**
- * The dashboard's buttons invoke this function. It does what the button asks for, then draws the cluster with the
- * result. It is separate from the function that only draws, so that IAM can allow people to look but not to act.
+ * The Lambda function that the buttons of the CloudWatch dashboard invoke. It does what the pressed button asks for,
+ * such as pausing the controller, and returns the widget's HTML with the result. A separate function draws the widget
+ * without changing anything, so that IAM can allow people to look but not to act.
  */
 export const handler = middy()
   .use(injectLambdaContext(logger))

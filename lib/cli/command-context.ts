@@ -46,7 +46,11 @@ export interface CliWorld {
   readFile(path: string, folder?: string): Promise<Uint8Array | undefined>;
   /** Describes a file or a folder of a project. @default `lib/cli/system/inspect-local.ts` */
   readonly inspect?: LocalFiles['inspect'];
-  /** Asks Git which project a folder belongs to (`system/ask-git.ts`). @default projects can't be told apart */
+  /**
+   * Asks Git for what identifies the project in a folder, such as its remotes and first commits (`system/ask-git.ts`).
+   * Commands use that to recognise the stacks that were deployed from this project.
+   * @default projects can't be told apart
+   */
   readonly marksOf?: (folder: string) => Promise<OriginMarks>;
   /** Asks Git for the current commit of a folder (`system/ask-git.ts`). @default releases record no commit */
   readonly commitOf?: (folder: string) => Promise<string | undefined>;

@@ -39,8 +39,9 @@ export interface CommandDefinition {
   readonly changes?: boolean;
   readonly examples: readonly CommandExample[];
   /**
-   * The exit code if Everswarm itself fails, for commands that otherwise exit with another program's code.
-   * @default the exit code that belongs to the error
+   * The one exit code for all of Everswarm's own errors in this command. Commands such as `exec` set it, because they
+   * normally exit with the code of the user's program, and scripts must be able to tell the two apart.
+   * @default each error has its own exit code
    */
   readonly failure?: number;
   /** Runs the command, and resolves with the exit code. @throws CliError, OperateError, AWS's errors */

@@ -36,8 +36,9 @@ export function describeNeededPolicy(command: string): string {
 }
 
 /**
- * Replaces the placeholders for IAM policies in a message by this cluster's policy names. If the failed call needs only
- * the policy `deploy` but the whole command needs `operate`, the message names `operate`.
+ * Replaces the placeholders for IAM policies in an error message by the real names of this cluster's policies. If the
+ * message advises the policy `deploy` but the user's command needs more than that, it gets the name of `operate`
+ * instead, so that the user doesn't ask for too little.
  */
 export function withPolicyNames(text: string, command: string, place: PolicyPlace): string {
   return text

@@ -86,8 +86,8 @@ function createContext(
       aside: (work) => live.aside(work),
       end: (ifBlank) => live.end(ifBlank),
     },
-    // The short output is only for a person at a terminal. If the text goes into a pipe, as with `deploy | tee`, it is
-    // probably kept as a log, so it stays complete.
+    // Whether progress is shown in one line that overwrites itself, which only suits a person at a terminal. If the
+    // text output goes into a pipe, as with `deploy | tee`, it is probably kept as a log, so every message is printed.
     isBrief: live.isOn && !verbose && (world.terminal.columns !== undefined || output !== 'table'),
     format: output,
     paint: painter(world.terminal.color && output === 'table'),

@@ -32,7 +32,10 @@ export type OperateErrorCode =
   /** Another person changed the cluster's configuration after this command had read it. */
   | 'SpecChanged'
   | 'OtherCluster'
-  /** The command needs other arguments for this cluster, which only the cluster's state could show. */
+  /**
+   * The command's arguments or input can't be used, for example `--empty` for a folder, or an empty value for a secret.
+   * The parser can't detect this, often because it depends on the cluster's state.
+   */
   | 'WrongArguments'
   /** The command needs the controller, which is paused. */
   | 'Paused'
@@ -113,14 +116,20 @@ export type OperateErrorCode =
   | 'SecretsUnread'
   /** Another person changed the stored secrets meanwhile. */
   | 'SecretsChanged'
-  /** The stored secrets can't be changed or used in this way. */
+  /**
+   * Everswarm refuses to change or use a stack's secrets in Secrets Manager, for example because they would be too
+   * large, or because the stack would lose a file. The message says why.
+   */
   | 'SecretsRefused'
   /** This computer has no Docker that can build the images. */
   | 'NoBuilder'
   /** The machines can't pull built images. */
   | 'NoRepository'
   | 'BuildFailed'
-  /** It is unknown which built images are still needed, because something that may use them can't be read. */
+  /**
+   * The unused images in the cluster's registry can't be determined, because Everswarm can't read something that may
+   * still need an image.
+   */
   | 'UnknownUse'
   /** The secret token with which a service gets the credentials of its IAM role can't be read. */
   | 'NoToken'
@@ -163,8 +172,8 @@ export class OperateError extends EverswarmError {
   readonly code: OperateErrorCode;
   /** What to do about the error, as a complete sentence. */
   override readonly remedy: string;
-  constructor(code: OperateErrorCode, found: string, remedy: string, cause?: unknown) {
-    super(found, { cause });
+  constructor(code: OperateErrorCode, message: string, remedy: string, cause?: unknown) {
+    super(message, { cause });
     this.name = 'OperateError';
     this.code = code;
     this.remedy = remedy;
@@ -174,8 +183,8 @@ export class OperateError extends EverswarmError {
 /** Refuses a command that needs a Swarm in a cluster that has none. @throws OperateError `NoSwarm` */
 export function refuseWithoutSwarm({ name, committed }: Pick<Cluster, 'name' | 'committed'>): void {
   if (hasSwarm(committed.spec)) return;
-  const found = `${name} has no Swarm: none of its groups has the flavor \`swarm-manager\``;
-  throw new OperateError('NoSwarm', found, 'This command is only for clusters with a Swarm.');
+  const message = `${name} has no Swarm: none of its groups has the flavor \`swarm-manager\``;
+  throw new OperateError('NoSwarm', message, 'This command is only for clusters with a Swarm.');
 }
 
 /**
@@ -189,8 +198,8 @@ export function refuseUnreadable(
   kinds: readonly RecordKind[],
   id?: string,
 ): void {
-  const record = filterUnreadable(records, ...kinds).find((one) => id === undefined || one.id === id);
+  const record = filterUnreadable(records, ...kinds).find((candidate) => id === undefined || candidate.id === id);
   if (record === undefined) return;
-  const found = `${describeUnreadable(record)}, and this command needs it`;
-  throw new OperateError('GarbledItem', found, 'See `everswarm docs held-unreadable-record`.');
+  const message = `${describeUnreadable(record)}, and this command needs it`;
+  throw new OperateError('GarbledItem', message, 'See `everswarm docs held-unreadable-record`.');
 }

@@ -4,9 +4,10 @@ import type { Held, Plan } from '../controller/plan/action.ts';
 import { withoutNames } from '../controller/plan/without-names.ts';
 
 /**
- * Corrects the plan that a command has computed, where the controller last postponed (held) stopping a machine. Only
- * the controller checks that images can be pulled and a new machine launched, so the command's own plan would show the
- * stop as going ahead.
+ * Corrects a command's prediction of the controller's next actions. If the controller's last status says that it has
+ * postponed (held) stopping a machine, the actions on that machine are replaced by the controller's reason. The command
+ * can't find that reason itself, because only the controller checks that images can be pulled and that a new machine
+ * can be launched.
  */
 export function withImpactHolds(cluster: Cluster, plan: Plan, status: ClusterStatus | undefined): Plan {
   const machinesToStop = plan.askAboutImpact?.instanceIds.flatMap((id) => cluster.instancesById.get(id) ?? []) ?? [];

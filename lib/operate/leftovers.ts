@@ -54,11 +54,11 @@ export async function findOnlyRemovedCluster(aws: RegionAccess): Promise<string>
   const all = await listRemovedClusters(aws);
   const [only, ...others] = all;
   if (only !== undefined && others.length === 0) return only;
-  const found =
+  const message =
     only === undefined
       ? `CloudFormation remembers no removed cluster in ${aws.region}`
       : `${all.length} clusters were removed in ${aws.region}: ${all.join(', ')}`;
-  throw new OperateError('WhichCluster', found, 'Name one with --cluster.');
+  throw new OperateError('WhichCluster', message, 'Name one with --cluster.');
 }
 
 /** Finds all that a removed cluster has left in the Region. @throws OperateError `ClusterExists`; AWS's errors */
@@ -72,27 +72,27 @@ export async function findClusterLeftovers(aws: RegionAccess, cluster: string): 
   if (sign !== undefined) refuse(sign);
 
   const unread: string[] = [];
-  const orUnread = (kind: string, listing: Promise<Leftover[]>) =>
+  const emptyIfDenied = (kind: string, listing: Promise<Leftover[]>) =>
     listing.catch((error: unknown) => {
       if (!isUnauthorized(error)) throw error;
       unread.push(`${kind}: ${errorMessage(error)}`);
       return [];
     });
-  const logGroups = await orUnread('log groups', findLeftoverLogGroups(aws, cluster));
+  const logGroups = await emptyIfDenied('log groups', findLeftoverLogGroups(aws, cluster));
   const history = await readStackHistory(
     aws,
     cluster,
     logGroups.map(({ id }) => id),
   );
   if (history.standing !== undefined) refuse(`: its stack ${history.standing.name} is ${history.standing.status}`);
-  const others = Object.entries(FINDERS).map(([kind, find]) => orUnread(kind, find(aws, cluster, history)));
+  const others = Object.entries(FINDERS).map(([kind, find]) => emptyIfDenied(kind, find(aws, cluster, history)));
   const found = await protectLiveCopies(aws, cluster, [...(await Promise.all(others)).flat(), ...logGroups]);
   return { found, unread: unread.sort(), copiedTo: listPastCopyRegions(history) };
 }
 
 /**
- * Finds a sign that the cluster still exists, as the end of a sentence. Returns `undefined` if it has neither its SSM
- * parameter nor a machine.
+ * Checks whether the cluster still exists. Returns `undefined` if it has neither its SSM parameter nor a machine.
+ * Otherwise returns text to append to the message "the cluster still exists", which names a machine or is empty.
  */
 async function findSignOfLife(aws: RegionAccess, cluster: string): Promise<string | undefined> {
   if ((await readCluster(aws.ssm, cluster)) !== undefined) return '';
@@ -101,8 +101,8 @@ async function findSignOfLife(aws: RegionAccess, cluster: string): Promise<strin
 }
 
 /**
- * Protects backups and secrets that were copied from another Region against deletion, unless that Region proves that
- * their cluster is gone.
+ * Marks the backups and secrets that are copies from another Region as not to be deleted, because the cluster there may
+ * still need them. They stay deletable only if that Region confirms that the cluster is gone.
  */
 async function protectLiveCopies(aws: RegionAccess, cluster: string, found: readonly Leftover[]): Promise<Leftover[]> {
   const reasons = new Map<string | undefined, string | undefined>();

@@ -28,10 +28,15 @@ export interface OrderProposal {
    * must be told.
    */
   readonly outage?: ProposedOutage;
-  /** True if the person accepts that a service may not come back. @default false */
+  /**
+   * True with `--force`: the user accepts that a service may be unable to start again after this machine is replaced or
+   * drained.
+   * @default false
+   */
   readonly isForced?: boolean;
   /**
-   * True if the person has not seen which services or data the request would put at risk, and so accepts no loss.
+   * True if the user has asked to replace the machine without seeing which services or data are at risk, as with the
+   * dashboard's button. The controller then postpones the replacement if services or data would be lost.
    * @default false
    */
   readonly isUnreviewed?: boolean;
@@ -43,7 +48,7 @@ export interface ProposedOutage {
   readonly hash: string;
   readonly instanceType: string;
   readonly isOtherProcessor: boolean;
-  /** False if the new machine gets the same configuration as the current one. */
+  /** Whether the new manager gets another configuration than the manager that it replaces, such as a newer AMI. */
   readonly isNew: boolean;
   /** True if the controller can roll back to a last good configuration if the new machine fails. */
   readonly hasWayBack: boolean;
@@ -188,19 +193,20 @@ async function proposeMachineOrder(operator: Operator, name: string, what: Machi
   const machine = findMachine(overview, name);
   const { instanceId, logicalId, group } = machine;
   if (instanceId === undefined) {
-    const found = `${logicalId ?? name} has no machine at the moment`;
-    throw new OperateError('NothingThere', found, 'The controller launches a new one. See `everswarm status`.');
+    const message = `${logicalId ?? name} has no machine at the moment`;
+    throw new OperateError('NothingThere', message, 'The controller launches a new one. See `everswarm status`.');
   }
-  // The controller may postpone (hold) removing a machine that `swarm.yaml` no longer declares, to protect its services
-  // or data. A person overrides that by a request, so requests are allowed for such a machine.
+  // Whether the controller is postponing this machine's removal to protect its services or data. Users normally can't
+  // replace or drain a machine that `swarm.yaml` no longer declares. Here they may, because that is how they tell the
+  // controller to go ahead.
   const isHeld = situation.plan.held.some(
     ({ rule, subject }) => rule === 'impact' && subject === (logicalId ?? instanceId),
   );
   if (overview.others.includes(machine) && !isHeld) {
-    const found = `${instanceId} is not declared${group === undefined ? '' : ` in group ${group}`}`;
+    const message = `${instanceId} is not declared${group === undefined ? '' : ` in group ${group}`}`;
     throw new OperateError(
       'NotDeclared',
-      found,
+      message,
       'The controller replaces only machines that swarm.yaml declares. Terminate this instance in EC2.',
     );
   }

@@ -2,8 +2,8 @@ import type { Clock } from '../base/clock.ts';
 import { MINUTE, type Milliseconds, SECOND } from '../base/time.ts';
 
 /**
- * The longest wait for one answer from a manager. Systems Manager ends a session's script after 150 s, and the other 30
- * s allow for a busy agent that starts the script late.
+ * The longest time that a command waits for one answer from a Swarm manager. Systems Manager ends a session's script
+ * after 150 s. The remaining 30 s are for a busy SSM agent that starts the script late.
  */
 const MAX_WAIT_SECONDS = 180;
 const FIRST_EXTENSION_SECONDS = 60;
@@ -11,7 +11,7 @@ const NOTICE_INTERVAL = 5 * MINUTE;
 
 /** How long one command waits for slow managers (docs/decisions/0054-a-command-waits-for-a-slow-manager.md). */
 export class ManagerTimeouts {
-  readonly #tell: (reason: string) => void;
+  readonly #notify: (reason: string) => void;
   readonly #clock: Clock;
   readonly #timeout: number | undefined;
   #began: number;
@@ -20,9 +20,12 @@ export class ManagerTimeouts {
   #extensionSeconds = 0;
   #openingSeconds = 0;
 
-  /** @param timeout the command's `--timeout`, if it has one */
+  /**
+   * Starts measuring the time that the command has used.
+   * @param timeout the value of the command's `--timeout`, if it has that option
+   */
   constructor(clock: Clock, timeout?: Milliseconds, tell: ManagerTimeouts['tell'] = () => {}) {
-    this.#tell = tell;
+    this.#notify = tell;
     this.#clock = clock;
     this.#timeout = timeout;
     this.#began = clock.monotonic();
@@ -32,7 +35,7 @@ export class ManagerTimeouts {
   tell(reason: string): void {
     if (this.#clock.monotonic() - this.#notifiedAt < NOTICE_INTERVAL) return;
     this.#notifiedAt = this.#clock.monotonic();
-    this.#tell(reason);
+    this.#notify(reason);
   }
 
   /** Ends all waiting, because a session in the background must not keep retrying after its command has ended. */
@@ -51,25 +54,34 @@ export class ManagerTimeouts {
   }
 
   /**
-   * Notes which machines are managers. If there is only one, the command waits the longest time for it from the start,
-   * because there is no other manager to ask.
+   * Records which machines are Swarm managers. If there is only one, it gets the maximum timeout at once, because there
+   * is no other manager that the command could ask instead.
    */
   noteManagers(instanceIds: readonly string[]): void {
     this.#managers = instanceIds;
     if (instanceIds.length === 1) this.#extensionSeconds = MAX_WAIT_SECONDS;
   }
 
-  /** Notes that a manager has not answered in time, and doubles the wait because the same wait would fail again. */
+  /**
+   * Records that a manager has not answered in time, and doubles the timeout for the next request, because a slow
+   * manager would miss the same timeout again.
+   */
   noteLate(): void {
     this.#extensionSeconds = Math.min(MAX_WAIT_SECONDS, this.#extensionSeconds * 2 || FIRST_EXTENSION_SECONDS);
   }
 
-  /** Notes how long the quickest manager needed to open a session. */
+  /**
+   * Records how long the quickest manager took to open a Systems Manager session. Later requests get at least twice
+   * that time.
+   */
   noteOpening(milliseconds: number): void {
     this.#openingSeconds = Math.ceil(milliseconds / SECOND);
   }
 
-  /** The minimum seconds to wait for one answer of this machine. Only managers can make a command wait longer. */
+  /**
+   * Returns the shortest timeout, in seconds, that a request to this machine should get. It is twice the time that
+   * opening a session took. A manager gets more if managers have been slow, or if it is the only one.
+   */
   secondsFor(instanceId: string): number {
     const measured = 2 * this.#openingSeconds;
     if (!this.#managers.includes(instanceId)) return measured;

@@ -46,7 +46,7 @@ export interface TestResult extends Pick<Listener, 'kind' | 'to'> {
 const DELIVERY_TIMEOUT = 45 * SECOND;
 const POLL_INTERVAL = 500;
 
-const LOST: ChannelProblem = {
+const NOT_DELIVERED: ChannelProblem = {
   what: `the message has not passed EventBridge and the function within ${DELIVERY_TIMEOUT / SECOND} s`,
   remedy: `Check that the rule "Trouble" is enabled in EventBridge. ${RESTORE_STACK}`,
 };
@@ -58,19 +58,19 @@ const LOST: ChannelProblem = {
 export async function sendTestMessage(operator: Asker): Promise<readonly TestResult[]> {
   const { clock, by } = operator;
   const id = `test/${by}/${clock.now()}`;
-  const before = await askNotifyFunction(operator, { ask: 'test', id, by });
+  const listenersBeforeTest = await askNotifyFunction(operator, { ask: 'test', id, by });
   let latest: readonly Listener[] = [];
   const checkDeliveries = async () => {
     latest = await askNotifyFunction(operator, { ask: 'deliveries', id });
     return latest.every(({ delivery }) => delivery !== undefined) || undefined;
   };
-  // The deadline is 1 ms before the timeout, so that polling for the test message also stops after a check that ends
-  // exactly at the timeout.
+  // When polling for the test message's delivery stops. It is 1 ms before the timeout, because a poll that ends exactly
+  // at the timeout would otherwise be followed by another.
   const deadline = clock.monotonic() + DELIVERY_TIMEOUT - 1;
   await pollUntil(checkDeliveries, { clock, deadline, interval: POLL_INTERVAL });
   return latest.map(({ kind, to, delivery }) => {
-    const unconfirmed = before.find((listener) => listener.to === to)?.problem;
-    return { kind, to, problem: delivery === undefined ? LOST : (delivery.problem ?? unconfirmed) };
+    const unconfirmed = listenersBeforeTest.find((listener) => listener.to === to)?.problem;
+    return { kind, to, problem: delivery === undefined ? NOT_DELIVERED : (delivery.problem ?? unconfirmed) };
   });
 }
 

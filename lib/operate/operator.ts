@@ -54,7 +54,10 @@ export interface Operator {
    * @param witnesses the machines that should also list the Swarm's nodes. @default none
    */
   probe(instanceIds: readonly string[], witnesses?: ReadonlySet<string>): Promise<ReadonlyMap<string, ProbeOutcome>>;
-  /** Asks managers which services want an address on the load balancer. */
+  /**
+   * Asks these managers for the services whose labels request a URL on the load balancer. The result has each manager's
+   * list by its instance ID.
+   */
   listAddresses(instanceIds: readonly string[]): Promise<ReadonlyMap<string, AddressList>>;
 }
 

@@ -31,8 +31,8 @@ export async function describeOrderImpact(
   if (instance === undefined || !hasQuorum(before) || before.nodesOn(instance.id).length === 0) return [];
   const cluster = await addObservedImpact(operator, before, [instance]);
   const impact = assessImpact(cluster, { instance, kind: order.what });
-  // The services that pause with this machine's disks, and the local volumes in use, are left out here, because other
-  // warnings about the same request already name them.
+  // The services that pause because their disks are on this machine, and below the machine's local volumes that are in
+  // use. This function's warnings omit both, because `orderWarnings` already names them to the user.
   const namedServices = findDiskServicePauses(cluster, [instance]).flatMap(({ services }) => services);
   const namedVolumes = findLocalDataOn(cluster, [instance]).map(({ volume }) => volume);
   const losses = impact.losses.filter((loss) => loss.kind !== 'local-data' || !namedVolumes.includes(loss.volume));

@@ -80,12 +80,13 @@ export async function readOutageProgress(operator: Operator, ordered: OrderedOut
 /** Checks the services on the new machine, or returns `undefined` until its Swarm works. */
 async function askNewMachine(operator: Operator, ordered: OrderedOutage): Promise<OutageProgress | undefined> {
   const situation = await readSituation(operator, { ask: true });
-  const { machine, health } = situation.cluster.managers.find((one) => one.logicalId === ordered.logicalId) ?? {};
+  const { machine, health } =
+    situation.cluster.managers.find((service) => service.logicalId === ordered.logicalId) ?? {};
   if (machine === undefined || machine.instance.id === ordered.instanceId || health?.kind !== 'healthy')
     return undefined;
   const { total, list } = await readServicesOverview(operator, situation);
-  // A new node that is still drained isn't ready yet. It gets no tasks, so a global service would look complete without
-  // any.
+  // The new manager doesn't count as ready while the controller still keeps its node drained. A drained node gets no
+  // tasks, so a global service would want zero tasks and wrongly look healthy.
   const isDrained = situation.cluster.nodesOf(machine).some(({ drainedByUs }) => drainedByUs);
   if (total === undefined || isDrained) return undefined;
   const awaited = list.filter(({ name, isJob }) => !isJob && !ordered.broken.includes(name));
@@ -93,7 +94,7 @@ async function askNewMachine(operator: Operator, ordered: OrderedOutage): Promis
   if (missing.length > 0) return reportStep(`waiting for ${shortList(missing.toSorted())}`);
   const { instance, group } = machine;
   const failure = group.pause?.reason ?? 'see `everswarm cluster events`';
-  const urls = awaited.flatMap((one) => one.urls);
+  const urls = awaited.flatMap((service) => service.urls);
   return { kind: 'back', instanceId: instance.id, urls, ...(instance.configHash !== ordered.hash && { failure }) };
 }
 

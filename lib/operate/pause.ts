@@ -30,13 +30,15 @@ export function pauseWarning({ by, reason }: Pause): string {
 /** Resumes the controller. @returns the pause that ended @throws OperateError `NotPaused` */
 export async function resumeController(operator: Operator): Promise<Pause> {
   const { records } = await loadSpecAndRecords(operator);
-  // An unreadable pause record counts as a pause, so that resuming can delete it.
-  const [item] = filterUnreadable(records, 'pause');
+  // If DynamoDB has a record of a pause that can't be parsed, the controller counts as paused, so that `cluster resume`
+  // can delete the broken record.
+  const [unreadablePause] = filterUnreadable(records, 'pause');
   const pause =
-    records.pause ?? (item && { by: 'somebody', reason: describeUnreadable(item), at: operator.clock.now() });
+    records.pause ??
+    (unreadablePause && { by: 'somebody', reason: describeUnreadable(unreadablePause), at: operator.clock.now() });
   if (pause === undefined) {
-    const found = `the controller of ${operator.cluster} is not paused`;
-    throw new OperateError('NotPaused', found, '`everswarm status` shows what it is doing.');
+    const message = `the controller of ${operator.cluster} is not paused`;
+    throw new OperateError('NotPaused', message, '`everswarm status` shows what it is doing.');
   }
   await operator.store.setPause(undefined);
   const reason = `paused by ${pause.by}: ${pause.reason}`;

@@ -99,8 +99,9 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
 }
 
 /**
- * Throws AWS's error if the health probes of all machines were denied, because then the caller lacks a permission and
- * the machines aren't at fault. If some machines answer, a denial is caused by the denied machine's tag.
+ * Throws AWS's permission error if no machine could be asked for its health and AWS has denied the request, because the
+ * user then lacks a permission and the machines aren't at fault. It doesn't throw if any machine answers, because a
+ * denial for a single machine is caused by that machine's EC2 tag.
  */
 function refuseDeniedCaller({ probes }: Observation): void {
   const outcomes = [...(probes?.values() ?? [])];
@@ -126,8 +127,8 @@ export async function readMachines(operator: Operator): Promise<Cluster> {
 const TRANSIENT_FAILURE_TIME = 90 * SECOND;
 
 /**
- * Takes from the controller's last stored status the problems (holds) that a command can't detect itself: network and
- * disk faults, and the controller's own failures.
+ * Returns the problems that only the controller can detect, from the status that it stored last: network faults, disk
+ * faults, and failures of its own work. They are added to the command's list of postponed (held) actions.
  */
 function findControllerOnlyHolds(
   { instancesById, observation, now }: Cluster,
@@ -159,8 +160,8 @@ export async function loadSpecAndRecords({
 }: Pick<Operator, 'store' | 'cluster'>): Promise<{ readonly committed: CommittedSpec; readonly records: Records }> {
   const { committed, records } = await fromTable(cluster, () => store.load());
   if (committed !== undefined) return { committed, records };
-  const found = `the stack of cluster "${cluster}" exists, but its first \`cdk deploy\` has not finished`;
-  throw new OperateError('NothingDeclared', found, 'Wait until `npx cdk deploy` ends, or run it again.');
+  const message = `the stack of cluster "${cluster}" exists, but its first \`cdk deploy\` has not finished`;
+  throw new OperateError('NothingDeclared', message, 'Wait until `npx cdk deploy` ends, or run it again.');
 }
 
 /**

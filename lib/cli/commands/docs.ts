@@ -45,7 +45,7 @@ export const docs: CommandDefinition = {
     { line: 'docs rotate password', what: 'list the sections with both words' },
   ],
   async run(context, { operands: [page, ...rest] }) {
-    if (page === undefined) listPages(context);
+    if (page === undefined) printPageList(context);
     else await showOrSearch(context, page, rest);
     return EXIT.done;
   },
@@ -58,20 +58,21 @@ async function showOrSearch(context: CommandContext, first: string, rest: readon
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     const matches = searchManual([first, ...rest]);
-    if (matches.length > 0) return listMatches(context, matches);
-    // No section has all the words, so this looks for sections with some of them. That is skipped if the first word
-    // names a page, because the original error is more useful then: it suggests a section of that page.
-    const nearest = readPage(first) === undefined ? searchManual([first, ...rest], 'some') : [];
-    if (nearest.length === 0) throw error;
-    return listMatches(context, nearest, ['No section has all of these words. These have some:', '']);
+    if (matches.length > 0) return printMatches(context, matches);
+    // No section of the manual has all the typed words, so this searches for sections that have some of them. The
+    // search is skipped if the first word is the name of a page, because the error from `findTopic` is then more
+    // useful: it suggests a section of that page.
+    const partialMatches = readPage(first) === undefined ? searchManual([first, ...rest], 'some') : [];
+    if (partialMatches.length === 0) throw error;
+    return printMatches(context, partialMatches, ['No section has all of these words. These have some:', '']);
   }
   await showTopic(context, topic);
 }
 
-function listMatches(context: CommandContext, matches: readonly SearchMatch[], lead: readonly string[] = []): void {
+function printMatches(context: CommandContext, matches: readonly SearchMatch[], lead: readonly string[] = []): void {
   const formatEntry = ({ command, excerpt }: SearchMatch): readonly string[] => [
     context.paint('strong', command),
-    ...wrapAfterLead('  ', excerpt, pageWidth(context)),
+    ...wrapAfterLead('  ', excerpt, computePageWidth(context)),
   ];
   const more = matches.length - MAX_MATCHES;
   const hint = more > 0 ? ['', `… and ${more} more. Add a word, or list all with \`-o yaml\`.`] : [];
@@ -81,11 +82,11 @@ function listMatches(context: CommandContext, matches: readonly SearchMatch[], l
   });
 }
 
-function pageWidth({ terminal: { columns } }: CommandContext): number | undefined {
+function computePageWidth({ terminal: { columns } }: CommandContext): number | undefined {
   return columns === undefined ? undefined : Math.min(columns, MAX_COLUMNS);
 }
 
-function listPages(context: CommandContext): void {
+function printPageList(context: CommandContext): void {
   const pages = pageFiles().map(({ name, folder }) => ({
     name,
     title: readPage(name)?.sections[0].title ?? '',
@@ -103,7 +104,7 @@ function listPages(context: CommandContext): void {
 
 async function showTopic(context: CommandContext, { page, section }: ManualTopic): Promise<void> {
   const { terminal, paint, world } = context;
-  const columns = pageWidth(context);
+  const columns = computePageWidth(context);
   const lines = (): readonly string[] => {
     const links = findManualLinks(page, section, new Set(splitIntoSections(section.text).map(({ anchor }) => anchor)));
     const items = links.map(({ text, target }) => ({ lead: target, text }));

@@ -27,12 +27,18 @@ export function firstComposeFile(dockerfile: string | undefined): string {
   return `services:\n  web:\n    ${source}\n    ports: ["${port ?? 8080}"] # the port in the container\n`;
 }
 
-/** Adds the stack's name in a field that Compose ignores. @returns `undefined` if that would change anything else */
+/**
+ * Adds the stack's name to the text of a Compose file, as `x-everswarm.stack`, which `docker compose` ignores.
+ * @returns the new text, or `undefined` if the edit would change anything else in the file
+ */
 export function withName(text: string, name: string): string | undefined {
   return withSetting(text, STACK_SETTING, name);
 }
 
-/** Adds the setting for how `env_file` is read. @returns `undefined` if that would change anything else */
+/**
+ * Adds `x-everswarm.env_file` to the text of a Compose file. That setting chooses the rules for parsing `env_file`.
+ * @returns the new text, or `undefined` if the edit would change anything else in the file
+ */
 export function withEnvReading(text: string, reading: string): string | undefined {
   return withSetting(text, [STACK_SETTING[0], 'env_file'], reading);
 }
@@ -61,8 +67,9 @@ interface Edit {
   readonly path: readonly string[];
   readonly addition: YamlAddition;
   /**
-   * Makes the same change to the parsed value at `path`. The edited file is parsed again and compared with this result,
-   * to check that the inserted text has changed nothing else.
+   * Computes the value that is expected at `path` after the edit, from the parsed value before the edit. The caller
+   * parses the edited file and compares it with this expectation, to check that the inserted YAML has changed nothing
+   * else.
    */
   add(before: unknown): unknown;
 }
@@ -78,8 +85,8 @@ const START_FIRST: Edit = {
  * Otherwise `deploy` chooses the update order, because it knows which services have disks.
  */
 function canStartFirst({ tree, ports, isBuiltWithoutVolume }: ServiceFacts): boolean {
-  // Only an image that the project builds without a `VOLUME` is known to be safe, because such a volume would get no
-  // disk in a service with `order: start-first`.
+  // `order: start-first` is only safe for an image that the project builds from a Dockerfile without `VOLUME`. Any
+  // other image may declare a volume, and with that update order the volume would get no EBS disk.
   if (!isBuiltWithoutVolume) return false;
   const obstacles = ['volumes', 'volumes_from', 'network_mode', 'mem_reservation', 'deploy'];
   return !obstacles.some((field) => tree.fields.has(field)) && ports.every(({ reach }) => reach !== 'local');

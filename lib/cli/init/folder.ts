@@ -9,7 +9,7 @@ import { OWN_FOLDER, type ReadText } from './project-files.ts';
  * InitError.
  */
 export interface ProjectFolder {
-  /** The absolute path of the folder. */
+  /** The absolute path of the project's folder. */
   readonly path: string;
   readonly read: ReadText;
   has(path: string): boolean;
@@ -21,7 +21,7 @@ export interface ProjectFolder {
 export function openProjectFolder(folderPath: string): ProjectFolder {
   const root = resolve(folderPath);
   const write: ProjectFolder['write'] = (path, content) =>
-    attempt('write', path, () => {
+    runFileOperation('write', path, () => {
       mkdirSync(dirname(resolve(root, path)), { recursive: true });
       writeFileSync(resolve(root, path), content);
     });
@@ -30,7 +30,7 @@ export function openProjectFolder(folderPath: string): ProjectFolder {
     read(path) {
       const file = resolve(root, path);
       if (!existsSync(file)) return undefined;
-      const bytes = attempt('read', path, () => readFileSync(file));
+      const bytes = runFileOperation('read', path, () => readFileSync(file));
       return decodeUtf8(path, bytes);
     },
     has: (path) => existsSync(resolve(root, path)),
@@ -52,7 +52,7 @@ function decodeUtf8(path: string, bytes: Buffer): string {
   throw new InitError(`${path} is not UTF-8 text, so nothing was changed`, 'Save it as UTF-8, and run this again.');
 }
 
-function attempt<T>(verb: string, path: string, act: () => T): T {
+function runFileOperation<T>(verb: string, path: string, act: () => T): T {
   try {
     return act();
   } catch (error) {

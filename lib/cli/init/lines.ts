@@ -13,13 +13,17 @@ export function withLines(text: string, lines: readonly string[]): string {
   return `${text}${text === '' || text.endsWith('\n') ? '' : end}${lines.map((line) => line + end).join('')}`;
 }
 
-/** The lines of `after` that `before` lacks. Lines must not have changed their order. */
+/**
+ * Returns the non-empty lines that an edit has added to a file, given the file's text before and after the edit. The
+ * result is only right if the edit has not reordered existing lines.
+ */
 export function addedLines(before: string, after: string): readonly string[] {
   const oldLines = splitTextLines(before);
   const newLines = splitTextLines(after);
   const newLineSet = new Set(newLines);
-  // The old lines that are still in the new text, in their order. The loop below skips them as it meets them. Changed
-  // or removed lines are left out here, because the loop would wait for them forever.
+  // The old lines that the new text still has, in their order. The filter below walks through this list in step with
+  // the new text, and takes every other line for added. A removed line would never match and so block that walk, which
+  // is why it is not in the list.
   const survivingLines = oldLines.filter((line) => newLineSet.has(line));
   let next = 0;
   return newLines.filter((line) => {

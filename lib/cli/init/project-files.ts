@@ -51,12 +51,13 @@ export function detectProjectLayout(read: ReadText): ProjectLayout {
   const isApartBySettings = settings?.isExtended
     ? read(`${OWN_FOLDER}package.json`) !== undefined
     : settings?.app.includes(`${OWN_FOLDER}node_modules/`);
-  const isApart = isApartBySettings ?? (manifestText !== undefined && findEverswarmSource(manifestText) === undefined);
-  const home = isApart ? OWN_FOLDER : '';
-  const named = findEverswarmSource(read(`${home}package.json`) ?? '');
+  const hasOwnPackageFolder =
+    isApartBySettings ?? (manifestText !== undefined && findEverswarmSource(manifestText) === undefined);
+  const home = hasOwnPackageFolder ? OWN_FOLDER : '';
+  const declaredSource = findEverswarmSource(read(`${home}package.json`) ?? '');
   // A plain version number doesn't count as a source, because npm would then ask its registry for the name `everswarm`,
   // which we don't own there.
-  const source = named !== undefined && /[/:]|\.tgz$/.test(named) ? named : undefined;
+  const source = declaredSource !== undefined && /[/:]|\.tgz$/.test(declaredSource) ? declaredSource : undefined;
   return { home, specFile: settings?.specFile ?? 'swarm.yaml', source };
 }
 
@@ -116,11 +117,12 @@ export function planCdkFiles(
   const launcherChange = change(`${OWN_FOLDER}run.mjs`, (text) =>
     text === '' || isUpdate ? launcher(home === '' ? '..' : '.') : text,
   );
-  // Makes `cdk.json` start the CDK app through `.everswarm/run.mjs`, but only if the project's `run.mjs` supports that.
-  // The `run.mjs` that Everswarm 0.2.0 wrote does not.
-  const launched = (text: string) => (launcherChange.after.includes(APP_FLAG) ? withLauncher(text) : text);
+  // Changes the text of `cdk.json` so that it starts the CDK app through the script `.everswarm/run.mjs`. The text
+  // stays unchanged if the project's `run.mjs` can't start a CDK app, as is the case if Everswarm 0.2.0 wrote it.
+  const withLauncherIfSupported = (text: string) =>
+    launcherChange.after.includes(APP_FLAG) ? withLauncher(text) : text;
   return [
-    change('cdk.json', (text) => launched(withEbsKey(text || cdkSettings(home), ebsKey))),
+    change('cdk.json', (text) => withLauncherIfSupported(withEbsKey(text || cdkSettings(home), ebsKey))),
     launcherChange,
     ...Object.entries(manifests).map(([folder, versions]) => {
       const path = `${folder}package.json`;
@@ -184,15 +186,16 @@ function withPackages(text: string, path: string, versions: ProjectPackages['ver
   const manifest = readJson(text);
   if (manifest === undefined) throw new InitError(`${path} is not a JSON object`, 'Fix it, and run this again.');
   const section = (name: string) => (isObject(manifest[name]) ? manifest[name] : {});
-  const has = (name: string) => SECTIONS.find((sectionName) => Object.hasOwn(section(sectionName), name));
+  const findSectionOfPackage = (name: string) =>
+    SECTIONS.find((sectionName) => Object.hasOwn(section(sectionName), name));
   const changes = Object.entries(versions).filter(([name, version]) => {
-    const place = has(name);
+    const place = findSectionOfPackage(name);
     return place === undefined || (isUpdate && section(place)[name] !== version);
   });
   if (changes.length === 0) return text;
   const changed = { ...manifest };
   for (const [name, version] of changes) {
-    const place = has(name) ?? 'devDependencies';
+    const place = findSectionOfPackage(name) ?? 'devDependencies';
     const all = Object.entries({ ...Object(changed[place]), [name]: version });
     changed[place] = Object.fromEntries(all.sort(([one], [other]) => one.localeCompare(other, 'en')));
   }
@@ -214,7 +217,8 @@ function listPackedFileException(gitignore: string): readonly string[] {
 
 function withIgnoredPaths(text: string, paths: readonly string[]): string {
   const existingPatterns = splitTextLines(text).map((line) => line.trim().replace(/^(\*\*)?\/|\/$/g, ''));
-  // A path is not added if the file has an exception for it, such as `!.env`, because that is the user's decision.
+  // Appends the paths that the ignore file doesn't list yet. A path is also skipped if the file explicitly includes it,
+  // as with `!.env`, because the user has decided that.
   return withLines(
     text,
     paths.filter((path) => !existingPatterns.includes(path) && !existingPatterns.includes(`!${path}`)),

@@ -27,7 +27,8 @@ export function findTopic(first: string, second?: string): ManualTopic {
   const anchor = (second ?? linked)?.toLowerCase();
   if (anchor === undefined) return findWord(name);
   const page = readPage(name) ?? resolveAlias(name)?.page;
-  // The two words are also tried with a hyphen between them, because people type `roll back` for `roll-back`.
+  // Looks up the two typed words as an alias, or as a page and its section. They are also tried as one word with a
+  // hyphen, because people type `everswarm docs roll back` for `roll-back`.
   const match =
     resolveAlias(`${name}#${anchor}`) ??
     resolveAlias(`${name}-${anchor}`) ??
@@ -70,7 +71,10 @@ function lookUpTopic(name: string): ManualTopic | undefined {
   return findFirstSection([RUNBOOK], name) ?? resolveAlias(name) ?? findFirstSection(pageNames(), name);
 }
 
-/** Finds a section in a page, also by its last words (`plan` finds `cluster-plan`), or else in any other page. */
+/**
+ * Finds a section of the manual by its anchor, and prefers the given page. In that page the end of an anchor is enough,
+ * so `plan` finds `cluster-plan`. If the page has no such section, all pages are searched.
+ */
 function findSectionNearPage(page: ManualPage, anchor: string): ManualTopic | undefined {
   const section =
     findSectionInPage(page, anchor) ?? page.sections.find((candidate) => candidate.anchor.endsWith(`-${anchor}`));

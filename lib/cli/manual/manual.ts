@@ -15,7 +15,9 @@ export interface ManualSection {
 }
 
 export interface ManualPage extends PageFile {
-  /** The whole page first, then its sections in their order. */
+  /**
+   * The page's sections in their order. The first entry belongs to the page's title, and so contains the whole page.
+   */
   readonly sections: readonly [ManualSection, ...ManualSection[]];
 }
 
@@ -31,7 +33,7 @@ export type ManualFolder = (typeof FOLDERS)[number];
 const FOR_DEVELOPERS: ReadonlySet<string> = new Set(['architecture', 'aws']);
 
 /** The pages that come first in their folder. The other pages follow in alphabetical order. */
-const FIRST = [
+const FIRST_PAGES = [
   'install',
   'getting-started',
   'how-it-works',
@@ -55,12 +57,12 @@ export interface PageFile {
   readonly file: string;
 }
 
-let listed: readonly PageFile[] | undefined;
+let cachedPages: readonly PageFile[] | undefined;
 
 /** All pages in the order of reading, without the records in `docs/decisions`. */
 export function pageFiles(): readonly PageFile[] {
-  listed ??= listPages();
-  return listed;
+  cachedPages ??= listPages();
+  return cachedPages;
 }
 
 function listPages(): readonly PageFile[] {
@@ -70,7 +72,7 @@ function listPages(): readonly PageFile[] {
       .filter((name) => name.endsWith('.md') && name !== TABLE_OF_CONTENTS)
       .map((name) => ({ name: basename(name, '.md'), file: join(path, name) }));
   const topLevelPages = pagesIn(MANUAL);
-  const rank = (name: string) => (FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length);
+  const rank = (name: string) => (FIRST_PAGES.includes(name) ? FIRST_PAGES.indexOf(name) : FIRST_PAGES.length);
   return FOLDERS.flatMap((folder) =>
     [
       ...pagesIn(join(MANUAL, folder)),

@@ -50,8 +50,8 @@ export async function readOriginMarks(folder: string): Promise<OriginMarks> {
   return {
     path: `/${path}`,
     names: remotes.flatMap((line) => nameOfGitRemote(line.slice(line.indexOf(' ') + 1)) ?? []),
-    // The repository's first commits. A shallow clone reports none, because its oldest commit only looks like the
-    // first.
+    // The IDs of the repository's root commits, which all clones of a project share. A shallow clone gets an empty
+    // list, because Git reports its oldest fetched commit as a root although it is none.
     roots: isShallow === 'true' ? [] : roots.slice(-5).map((commit) => commit.slice(0, 12)),
   };
 }

@@ -29,8 +29,8 @@ export interface LiveProgress {
   /** Hides the progress line while `work` runs, so that another program or a question can use the terminal. */
   aside<T>(work: () => Promise<T>): Promise<T>;
   /**
-   * Removes the progress line for the rest of the command, for example before it follows logs.
-   * @param ifBlank a message to print if the command has printed nothing so far
+   * Removes the progress line for the rest of the command, for example before the command begins to follow logs.
+   * @param ifBlank a message that is printed instead of the progress line, if the command has printed nothing so far
    */
   end(ifBlank?: string): void;
 }

@@ -17,7 +17,8 @@ export function masked(terminal: Terminal, mask: Mask, format: OutputFormat): Ma
     if (buffered === undefined) return;
     const { to, lines } = buffered;
     buffered = undefined;
-    // The lines are joined with NUL, so that a line break inside a line doesn't split it afterwards.
+    // The buffered lines are masked as one text, and then split into lines again. NUL separates them instead of a line
+    // break, because a buffered line can itself contain line breaks.
     const text = lines.map((line) => line.replaceAll('\0', '\ufffd')).join('\0');
     for (const line of mask.hide(text).split('\0')) terminal[to](line);
   };

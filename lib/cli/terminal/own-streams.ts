@@ -28,14 +28,14 @@ const USUAL_SIZE = { rows: 24, columns: 80 };
 export function ownStreams(mayHaveTerminal: boolean): OwnStreams {
   const { stdin, stdout, stderr } = process;
   const isTerminal = mayHaveTerminal && stdin.isTTY === true && stdout.isTTY === true;
-  async function* typed(): AsyncGenerator<Buffer, void> {
-    // In raw mode, each key goes at once to the command in the container, also Ctrl-C. Before that, Ctrl-C ends this
-    // program.
+  async function* readKeyboardInput(): AsyncGenerator<Buffer, void> {
+    // Switches the terminal to raw mode when the container's command first reads input. From then on, each key goes to
+    // that command at once, including Ctrl-C. Until then, Ctrl-C ends this program.
     if (isTerminal) stdin.setRawMode(true);
     yield* stdin;
   }
   return {
-    input: typed(),
+    input: readKeyboardInput(),
     isTerminal,
     size: () => ({ rows: stdout.rows || USUAL_SIZE.rows, columns: stdout.columns || USUAL_SIZE.columns }),
     onResize: (listener) => {

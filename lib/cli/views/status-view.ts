@@ -32,22 +32,25 @@ const MAX_MACHINES = 20;
 
 export function statusLines(overview: ClusterOverview, viewOptions: StatusLook): readonly string[] {
   const { paint, columns } = viewOptions;
-  const timed = { ...viewOptions, now: overview.at };
-  const services = [...appLines(overview.apps, timed), ...serviceStatusLines(overview.services, timed)];
-  const cluster = [...clusterLines(overview, viewOptions), ''];
+  const optionsWithTime = { ...viewOptions, now: overview.at };
+  const services = [
+    ...appLines(overview.apps, optionsWithTime),
+    ...serviceStatusLines(overview.services, optionsWithTime),
+  ];
+  const cluster = [...formatClusterState(overview, viewOptions), ''];
   // Whether the lines about services come before those about the cluster. They do, unless the Swarm has no quorum or
   // the controller is not active, because that may be the reason why services fail, and should be read first.
   const showsServicesFirst = overview.quorum.state === 'quorum' && overview.mode === 'active';
   const findings = findingLines(overview.findings, viewOptions);
   const gap = findings.length === 0 ? [''] : [];
-  const both = showsServicesFirst ? [...gap, ...services, '', ...cluster] : [...cluster, ...services, ''];
+  const servicesAndCluster = showsServicesFirst ? [...gap, ...services, '', ...cluster] : [...cluster, ...services, ''];
   return [
-    ...titleLines(overview, viewOptions),
+    ...formatTitle(overview, viewOptions),
     ...findings,
-    ...(services.length === 0 ? cluster : both),
-    ...machineLines(overview, viewOptions),
-    ...publicLines(overview, viewOptions),
-    ...ingressLines(overview, viewOptions),
+    ...(services.length === 0 ? cluster : servicesAndCluster),
+    ...formatMachines(overview, viewOptions),
+    ...formatPublicAddresses(overview, viewOptions),
+    ...formatIngress(overview, viewOptions),
     ...volumeStatusLines(overview, { paint, columns, now: overview.at }),
     ...overview.unplaced.flatMap((entry) =>
       coloured(paint, 'busy', wrapAfterLead(`${entry.service}: `, unplacedInWords(entry), columns)),
@@ -61,7 +64,7 @@ export function statusLines(overview: ClusterOverview, viewOptions: StatusLook):
   ];
 }
 
-function titleLines(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
+function formatTitle(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
   const { cluster, spec, at, quorum, whole, asked } = overview;
   const verdict = verdictOnServices(overview.services);
   const isSilent = asked && quorum.state === 'unknown';
@@ -76,13 +79,13 @@ function titleLines(overview: ClusterOverview, { paint, columns, region }: Statu
   return alignBothEnds(title, version, columns);
 }
 
-function clusterLines(overview: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
+function formatClusterState(overview: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
   const { quorum } = overview;
   const leads = quorum.leader === undefined ? '' : `; ${quorum.leader} leads`;
   return [
     ...coloured(paint, chooseQuorumTone(overview), wrapAfterLead('', `${quorum.words}${leads}`, columns)),
     ...describeUnknownNodes(overview).flatMap((text) => coloured(paint, 'bad', wrapAfterLead('', text, columns))),
-    ...modeBanners(overview).flatMap((text) => coloured(paint, 'busy', wrapAfterLead('', text, columns))),
+    ...listModeBanners(overview).flatMap((text) => coloured(paint, 'busy', wrapAfterLead('', text, columns))),
   ];
 }
 
@@ -109,7 +112,7 @@ function describeUnknownNodes({ strangers }: ClusterOverview): readonly string[]
  * Banners that say that the cluster is being deleted or recovered. A controller that is paused or has stopped running
  * is reported in the list of problems instead.
  */
-function modeBanners({ at, recovery, mode, lastPass }: ClusterOverview): readonly string[] {
+function listModeBanners({ at, recovery, mode, lastPass }: ClusterOverview): readonly string[] {
   const banners: string[] = [];
   if (mode === 'removing') banners.push('The cluster is being deleted.');
   if (recovery !== undefined) {
@@ -120,11 +123,11 @@ function modeBanners({ at, recovery, mode, lastPass }: ClusterOverview): readonl
   return banners;
 }
 
-function machineLines({ groups, others, at }: ClusterOverview, viewOptions: StatusLook): readonly string[] {
+function formatMachines({ groups, others, at }: ClusterOverview, viewOptions: StatusLook): readonly string[] {
   const { paint, columns } = viewOptions;
   const blocks = [
     ...groups.map((group) => ({
-      title: groupTitle(group, viewOptions, at),
+      title: formatGroupTitle(group, viewOptions, at),
       notes: group.notes,
       size: group.size && describeGroupSize(group.size, at),
       ...chooseMachinesToShow(group.machines, viewOptions.all),
@@ -160,7 +163,10 @@ function machineLines({ groups, others, at }: ClusterOverview, viewOptions: Stat
   return out;
 }
 
-function publicLines({ publicAddresses }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
+function formatPublicAddresses(
+  { publicAddresses }: ClusterOverview,
+  { paint, columns }: StatusLook,
+): readonly string[] {
   if (publicAddresses === undefined) return [];
   return wrapAfterLead(`${paint('strong', 'public address')}  `, publicAddresses.join(', '), columns);
 }
@@ -169,13 +175,13 @@ function publicLines({ publicAddresses }: ClusterOverview, { paint, columns }: S
  * Formats the part about the load balancer in `everswarm status`: a summary, and a line for each service whose URL
  * doesn't answer or whose labels can't work.
  */
-function ingressLines({ ingress, elsewhere }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
+function formatIngress({ ingress, elsewhere }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
   if (ingress === undefined) return [];
   const { balancer, addresses = [], problems } = ingress;
   const isSeen = balancer === undefined ? addresses.length > 0 : balancer.unseen === undefined;
   const silent = isSeen ? addresses.filter((address) => !isAnswering(address)) : [];
-  // Whether the controller has an action planned for the service. Such a service gets no line below the load balancer,
-  // because the section "Other" at the end of the status already names it.
+  // Whether the section "Other" at the end of `everswarm status` has a note of the controller about this service. If
+  // so, the service is not also listed below the load balancer as not answering.
   const isPlanned = ({ service }: AddressOverview): boolean => elsewhere.some(({ subject }) => subject === service);
   const place = isSeen && balancer ? ` at ${balancer.name}` : '';
   const tone = isSeen && silent.length === 0 ? 'plain' : 'busy';
@@ -202,7 +208,7 @@ function describeHiddenMachines(left: readonly MachineOverview[]): string {
   return `… and ${left.length} more, ${ready === left.length ? 'all' : ready} ready`;
 }
 
-function groupTitle(
+function formatGroupTitle(
   { name, healthy, declared, rollout, machines, lastKnown }: GroupOverview,
   { paint, columns }: StatusLook,
   now: number,
@@ -210,12 +216,12 @@ function groupTitle(
   const count = healthy > declared ? `${healthy} ready, ${declared} declared` : `${healthy} of ${declared} ready`;
   const unknown = machines.filter(({ condition }) => condition === 'unknown').length;
   const rest = unknown === 0 ? '' : `, ${unknown} unknown`;
-  const roll = describeRollout(rollout);
+  const rolloutText = describeRollout(rollout);
   const tone = healthy === declared ? 'plain' : 'busy';
   const state = lastKnown
     ? describeUnknownWithLastKnown(`${lastKnown.healthy} of ${declared} ready`, now - lastKnown.at)
     : count + rest;
-  const words = `${paint(tone, state)}${roll === '' ? '' : `, ${paint('busy', roll)}`}`;
+  const words = `${paint(tone, state)}${rolloutText === '' ? '' : `, ${paint('busy', rolloutText)}`}`;
   return wrapAfterLead(`${paint('strong', name)}  `, words, columns);
 }
 

@@ -10,8 +10,9 @@ import type { IngressDeployment } from '../../spec/spec.ts';
 export interface AddressOverview {
   readonly service: string;
   /**
-   * The service's URLs, such as `https://shop.example.com/api`. A service that takes every other host gets the
-   * certificate's first wildcard or, over HTTP, the load balancer's own name.
+   * The service's URLs, such as `https://shop.example.com/api`. A service without a host name of its own gets all
+   * requests that match no other service. Its URL then shows the TLS certificate's first wildcard name or, without
+   * HTTPS, the load balancer's DNS name.
    */
   readonly urls: readonly string[];
   /** Whom a private URL admits: the word `key` if it has a key, and its IP ranges. @default everybody */
@@ -26,7 +27,10 @@ export interface AddressOverview {
    * first TLS certificate. It is `unknown` if that could not be checked.
    */
   readonly state: 'open' | 'opening' | 'unknown';
-  /** How many machines get the URL's requests, except those that are leaving. `undefined` until the URL is open. */
+  /**
+   * How many machines are the load balancer's targets for this URL, and how many of those are healthy. Targets that are
+   * being deregistered don't count. It is `undefined` unless `state` is `open`.
+   */
   readonly targets: { readonly healthy: number; readonly all: number } | undefined;
   /** Why some of the machines that get the URL's requests fail the health check, or `undefined` if all are healthy. */
   readonly reason: string | undefined;
@@ -83,8 +87,9 @@ function listStayingTargets({ targets }: RouteSeen, address: ServiceAddress): re
 }
 
 /**
- * Says why a service's URL isn't open yet. While a service changes its protocol, it has a second target group that AWS
- * checks but that gets no requests yet. Then the reason is that group's failing health check.
+ * Says why the load balancer doesn't send requests to a service's URL yet. Usually the controller has not changed the
+ * load balancer yet. But a service that changes its protocol gets a second target group, which AWS health-checks before
+ * it gets requests. If that check fails, its failure is the reason.
  */
 function explainOpening(address: ServiceAddress, { routes }: BalancerSeen): string {
   const spareRoute = routes.find(({ serviceId, isSpare }) => isSpare && serviceId === address.serviceId);

@@ -45,7 +45,8 @@ export async function resolveHosts(
   ]);
   return {
     missing: hosts.filter(({ leadsTo }) => leadsTo?.length === 0),
-    // If the cluster's own IP addresses are unknown, no host can be said to lead elsewhere.
+    // The hosts that resolve to none of the cluster's IP addresses. The list is empty if the cluster's addresses are
+    // unknown, because there is then nothing to compare with.
     astray: hosts.filter(
       ({ leadsTo = [] }) =>
         leadsTo.length > 0 && clusterIps.length > 0 && !clusterIps.some((ip) => leadsTo.includes(ip)),

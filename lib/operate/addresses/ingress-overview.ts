@@ -27,7 +27,10 @@ export interface BalancerOverview {
   readonly unseen: string | undefined;
 }
 
-/** The problem with a host label in a cluster that has neither a load balancer nor open web ports. */
+/**
+ * The problem that is reported for a service with the label `everswarm.host` if nothing can serve that host, because
+ * the cluster has neither a load balancer nor open web ports.
+ */
 export const NO_BALANCER = {
   place: ADDRESS_LABELS.host,
   value: '',

@@ -69,12 +69,14 @@ function predictStackChange(
   const wasRemoved = events.at(-1)?.name === 'remove-stack';
   const mounts = openSetback ? openSetback.setback.mounts : since.findLast((event) => event.mounts)?.mounts;
   const mounted = Object.values(mounts ?? {}).flatMap((paths) => Object.values(paths));
-  // `volumes keep` gives an unnamed volume a disk without making a release, so no event has its mount.
+  // The stack's volumes that got their EBS disks after the backup. Anonymous volumes are recognised by their name,
+  // because `volumes keep` gives them a disk without a release, so no release event lists them among the stack's
+  // mounts.
   const newDisks = laterDisks.filter((volume) => mounted.includes(volume) || volume.startsWith(`${stack}_unnamed.`));
   const changed = { stack, returnsTo: undefined, mounts, wasRemoved, newDisks };
 
-  // If an earlier restore had already reverted the stack when this backup was taken, the backup contains the release
-  // that the earlier restore returned to.
+  // If the backup was taken after an earlier restore of the Swarm had reverted this stack, the backup contains that
+  // reverted stack. The new restore therefore returns to the same release as the earlier restore did.
   if (openSetback && openSetback.at <= takenAt) return { ...changed, returnsTo: openSetback.setback.returnsTo };
   if (since.length + newDisks.length === 0) return undefined;
   const wasAbsent = before === undefined ? readFirstReleaseNumber(since) === 1 : before.name === 'remove-stack';

@@ -55,7 +55,8 @@ function findAbandonedSnapshots(
   const schedules = new Map<string | undefined, string | undefined>();
   for (const { id, backup } of volumes) {
     if (backup === undefined) continue;
-    // A volume's current backup schedule is read from its newest scheduled snapshot.
+    // Records which Data Lifecycle Manager schedule backs up this volume now: the schedule that took the volume's
+    // newest scheduled snapshot.
     schedules.set(id, snapshots.find(({ volumeId, schedule }) => volumeId === id && schedule !== undefined)?.schedule);
   }
   return snapshots

@@ -29,9 +29,15 @@ export interface RestoreProposal {
    * by themselves. If there are too few, only the chosen backup is used, and the last change before it may be lost.
    */
   readonly snapshots: readonly SnapshotSeen[];
-  /** Managers that join the restored Swarm with empty volumes. */
+  /**
+   * The fixed IP addresses of the managers that are not restored from a backup. They get empty volumes, and join the
+   * restored Swarm as new nodes.
+   */
   readonly joinAfresh: readonly string[];
-  /** True if the Swarm works now, so that only the restore loses what has changed since the backup. */
+  /**
+   * True if the Swarm has a quorum now. The restore would then discard changes since the backup that are not lost
+   * otherwise.
+   */
   readonly works: boolean;
   /** The services' volumes that have disks. A restore of the Swarm leaves their newest data in place. */
   readonly keptVolumes: readonly string[];
@@ -39,7 +45,10 @@ export interface RestoreProposal {
   readonly changedStacks: readonly ChangedStack[];
   /** Why the list of stacks that have changed since the backup may be incomplete. @default the list is complete */
   readonly whyUnknown?: string;
-  /** The IDs of the EBS volumes on which the machines keep the Swarm's state before the restore. */
+  /**
+   * The IDs of the EBS volumes that hold the machines' Docker data before the restore. They are recorded so that a
+   * volume that the restore creates can later be told from them.
+   */
   readonly formerVolumes: readonly string[];
   /** The reasons against the restore. */
   readonly warnings: readonly string[];
@@ -66,9 +75,9 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
   if (snapshot === undefined) throw explainMissingBackup(cluster, snapshotId, snapshots);
   const { volumeSizeGiB: needed } = snapshot;
   if (needed > group.volume.sizeGiB) {
-    const found = `${snapshot.id} needs ${needed} GiB, but ${groupName} declares volumes of ${group.volume.sizeGiB} GiB`;
+    const message = `${snapshot.id} needs ${needed} GiB, but ${groupName} declares volumes of ${group.volume.sizeGiB} GiB`;
     const remedy = `Declare \`volume: { sizeGiB: ${needed} }\` for ${groupName}, and run \`cdk deploy\`.`;
-    throw new OperateError('NotRestorable', found, remedy);
+    throw new OperateError('NotRestorable', message, remedy);
   }
   const { recovery } = cluster.records;
   const now = operator.clock.now();
@@ -127,8 +136,8 @@ function explainMissingBackup(
 ): OperateError {
   if (snapshotId !== undefined)
     return explainNotRestorable(snapshotId, snapshots, declaredLogicalIds(committed.spec), name);
-  const found = `${name} has no complete backup of a manager`;
-  return new OperateError('NoBackup', found, '`everswarm rescue backups` lists all backups.');
+  const message = `${name} has no complete backup of a manager`;
+  return new OperateError('NoBackup', message, '`everswarm rescue backups` lists all backups.');
 }
 
 /**
@@ -165,9 +174,10 @@ const CERTIFICATE_LIFETIME = 90 * DAY;
 const MAX_SPREAD_OF_BACKUP = HOUR;
 
 /**
- * Chooses the backups of exactly a majority of the managers, taken near the chosen backup. Each election then needs all
- * of them, so the newest Raft log wins, and nothing that Swarm had acknowledged before the first snapshot is lost. With
- * one manager more, two older ones could outvote the newest.
+ * Chooses the snapshots to restore: `chosen`, and those of other managers that were taken closest to it, until they
+ * cover exactly a majority of the managers. With too few snapshots, it returns only `chosen`.
+ * A bare majority needs every vote to elect a leader, so the newest Raft log wins, and nothing that Swarm had
+ * acknowledged before the first snapshot is lost. With one manager more, two older managers could outvote the newest.
  */
 function chooseMajorityAround(
   chosen: SnapshotSeen,
@@ -191,8 +201,8 @@ function explainNotRestorable(
   declared: ReturnType<typeof declaredLogicalIds>,
   cluster: string,
 ): OperateError {
-  const refuse = (found: string, remedy: string) => new OperateError('NotRestorable', found, remedy);
-  const snapshot = snapshots.find((one) => one.id === id);
+  const refuse = (message: string, remedy: string) => new OperateError('NotRestorable', message, remedy);
+  const snapshot = snapshots.find((managerSnapshot) => managerSnapshot.id === id);
   if (snapshot === undefined) {
     const remedy = `If it is the backup of a manager, add the tags with its address: ${formatTagCommand(id, cluster, '<address>')}`;
     return refuse(`${id} is not a backup of this cluster, or lacks its tags`, remedy);
@@ -223,8 +233,8 @@ export async function requestRestore(
   confirmation: string,
 ): Promise<Recovery> {
   if (confirmation.trim() !== cluster) {
-    const found = 'that is not the name of the cluster; nothing changed';
-    throw new OperateError('NotConfirmed', found, `Type ${cluster} to confirm.`);
+    const message = 'that is not the name of the cluster; nothing changed';
+    throw new OperateError('NotConfirmed', message, `Type ${cluster} to confirm.`);
   }
   const { clock, by } = operator;
   const snapshots = Object.fromEntries(chosen.map(({ logicalId, id }) => [logicalId, id]));
@@ -251,9 +261,10 @@ export async function requestRestore(
 }
 
 /**
- * Finds the snapshots of earlier clusters with the same name, which contain other Swarms than the current volumes do.
- * @param deployedAt when the CloudFormation stack first stored `swarm.yaml`. If the DynamoDB table was lost and created
- * again, the current volumes are older than this time.
+ * Finds the snapshots that a deleted cluster with the same name has left, and which so contain another Swarm. They were
+ * taken before this cluster's first deployment, and not from one of its current volumes.
+ * @param deployedAt when this cluster first stored `swarm.yaml`. That time alone is not enough, because it starts again
+ * if the DynamoDB table is lost and created again
  */
 function findSnapshotsOfEarlierClusters(
   snapshots: readonly SnapshotSeen[],
@@ -267,9 +278,10 @@ function findSnapshotsOfEarlierClusters(
 }
 
 /**
- * Chooses the snapshot that a person wants after deploying a lost CloudFormation stack again. A failed deployment
- * leaves snapshots of empty volumes, so a volume that lived long enough for a scheduled backup is preferred.
- * @param earlier the snapshots of earlier clusters, the newest first
+ * Chooses which snapshot of a deleted cluster to suggest, after the user has deployed its CloudFormation stack again.
+ * It prefers the newest snapshot of a volume that existed long enough to get a scheduled backup, because failed
+ * deployments leave snapshots of empty volumes.
+ * @param earlier the snapshots of deleted clusters with this name, the newest first
  */
 function chooseSnapshotOfEarlierCluster(earlier: readonly SnapshotSeen[]): SnapshotSeen | undefined {
   const backedUp = new Set(earlier.flatMap(({ volumeId, schedule }) => (schedule === undefined ? [] : [volumeId])));

@@ -45,8 +45,9 @@ export async function readStackEvents({ store }: Operator, stack: string): Promi
 }
 
 /**
- * Reads how a restore of the Swarm has reverted this stack to an older release (its setback), if it has. EC2 is only
- * asked after a requested restore.
+ * Finds out whether a restore of the Swarm from backups has reverted this stack, and returns the details, such as the
+ * release that it returned to. EC2's volumes show whether a restore has really happened, so they are only read if
+ * somebody has requested one.
  * @throws OperateError, AWS's errors
  */
 export async function readSetback(operator: Operator, stack: string): Promise<StackSetback | undefined> {

@@ -40,8 +40,9 @@ function findOldestFormat(spec: ClusterSpec): number {
 }
 
 /**
- * The newest storage format for `swarm.yaml` that the controller is known to read: the format of the current
- * configuration if the controller has already run with it, and otherwise format 1.
+ * Returns a format version of the stored `swarm.yaml` that the deployed controller can certainly read. If the
+ * controller has already run with the current `swarm.yaml`, that is the format version that this file needs. Otherwise
+ * it is 1, which every controller reads.
  */
 function findProvenFormat({ status, cluster: { input } }: ClusterSituation): number {
   return status?.specVersion === input.committed.version ? findOldestFormat(input.committed.spec) : 1;
@@ -59,17 +60,18 @@ async function inferUnpublishedFormat({ aws, cluster }: Operator): Promise<numbe
 }
 
 /**
- * Infers from the names of a cluster's SSM documents which storage format of `swarm.yaml` its controller reads. The
- * CloudFormation stack didn't publish formats 1 to 4, but deploys the documents together with the controller.
- * @returns `undefined` if the documents are not those of one version, as during an update
+ * Works out which format version of the stored `swarm.yaml` an older cluster's controller can read. Clusters with the
+ * format versions 1 to 4 don't publish that number. But their SSM documents are deployed together with the controller,
+ * so the documents' names reveal it.
+ * @returns `undefined` if the documents belong to several versions of Everswarm, as during an update
  */
 export function formatByDocuments(cluster: string, names: ReadonlySet<string>): number | undefined {
-  const count = (key: DocumentKey) =>
+  const countDocuments = (key: DocumentKey) =>
     [...names].filter((name) => name.replace(/-[0-9a-f]+$/, '') === `everswarm-${cluster}-${key}`).length;
-  if (count('probe') !== 1 || count('engine-settings') !== 1) return undefined;
-  if (count('disks') === 0) return count('loads') === 0 ? 1 : 2;
-  // A controller with the oldest released version of the SSM document `engine-settings` reads storage format 3. Any
-  // later version of that document means format 4.
-  const later = releasedDocuments(cluster, 'engine-settings').slice(0, -1);
-  return [clusterDocument(cluster, 'engine-settings'), ...later].some(({ name }) => names.has(name)) ? 4 : 3;
+  if (countDocuments('probe') !== 1 || countDocuments('engine-settings') !== 1) return undefined;
+  if (countDocuments('disks') === 0) return countDocuments('loads') === 0 ? 1 : 2;
+  // The released versions of the SSM document `engine-settings` except the oldest. A cluster that has one of them, or
+  // the current version, reads format version 4. A cluster with the oldest reads format version 3.
+  const laterDocuments = releasedDocuments(cluster, 'engine-settings').slice(0, -1);
+  return [clusterDocument(cluster, 'engine-settings'), ...laterDocuments].some(({ name }) => names.has(name)) ? 4 : 3;
 }

@@ -52,8 +52,8 @@ export async function proposeSpec(
   const situation = await readSituation(operator, options);
   const { committed } = situation.cluster;
   if (spec.cluster !== operator.cluster) {
-    const found = `the file declares cluster "${spec.cluster}", but this is cluster "${operator.cluster}"`;
-    throw new OperateError('OtherCluster', found, `Use --cluster ${spec.cluster} or another file.`);
+    const message = `the file declares cluster "${spec.cluster}", but this is cluster "${operator.cluster}"`;
+    throw new OperateError('OtherCluster', message, `Use --cluster ${spec.cluster} or another file.`);
   }
   return proposeLaunchable(operator, situation, { spec: storedPart(spec), images: selectKeptAmiPins(spec, committed) });
 }
@@ -105,8 +105,9 @@ export async function proposeChange(
     ...(await checkControllerFormat(operator, situation, after.spec)),
     ...findBootScriptRefusals(before, next),
   ];
-  // Finds again the groups for which no machine could be launched, because the change may fix such a group. A group
-  // that the change adds doesn't count, because it only lacks its launch template until `cdk deploy`.
+  // The groups for which the controller could not launch a machine with the proposed configuration. They are computed
+  // again, because the change may fix such a group. Newly added groups are left out, because they only lack their launch
+  // template, which `cdk deploy` will create.
   const unbuildable = new Map([...findUnbuildableGroups(next, records)].filter(([name]) => name in spec.groups));
   const preview = previewChange({ before, after: next, observation, records, former, unbuildable, refused, now });
   const summary = preview.changes
@@ -151,9 +152,9 @@ export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>):
   const deploy = preview.refused.filter(({ code }) => code === 'needs-deploy');
   const [first] = deploy;
   if (first !== undefined) {
-    const found = `only \`cdk deploy\` can make this change: ${deploy.map(({ what }) => what).join('; ')}`;
+    const message = `only \`cdk deploy\` can make this change: ${deploy.map(({ what }) => what).join('; ')}`;
     const why = `${first.why[0]?.toUpperCase()}${first.why.slice(1)}.`;
-    throw new OperateError('NeedsDeploy', found, `${why} ${first.remedy}`);
+    throw new OperateError('NeedsDeploy', message, `${why} ${first.remedy}`);
   }
   const removing = preview.refused.find(({ code }) => code === 'removing');
   if (removing !== undefined)
@@ -161,8 +162,8 @@ export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>):
 }
 
 /**
- * Stores the proposed configuration as the cluster's next version, unless somebody stored another version meanwhile,
- * and invokes the controller.
+ * Stores the proposed `swarm.yaml` in DynamoDB as the next version, and invokes the controller to apply it. It fails if
+ * somebody else has stored a version since the proposal was made.
  * @throws OperateError `Fixed`, `HomeInUse`, `InvalidBootScript`, `NeedsDeploy`, `Removing`, `SpecChanged`
  */
 export async function commitProposal(operator: Operator, proposal: ChangeProposal): Promise<CommittedSpec> {
@@ -175,8 +176,8 @@ export async function commitProposal(operator: Operator, proposal: ChangeProposa
     committed = await store.commit(before.version, { ...after, committedAt: clock.now(), committedBy: by });
   } catch (error) {
     if (!(error instanceof SpecConflictError)) throw error;
-    const found = `another person changed the cluster's configuration after version ${before.version}; nothing changed`;
-    throw new OperateError('SpecChanged', found, 'Run the command again to see the new plan.');
+    const message = `another person changed the cluster's configuration after version ${before.version}; nothing changed`;
+    throw new OperateError('SpecChanged', message, 'Run the command again to see the new plan.');
   }
   const reason = `version ${committed.version}: ${summary || 'no change'}`;
   await logDecision(operator, { kind: 'spec', name: 'commit', subject: cluster, reason });

@@ -64,10 +64,10 @@ export async function proposeRefresh(
 function refuseFixedImage(committed: CommittedSpec, name: string): void {
   const { source } = groupNamed(committed, name).spec.ami;
   if (source.kind === 'parameter') return;
-  const found = `the group ${name} declares the fixed AMI ${source.imageId}, so there is no newer one to look up`;
+  const message = `the group ${name} declares the fixed AMI ${source.imageId}, so there is no newer one to look up`;
   throw new OperateError(
     'NotRefreshable',
-    found,
+    message,
     'Write another `ami` into swarm.yaml, and run `everswarm cluster apply`.',
   );
 }
@@ -104,8 +104,9 @@ export function describeAmi({ id, name, createdAt, state }: AmiSeen, now: number
 }
 
 /**
- * Resets `pinnedAt`, the time at which a group got its AMI, when an operator returns to an earlier AMI. Otherwise the
- * AMI would look overdue, and the controller would update it again at once.
+ * Prepares the groups' earlier AMIs for a rollback. Each AMI that differs from the group's current one gets `now` as
+ * `pinnedAt`, the time since which the group uses it. With the old time, the automatic AMI update would be overdue, and
+ * would undo the rollback at once.
  */
 export function repinImages(
   images: CommittedSpec['images'],

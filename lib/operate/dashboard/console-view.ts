@@ -159,8 +159,8 @@ function chooseHeadline({ mode, whole, pause, recovery, lastPass, at, quorum }: 
   return { tone: 'busy', text: since === undefined ? 'Not whole' : `Not whole for ${formatAge(at - since)}` };
 }
 
-/** The dashboard's colours for a quorum that is neither safe nor lost. */
-const UNSETTLED: Readonly<Partial<Record<ClusterOverview['quorum']['state'], DashboardTone>>> = {
+/** The dashboard's colours for the quorum while its state is unknown, or while the managers elect a leader. */
+const UNSETTLED_QUORUM_TONES: Readonly<Partial<Record<ClusterOverview['quorum']['state'], DashboardTone>>> = {
   unknown: 'unsure',
   electing: 'busy',
 };
@@ -194,7 +194,7 @@ function chooseQuorumTone({ state, margin, voters }: ClusterOverview['quorum']):
   // A cluster with a single manager gets a neutral colour, because that is the user's choice. It is no fault, but not
   // good either.
   if (state === 'quorum' && voters === 1) return 'plain';
-  const unsettled = UNSETTLED[state];
+  const unsettled = UNSETTLED_QUORUM_TONES[state];
   if (unsettled !== undefined) return unsettled;
   if (margin !== undefined && margin > 0) return 'good';
   // A quorum that can't lose another manager is shown as a warning and not as an error, because each routine

@@ -48,8 +48,8 @@ export function withLastReleases(
   events: readonly EventRecord[],
   stacks: readonly EventRecord[],
 ): readonly EventRecord[] {
-  const known = new Set(events.filter(isReleaseEvent).map(({ subject }) => subject));
-  const missing = stacks.filter((event) => isReleaseEvent(event) && !known.has(event.subject));
+  const stacksWithRelease = new Set(events.filter(isReleaseEvent).map(({ subject }) => subject));
+  const missing = stacks.filter((event) => isReleaseEvent(event) && !stacksWithRelease.has(event.subject));
   return [...events, ...missing.sort((a, b) => b.at - a.at)];
 }
 
@@ -60,9 +60,12 @@ export function buildDashboardHistory(
   viewer: Viewer,
 ): DashboardHistory {
   const wholeAt = events.find(({ kind }) => kind === 'whole')?.at ?? 0;
-  const isObstacle = (one: EventRecord) => isHoldEvent(one) || (isControllerError(one) && one.at <= wholeAt);
+  const isObstacle = (candidate: EventRecord) =>
+    isHoldEvent(candidate) || (isControllerError(candidate) && candidate.at <= wholeAt);
   const releases = markLiveReleases(foldEvents(events.filter(isReleaseEvent)), currentState);
-  const others = events.filter((one) => !isReleaseEvent(one) && !isObstacle(one) && !isNoise(one, events));
+  const others = events.filter(
+    (candidate) => !isReleaseEvent(candidate) && !isObstacle(candidate) && !isNoise(candidate, events),
+  );
   // The events that only say that all machines are healthy again, or no longer, are left out, because the dashboard's
   // headline already shows that.
   const repairs = foldEvents(others, currentState.whole).filter(
@@ -79,8 +82,9 @@ export function buildDashboardHistory(
 }
 
 /**
- * True for events that the dashboard's history leaves out: a person's request to run the controller, which changes
- * nothing, and the controller's action for a new AMI, if the new version of `swarm.yaml` has its own event.
+ * Whether the dashboard's history omits this event because it tells the viewer nothing. That holds for a person's
+ * request to run the controller, which changes nothing. It also holds for the controller's switch to a new AMI, if the
+ * event for the resulting version of `swarm.yaml` reports the same switch.
  */
 function isNoise({ kind, name, subject, at }: EventRecord, events: readonly EventRecord[]): boolean {
   if (name === 'reconcile') return true;
@@ -90,8 +94,8 @@ function isNoise({ kind, name, subject, at }: EventRecord, events: readonly Even
 }
 
 /**
- * Gives a check mark to each stack's last release, but only while all services run. Other releases get none, because a
- * release is logged before its outcome is known.
+ * Gives a check mark to each stack's newest release in the dashboard's history, but only while all services run and
+ * nothing is wrong. A release's event alone doesn't prove success, because it is logged before the outcome is known.
  */
 function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: CurrentState): readonly FoldedEvent[] {
   const isLast = (release: FoldedEvent) =>
@@ -106,9 +110,9 @@ function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: Curre
  * Actions that are still postponed are left out, because the dashboard shows them further up.
  */
 function foldPastObstacles(events: readonly EventRecord[], { held }: CurrentState): readonly FoldedEvent[] {
-  const same = Map.groupBy(events, ({ name, subject }) => `${name} ${subject}`);
-  for (const { rule, subject } of held) same.delete(`${rule} ${subject}`);
-  return [...same.values()].flatMap((all) => {
+  const eventsByProblem = Map.groupBy(events, ({ name, subject }) => `${name} ${subject}`);
+  for (const { rule, subject } of held) eventsByProblem.delete(`${rule} ${subject}`);
+  return [...eventsByProblem.values()].flatMap((all) => {
     const repeats = all.length > 1 && { times: all.length, since: Math.min(...all.map(({ at }) => at)) };
     return foldEvents(all.slice(0, 1)).map((newest): FoldedEvent => ({ ...newest, ...repeats, tone: 'off' }));
   });

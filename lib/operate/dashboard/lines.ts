@@ -29,7 +29,10 @@ export interface DashboardLine {
   readonly why: string;
   /** An `everswarm` command that the dashboard suggests for more details, such as `everswarm volumes`. */
   readonly next?: string;
-  /** The steps that the line stands for, or further lines of the same kind, which the viewer can unfold. */
+  /**
+   * Hidden lines that the viewer can unfold below this dashboard line: the single actions of a repair, or more lines of
+   * the same kind. `count` is the label to click, such as `5 steps`.
+   */
   readonly steps?: { readonly count: string; readonly lines: readonly DashboardLine[] };
 }
 
@@ -172,7 +175,8 @@ export function createDashboardLine(
 ): DashboardLine {
   const shortReason = why.length > MAX_REASON_LENGTH ? `${why.slice(0, MAX_REASON_LENGTH - 1)}…` : why;
   const place = describeSlot(subject);
-  // The line's subject is left out if the reason starts with it, as most reasons do, because it would be shown twice.
+  // The name of the machine, volume or service (`subject`) is omitted if the explanation begins with that name, as most
+  // do, so that the dashboard line doesn't show the name twice.
   return { tone, sign: SIGNS[tone], when, what, subject: shortReason.startsWith(place) ? '' : place, why: shortReason };
 }
 

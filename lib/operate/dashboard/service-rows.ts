@@ -16,7 +16,10 @@ import { type DashboardTone, SIGNS } from './tones.ts';
 /** The table of services, the worst first. */
 export interface ServiceTable {
   readonly rows: readonly ServiceRow[];
-  /** How many services have no row. */
+  /**
+   * How many of the Swarm's services the table leaves out, for example because it has reached its maximum number of
+   * rows.
+   */
   readonly more: number;
   /**
    * Whether any service has a URL. If none has, the dashboard leaves out the column for URLs. `hasVolumes` does the
@@ -109,19 +112,19 @@ export function serviceTable({ services, volumes, ingress, at }: ClusterOverview
       tone,
       sign: SIGNS[isInTrouble(service) ? 'bad' : tone],
       name: service.name,
-      tasks: tasksInWords(service, at - lastKnownAt),
+      tasks: describeTasks(service, at - lastKnownAt),
       news: newsInWords(service, at),
       next: service.explainedBy === undefined ? service.next : undefined,
       addresses: buildLinks(service.urls, ingress),
       volumes: shortenList(service.volumes).map((name) => ({
         name,
-        about: service.volumes.includes(name) ? diskInWords(disks.get(name)) : '',
+        about: service.volumes.includes(name) ? describeDisk(disks.get(name)) : '',
       })),
     };
   });
   const failed = [
-    ...failedDeployments.map((one) => buildStackRow(one, 'deployment failed', deploymentInWords(one, at))),
-    ...restoredStacks.map((one) => buildStackRow(one, 'outdated', one.why)),
+    ...failedDeployments.map((stack) => buildStackRow(stack, 'deployment failed', deploymentInWords(stack, at))),
+    ...restoredStacks.map((stack) => buildStackRow(stack, 'outdated', stack.why)),
   ];
   if (rows.length + failed.length === 0) return undefined;
   return {
@@ -136,7 +139,7 @@ function buildStackRow({ stack, next }: { stack: string; next: string }, tasks: 
   return { tone: 'bad', sign: SIGNS.bad, name: stack, tasks, news, next, addresses: [], volumes: [] };
 }
 
-function tasksInWords({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {
+function describeTasks({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {
   if (isJob) return 'failing job';
   if (lastKnown !== undefined)
     return describeUnknownWithLastKnown(`${lastKnown.running} of ${lastKnown.wanted} ran`, knownAge);
@@ -144,7 +147,7 @@ function tasksInWords({ condition, tasks, isJob, lastKnown }: ServiceOverview, k
   return ['scheduled', 'done', 'stopped'].includes(condition) ? condition : `${tasks.running} of ${tasks.wanted}`;
 }
 
-function diskInWords(disk: VolumeOverview | undefined): string {
+function describeDisk(disk: VolumeOverview | undefined): string {
   if (disk === undefined) return 'no disk';
   return disk.use === undefined ? `${disk.sizeGiB} GiB` : `${disk.use.percent} % of ${disk.sizeGiB} GiB`;
 }

@@ -28,8 +28,9 @@ export const DISK_ORDER_COMMANDS = {
 } as const satisfies Record<DiskOrder['what'], string>;
 
 /**
- * The user's pending request (order) about a volume. A request that is done still counts until the controller deletes
- * it, because that deletion would also remove a newer request for the same volume.
+ * Returns the stored request (order) of a user to move, restore, create or delete this volume's disk. A request that
+ * the controller has carried out is still returned until the controller deletes it. No new request may be stored before
+ * then, because that deletion would remove the new request too.
  */
 export function openOrder({ diskOrders }: Records, volume: string): DiskOrder | undefined {
   return diskOrders?.get(volume);
@@ -88,8 +89,8 @@ export async function giveDiskOrders(operator: Operator, drafts: readonly DraftO
   const { records } = await loadSpecAndRecords(operator);
   const volumes = drafts.map(({ volume }) => volume);
   refuseOpenOrders(records, volumes);
-  // A new request must have a later time than the volume's last finished request, because the controller tells requests
-  // apart by their times, and users' clocks differ.
+  // The time that identifies the new requests. It is forced to be later than the last finished request for any of these
+  // volumes, because the controller tells requests apart by their times, and this computer's clock may be behind.
   const at = Math.max(clock.now(), ...volumes.map((volume) => (records.disks?.get(volume)?.doneOrder ?? 0) + 1));
   const orders = drafts.map((draft): DiskOrder => ({ ...draft, by, at }));
   for (const order of orders) {
@@ -162,8 +163,8 @@ export function judgeOrderOutcome(records: Records, { volume, at, what }: DiskOr
   const record = records.disks?.get(volume);
   if (openOrder(records, volume)?.at === at) return 'open';
   if (record?.doneOrder === at) return 'done';
-  // A request to delete a volume (`release`) is done if the volume's record is gone or has ended, because the
-  // controller forgets a deleted volume.
+  // A request to delete a volume (`release`) also counts as done if the controller's record of the volume is gone or
+  // marked `ended`, because the controller forgets a volume once it has deleted it.
   return what === 'release' && (record === undefined || record.state === 'ended') ? 'done' : 'withdrawn';
 }
 
@@ -200,12 +201,13 @@ function describeChange(order: DiskOrder, record: DiskRecord, change: DiskChange
 }
 
 /**
- * True if the controller reports an action as blocked (held) only because a wait is taking long, and that wait will end
- * by itself. A wait for a disk that EC2 doesn't list won't end.
+ * Whether an action that the controller reports as blocked (`hold`) is merely slow: the controller is waiting for
+ * something that takes longer than usual, but that will end by itself. The exception is a wait for a disk that EC2
+ * doesn't list, because that wait won't end.
  */
 export function isOnlySlow(hold: ClusterStatus['held'][number], waiting: ClusterStatus['waiting']): boolean {
   const isCause = (wait: StoredWait) =>
     wait.kind === undefined ? isOlderHoldOfWait(hold, wait) : wait.kind === hold.waitKind;
-  const wait = waiting.find((one) => one.subject === hold.subject && isCause(one));
+  const wait = waiting.find((candidate) => candidate.subject === hold.subject && isCause(candidate));
   return wait !== undefined && readWaitReason(wait)?.kind !== 'diskListed';
 }

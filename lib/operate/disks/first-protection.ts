@@ -5,8 +5,8 @@ import type { DiskBackupSpec } from '../../spec/spec.ts';
 
 export interface FirstProtection {
   /**
-   * The protection of backups that `swarm.yaml` asks for, such as `locked or copied to eu-west-1`. The text fits after
-   * "no backup is" and after "not".
+   * Names the protection that `swarm.yaml` asks for and that the volume's backups still lack, such as `locked or copied
+   * to eu-west-1`. Messages print this text after "no backup is" or after "not".
    */
   readonly missing: string;
   /**
@@ -20,8 +20,9 @@ export interface FirstProtection {
 }
 
 /**
- * Says when a volume gets its first backup that is locked against deletion or copied to another Region. Only scheduled
- * backups at the interval `every` get that protection, so it begins with the next of them.
+ * Says when a volume will get its first backup that is locked against deletion or copied to another Region. That is the
+ * time of the next regular backup, at the interval `every` in `swarm.yaml`, because other backups are neither locked
+ * nor copied.
  * @returns `undefined` if `swarm.yaml` asks for neither a lock nor a copy
  */
 export function describeFirstProtection(

@@ -83,11 +83,11 @@ export function buildVolumeOverviews(cluster: Cluster, notes: PlanNotes): readon
       const services = listServicesUsingVolume(cluster, volume);
       const files = filesLeft(disk);
       const percent = percentUsed(disk);
-      const known = judgeDiskOffer(cluster, disk) === 'unknown' ? lastKnownDiskOf(cluster, disk) : undefined;
+      const lastKnownDisk = judgeDiskOffer(cluster, disk) === 'unknown' ? lastKnownDiskOf(cluster, disk) : undefined;
       return {
         name: volume,
         state: judgeState(cluster, disk, { notes: volumeNotes, services }),
-        ...(known && { lastKnown: { at: known.at, percent: known.percentUsed } }),
+        ...(lastKnownDisk && { lastKnown: { at: lastKnownDisk.at, percent: lastKnownDisk.percentUsed } }),
         home: record.home,
         zone: seen?.zone ?? home?.zone,
         diskId: record.diskId,
@@ -121,8 +121,9 @@ function judgeState(
 }
 
 /**
- * Whether Docker may be failing to mount a disk: no container has mounted it, and a service that uses it fails to start
- * on its machine. Such a disk reports no fault of its own (Safety 41).
+ * Whether Docker may be failing to mount a volume's disk: no container has mounted the disk, and a service that uses it
+ * fails to start on the disk's machine. These indirect signs are needed because the machine reports no fault for such a
+ * disk (Safety 41).
  */
 function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services: readonly string[] = []): boolean {
   const failing = records.watch?.machines?.find(({ instanceId }) => instanceId === machine?.id)?.services ?? [];
@@ -130,8 +131,9 @@ function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services:
 }
 
 /**
- * The services that ask for the volume's disk, or mount a volume with its name.
- * @returns `undefined` if no manager could list them, or if the list is cut before it has shown one
+ * Lists the names of the services that use a volume, either with its EBS disk or as a local Docker volume.
+ * @returns `undefined` if that is unknown: no manager has listed the services, or the list is truncated and has no
+ * service with this volume
  */
 export function listServicesUsingVolume(cluster: Cluster, volume: string): readonly string[] | undefined {
   const use = findVolumeUse(cluster);

@@ -48,8 +48,9 @@ function toDoctorFinding(finding: ClusterFinding): Finding {
 }
 
 /**
- * If a problem that `doctor` found is only the effect of a diagnosed cause, this replaces its advice by the advice for
- * that cause. The problem stays in the list, so that its check doesn't look fine.
+ * Gives a problem that `everswarm doctor` has found the advice for its root cause, if the cluster's diagnosis has found
+ * such a cause, for example a dead machine. The problem itself is still reported, because its check would otherwise
+ * look fine.
  */
 function deferToCause(finding: Finding, diagnosis: readonly ClusterFinding[]): Finding {
   const { symptom, ...rest } = finding;
@@ -68,8 +69,8 @@ export function withDiagnosis(
   const causes = selectHeadlineFindings(diagnosis);
   const diagnosed = causes.map(toDoctorFinding);
   return results.map((result) => {
-    // If a check of `doctor` has found the same problem as the diagnosis, only the check's version is shown, because it
-    // may have more details, such as what fills a disk.
+    // Whether this check of `doctor` already reports the same problem as the cluster's diagnosis. If so, the
+    // diagnosis's report is not added, because the check's report may have more details, such as what fills a disk.
     const hasDetails = (diagnosedFinding: Finding) =>
       result.findings.some(
         ({ kind, subject }) => kind === diagnosedFinding.kind && subject === diagnosedFinding.subject,

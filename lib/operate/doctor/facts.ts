@@ -162,8 +162,9 @@ export async function gatherFacts(
         .map(async ({ domain }) => {
           const hostsOfDomain =
             ingress?.secureHosts?.filter((host) => findDomainOfHost(host, domains)?.domain === domain) ?? [];
-          // The host names with which this domain's TLS certificate is tested. If the certificate lists none for the
-          // domain, a wildcard of its parent domain covers it, so the domain itself is tested.
+          // The host names for which `doctor` tests the TLS certificate of this additional domain. If the load balancer
+          // lists no host name for the domain, the wildcard of a parent domain covers it, and the domain's own name is
+          // tested.
           const secureHosts = hostsOfDomain.length > 0 ? hostsOfDomain : [domain];
           return [domain, ingress && (await options.seeCertificate?.({ ...ingress, secureHosts }))] as const;
         }),

@@ -52,8 +52,8 @@ export interface Finding {
   /** Set if this problem comes from the cluster's diagnosis: the machine, volume or service that it is about. */
   readonly subject?: string;
   /**
-   * Set if this problem may be only the effect of another: the key from `SYMPTOM` by which `withDiagnosis` looks up its
-   * root cause. `withDiagnosis` then removes the key.
+   * A key from `SYMPTOM` that identifies this problem, set if the problem may be only the effect of another problem.
+   * `withDiagnosis` uses the key to look up the root cause in the cluster's diagnosis, and then removes this field.
    */
   readonly symptom?: string;
   /**
@@ -66,7 +66,10 @@ export interface Finding {
 /** The result of one check of `everswarm doctor`, such as `quorum`: a summary, and the problems that it found. */
 export interface CheckResult {
   readonly check: CheckName;
-  /** The line that `doctor` prints for the check if it found no problem, or the reason why the check was skipped. */
+  /**
+   * The check's summary, such as `3 machines, all healthy`, which `doctor` prints if the check found no problem. For a
+   * skipped check, it says why the check was skipped.
+   */
   readonly said: string;
   /** Further facts that `doctor` prints for the check, whether or not it found a problem. @default none */
   readonly details?: readonly string[];

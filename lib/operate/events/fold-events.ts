@@ -34,7 +34,10 @@ export interface FoldedEvent {
   readonly since: Timestamp;
   readonly tone: EventTone;
   readonly title: string;
-  /** Why it happened, or an empty string if the title says everything. */
+  /**
+   * The explanation that follows the title in this history line, such as why a machine was replaced. It is empty if the
+   * title says everything.
+   */
   readonly reason: string;
   /**
    * The controller's actions that are merged into this history line, the oldest first. Empty if the line is a single
@@ -65,15 +68,23 @@ const ADDRESS_STEPS: ReadonlySet<string> = new Set<ActionKind>(['openAddress', '
  * while other repairs continue.
  */
 const LAST_STEPS: ReadonlySet<string> = new Set(['labelDisks', 'forgetDisk', 'closeDiskOrder', ...ADDRESS_STEPS]);
-/** The controller's actions whose logged reasons say why a machine was removed, replaced or restarted. */
-const CAUSES: ReadonlySet<string> = new Set<ActionKind>([
+/**
+ * The controller's actions that are logged with the reason why a machine is removed, replaced or restarted. A history
+ * line that merges several actions takes its reason from one of these.
+ */
+const ACTIONS_WITH_CAUSE: ReadonlySet<string> = new Set<ActionKind>([
   'beginOperation',
   'terminate',
   'rebootMachine',
   'restartEngine',
 ]);
 /** The controller's actions that take a machine out of the cluster. */
-const LEAVING: ReadonlySet<string> = new Set<ActionKind>(['beginOperation', 'drainNodes', 'demoteNode', 'terminate']);
+const REMOVAL_ACTIONS: ReadonlySet<string> = new Set<ActionKind>([
+  'beginOperation',
+  'drainNodes',
+  'demoteNode',
+  'terminate',
+]);
 
 /**
  * Turns the event log into history lines for people, merging related actions. Both the events and the lines have the
@@ -88,7 +99,7 @@ export function foldEvents(events: readonly EventRecord[], isWhole = false): rea
   const repeats = groupRepeats(events);
   for (const event of events.toReversed()) {
     const { kind, name, correlationId } = event;
-    if (REPEATING.has(kind) && !repeats.has(event)) continue;
+    if (DEDUPLICATED_KINDS.has(kind) && !repeats.has(event)) continue;
     // A deployment logs one event for its changes and another if it fails. For a failed deployment, only the failure is
     // shown.
     if (kind === 'action' && name === 'deploy' && correlationId !== undefined && failed.has(correlationId)) continue;
@@ -100,20 +111,24 @@ export function foldEvents(events: readonly EventRecord[], isWhole = false): rea
 }
 
 /**
- * The kinds of events whose repeats are merged into one line of the history. Other kinds are not merged, because their
- * sequence shows what is true now, or because a person has acted.
+ * The kinds of events that are shown only once in the history, with a count, if the same event repeats. Other kinds
+ * keep one line for each event, because their order shows what is true now (down, back, down), or because they record
+ * what a person did.
  */
-const REPEATING: ReadonlySet<EventRecord['kind']> = new Set(['error', 'warning', 'action-failed']);
+const DEDUPLICATED_KINDS: ReadonlySet<EventRecord['kind']> = new Set(['error', 'warning', 'action-failed']);
 
 type Repeats = ReadonlyMap<EventRecord | undefined, readonly EventRecord[]>;
 
-/** Groups the trouble events that say the same under the newest of them. `events` must have the newest first. */
+/**
+ * Finds the errors, warnings and failed actions that repeat with the same text. The result maps the newest event of
+ * each series to all events of that series. `events` must have the newest first.
+ */
 function groupRepeats(events: readonly EventRecord[]): Repeats {
-  const troubles = events.filter(({ kind }) => REPEATING.has(kind));
-  const same = Map.groupBy(troubles, ({ kind, name, subject, reason }) =>
+  const troubles = events.filter(({ kind }) => DEDUPLICATED_KINDS.has(kind));
+  const identicalEvents = Map.groupBy(troubles, ({ kind, name, subject, reason }) =>
     JSON.stringify([kind, name, subject, reason]),
   );
-  return new Map([...same.values()].map((all) => [all[0], all]));
+  return new Map([...identicalEvents.values()].map((all) => [all[0], all]));
 }
 
 /** Formats a line's title with the number of repeats, such as `error Throttled shop (9 times in 2 min)`. */
@@ -132,17 +147,18 @@ interface Work {
 }
 
 /**
- * Whether an action of the controller belongs to the same history line as the earlier actions. It doesn't after a long
- * gap, or if it adds or removes a machine after `swarm.yaml` or a group's size has changed.
+ * Whether the controller's next action is merged into the history line of its earlier actions on the same topic. The
+ * action starts a new line after a long gap. It also does if it adds or removes a machine, and `swarm.yaml` or a
+ * group's size has changed since the line began.
  */
 function continuesWork({ steps, hasOldGoal }: Work, { at, name }: EventRecord): boolean {
-  if (hasOldGoal && (name === 'launch' || LEAVING.has(name))) return false;
+  if (hasOldGoal && (name === 'launch' || REMOVAL_ACTIONS.has(name))) return false;
   return at - (steps.at(-1)?.at ?? 0) < MAX_GAP_IN_WORK;
 }
 
 /**
- * Makes the history lines for the events between two moments at which all machines were healthy. `events` must have the
- * oldest first.
+ * Makes the history lines for one part of the event log, which ends when all machines are healthy again, or with the
+ * newest event. `events` must have the oldest first.
  */
 function foldEpisode(events: readonly EventRecord[], repeats: Repeats, isOver: boolean): readonly FoldedEvent[] {
   const works = groupIntoWork(events, isOver);
@@ -182,8 +198,9 @@ function groupIntoWork(events: readonly EventRecord[], isOver: boolean): readonl
 }
 
 /**
- * Finds the events `not-whole` (something needs work) and `whole` (all is healthy again) that the history leaves out.
- * The lines about the work already say what was wrong, and `whole` is only news after work on machines.
+ * Finds the events about the cluster's overall health that the history omits. `not-whole` (something needs a repair) is
+ * omitted if a line about the repair says what was wrong. `whole` (all is healthy again) is omitted too if the repair
+ * was only about volumes or URLs, and not about machines.
  */
 function findNeedlessVerdicts(events: readonly EventRecord[], works: readonly Work[]): readonly EventRecord[] {
   const notWhole = events.find(({ kind }) => kind === 'not-whole');
@@ -195,14 +212,15 @@ function findNeedlessVerdicts(events: readonly EventRecord[], works: readonly Wo
 }
 
 /**
- * Finds the topics (a volume, a URL or the machines) under which an event is merged with others into one history line.
- * An event that gets its own line has none.
+ * Returns what an event is about: volumes, a service's URL, or the machines. Events with the same topic are merged into
+ * one line of the history. The result is empty for an event that must have its own line, such as an error.
  */
 function findTopics(event: EventRecord, isOver: boolean): readonly string[] {
   const { kind, name, subject, notice } = event;
   if (kind === 'machine' && name === 'back') return [MACHINES];
-  // An event about a postponed (held) action is merged with other actions once the repair is over. If the action stays
-  // postponed, it is logged again as a warning, which gets its own line.
+  // Whether the event may be merged with others into one history line. The controller's ordinary actions may. The event
+  // that an action was postponed (`held`) may only once the repair is over. A lasting delay stays visible anyway,
+  // because it is logged again as a warning.
   const isStep = kind === 'held' ? isOver : kind === 'action' && isActionKind(name) && eventToneOf(event) !== 'bad';
   if (!isStep || notice !== undefined || DECISIONS.has(name)) return [];
   if (ADDRESS_STEPS.has(name)) return [`${name} ${subject}`];
@@ -221,17 +239,20 @@ function isShown({ steps }: Work): boolean {
   return steps.some(isChange);
 }
 
-/** Makes the line for a single event. `same` has the event and its repeats, the newest first. */
-function buildSingleLine(event: EventRecord, same: readonly EventRecord[] = []): FoldedEvent {
+/**
+ * Makes the history line for an event that is not merged with the controller's other actions.
+ * @param repeats the event and its identical earlier occurrences, the newest first
+ */
+function buildSingleLine(event: EventRecord, repeats: readonly EventRecord[] = []): FoldedEvent {
   const reason = event.kind === 'whole' ? 'every machine is healthy' : readEventReason(event);
   const line = {
     at: event.at,
-    since: same.at(-1)?.at ?? event.at,
+    since: repeats.at(-1)?.at ?? event.at,
     tone: eventToneOf(event),
     title: formatEventTitle(event),
     reason,
   };
-  return { ...line, event, steps: [], ...(same.length > 1 && { times: same.length }) };
+  return { ...line, event, steps: [], ...(repeats.length > 1 && { times: repeats.length }) };
 }
 
 function buildWorkLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean): FoldedEvent {
@@ -248,12 +269,13 @@ function buildWorkLine({ topic, first, steps, hasSuccessor }: Work, isOver: bool
 }
 
 /**
- * Picks the actions that describe what the controller is doing now. If it has begun to remove a machine since its last
- * launch, only the actions after that launch count.
+ * Picks the actions from which the history line of an unfinished repair or rollout gets its title. If the controller
+ * has begun to remove the next machine since its last launch, only the actions after that launch are picked, so that
+ * the title doesn't name a finished launch.
  */
 function selectCurrentSteps(steps: readonly EventRecord[]): readonly EventRecord[] {
   const sinceLaunch = steps.slice(steps.findLastIndex(({ name }) => name === 'launch') + 1);
-  return sinceLaunch.some(({ name }) => LEAVING.has(name)) ? sinceLaunch : steps;
+  return sinceLaunch.some(({ name }) => REMOVAL_ACTIONS.has(name)) ? sinceLaunch : steps;
 }
 
 function findPurpose(steps: readonly EventRecord[]): WorkPurpose | undefined {
@@ -269,7 +291,7 @@ function describeWork(
   if (purpose === undefined) return { title: formatEventTitle(last), reason: buildSingleLine(last).reason };
   const subjects = steps.flatMap((step) => (step.name === purpose.step ? readEventSubjects(step) : []));
   const names = [...new Set(subjects)];
-  const causes = steps.filter(({ name }) => CAUSES.has(name));
+  const causes = steps.filter(({ name }) => ACTIONS_WITH_CAUSE.has(name));
   const cause = causes.find((step) => readEventSubjects(step).some((subject) => names.includes(subject))) ?? causes[0];
   const reason = cause === undefined ? '' : readActionCause(cause);
   const words = (names.length > 1 && purpose.plural ? purpose.plural : purpose)[tense];

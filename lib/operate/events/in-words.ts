@@ -85,8 +85,9 @@ export function describeSlot(subject: string): string {
 }
 
 /**
- * The title of a history line that merges several actions of the controller, and the action (`step`) that gives the
- * line this title. `%` stands for the machines or volumes concerned.
+ * The title for a history line that merges several actions of the controller, such as `rebooting %` while they last and
+ * `rebooted %` afterwards. The title applies if the line contains the action `step`. `%` is replaced by the names of
+ * the machines or volumes.
  */
 export interface WorkPurpose {
   readonly step: ActionKind;

@@ -27,7 +27,10 @@ export function diagnoseSituation(
   });
 }
 
-/** Marks each service whose trouble has its cause elsewhere, so that the views leave out its misleading advice. */
+/**
+ * Sets `explainedBy` on each service that fails because of another diagnosed problem, such as a dead machine. `status`
+ * and the dashboard then don't advise the user to examine the service itself, which would be misleading.
+ */
 export function withoutMisleadingAdvice(
   services: ServicesOverview,
   findings: readonly ClusterFinding[],

@@ -137,8 +137,8 @@ function describeSilence(cluster: Cluster, { group, logicalId, instance }: Shown
   if (instance === undefined) return undefined;
   const health = group && cluster.healthOf({ group, instance, logicalId });
   if (health?.kind === 'unknown') return health.summary;
-  // The machine's answer is checked as well as its health. If a machine with a service's disk doesn't answer commands,
-  // the controller reports that even while the Swarm lists the machine as healthy.
+  // The machine's answer to the health probe is checked even if the Swarm lists the machine as healthy. The controller
+  // also reports a healthy machine that doesn't answer, if a service's disk is attached to that machine.
   const answer = findAnswer(cluster, instance);
   return health?.kind !== 'broken' && answer?.kind === 'silent'
     ? unansweredHealth(instance, answer).summary

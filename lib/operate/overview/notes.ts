@@ -25,16 +25,20 @@ export interface NoteWithSubject extends PlanNote {
  */
 export interface PlanNotes {
   /**
-   * Returns the notes about a machine, group or volume, which may have several names. Actions come first. Of several
-   * actions with the same reason, only the last is returned, because it says the most.
-   * @param summaries for each safety rule that postpones actions, a short reason without advice for the note's
-   * `summary`
+   * Returns the notes on what the controller does, postpones or waits for with one machine, group or volume. Its
+   * actions come first. If several actions have the same reason, only the last is returned, because it says the most.
+   * @param names all names of that one subject, such as a machine's IP address and its instance ID
+   * @param summaries short texts for the `summary` of notes about postponed actions, by the safety rule that postpones
+   * them
    */
   about(
     names: readonly string[],
     summaries?: { readonly [Rule in HeldRule]?: string | undefined },
   ): readonly PlanNote[];
-  /** Returns the remaining notes, which no call of `about` has returned for a machine, group or volume. */
+  /**
+   * Returns the notes that no earlier call of `about` has asked for. Call it last, to get the notes that belong to none
+   * of the machines, groups and volumes that are shown.
+   */
   elsewhere(): readonly NoteWithSubject[];
 }
 
@@ -72,9 +76,9 @@ export function collectPlanNotes(plan: Plan): PlanNotes {
   const bySubject = new Map<string, Entry[]>();
   for (const entry of entries) {
     for (const subject of entry.subjects) {
-      const known = bySubject.get(subject);
-      if (known === undefined) bySubject.set(subject, [entry]);
-      else known.push(entry);
+      const subjectEntries = bySubject.get(subject);
+      if (subjectEntries === undefined) bySubject.set(subject, [entry]);
+      else subjectEntries.push(entry);
     }
   }
   const returned = new Set<Entry>();

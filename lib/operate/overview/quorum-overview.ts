@@ -26,33 +26,33 @@ export interface QuorumOverview {
   readonly words: string;
 }
 
-const NOTHING = { working: 0, voters: 0, margin: undefined, leader: undefined };
+const NO_COUNTS = { working: 0, voters: 0, margin: undefined, leader: undefined };
 
 export function describeQuorum(situation: ClusterSituation): QuorumOverview {
   const { swarm: view, records, quorum } = situation.cluster;
   if (quorum.kind === 'unknown') {
     const words = `no answer from ${counted(quorum.silent, 'manager')}, so the quorum is unknown`;
-    return { ...NOTHING, state: 'unknown', words };
+    return { ...NO_COUNTS, state: 'unknown', words };
   }
   switch (view.kind) {
     case 'notAsked':
       if (hasLostQuorum(situation.cluster)) return describeMissingLeader(situation);
-      return { ...NOTHING, state: 'unknown', words: 'the managers were not asked' };
+      return { ...NO_COUNTS, state: 'unknown', words: 'the managers were not asked' };
     case 'none':
-      // Docker doesn't report its Swarm's ID while there is no leader. So if the controller has recorded a Swarm
-      // (`genesis`), the Swarm exists and only lacks its leader.
+      // No manager reports a Swarm's ID, but Docker also omits that ID while the Swarm has no leader. So if the
+      // controller has recorded that it created a Swarm (`genesis`), the Swarm exists and only lacks its leader.
       if (records.genesis?.clusterId !== undefined) return describeMissingLeader(situation);
-      return { ...NOTHING, state: 'none', words: 'no Swarm yet: no manager has joined one' };
+      return { ...NO_COUNTS, state: 'none', words: 'no Swarm yet: no manager has joined one' };
     case 'split':
       return {
-        ...NOTHING,
+        ...NO_COUNTS,
         state: 'split',
         words: `the machines are in different Swarms: ${view.clusterIds.join(', ')}`,
       };
     case 'noQuorum':
       return describeMissingLeader(situation);
     case 'quorum': {
-      if (view.leader === undefined) return { ...NOTHING, state: 'absent', words: 'no Swarm' };
+      if (view.leader === undefined) return { ...NO_COUNTS, state: 'absent', words: 'no Swarm' };
       const { working, voters, margin: left } = measureQuorumStrength(situation.cluster, view);
       const margin = Math.max(0, left);
       const leader = view.leader.logicalId ?? view.leader.id;
@@ -72,7 +72,7 @@ const MAX_ELECTION_TIME = MINUTE;
 function describeMissingLeader({ cluster, status }: ClusterSituation): QuorumOverview {
   const wasWhole = status !== undefined && cluster.now - (status.notWholeSince ?? cluster.now) < MAX_ELECTION_TIME;
   if (wasWhole && mayElectLeader(cluster)) {
-    return { ...NOTHING, state: 'electing', words: 'the managers are electing a leader, which takes up to 20 s' };
+    return { ...NO_COUNTS, state: 'electing', words: 'the managers are electing a leader, which takes up to 20 s' };
   }
-  return { ...NOTHING, state: 'lost', words: `no quorum: ${describeMissingVotes(cluster)}` };
+  return { ...NO_COUNTS, state: 'lost', words: `no quorum: ${describeMissingVotes(cluster)}` };
 }

@@ -20,7 +20,10 @@ export interface ChangePreview {
   readonly replaced: number;
   /** The number of machines that the change adds, not counting replacements of old machines. */
   readonly launched: number;
-  /** The number of machines that the change terminates without a replacement. */
+  /**
+   * The number of machines that the change of `swarm.yaml` removes for good, not counting those that new machines
+   * replace.
+   */
   readonly ended: number;
   /** The number of machines that are changed while they run. */
   readonly inPlace: number;
@@ -79,7 +82,10 @@ export interface AwaitedOutage {
  */
 export interface DataAtRisk {
   readonly volumes: readonly string[];
-  /** A phrase for people about each local volume at risk, and a further phrase if not all local volumes are known. */
+  /**
+   * The risks as phrases for a message: one for each local volume that would lose its data, and one more if the
+   * machines may have further local volumes that are unknown.
+   */
   readonly risks: readonly string[];
   /** How to protect the local volumes that are at risk, or how to accept their loss, in complete sentences. */
   readonly remedy: string;
@@ -128,7 +134,7 @@ export type FieldEffect =
   | 'none'
   /** Only `cdk deploy` can make the change. */
   | 'deploy'
-  /** The field can't change after the first deployment. */
+  /** Nothing can apply the change, because this field of `swarm.yaml` is fixed once the cluster has been deployed. */
   | 'never';
 
 export type StepKind = 'settings' | 'launch' | 'replace' | 'hand-over' | 'end';

@@ -140,7 +140,10 @@ function compareSettings(
   }
 }
 
-/** Shows only the names of nested settings, because changes are logged and a log driver's options may hold a token. */
+/**
+ * Formats the value of a Docker Engine setting or a sysctl for the list of changes. For an object it shows only the
+ * keys, because changes go into the event log, and a log driver's options may contain a token.
+ */
 function settingText(value: unknown): string {
   if (value === undefined) return ABSENT;
   if (Array.isArray(value)) return listText(value.map(String));
@@ -229,7 +232,10 @@ function listText(values: readonly string[]): string {
   return values.length === 0 ? ABSENT : values.join('; ');
 }
 
-/** Describes commands only by their number, because changes are logged and a command may contain a secret. */
+/**
+ * Describes a group's `initCommands` before and after a change, such as `2 commands`. The commands themselves are not
+ * shown, because changes go into the event log, and a command may contain a secret.
+ */
 function commandTexts(old: readonly string[], proposed: readonly string[]): readonly [from: string, to: string] {
   const count = ({ length }: readonly string[]): string =>
     length === 0 ? ABSENT : `${length} ${length === 1 ? 'command' : 'commands'}`;

@@ -10,10 +10,10 @@ import type { FieldChange, PreviewStep } from './change-preview.ts';
 import { actionsOfKind, type Forecast } from './forecast/forecast.ts';
 
 /**
- * The launches and terminations that a simulated change causes for one fixed IP address (logical ID), or for one group
- * without fixed addresses.
+ * The machines that are launched and terminated when a change of `swarm.yaml` is simulated. There is one such entry for
+ * each affected fixed IP address (logical ID), and one for each affected group without fixed addresses.
  */
-interface Outcome {
+interface MachineChanges {
   readonly subject: string;
   /**
    * The group to which the launched and terminated machines belong, or `undefined` if `swarm.yaml` no longer declares
@@ -22,11 +22,14 @@ interface Outcome {
   readonly group: Group | undefined;
   launched: number;
   readonly ended: InstanceSeen[];
-  /** The controller's reason for terminating the last machine in `ended`. */
+  /**
+   * Why the simulated controller has terminated a machine. If `ended` has several machines, this is the reason for the
+   * last of them.
+   */
   reason: string;
 }
 
-type DeclaredOutcome = Outcome & { readonly group: Group };
+type DeclaredMachineChanges = MachineChanges & { readonly group: Group };
 
 /**
  * Sums up the simulated actions of a change as steps for people. Equal actions become one step, and changes to running
@@ -44,20 +47,20 @@ export function summarizeForecast(
       const why = explainReplacement(cluster, { ...outcome, group }, changes);
       return buildSizedGroupSteps(cluster, { ...outcome, group, alike: forecast.alike.get(subject) ?? 0 }, why);
     }
-    if (group === undefined || !sortedLogicalIdsOf(group.spec).includes(subject)) return [removalStep(outcome)];
-    if (ended.length === 0) return [launchStep(cluster, subject)];
+    if (group === undefined || !sortedLogicalIdsOf(group.spec).includes(subject)) return [buildRemovalStep(outcome)];
+    if (ended.length === 0) return [buildLaunchStep(cluster, subject)];
     const isFirst = outcomes.findIndex((other) => other.group === group && other.ended.length > 0) === index;
     const why = explainReplacement(cluster, { ...outcome, group }, changes);
-    return replacementSteps(forecast, { ...outcome, group }, { why, isFirst });
+    return buildReplacementSteps(forecast, { ...outcome, group }, { why, isFirst });
   });
-  return [...inPlaceSteps(cluster, forecast, outcomes), ...steps].filter(({ count }) => count > 0);
+  return [...buildInPlaceSteps(cluster, forecast, outcomes), ...steps].filter(({ count }) => count > 0);
 }
 
 /**
  * The preview's step for a machine with a fixed IP address (logical ID), or a group, that `swarm.yaml` no longer
  * declares.
  */
-function removalStep({ subject, ended }: Outcome): PreviewStep {
+function buildRemovalStep({ subject, ended }: MachineChanges): PreviewStep {
   const reason = ended.some(({ logicalId }) => logicalId !== undefined)
     ? 'no longer declared; drained, removed and terminated, one at a time; its volume is kept'
     : 'the group is no longer declared; its machines are drained first';
@@ -65,7 +68,7 @@ function removalStep({ subject, ended }: Outcome): PreviewStep {
 }
 
 /** The preview's step for a fixed IP address (logical ID) that has no machine and gets one. */
-function launchStep({ records }: Cluster, logicalId: string): PreviewStep {
+function buildLaunchStep({ records }: Cluster, logicalId: string): PreviewStep {
   const reason = records.launches.has(slotOfLogicalId(logicalId))
     ? 'it has no machine; the new one gets its address and its volume'
     : 'it never had a machine';
@@ -76,9 +79,9 @@ function launchStep({ records }: Cluster, logicalId: string): PreviewStep {
  * The preview's steps that replace the machine with a fixed IP address (logical ID). `isFirst` is true if it is the
  * first machine of its group to be replaced.
  */
-function replacementSteps(
+function buildReplacementSteps(
   forecast: Forecast,
-  { subject, group, launched }: DeclaredOutcome,
+  { subject, group, launched }: DeclaredMachineChanges,
   { why, isFirst }: { readonly why: string; readonly isFirst: boolean },
 ): readonly PreviewStep[] {
   if (launched === 0) return [];
@@ -93,10 +96,10 @@ function replacementSteps(
   ];
 }
 
-function collectOutcomes({ groups, instancesById }: Cluster, { actions, model }: Forecast): readonly Outcome[] {
-  const outcomes = new Map<string, Outcome>();
+function collectOutcomes({ groups, instancesById }: Cluster, { actions, model }: Forecast): readonly MachineChanges[] {
+  const outcomes = new Map<string, MachineChanges>();
   const machines = new Map(model.cluster.instances.map((instance) => [instance.id, instance]));
-  const findOrAddOutcome = (name = '', subject = name): Outcome => {
+  const findOrAddOutcome = (name = '', subject = name): MachineChanges => {
     const group = groups.find((candidate) => candidate.name === name);
     const outcome = outcomes.get(subject) ?? { subject, group, launched: 0, ended: [], reason: '' };
     outcomes.set(subject, outcome);
@@ -133,7 +136,7 @@ function handsOver({ actions, model }: Forecast, logicalId: string): boolean {
 
 function explainReplacement(
   cluster: Cluster,
-  { group, ended, reason }: DeclaredOutcome,
+  { group, ended, reason }: DeclaredMachineChanges,
   changes: readonly FieldChange[],
 ): string {
   const ordered = ended.find(({ id }) => hasMachineOrder(cluster, id, 'replace'));
@@ -151,7 +154,7 @@ function explainReplacement(
 
 function buildSizedGroupSteps(
   cluster: Cluster,
-  { group, subject, launched, ended, alike }: DeclaredOutcome & { readonly alike: number },
+  { group, subject, launched, ended, alike }: DeclaredMachineChanges & { readonly alike: number },
   why: string,
 ): readonly PreviewStep[] {
   const sized = cluster.sizedGroups.find((candidate) => candidate.group === group);
@@ -170,10 +173,11 @@ function buildSizedGroupSteps(
     `each new machine must be healthy for ${group.spec.update.healthySeconds} s`,
   ].join(', ');
   const tooFew = `${live.length} of ${size} machines exist`;
-  // If there are local Docker volumes, the preview names the machines that the real controller would remove. The
-  // simulation knows no local volumes, so it may choose a machine that the real controller keeps for its data.
-  const hasData = surveyLocalData(cluster).volumes.length > 0 && sized.leaving.length === surplus.length;
-  const first = hasData ? sized.leaving.map(({ instance }) => instance.id) : surplus;
+  // Whether the preview must name the surplus machines that the real controller would remove, instead of those that the
+  // simulation removed. The two can differ if machines have local Docker volumes, because only the real controller
+  // knows those and keeps their machines.
+  const hasLocalVolumes = surveyLocalData(cluster).volumes.length > 0 && sized.leaving.length === surplus.length;
+  const first = hasLocalVolumes ? sized.leaving.map(({ instance }) => instance.id) : surplus;
   const tooMany = `${live.length} machines exist, but the size is ${size}; drained first: ${shortList(first)}`;
   return [
     { what: 'launch', subject, count: launched - replaced, reason: tooFew },
@@ -186,10 +190,10 @@ function buildSizedGroupSteps(
  * Makes the preview's steps that need no new machines: nodes get new labels, and managers stop or start running
  * services.
  */
-function inPlaceSteps(
+function buildInPlaceSteps(
   { groups, committed }: Cluster,
   { actions, model }: Forecast,
-  outcomes: readonly Outcome[],
+  outcomes: readonly MachineChanges[],
 ): readonly PreviewStep[] {
   const moved = new Set(
     [...actionsOfKind(actions, 'drainNodes'), ...actionsOfKind(actions, 'activateNodes')].flatMap(

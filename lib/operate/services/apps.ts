@@ -3,7 +3,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ServicesOverview } from './services-overview.ts';
 
-/** A stack as its team sees it: its URLs, its release and its last backup. */
+/** The summary of one stack that `status` and the dashboard show: its URLs, its current release and its last backup. */
 export interface AppOverview {
   /** The stack's name, or `undefined` for the services whose stack the event log doesn't know. */
   readonly stack: string | undefined;
@@ -12,12 +12,17 @@ export interface AppOverview {
    * The stack's last release. `undefined` if that release has failed, or if an earlier version of Everswarm made it.
    */
   readonly release: (NonNullable<EventRecord['release']> & { readonly at?: number | undefined }) | undefined;
-  /** The last backup of the stack's disk that was backed up longest ago, or `undefined` if the stack has no disk. */
+  /**
+   * When the stack's data was last backed up, and whether a backup is overdue. With several disks, `at` is the oldest
+   * of their latest backups, and `undefined` if a disk has no backup. The field is `undefined` if the stack has no
+   * disk.
+   */
   readonly backup: { readonly at: number | undefined; readonly isOverdue: boolean } | undefined;
 }
 
 /**
- * Summarises each stack. Stacks with a URL and a disk come first, so that previews don't hide production.
+ * Builds the summary of each stack. Stacks with a URL and a disk come first, because they are probably production,
+ * which many temporary preview stacks would otherwise push out of sight.
  * @param events the result of `Store.stackEvents`
  */
 export function buildAppOverviews(
@@ -33,7 +38,9 @@ export function buildAppOverviews(
       const disks = volumes.filter(({ name }) => stackServices.some((service) => service.volumes.includes(name)));
       const times = disks.flatMap(({ backedUpAt }) => backedUpAt ?? []);
       const at = times.length < disks.length ? undefined : Math.min(...times);
-      const restored = event && restoredStacks.find((one) => one.stack === event.subject && one.at >= event.at);
+      const restored =
+        event &&
+        restoredStacks.find((restoredStack) => restoredStack.stack === event.subject && restoredStack.at >= event.at);
       return {
         stack: event?.subject,
         urls: [...new Set(stackServices.flatMap(({ urls }) => urls))],
@@ -42,8 +49,8 @@ export function buildAppOverviews(
       };
     })
     .filter(({ urls, release, backup }) => urls.length > 0 || release !== undefined || backup !== undefined)
-    .sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.stack ?? '', b.stack ?? ''));
+    .sort((a, b) => computeSortRank(a) - computeSortRank(b) || compareText(a.stack ?? '', b.stack ?? ''));
 }
 
-const rankOf = ({ stack, urls, backup }: AppOverview): number =>
+const computeSortRank = ({ stack, urls, backup }: AppOverview): number =>
   stack === undefined ? 3 : Number(urls.length === 0) + Number(backup === undefined);

@@ -23,8 +23,8 @@ export async function listWithSites(
   let outcomes: ReadonlyMap<string, CommandOutcome> = new Map();
   const run: CommandRunner['run'] = async (request) => {
     outcomes = await runner.run(request);
-    // An older cluster's SSM document refuses the parameters that name the URLs to test. It is then run again without
-    // them, and only lists the services.
+    // Whether the cluster has an older version of the SSM document that lists the services, which refuses the
+    // parameters with the URLs to test. If so, the document is run again without parameters, and no URL is tested.
     const isOlder = [...outcomes.values()].some(
       (outcome) => outcome.kind === 'failed' && outcome.code === 'InvalidParameters',
     );

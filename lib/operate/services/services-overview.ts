@@ -18,7 +18,10 @@ import { findRestoredStacks, type RestoredStack } from './restored-stacks.ts';
 export interface ServicesOverview {
   /** How many services the Swarm has, or `undefined` if no manager has listed them. */
   readonly total: number | undefined;
-  /** Why no manager has listed the services, although the machines were asked. */
+  /**
+   * Why asking the managers for the list of services has failed. It is `undefined` if a manager has answered, or none
+   * was asked.
+   */
   readonly unknown: string | undefined;
   /** When the controller last got a list of the services. Only set if no manager has listed them now. */
   readonly lastKnownAt?: Timestamp;
@@ -87,8 +90,8 @@ export interface ServiceOverview {
   /** The cause of the trouble, if the service is down or failing. */
   readonly cause?: ServiceCause;
   /**
-   * The kind of the diagnosed problem outside the service, such as `machine-down`, that explains its trouble. Then the
-   * views don't suggest the command in `next`.
+   * Set if the service fails because of another diagnosed problem: the kind of that problem, such as `machine-down`.
+   * `status` and the dashboard then don't suggest the command in `next`, which examines the service itself.
    */
   readonly explainedBy?: string;
   /** When the service's trouble began, if the controller has seen it. */
@@ -121,8 +124,8 @@ export function buildServicesOverview(
   const states = listServiceHealth(cluster, withoutJobRuns);
   const names = new Set(states.map(({ name }) => name));
   const isComplete = listed !== undefined && listed.services.length >= listed.total;
-  // If the manager's list of services is incomplete, the troubled services that the controller remembers fill the gaps.
-  // If it is complete, a service that it lacks has been removed.
+  // The services that the controller has recorded as in trouble, but that are not in the manager's list. They are only
+  // added if that list is missing or truncated, because a service that a complete list lacks has been removed.
   const remembered = (isComplete ? [] : listServiceTroubles(cluster))
     .filter(({ name }) => !names.has(name))
     .map(({ name, cause, why, since, next, isRecovering }): Verdict => {
@@ -145,30 +148,33 @@ export function buildServicesOverview(
     .map((event) => ({ stack: event.subject, at: event.at, why: event.reason, next: chooseNextCommand(event, judged) }))
     .filter(({ stack, at }) => !isGone(stack) || cluster.now - at < FORGET_EMPTY_STACK_AFTER)
     .sort((a, b) => b.at - a.at);
-  const urls = new Map(ingress?.addresses?.map((one) => [one.service, one.urls]));
+  const urls = new Map(ingress?.addresses?.map((entry) => [entry.service, entry.urls]));
   const volumes = volumesByService(cluster);
-  const known = listed === undefined ? cluster.records.watch?.known : undefined;
-  const earlier = new Map(known?.services.map((one) => [one.name, describeUnlistedService(cluster, one)]));
-  const unknown = [...earlier.values()].filter(({ name }) => !judged.some((one) => one.name === name));
+  const lastKnownServices = listed === undefined ? cluster.records.watch?.known : undefined;
+  const earlier = new Map(
+    lastKnownServices?.services.map((entry) => [entry.name, describeUnlistedService(cluster, entry)]),
+  );
+  const unknown = [...earlier.values()].filter(({ name }) => !judged.some((entry) => entry.name === name));
   return {
     total: listed && listed.total - (all.length - withoutJobRuns.length),
     unknown: services?.seen === false ? services.reason : undefined,
-    ...(known && { lastKnownAt: known.at }),
+    ...(lastKnownServices && { lastKnownAt: lastKnownServices.at }),
     list: [...judged, ...unknown]
-      .map((one) => ({
-        ...one,
-        urls: urls.get(one.name) ?? earlier.get(one.name)?.urls ?? [],
-        volumes: volumes?.get(one.name) ?? earlier.get(one.name)?.volumes ?? [],
+      .map((entry) => ({
+        ...entry,
+        urls: urls.get(entry.name) ?? earlier.get(entry.name)?.urls ?? [],
+        volumes: volumes?.get(entry.name) ?? earlier.get(entry.name)?.volumes ?? [],
       }))
-      .sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.name, b.name)),
+      .sort((a, b) => computeSortRank(a) - computeSortRank(b) || compareText(a.name, b.name)),
     ...(failedDeployments.length > 0 && { failedDeployments }),
     ...(restoredStacks.length > 0 && { restoredStacks }),
   };
 }
 
 /**
- * Chooses the command to suggest for a failed deployment. The command that the deployment logged may restore older
- * data, so it is suggested only while a service of the stack is in trouble.
+ * Chooses the command that `status` suggests after a failed deployment. While a service of the stack is in trouble, it
+ * is the command that the deployment stored in its event (`next`). Otherwise it is the harmless `everswarm releases`,
+ * because the stored command may restore older data.
  */
 function chooseNextCommand({ subject: stack, next }: EventRecord, services: readonly Verdict[]): string {
   const hasTrouble = services.some(({ name, why, isJob }) => name.startsWith(`${stack}_`) && why && !isJob);
@@ -186,7 +192,7 @@ function describeUnlistedService({ committed }: Cluster, known: KnownServices['s
 /** A stack whose first deployment failed before it had services counts as removed after this long. */
 const FORGET_EMPTY_STACK_AFTER = HOUR;
 
-function rankOf({ condition, isWatched }: Verdict): number {
+function computeSortRank({ condition, isWatched }: Verdict): number {
   const isQuietlyFailing = condition === 'failing' && !isWatched;
   return CONDITIONS.indexOf(condition) + (isQuietlyFailing ? 0.5 : 0);
 }
@@ -196,27 +202,35 @@ const NO_TROUBLE = { why: undefined, since: undefined, next: undefined } as cons
 const REPEATS = 'it ends with exit code 0, and Swarm starts it again (`everswarm docs releases`)';
 
 /**
- * The problem to show for a service whose URL the load balancer is still health-checking. The controller only waits
- * then, but visitors get no answer yet.
+ * The problem that is shown for a service whose URL has not passed the load balancer's first health checks. The
+ * controller sees no fault in that and only waits, but users should know that visitors get no answer yet.
  */
-const SILENT: ServiceSymptom = { kind: 'address', cause: 'no-answer', why: "its address doesn't answer yet" };
+const URL_NOT_ANSWERING_YET: ServiceSymptom = {
+  kind: 'address',
+  cause: 'no-answer',
+  why: "its address doesn't answer yet",
+};
 
 function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefined): (state: ServiceHealth) => Verdict {
   const seenSince = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
   const jobs = new Map(cluster.records.jobs?.jobs.map((job) => [job.name, describeFailingJob(job)]));
   const hasDeadAddress = createDeadUrlCheck(cluster);
   const silent = new Set(
-    ingress?.addresses?.filter((one) => one.state !== 'unknown' && !isAnswering(one)).map(({ service }) => service),
+    ingress?.addresses
+      ?.filter((entry) => entry.state !== 'unknown' && !isAnswering(entry))
+      .map(({ service }) => service),
   );
   const findSymptom = (state: ServiceHealth): ServiceSymptom | undefined => {
     const { name, wanted, visits, trouble } = state;
     if (state.symptom !== undefined) return state.symptom;
-    // A URL that was down stays down until an answer shows that it works again.
+    // Whether the service's URL is down now, or `undefined` if that is unknown. In the unknown case, a URL that the
+    // controller has recorded as down still counts as down.
     const isUrlDead = visits ? hasDeadSite(visits) : hasDeadAddress(name);
     if (trouble?.kind === 'address' && !trouble.isRecovering && isUrlDead === undefined) return trouble;
-    // A URL that doesn't answer yet counts only behind the load balancer. Behind the user's own proxy (`visits`), it
-    // may be waiting for its first certificate, which is no fault of the service.
-    return wanted > 0 && visits === undefined && silent.has(name) ? SILENT : undefined;
+    // Reports a URL that doesn't answer yet, but only if the load balancer serves it. A URL behind the user's own
+    // reverse proxy, which has test requests in `visits`, may only be waiting for its first TLS certificate, and that
+    // is no fault of the service.
+    return wanted > 0 && visits === undefined && silent.has(name) ? URL_NOT_ANSWERING_YET : undefined;
   };
 
   return (state) => {
@@ -250,8 +264,9 @@ const TASK_START_TIME = 10 * MINUTE;
 const URL_OPENING_TIME = 2 * MINUTE;
 
 function isStarting({ isStarting, unplaced, changedFor, visits }: ServiceHealth, { kind }: ServiceSymptom): boolean {
-  // A URL that doesn't answer counts as starting only behind the load balancer, which needs several health checks to
-  // notice a new task. A direct test request (`visits`) shows the present state.
+  // Shortly after a deployment, a service whose URL doesn't answer counts as starting, because the load balancer needs
+  // several health checks to notice a new task. That doesn't apply behind the user's own reverse proxy, where test
+  // requests (`visits`) show the present state.
   if (kind === 'address') return visits === undefined && changedFor < URL_OPENING_TIME;
   return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASK_START_TIME;
 }

@@ -33,14 +33,14 @@ export function askDomain(
 ): Promise<string | undefined> {
   const declared = declaredHosts(services).map((host) => parseDomain(host.replace(/^\*\./, '')));
   const [first, ...others] = declared.filter((host) => typeof host === 'string').sort((a, b) => a.length - b.length);
-  const isEnough = others.every((host) => isCoveredByCertificate(host, [`${first}`, `*.${first}`]));
+  const coversAllHosts = others.every((host) => isCoveredByCertificate(host, [`${first}`, `*.${first}`]));
   return ask({
     flag: '--domain',
     flagValue: options.domain,
     label: 'Domain',
     text: 'Which domain will people open?',
     hint: "For example guestbook.example.com. With none, they use the load balancer's own name, over HTTP.",
-    fallback: (isEnough ? first : first?.replace(/^[^.]+\./, '')) ?? NONE,
+    fallback: (coversAllHosts ? first : first?.replace(/^[^.]+\./, '')) ?? NONE,
     read: (answer) => (answer === NONE ? undefined : parseDomain(answer)),
   });
 }
@@ -50,7 +50,7 @@ const LATER = 'later';
 /** The monthly prices of HTTPS with a load balancer and with Caddy, as text for the user. */
 export interface HttpsPrices {
   readonly balancer: string;
-  /** The price of the whole cluster if Caddy serves HTTPS. */
+  /** The monthly price of the whole cluster if the web server Caddy serves HTTPS instead of a load balancer. */
   readonly caddy: string;
 }
 
@@ -103,7 +103,7 @@ export async function askZoneOrCertificate(
 
 export interface AddressOffer {
   readonly domain: string | undefined;
-  /** The host name to use if `--host` is not given. */
+  /** The host name that the public service gets, unless the user chooses another name with `--host`. */
   readonly host: string | undefined;
   readonly hint: string | undefined;
   /** Whether the cluster has a load balancer even if no service gets a URL. */
@@ -123,8 +123,8 @@ export async function askPublicService(
     compose: { services, deployed, choice },
   } = interview;
   const { domain, hint } = offer;
-  const none = { address: undefined, notes: [] };
-  if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return none;
+  const noAddress = { address: undefined, notes: [] };
+  if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return noAddress;
   const host = chooseHost(options.host, offer);
   const service = await ask({
     flag: '--service',
@@ -144,9 +144,9 @@ export async function askPublicService(
     },
   });
   if (service === undefined && options.service === undefined && choice.doubt !== undefined) {
-    return { ...none, notes: explainHowToPublish(interview, { ...offer, host }) };
+    return { ...noAddress, notes: explainHowToPublish(interview, { ...offer, host }) };
   }
-  if (service === undefined || service.host !== undefined) return none;
+  if (service === undefined || service.host !== undefined) return noAddress;
   const port = await askPort(ask, interview, service);
   return { address: { service, host, port }, notes: warnOfProxyRoutes(service, deployed) };
 }
@@ -167,7 +167,11 @@ function askPort(ask: AskQuestion, { options, compose }: InterviewContext, servi
   });
 }
 
-/** Says what the project's own proxy no longer does once the load balancer reaches a service directly. */
+/**
+ * Makes warnings for a project that has its own reverse proxy. The load balancer will reach the public service
+ * directly, so the proxy's access checks no longer protect that service, and the other services behind the proxy get no
+ * URL.
+ */
 function warnOfProxyRoutes(service: ServiceFacts, deployed: readonly ServiceFacts[]): readonly string[] {
   const protections = [...new Set(service.routes.flatMap((route) => route.guards))];
   const notes = protections.map(
@@ -210,6 +214,6 @@ function chooseHost(typedHost: string | undefined, { domain, host }: AddressOffe
 
 function describeService({ image, isBuilt, published, inner }: ServiceFacts): string {
   const ports = [...published, ...inner];
-  const named = ports.length === 0 ? '' : `port${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`;
-  return [isBuilt ? 'your build' : image.replace(/@sha256:.*/, ''), named].filter((part) => part !== '').join(', ');
+  const portsText = ports.length === 0 ? '' : `port${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`;
+  return [isBuilt ? 'your build' : image.replace(/@sha256:.*/, ''), portsText].filter((part) => part !== '').join(', ');
 }

@@ -28,18 +28,19 @@ export async function planComposeFileChanges(
 ): Promise<{ readonly changes: readonly ProjectFileChange[]; readonly notes: readonly string[] }> {
   const address = chosen && { ...chosen, hasCaddy };
   const { path, text, envReading } = project;
-  const named = stack === undefined ? text : withName(text, stack);
-  // Only a new project gets the setting for how `env_file` is parsed, because different parsing could change a password
-  // of a running stack.
-  const withReading = isNewProject && envReading ? withEnvReading(named ?? text, envReading) : undefined;
-  const withSettings = withReading ?? named ?? text;
-  const mustNameByHand = stack !== undefined && named === undefined && project.services.length > 0;
+  const withStackName = stack === undefined ? text : withName(text, stack);
+  // Adds the setting `x-everswarm.env_file`, which chooses the rules for parsing `env_file`. Only a new project gets
+  // it, because other rules could change the values of a running stack, such as a password.
+  const withEnvFileSetting = isNewProject && envReading ? withEnvReading(withStackName ?? text, envReading) : undefined;
+  const withSettings = withEnvFileSetting ?? withStackName ?? text;
+  const mustNameByHand = stack !== undefined && withStackName === undefined && project.services.length > 0;
   const notes = mustNameByHand ? [`Add \`${stackLine(stack)}\` to ${path}.`] : [];
   const texts = new Map([[path, withSettings]]);
   if (hasCaddy) {
-    const served = withCaddy(withSettings, address?.service);
-    if (served === undefined) throw new InitError(`can't add Caddy to ${path}`, 'See `everswarm docs one-machine`.');
-    texts.set(path, served);
+    const textWithCaddy = withCaddy(withSettings, address?.service);
+    if (textWithCaddy === undefined)
+      throw new InitError(`can't add Caddy to ${path}`, 'See `everswarm docs one-machine`.');
+    texts.set(path, textWithCaddy);
   }
   if (address !== undefined) notes.push(...(await addAddress(texts, address, { project, folder })));
   return { changes: [...texts].map(([file, after]) => ({ path: file, before: folder.read(file), after })), notes };

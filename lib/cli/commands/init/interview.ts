@@ -8,7 +8,10 @@ import { CANCELLED } from '../../terminal/terminal.ts';
 
 export const NONE = 'none';
 
-/** An answer that can't be used. `remedy` continues the sentence "Use …". */
+/**
+ * The result for an invalid answer to a question of `init`. `remedy` describes a valid answer, such as `a port from 1
+ * to 65535`, and is printed after the word "Use".
+ */
 export class RefusedAnswer {
   readonly remedy: string;
   constructor(remedy: string) {

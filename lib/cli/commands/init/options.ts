@@ -3,35 +3,35 @@ import type { OptionDefinition } from '../../command.ts';
 import { PROCESSORS } from '../../init/spec-file.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';
 
-const answer = z.string().optional();
-const several = z.array(z.string()).default([]);
+const optionalText = z.string().optional();
+const repeatableText = z.array(z.string()).default([]);
 
 export const OPTIONS = z.object({
-  name: answer,
-  cluster: answer,
-  domain: answer,
-  zone: answer,
-  certificate: answer,
-  service: answer,
-  port: answer,
-  host: answer,
-  email: answer,
-  processor: answer,
-  machines: answer,
-  stack: answer,
-  file: several,
-  composeProfile: several,
-  envFile: several,
-  package: answer,
+  name: optionalText,
+  cluster: optionalText,
+  domain: optionalText,
+  zone: optionalText,
+  certificate: optionalText,
+  service: optionalText,
+  port: optionalText,
+  host: optionalText,
+  email: optionalText,
+  processor: optionalText,
+  machines: optionalText,
+  stack: optionalText,
+  file: repeatableText,
+  composeProfile: repeatableText,
+  envFile: repeatableText,
+  package: optionalText,
   update: z.boolean().default(false),
   install: z.boolean(),
   check: z.boolean(),
-  region: answer,
-  profile: answer,
+  region: optionalText,
+  profile: optionalText,
 });
 export type InitOptions = z.output<typeof OPTIONS>;
 
-/** The options whose answers go into `swarm.yaml`. */
+/** The options of `everswarm init` whose values are written into the new `swarm.yaml`. */
 export const SPEC_OPTIONS = ['name', 'domain', 'zone', 'certificate', 'email', 'processor', 'machines'] as const;
 
 export const INIT_OPTIONS: readonly OptionDefinition[] = [

@@ -67,7 +67,10 @@ interface StatusWithEvents {
   readonly events: readonly EventRecord[];
 }
 
-/** Redraws the cluster's status until Ctrl-C. @returns the last state; `undefined` if it never read one */
+/**
+ * Runs `everswarm status --watch`: reads and redraws the cluster's status until the user presses Ctrl-C.
+ * @returns the status that was read last, or `undefined` if no read has finished
+ */
 async function watch(
   context: CommandContext,
   { operator, region }: ClusterConnection,

@@ -29,7 +29,7 @@ export const notifyTest: CommandDefinition = {
       lines: () => [
         `${context.paint('strong', operator.cluster)}: sent a test message to ${sent} of ${counted(results.length, 'channel')}`,
         '',
-        ...results.flatMap((result) => channelLines(context, result)),
+        ...results.flatMap((result) => formatChannelResult(context, result)),
       ],
     });
     return sent === results.length ? EXIT.done : EXIT.failed;
@@ -42,8 +42,9 @@ async function sendOrExplain(operator: Operator): Promise<readonly TestResult[]>
     return await sendTestMessage(operator);
   } catch (error) {
     if (error instanceof FunctionFailedError) throw new CliError(EXIT.failed, error.message, RESTORE_STACK);
-    // Sending has failed. If `swarm.yaml` has no `notify`, that is the cause, and the user is told so: the
-    // CloudFormation stack then has neither the Lambda function that sends messages nor a permission to invoke it.
+    // Checks whether the test message has failed because `swarm.yaml` has no `notify`. Without that field, the cluster
+    // has neither the Lambda function that sends messages nor a permission to invoke it, so the user is told to add the
+    // field.
     if ((await store.load()).committed?.spec.notify === undefined) {
       throw new CliError(EXIT.failed, `the configuration of ${cluster} has no \`notify\``, DECLARE_NOTIFY);
     }
@@ -52,7 +53,10 @@ async function sendOrExplain(operator: Operator): Promise<readonly TestResult[]>
   }
 }
 
-function channelLines({ paint, terminal }: CommandContext, { kind, to, problem }: TestResult): readonly string[] {
+function formatChannelResult(
+  { paint, terminal }: CommandContext,
+  { kind, to, problem }: TestResult,
+): readonly string[] {
   const lead = `${kind.padEnd(5)}  ${problem === undefined ? paint('good', '✓ sent  ') : paint('bad', '✗ failed')}  `;
   const name = kind === 'chat' ? `secret ${to}` : to;
   if (problem === undefined) return wrapAfterLead(lead, name, terminal.columns);

@@ -15,10 +15,11 @@ import { NoComposeFileError } from '../stacks/find-compose-files.ts';
 export const STACK = { syntax: '[stack]', what: 'e.g. guestbook [that of your project]' } as const;
 
 /**
- * Prepends the project's stack to the operands, unless the user has typed a stack. The first operand counts as a stack
- * unless it looks like a path. If the command needs a name and has only one operand, that operand counts as a stack
- * only if it is a plain word such as `staging`.
- * @param needsName whether the command needs a word after the stack
+ * Makes sure that the first operand of a `secrets` command is a stack. If the user has typed no stack, the stack of
+ * this directory's project is inserted before the operands.
+ * A first operand that looks like a path is not taken for a stack. With `needsName`, a single operand is taken for a
+ * stack only if it is a plain word such as `staging`, and `DB_PASSWORD` is not.
+ * @param needsName whether the command needs the name of a variable or file after the stack
  * @throws CliError `usage`
  */
 export async function withStack(
@@ -27,10 +28,12 @@ export async function withStack(
   { needsName = false, onlyReads = false } = {},
 ): Promise<TypedArguments> {
   const [first, ...others] = args.operands;
-  const isName = needsName ? others.length === 0 && /[^a-z\d-]/.test(first ?? '') : /^-$|[./\\]/.test(first ?? '');
-  if (first !== undefined && !isName) return args;
-  const isChosen = ['file', 'envFile'].some((option) => [args.options[option] ?? []].flat().length > 0);
-  const files = isChosen ? await resolveComposeFiles(context.world, { ...args, operands: [] }) : undefined;
+  const isSecretName = needsName
+    ? others.length === 0 && /[^a-z\d-]/.test(first ?? '')
+    : /^-$|[./\\]/.test(first ?? '');
+  if (first !== undefined && !isSecretName) return args;
+  const hasChosenFiles = ['file', 'envFile'].some((option) => [args.options[option] ?? []].flat().length > 0);
+  const files = hasChosenFiles ? await resolveComposeFiles(context.world, { ...args, operands: [] }) : undefined;
   const stack = await chooseStackToChange(context, { files, mayBeNew: true, onlyReads });
   if (first === stack)
     throw new CliError(

@@ -37,7 +37,7 @@ const OPTIONS = z.object({
  * The timeout for one read of a service's logs. Docker needs less than a second, so after this time another manager is
  * asked.
  */
-const FOLLOW_SECONDS = 10;
+const LOG_READ_TIMEOUT_SECONDS = 10;
 
 export const logs: CommandDefinition = {
   detail: [
@@ -104,8 +104,9 @@ async function chooseLogSources(
 ): Promise<readonly ServiceState[]> {
   const names = typed.length > 0 ? typed : [await findOnlyProjectStack(world, read)];
   const fullNames = await Promise.all(names.map((name) => expandServiceName(world, read, name)));
-  const named = (name: string) => read.runs.find((run) => run.name === name) ?? chooseServices(read.services, name);
-  return [...new Set(fullNames.flatMap(named))];
+  const findByName = (name: string) =>
+    read.runs.find((run) => run.name === name) ?? chooseServices(read.services, name);
+  return [...new Set(fullNames.flatMap(findByName))];
 }
 
 interface LogRequest {
@@ -120,9 +121,9 @@ interface LogRequest {
 async function readFromDocker(context: CommandContext, session: ManagerSession, request: LogRequest) {
   const { chosen, read, duration, limit } = request;
   const from = duration === undefined ? undefined : `${Math.round(duration / SECOND)}s`;
-  // If there are several services, each read gets a timeout. Otherwise one unresponsive machine would delay the command
-  // again for every service, because `docker service logs` waits for that machine each time.
-  const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: FOLLOW_SECONDS }) };
+  // Which log lines to ask Docker for. With several services, each request also gets a timeout, because `docker service
+  // logs` waits for an unresponsive machine, and the user would otherwise wait once for every service.
+  const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: LOG_READ_TIMEOUT_SECONDS }) };
   const known = new Map<string, readonly LogLine[]>();
   const problems = new Set<string>();
   for (const service of expandJobsToRuns(chosen, read)) {
@@ -176,8 +177,9 @@ interface FollowedLogs {
 }
 
 /**
- * Prints new lines until Ctrl-C. Docker repeats the lines of the timestamp in `from`, so printed lines are remembered.
- * If a manager is lost, the next manager returns the lines that are missing.
+ * Runs `logs --follow`: prints the services' new log lines until Ctrl-C. Each poll starts at the timestamp of the last
+ * printed line, and Docker returns the lines of that timestamp again, so they are remembered and skipped. If the
+ * connection to a manager breaks, another manager continues from that timestamp, and no line is lost.
  */
 async function followLogs(context: CommandContext, session: ManagerSession, followed: FollowedLogs): Promise<void> {
   const { chosen, known } = followed;
@@ -195,15 +197,15 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
   /** Prints the new lines of one service. @returns whether the list of services must be read again */
   async function printNewLines(service: ServiceState, signal: AbortSignal): Promise<boolean> {
     const position = positions.get(service.name) ?? { from: undefined, seen: new Set<string>() };
-    const range = { from: position.from, seconds: FOLLOW_SECONDS };
+    const range = { from: position.from, seconds: LOG_READ_TIMEOUT_SECONDS };
     const { lines, isCut, problem, isTooLong } = await readDockerServiceLogs(session, service, range);
     if (signal.aborted) return false;
     if (isTooLong) noteTooLong(context, service.name);
     printUnseenLines(context, lines, position.seen);
     positions.set(service.name, advanceLogPosition(position, lines, isCut));
     if (hasEnded(service) && !isCut) ended.add(service.name);
-    // After a read that failed for another reason than a timeout, the list of services must be read again. A new
-    // version of the service may have a terminal (`tty`), which changes the format of its logs.
+    // Tells the caller to list the services again if reading the logs has failed, unless it has only timed out. The
+    // service may have been updated to use a terminal (`tty`), which changes the format of its logs.
     return problem !== undefined && !isCut;
   }
 
@@ -227,8 +229,9 @@ interface LogPosition {
 }
 
 /**
- * Computes the timestamp at which the next read of a service's logs begins: that of the last line read. If the read has
- * timed out (`isCut`), the timestamp stays the same, because an unresponsive machine may still have older lines.
+ * Computes where the next poll of a service's logs begins, which is normally the timestamp of the last line that this
+ * poll has returned. If this poll has timed out (`isCut`), the next poll begins where this one did, because an
+ * unresponsive machine may still have older lines.
  */
 function advanceLogPosition(
   { from, seen }: LogPosition,

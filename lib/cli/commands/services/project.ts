@@ -15,7 +15,9 @@ import { createLocalFileReader } from '../stacks/compose-files.ts';
 import { findComposeFiles } from '../stacks/find-compose-files.ts';
 
 /**
- * This file expands short names: in a project's folder, `web` is enough for `guestbook_web`. A full name is never changed.
+ * This file finds the stack of the Compose project in the current directory, and expands the short names of its
+ * services and volumes. For example, in the guestbook's folder users may type `web` for `guestbook_web`. A name that is
+ * already complete is never changed.
  */
 
 /**
@@ -24,7 +26,8 @@ import { findComposeFiles } from '../stacks/find-compose-files.ts';
  */
 async function identifyCurrentProject(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
   const disk = createLocalFileReader(world);
-  // Standard input is not read as a Compose file here, because it may be meant for a container.
+  // A file reader that treats `-` (standard input) as a missing file. Identifying the project must not consume standard
+  // input, because that input may be meant for a command in a container.
   const local = { ...disk, read: async (path: string) => (path === STANDARD_INPUT ? undefined : disk.read(path)) };
   try {
     const { paths, envFiles = [] } = chosen ?? {
@@ -95,9 +98,10 @@ interface StackChoice {
 }
 
 /**
- * Chooses the stack of this directory's project, for a command that changes a stack although the user has named none.
- * It refuses to guess in more cases than `findOnlyProjectStack`: besides the deployed stacks, it counts the stack that `deploy`
- * would create, if the Compose files name that stack or if the command can run before a first deployment.
+ * Returns the stack of this directory's project, for a command that changes a stack and in which the user has named
+ * none. It throws if several stacks could be meant. The candidates are the stacks that were deployed from this project.
+ * The stack that `deploy` would create now is a candidate too if the Compose files name it, or if `mayBeNew` is set, so
+ * this is stricter than `findOnlyProjectStack`.
  * @throws CliError `usage`
  */
 export async function chooseStackToChange(
@@ -126,13 +130,16 @@ export async function chooseStackToChange(
 /** Expands a short name such as `web` to this project's `guestbook_web`, if several stacks have such a service. */
 export async function expandServiceName(world: CliWorld, read: ServicesRead, name: string): Promise<string> {
   if (read.projects.has(name) || read.services.some((service) => service.name === name)) return name;
-  const short = read.services.filter((service) => service.name === `${service.stack}_${name}`);
-  const stacks = short.length > 1 ? await listCurrentProjectStacks(world, read) : [];
-  const [only, ...others] = short.filter(({ stack }) => stack !== undefined && stacks.includes(stack));
+  const matchingServices = read.services.filter((service) => service.name === `${service.stack}_${name}`);
+  const stacks = matchingServices.length > 1 ? await listCurrentProjectStacks(world, read) : [];
+  const [only, ...others] = matchingServices.filter(({ stack }) => stack !== undefined && stacks.includes(stack));
   return only !== undefined && others.length === 0 ? only.name : name;
 }
 
-/** Expands a service's short name, and asks the cluster only if the project's Compose files may have that service. */
+/**
+ * Turns a service's short name such as `web` into its full name such as `guestbook_web`. If the Compose files in this
+ * directory can't have such a service, the name is returned as it is, which saves a request to the cluster.
+ */
 export async function resolveServiceName({ world, connect }: CommandContext, name: string): Promise<string> {
   if (!(await identifyCurrentProject(world))?.mayHave(name)) return name;
   return await expandServiceName(world, await withSession((await connect()).operator, readServices), name);
@@ -147,17 +154,18 @@ export async function resolveVolumeName({ world, connect, terminal }: CommandCon
   const project = await identifyCurrentProject(world);
   if (project === undefined || name.startsWith(`${project.stack}_`)) return name;
   const { operator } = await connect();
-  const [short = '', ...path] = name.split(':');
+  const [shortName = '', ...path] = name.split(':');
   const situation = path.length > 0 ? undefined : await readDiskSituation(operator);
   if (situation !== undefined && hasVolume(situation, name)) return name;
   const read = await withSession(operator, readServices);
-  const has = (full: string) =>
+  const exists = (full: string) =>
     situation === undefined ? read.services.some((service) => service.name === full) : hasVolume(situation, full);
-  if (has(short)) return name;
-  // The project's stack is searched even if it has been removed, because a removed stack still has its volumes.
-  const removed = read.projects.has(project.stack) ? [] : [project.stack];
-  const stacks = [...(await listCurrentProjectStacks(world, read)), ...removed];
-  const fullNames = stacks.flatMap((stack) => (has(`${stack}_${short}`) ? [`${stack}_${name}`] : []));
+  if (exists(shortName)) return name;
+  // The stack that the Compose file names, if the Swarm doesn't have it now. It is searched for the volume too, because
+  // the volumes of a removed stack still exist.
+  const removedStacks = read.projects.has(project.stack) ? [] : [project.stack];
+  const stacks = [...(await listCurrentProjectStacks(world, read)), ...removedStacks];
+  const fullNames = stacks.flatMap((stack) => (exists(`${stack}_${shortName}`) ? [`${stack}_${name}`] : []));
   if (fullNames.length > 1) {
     throw new OperateError(
       'UnknownVolume',

@@ -85,26 +85,29 @@ async function showServices(
   const failing = await readFailingJobs(operator, chosen);
   const killed = isSingleService ? await explainKilledTask(containers, only) : undefined;
   const warnings = await readWarnings(operator, [...names]);
-  // If the task's machine has just told us why the task was killed (`killed`), the controller's stored warning about
-  // this service is left out, because it is older and about the same problem.
+  // The controller's stored warnings that are printed. If a machine has just reported why it killed a task of this
+  // service (`killed`), the warnings that name the service as a victim are left out, because they are older reports of
+  // the same problem.
   const shownWarnings = warnings.filter(({ victims }) => killed === undefined || !victims.includes(only?.name ?? ''));
-  const newest = (stack: string | undefined) => releases.find((release) => release.stack === stack);
+  const findNewestRelease = (stack: string | undefined) => releases.find((release) => release.stack === stack);
   print(context, {
     data: chosen.map((service) => ({
       ...service,
-      ...addressData(service, ingress),
+      ...buildAddressJson(service, ingress),
       ...formatScalingAsJson(service, reasons),
-      release: newest(service.stack),
+      release: findNewestRelease(service.stack),
       killed,
       ...warningData(warnings, service.name),
     })),
     lines: () => [
-      ...(isSingleService ? serviceLines(only, at, context) : listLines(chosen, { runs, failing }, context)),
-      ...failingLines(failing, context),
-      ...stoppedLines(chosen, context),
+      ...(isSingleService
+        ? formatServiceDetails(only, at, context)
+        : formatServiceTable(chosen, { runs, failing }, context)),
+      ...formatFailingJobs(failing, context),
+      ...formatStoppedServices(chosen, context),
       ...(killed === undefined ? [] : ['', ...wrapAfterLead('', killed, context.terminal.columns)]),
       ...warningLines(shownWarnings, context),
-      ...newestLines([...new Set(chosen.flatMap(({ stack }) => newest(stack) ?? []))], context),
+      ...newestLines([...new Set(chosen.flatMap(({ stack }) => findNewestRelease(stack) ?? []))], context),
       ...scalingLines(reasons, context),
       ...ingressLines(ingress, names, context),
     ],
@@ -125,14 +128,17 @@ async function readFailingJobs(operator: Operator, services: readonly ServiceSta
   );
 }
 
-function failingLines(failing: FailingJobs, { paint, terminal }: CommandContext): readonly string[] {
+function formatFailingJobs(failing: FailingJobs, { paint, terminal }: CommandContext): readonly string[] {
   const lines = [...failing].flatMap(([name, { why, next }]) =>
     wrapAfterLead(`${paint('bad', `✗ ${name}`)}  `, `${why}; run \`${next}\``, terminal.columns),
   );
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
-function stoppedLines(services: readonly ServiceState[], { paint, terminal }: CommandContext): readonly string[] {
+function formatStoppedServices(
+  services: readonly ServiceState[],
+  { paint, terminal }: CommandContext,
+): readonly string[] {
   const lines = services.flatMap(({ name, stopped }) =>
     stopped === undefined
       ? []
@@ -142,7 +148,7 @@ function stoppedLines(services: readonly ServiceState[], { paint, terminal }: Co
 }
 
 /** The extra fields in the JSON output for a service that asks for a URL: the URL, and any problems with it. */
-function addressData({ id, name }: ServiceState, ingress: IngressOverview | undefined) {
+function buildAddressJson({ id, name }: ServiceState, ingress: IngressOverview | undefined) {
   const problems = ingress?.problems.filter(({ serviceId }) => serviceId === id) ?? [];
   return {
     address: ingress?.addresses?.find(({ service }) => service === name),
@@ -150,7 +156,7 @@ function addressData({ id, name }: ServiceState, ingress: IngressOverview | unde
   };
 }
 
-function listLines(
+function formatServiceTable(
   all: readonly ServiceState[],
   { runs, failing }: { readonly runs: readonly ServiceState[]; readonly failing: FailingJobs },
   { terminal, paint }: CommandContext,
@@ -158,7 +164,7 @@ function listLines(
   if (all.length === 0) return ['There are no services. Deploy some with `everswarm deploy`.'];
   const rows = all.map((service) => {
     const { name, desired, image, jobLabels } = service;
-    if (jobLabels === undefined || desired !== 0) return serviceRow(service, paint);
+    if (jobLabels === undefined || desired !== 0) return formatServiceRow(service, paint);
     const isBusy = runs.some((run) => run.runOf === name && isRunUnderWay(run));
     const restingState = failing.has(name) ? 'failing' : 'idle';
     return [name, paint(failing.has(name) ? 'bad' : 'good', isBusy ? 'running' : restingState), 'scheduled job', image];
@@ -166,7 +172,7 @@ function listLines(
   return fitTable(['SERVICE', 'TASKS', 'MODE', 'IMAGE', 'PORTS', 'UPDATE'], rows, terminal.columns, [2, 5, 4, 3]);
 }
 
-function serviceRow(service: ServiceState, paint: CommandContext['paint']): string[] {
+function formatServiceRow(service: ServiceState, paint: CommandContext['paint']): string[] {
   const { name, mode, running, desired, image, ports, update, runsOnce } = service;
   return [
     name,
@@ -181,7 +187,11 @@ function serviceRow(service: ServiceState, paint: CommandContext['paint']): stri
 /** The most failed tasks to list for a service. Swarm itself keeps five former tasks for each replica. */
 const MAX_FORMER_TASKS = 10;
 
-function serviceLines(service: ServiceState, now: number, { terminal, paint }: CommandContext): readonly string[] {
+function formatServiceDetails(
+  service: ServiceState,
+  now: number,
+  { terminal, paint }: CommandContext,
+): readonly string[] {
   const { name, image, running, desired, ports, tasks, runsOnce } = service;
   if (service.jobLabels !== undefined && desired === 0) {
     const text = `a job at "${service.jobLabels[JOB_LABELS.schedule]}", ${image}`;

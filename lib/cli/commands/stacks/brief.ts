@@ -33,8 +33,8 @@ export class BriefProgress {
   takes(message: string | DialogueMessage): boolean {
     const { live } = this.#context;
     if (typeof message === 'string') {
-      // While a release step such as a migration runs, a plain message says that the step is slow or must end. The
-      // step's buffered output is printed first, because it shows why.
+      // If a release step such as a migration is running, a text message means that the step is slow or has to be
+      // stopped. So the output that the step has written so far is printed before the message, to show the user why.
       this.#printOutput();
       return false;
     }
@@ -48,7 +48,7 @@ export class BriefProgress {
       else this.#printOutput();
       live.step('checking the services');
     }
-    if (message.kind === 'progress') this.#follow(message);
+    if (message.kind === 'progress') this.#updateProgressLine(message);
     if (message.kind === 'plan') live.step('checking the services');
     if (message.kind === 'failures') live.step('checking what runs');
     if (message.kind === 'build') {
@@ -79,13 +79,13 @@ export class BriefProgress {
   }
 
   /** Updates the progress line. It prefers a service that is being updated to a service that is still queued. */
-  #follow(progress: ProgressMessage): void {
+  #updateProgressLine(progress: ProgressMessage): void {
     const { subject, state } = progress;
     this.#unfinished.delete(undefined);
     this.#unfinished.delete(subject);
     if (state !== 'over') this.#unfinished.set(subject, progress);
-    const open = [...this.#unfinished.values()];
-    const shown = open.findLast((message) => message.state !== 'queued') ?? open.at(-1);
+    const unfinishedMessages = [...this.#unfinished.values()];
+    const shown = unfinishedMessages.findLast((message) => message.state !== 'queued') ?? unfinishedMessages.at(-1);
     this.#context.live.step(shown?.text ?? 'checking the services');
   }
 }

@@ -19,8 +19,10 @@ export async function printOutcome(context: CommandContext, outcome: DeployOutco
   const addresses = followedAddressesOf(outcome);
   const answering = addresses.filter(({ answers }) => answers);
   const lines = () =>
-    context.isBrief && outcome.kind !== 'stopped' ? endLines(outcome, context) : urlLines(answering, context.paint);
-  print(context, { data: outcomeData(outcome, context), lines });
+    context.isBrief && outcome.kind !== 'stopped'
+      ? formatLastLines(outcome, context)
+      : urlLines(answering, context.paint);
+  print(context, { data: buildOutcomeJson(outcome, context), lines });
   if (outcome.kind === 'stopped') {
     const { error, undone, release } = outcome;
     if (undone === undefined) throw error;
@@ -42,7 +44,7 @@ function followedAddressesOf(outcome: DeployOutcome): readonly FollowedAddress[]
 }
 
 /** The last lines of a deployment in a terminal: the release, the time of the whole command, and the URLs. */
-function endLines(outcome: DeployOutcome, { live, paint }: CommandContext) {
+function formatLastLines(outcome: DeployOutcome, { live, paint }: CommandContext) {
   const { kind, plan, release, until } = outcome;
   const addresses = followedAddressesOf(outcome);
   const time = stopwatch(live.elapsed());
@@ -52,10 +54,11 @@ function endLines(outcome: DeployOutcome, { live, paint }: CommandContext) {
       : [`Release ${release} has begun after ${time}. See \`everswarm ps ${plan.stack}\`.`];
   }
   const currentRelease = plan.before.kept[0]?.about?.number;
-  const proven = addresses.some(({ answers, isChecked }) => answers && isChecked) ? 'is live' : 'runs';
-  // After `deploy` and `rollback`, the last line says that the release "is live" or "runs". After `restart` and `scale`
-  // it only says "is done", because those commands check just the services that they change, and not the whole stack.
-  const state = plan.isReturn && until === undefined ? 'is done' : proven;
+  const runningVerb = addresses.some(({ answers, isChecked }) => answers && isChecked) ? 'is live' : 'runs';
+  // The verb in the command's last line, as in "Release 4 is live". `deploy` and `rollback` check the whole stack, so
+  // they say "is live" or "runs". `restart` and `scale` check only the services that they change, so they only say "is
+  // done".
+  const state = plan.isReturn && until === undefined ? 'is done' : runningVerb;
   const result =
     release === undefined
       ? `${currentRelease === undefined ? plan.stack : `Release ${currentRelease}`} is unchanged, checked in ${time}`
@@ -69,7 +72,7 @@ function endLines(outcome: DeployOutcome, { live, paint }: CommandContext) {
 }
 
 /** The result for `-o json`. It contains no values of variables. */
-function outcomeData(outcome: DeployOutcome, context: CommandContext): object {
+function buildOutcomeJson(outcome: DeployOutcome, context: CommandContext): object {
   const now = context.world.clock.now();
   const { plan, order, until, services, held, release } = outcome;
   const failures = outcome.kind === 'stopped' ? outcome.failures : undefined;
@@ -98,6 +101,6 @@ function outcomeData(outcome: DeployOutcome, context: CommandContext): object {
     ...(isReturn ? { until, restored: outcome.restored } : deployData),
     ...(outcome.kind !== 'written' && { services, addresses: outcome.addresses, failures, held }),
     release,
-    rollback: undone && { ...outcomeData(undone, context), succeeded: undone.kind === 'running' },
+    rollback: undone && { ...buildOutcomeJson(undone, context), succeeded: undone.kind === 'running' },
   };
 }

@@ -91,23 +91,24 @@ async function applyServiceChanges(
 }
 
 /**
- * Finds the services that a typed name means. In a project's folder, a short name never means the service of another
- * project.
+ * Finds the services that the user means by a name, which can be a stack, a service's full name, or a short name such
+ * as `web`. In the folder of a deployed project, a short name matches only that project's services, so that another
+ * project's `web` is never changed by mistake.
  */
 function findNamedServices(
   { services }: ServicesRead,
   projectStacks: readonly string[],
   [name, requestedChange]: readonly [string, RestartOrReplicas],
 ): readonly ServiceState[] {
-  const isShort = (service: ServiceState) => service.name === `${service.stack}_${name}`;
-  const ofProject = services.filter(
-    (service) => isShort(service) && projectStacks.some((stack) => stack === service.stack),
+  const matchesShortName = (service: ServiceState) => service.name === `${service.stack}_${name}`;
+  const projectServices = services.filter(
+    (service) => matchesShortName(service) && projectStacks.some((stack) => stack === service.stack),
   );
-  const isFull = services.some((service) => service.name === name);
-  if (ofProject.length === 1 && !isFull) return ofProject;
+  const isFullName = services.some((service) => service.name === name);
+  if (projectServices.length === 1 && !isFullName) return projectServices;
   const matches = chooseServices(services, name);
   const [first] = matches;
-  if (first === undefined || isFull) return matches;
+  if (first === undefined || isFullName) return matches;
   if (first.stack === name) {
     if (requestedChange === 'restart') return matches;
     throw new CliError(

@@ -61,7 +61,7 @@ const checkBootstrap: AccountCheck = async (_, tools) => {
   return { state: 'problem', text, command: 'npx cdk bootstrap' };
 };
 
-const FOR_NEW_CLUSTER: Readonly<Record<string, AccountCheck>> = {
+const NEW_CLUSTER_CHECKS: Readonly<Record<string, AccountCheck>> = {
   vCPUs: checkVcpus,
   'Elastic IPs': checkElasticIps,
   machines: checkInstanceTypes,
@@ -78,12 +78,12 @@ interface CheckOutcome {
 }
 
 async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<readonly AccountFinding[]> {
-  const forbidden = new Set<string>();
+  const forbiddenActions = new Set<string>();
   const recordFailure = (error: unknown): AccountVerdict => {
-    // Remembers the calls that a service control policy forbids, because they would also stop `cdk deploy`. Calls to
-    // Service Quotas don't count, because only this check reads the quotas, and a deployment does not.
+    // Remembers each AWS action that a service control policy forbids, because the policy would also stop `cdk deploy`.
+    // Actions of Service Quotas are ignored, because only `init` reads the quotas, and `cdk deploy` does not.
     if (isForbiddenByOrganisation(error) && !findDeniedAction(error).startsWith('servicequotas:'))
-      forbidden.add(findDeniedAction(error));
+      forbiddenActions.add(findDeniedAction(error));
     return explainUnchecked(error);
   };
   const run = async ([check, checkOne]: readonly [string, AccountCheck]): Promise<readonly CheckOutcome[]> => {
@@ -98,18 +98,19 @@ async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<rea
   const entry = await readParameter(tools.ssm, clusterParameterName(spec.cluster)).catch(
     (error) => void recordFailure(error),
   );
-  // The checks of quotas, instance types and the domain are skipped if the cluster exists, because it then has its
-  // machines, IP addresses and DNS records already.
+  // The note for a Region that has this cluster already. It replaces the checks of quotas, instance types and the
+  // domain, because an existing cluster already has its machines, IP addresses and DNS records.
   const text = `${spec.cluster} exists in this Region, so \`npx cdk deploy\` updates it`;
   const others =
-    entry === undefined ? FOR_NEW_CLUSTER : { [EXISTING_CLUSTER]: async () => ({ state: 'note', text }) as const };
+    entry === undefined ? NEW_CLUSTER_CHECKS : { [EXISTING_CLUSTER]: async () => ({ state: 'note', text }) as const };
   const checks = { [BOOTSTRAP]: checkBootstrap, ...others, 'EBS key': checkEbsKey };
   const outcomes = (await Promise.all(Object.entries(checks).map(run))).flat();
-  const [action] = forbidden;
+  const [action] = forbiddenActions;
   if (action === undefined) return outcomes.map(({ finding }) => finding);
-  // The checks that could not run are left out, because one message about the forbidden Region explains them all.
+  // The results of the checks that could run. The other checks are not listed, because the single message about the
+  // service control policy that forbids this Region explains why they all failed.
   const checked = outcomes.filter(({ kind }) => kind === 'checked').map(({ finding }) => finding);
-  return [forbiddenRegion(action, tools.region), ...checked];
+  return [reportForbiddenRegion(action, tools.region), ...checked];
 }
 
 /**
@@ -118,7 +119,7 @@ async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<rea
  */
 const PROJECT_REGIONS = ['us-east-2', 'eu-north-1', 'ap-southeast-2'];
 
-function forbiddenRegion(action: string, region: string): AccountFinding {
+function reportForbiddenRegion(action: string, region: string): AccountFinding {
   const others = PROJECT_REGIONS.filter((allowedRegion) => allowedRegion !== region);
   const text =
     `a service control policy forbids ${action} in ${region}. Set AWS_REGION to a Region that your account allows, ` +

@@ -17,7 +17,7 @@ export function failureReportLines(report: FailureReport, viewOptions: ReportLoo
   return [
     '',
     ...wrapAfterLead('', state, viewOptions.columns),
-    ...report.nextSteps.flatMap((step) => stepLines(step, viewOptions)),
+    ...report.nextSteps.flatMap((step) => formatNextStep(step, viewOptions)),
   ];
 }
 
@@ -27,14 +27,14 @@ export function unchangedLines({ columns }: ReportLook): readonly string[] {
 }
 
 const conjunction = new Intl.ListFormat('en-GB');
-const list = (names: readonly string[]): string => conjunction.format(names);
+const joinNames = (names: readonly string[]): string => conjunction.format(names);
 
 /**
- * Joins names into a list such as `web and worker`, and returns the text that `sentence` builds from it. Returns no
- * text if there are no names.
+ * Builds one sentence about a list of names, or no sentence if the list is empty.
+ * @param sentence makes the sentence from the joined names, such as `web and worker`
  */
 function describeIfAny(names: readonly string[], sentence: (listed: string) => string): readonly string[] {
-  return names.length === 0 ? [] : [sentence(list(names))];
+  return names.length === 0 ? [] : [sentence(joinNames(names))];
 }
 
 function describeRelease({ writes, unwritten, rolledBackBySwarm, undo }: FailureReport): readonly string[] {
@@ -95,7 +95,7 @@ const STEP_LEADS = {
   scaleBack: 'To return to the former number of replicas:',
 } as const;
 
-function stepLines(step: NextStep, { columns, now }: ReportLook): readonly string[] {
+function formatNextStep(step: NextStep, { columns, now }: ReportLook): readonly string[] {
   switch (step.kind) {
     case 'repeat':
       return [`To finish, run ${step.command === undefined ? 'the same command' : `\`${step.command}\``} again.`];

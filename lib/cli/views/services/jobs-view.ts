@@ -35,7 +35,7 @@ interface ViewOptions extends PreviewLook {
 export function jobListLines(jobs: readonly JobOverview[], viewOptions: ViewOptions): readonly string[] {
   const rows = jobs.flatMap((job, index) => {
     const { expression = '', timezone = '' } = job.timetable?.schedule ?? {};
-    const jobRows = runRows({ ...job, runs: job.runs.slice(0, MAX_RUNS_IN_LIST) }, viewOptions);
+    const jobRows = formatRunRows({ ...job, runs: job.runs.slice(0, MAX_RUNS_IN_LIST) }, viewOptions);
     const leads = [
       [viewOptions.paint('strong', job.name), expression],
       ['', timezone],
@@ -46,7 +46,7 @@ export function jobListLines(jobs: readonly JobOverview[], viewOptions: ViewOpti
   const failed = jobs.find((job) => hasOutput(findLastFailedRun(job))) ?? jobs.find(findLastFailedRun);
   return [
     ...fitTable(['JOB', 'SCHEDULE', ...HEADER], rows, viewOptions.columns, [5, 1]),
-    ...jobs.flatMap(({ name, problem }) => (problem === undefined ? [] : problemLines(name, problem, viewOptions))),
+    ...jobs.flatMap(({ name, problem }) => (problem === undefined ? [] : formatJobProblem(name, problem, viewOptions))),
     ...(failed === undefined ? [] : ['', ...wrapAfterLead('', adviseOnFailedJob(failed), viewOptions.columns)]),
   ];
 }
@@ -71,17 +71,18 @@ export function jobLines(
   return [
     ...wrapAfterLead(`${viewOptions.paint('strong', name)}: `, schedule, viewOptions.columns),
     '',
-    ...table(HEADER, runRows(job, viewOptions), '  '),
+    ...table(HEADER, formatRunRows(job, viewOptions), '  '),
     ...(reasons.length === 0 ? [] : ['', 'Why', ...wrapList(reasons, viewOptions.columns)]),
-    ...(problem === undefined ? [] : problemLines('It', problem, viewOptions)),
+    ...(problem === undefined ? [] : formatJobProblem('It', problem, viewOptions)),
     ...(runs.some(hasOutput) ? ['', `See the output with \`everswarm logs ${name}\`.`] : []),
   ];
 }
 
 /**
- * Whether the exit code in the table says enough about a cron job's failed run, so that the section "Why" can leave the
- * run out. It doesn't if the run was killed, or if the run's reason is not the one that the controller stored, because
- * it is then Docker's own explanation of why the container didn't start.
+ * Whether a cron job's run has simply exited with an error code. The table of runs shows that code, so the section
+ * "Why" below it omits the run. The result is `false` for a run that was killed. It is also `false` if the run's reason
+ * differs from the one that the controller stored (`recorded`), because the reason is then Docker's explanation of why
+ * the container didn't start.
  */
 function isExplainedByExitCode(
   { due, outcome, why, exitCode = 0 }: RunRecord,
@@ -91,14 +92,14 @@ function isExplainedByExitCode(
   return outcome === 'failed' && exitCode !== 0 && exitCode !== KILLED && hasRecordedReason;
 }
 
-function runRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly string[])[] {
+function formatRunRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly string[])[] {
   const { timetable, problem, dueNow, runs } = job;
   const { paint, now } = viewOptions;
   const [next] = problem === undefined ? (timetable?.next ?? []) : [];
   const when = (at: number): string => formatDueTime(at, timeZoneOf(job));
   const past = [
     ...(dueNow === undefined ? [] : [[when(dueNow), paint('busy', 'due')]]),
-    ...runs.map((run) => [when(run.due), ...resultCells(run, viewOptions)]),
+    ...runs.map((run) => [when(run.due), ...formatResultCells(run, viewOptions)]),
   ];
   return [
     next === undefined ? [paint('bad', 'no next run')] : [when(next), `next, in ${formatAge(next - now)}`],
@@ -106,7 +107,7 @@ function runRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly
   ];
 }
 
-function resultCells(run: RunRecord, { paint, now }: ViewOptions): readonly string[] {
+function formatResultCells(run: RunRecord, { paint, now }: ViewOptions): readonly string[] {
   const { outcome, count = 1, exitCode, stoppedAt } = run;
   const [tone, word] = OUTCOMES[outcome];
   const length = calculateRunDuration(run, now);
@@ -119,7 +120,7 @@ function timeZoneOf({ timetable }: JobOverview): string {
   return timetable?.schedule.timezone ?? 'UTC';
 }
 
-function problemLines(who: string, problem: string, { columns }: ViewOptions): readonly string[] {
+function formatJobProblem(who: string, problem: string, { columns }: ViewOptions): readonly string[] {
   return ['', ...wrapAfterLead('', `${who} doesn't run: ${problem}`, columns)];
 }
 

@@ -17,7 +17,10 @@ const TONES: Readonly<Record<ListedRelease['state'], TextTone>> = {
 
 const VERDICTS = { served: 'its version served', failed: 'its version failed', unknown: 'not seen serving' } as const;
 
-/** Says whether a release's version served requests, unless the release's state already implies that. */
+/**
+ * Returns the remark in `everswarm releases` on whether the containers of a release ever served requests, such as `its
+ * version served`. There is no remark if the release's state, such as `succeeded`, says that already.
+ */
 function describeWhetherServed({ state, version }: ListedRelease): readonly string[] {
   const isEvident = state === 'succeeded' || state === 'under way' || state === version;
   return version === undefined || isEvident ? [] : [VERDICTS[version]];
@@ -41,7 +44,7 @@ export function releaseLines(releases: readonly ListedRelease[], context: Comman
     return [
       ...wrapAfterLead(
         lead,
-        [clockTime(at, world.clock.now()), ...authorAndCommit(release)].join(', '),
+        [clockTime(at, world.clock.now()), ...describeAuthorAndCommit(release)].join(', '),
         terminal.columns,
       ),
       ...(text === '' ? [] : wrapAfterLead(margin, text, terminal.columns)),
@@ -56,12 +59,12 @@ export function newestLines(releases: readonly ListedRelease[], context: Command
     const name = `release ${number}${returnedTo === undefined ? '' : `, a rollback to ${returnedTo}`}`;
     const lead =
       state === 'succeeded' ? `${stack} runs ${name}: ` : `${stack}: ${name}, ${context.paint(TONES[state], state)}: `;
-    const text = [`${formatAge(context.world.clock.now() - at)} ago`, ...authorAndCommit(release)].join(', ');
+    const text = [`${formatAge(context.world.clock.now() - at)} ago`, ...describeAuthorAndCommit(release)].join(', ');
     return wrapAfterLead(lead, text, context.terminal.columns);
   });
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
-function authorAndCommit({ by, commit }: ListedRelease): readonly string[] {
+function describeAuthorAndCommit({ by, commit }: ListedRelease): readonly string[] {
   return [...(by === undefined ? [] : [`by ${by}`]), ...(commit === undefined ? [] : [`commit ${commit}`])];
 }

@@ -80,7 +80,10 @@ function findAmiProblem(cluster: Cluster, group: Group, image: AmiSeen): AmiProb
   return { problem: 'is never refreshed, so it lacks the newest fixes', remedy, severity: 'note' };
 }
 
-/** Says why a group still has its AMI after the AMI's expiry, or returns `undefined` if the delay is normal. */
+/**
+ * Explains why the automatic update of a group's AMI, which was due at `expiry`, has not happened. Returns `undefined`
+ * if the delay is normal.
+ */
 function explainLateRefresh(cluster: Cluster, group: Group, expiry: number): AmiProblem | undefined {
   const { now, records } = cluster;
   const refresh = describeRefresh(group);

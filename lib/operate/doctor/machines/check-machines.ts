@@ -63,8 +63,8 @@ function reportSilentMachines({ overview, cluster, silent }: DoctorFacts): reado
     .filter(
       ({ instanceId, launchedAt = cluster.now }) => silent.has(instanceId) && cluster.now - launchedAt > LIMITS.boot,
     );
-  // A machine that doesn't answer commands may still work in the Swarm, and `everswarm status` then calls it healthy.
-  // So such machines get only a warning, and the others an error.
+  // The machines that don't answer are reported in two groups. Those that still work in the Swarm get a warning,
+  // because `everswarm status` calls them healthy. The others get an error.
   return [...Map.groupBy(unanswered, ({ condition }) => condition === 'healthy')].flatMap(
     ([isWorking, machines]): Finding[] => {
       const [first] = machines;
@@ -202,9 +202,9 @@ function groupByDockerVersion(answers: readonly MachineProbe[]) {
   const versions = new Map<string, MachineProbe[]>();
   for (const probe of answers) {
     if (probe.engine.state !== 'up') continue;
-    const known = versions.get(probe.engine.version);
-    if (known === undefined) versions.set(probe.engine.version, [probe]);
-    else known.push(probe);
+    const sameVersionProbes = versions.get(probe.engine.version);
+    if (sameVersionProbes === undefined) versions.set(probe.engine.version, [probe]);
+    else sameVersionProbes.push(probe);
   }
   return [...versions]
     .map(([version, machines]) => ({ version, machines }))

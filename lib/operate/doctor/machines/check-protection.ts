@@ -62,7 +62,7 @@ function reportObservedProblems(facts: DoctorFacts): readonly BackupFinding[] {
   if (!diskBackups.seen) {
     return overview.volumes.length === 0
       ? []
-      : [unknownFinding(`the disks' backups are unknown (${diskBackups.reason})`)];
+      : [reportUnknownBackups(`the disks' backups are unknown (${diskBackups.reason})`)];
   }
   const { here, copies } = diskBackups.value;
   const dailies = { ...here, backups: here.backups?.filter(({ kind }) => kind === 'daily') };
@@ -88,9 +88,9 @@ function reportUnrestoredVolumes({ overview }: DoctorFacts, { backups = [] }: Re
 }
 
 function reportUnansweredRegions({ here, copies }: DiskBackups): readonly BackupFinding[] {
-  if (copies?.deniedTo !== 'account') return unknownsInWords({ here, copies }).map(unknownFinding);
+  if (copies?.deniedTo !== 'account') return unknownsInWords({ here, copies }).map(reportUnknownBackups);
   const denied = describeDeniedRegion(copies.region, copies.unknown ?? 'denied');
-  return [...unknownsInWords({ here }).map(unknownFinding), { severity: 'error', ...denied }];
+  return [...unknownsInWords({ here }).map(reportUnknownBackups), { severity: 'error', ...denied }];
 }
 
 function reportTooManyCopies({ cluster, overview }: DoctorFacts, { region }: RegionBackups): readonly BackupFinding[] {
@@ -117,21 +117,22 @@ function reportNotYetProtected({ cluster, overview }: DoctorFacts, backups: Disk
 }
 
 /**
- * Whether a volume still waits for its first scheduled backup that the controller could lock against deletion, or that
- * AWS could copy to another Region.
+ * Whether a volume has no locked or copied backup only because its next scheduled backup is still to come. Only
+ * scheduled backups are locked against deletion or copied to another Region.
  */
 function isAwaitingProtection({ committed }: Cluster, backups: DiskBackups, volume: string): boolean {
   const { daily, lockedUntil, copy } = summarizeBackups(backups, volume);
   if (lockedUntil !== undefined || copy?.takenAt !== undefined) return false;
   if (daily === undefined) return true;
-  // An existing backup from before the settings changed can still be locked, which the controller does within the hour.
-  // But AWS copies only new backups, so without locks the volume waits for its next backup.
+  // The volume has a scheduled backup. If `swarm.yaml` asks for locks, the controller locks that backup within the
+  // hour, so no new backup is needed. If it asks only for copies and the backup is older than the current `swarm.yaml`,
+  // the volume must wait, because AWS copies only new backups.
   return (
     diskBackupOf(committed.spec)?.lock === undefined && copy?.unknown === undefined && daily < committed.committedAt
   );
 }
 
-function unknownFinding(what: string): BackupFinding {
+function reportUnknownBackups(what: string): BackupFinding {
   const remedy =
     'Try again later. You need ec2:DescribeSnapshots and ec2:DescribeLockedSnapshots in that Region. ' +
     'If the whole account may not use that Region, remove `copyTo`, because a refused copy can stop all backups.';

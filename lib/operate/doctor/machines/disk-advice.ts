@@ -29,7 +29,7 @@ const LARGER_DISK = 'declare a larger disk (`everswarm docs disk-full`)';
 /** Quotes a text for a shell, because the machine chooses these texts and people paste the commands. */
 const quoteForShell = (text: string): string => shellWord(printableLine(text));
 
-function userInWords(user: DiskUser): string {
+function describeDiskUser(user: DiskUser): string {
   switch (user.kind) {
     case 'removable':
       return 'ended tasks and images that nothing needs';
@@ -112,15 +112,15 @@ export function adviseOnDisk(machine: string, use: MachineDiskUse | undefined): 
     return { users: '', remedy: `Run \`everswarm machine prune ${machine}\`, or see \`everswarm docs disk-full\`.` };
   }
   const large = use.users.filter(({ bytes }) => bytes >= MIN_SHARE * (use.used + use.free)).slice(0, NAMED_USERS);
-  // The advice is about the largest item on the disk other than the services' images, because no command can free
-  // those. The images are chosen only if nothing else is large.
-  const [first = large[0]] = large.filter(({ kind }) => kind !== 'images');
-  if (first === undefined) {
+  // Chooses the item on the disk that the advice is about: the largest one. The images that services need are chosen
+  // only if nothing else is large, because no command can free their space.
+  const [itemToFree = large[0]] = large.filter(({ kind }) => kind !== 'images');
+  if (itemToFree === undefined) {
     return { users: '', remedy: `No service takes much of the disk. Delete other files there, or ${LARGER_DISK}.` };
   }
-  const named = large.map((user) => `${userInWords(user)} (${bytesInWords(user.bytes)})`);
+  const named = large.map((user) => `${describeDiskUser(user)} (${bytesInWords(user.bytes)})`);
   return {
     users: printableLine(`; the space goes to ${named.join(', and to ')}`),
-    remedy: printableLine(adviseOnDiskUser(first, machine)),
+    remedy: printableLine(adviseOnDiskUser(itemToFree, machine)),
   };
 }

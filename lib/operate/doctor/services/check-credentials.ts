@@ -14,7 +14,10 @@ export interface RoleUser {
   readonly role: string;
   /** The IAM role for which the service's tasks ask, or `undefined` if they ask for none. */
   readonly iamName: string | undefined;
-  /** The name of an environment variable of the service that AWS's SDKs prefer to the role. */
+  /**
+   * The name of an environment variable of the service from which AWS's SDKs would take other credentials, so that they
+   * ignore the IAM role. It is `undefined` if the service has no such variable.
+   */
   readonly rival: string | undefined;
   /** The instance IDs of the machines with the service's current and recent tasks. */
   readonly machines: readonly string[];
@@ -76,7 +79,7 @@ export function howToServeRoles(
     .join('. ');
 }
 
-const warning = (what: string, remedy: string): Finding => ({
+const createWarning = (what: string, remedy: string): Finding => ({
   check: 'credentials',
   severity: 'warning',
   what,
@@ -86,16 +89,21 @@ const warning = (what: string, remedy: string): Finding => ({
 function judgeService({ name, stack, role, iamName, rival }: RoleUser, { cluster }: Facts): readonly Finding[] {
   const currentIamName = new Map(Object.entries(cluster.committed.deployment.roles ?? {})).get(role);
   const deploy = `\`everswarm deploy${stack === undefined ? '' : ` ${stack}`}\``;
-  const lacks = (why: string, remedy: string) => [warning(`${name} gets no credentials: ${why}`, remedy)];
+  const warnOfNoCredentials = (why: string, remedy: string) => [
+    createWarning(`${name} gets no credentials: ${why}`, remedy),
+  ];
   if (currentIamName === undefined) {
     const remedy = `Add it to \`roles\` and run \`npx cdk deploy\`, or change the label. Then run ${deploy}.`;
-    return lacks(`the cluster has no role ${role}`, remedy);
+    return warnOfNoCredentials(`the cluster has no role ${role}`, remedy);
   }
-  if (iamName === undefined) return lacks(`it has the label of the role ${role}, but not its token`, `Run ${deploy}.`);
+  if (iamName === undefined)
+    return warnOfNoCredentials(`it has the label of the role ${role}, but not its token`, `Run ${deploy}.`);
   if (iamName !== currentIamName)
-    return lacks(`its role ${role} was created again, with a new token`, `Run ${deploy}.`);
+    return warnOfNoCredentials(`its role ${role} was created again, with a new token`, `Run ${deploy}.`);
   if (rival === undefined) return [];
-  return [warning(`${name} has the variable ${rival}, so AWS's SDKs ignore its role`, `Remove it, and run ${deploy}.`)];
+  return [
+    createWarning(`${name} has the variable ${rival}, so AWS's SDKs ignore its role`, `Remove it, and run ${deploy}.`),
+  ];
 }
 
 function judgeMachines({ cluster, answers, roleUsers = [] }: Facts): readonly Finding[] {
@@ -111,7 +119,7 @@ function judgeMachines({ cluster, answers, roleUsers = [] }: Facts): readonly Fi
     const ids = machines.map(({ id }) => id);
     const names = roleUsers.filter((user) => user.machines.some((id) => ids.includes(id))).map(({ name }) => name);
     const effect = names.length === 0 ? '' : `, so the tasks of ${shortList(names)} get no credentials there`;
-    return [warning(`${shortList(ids)} ${what}${effect}`, remedy)];
+    return [createWarning(`${shortList(ids)} ${what}${effect}`, remedy)];
   };
   const [old, down] = [working.filter(({ state }) => !state), working.filter(({ state }) => state === 'down')];
   const restart = `Read \`journalctl -u everswarm-roles\` there, or run \`everswarm machine replace ${down[0]?.id}\`.`;
@@ -137,13 +145,13 @@ function judgeFailures({ cluster, answers, roleUsers }: Facts): readonly Finding
     const who = names?.length ? `a task of ${shortList(names)}` : 'a container';
     const what = `${who} got no credentials for the role ${role} on ${shortList(ids)}: ${first.reason}`;
     if (first.reason !== 'AccessDenied') {
-      return [warning(what, 'Check that the machines reach STS in their Region: `everswarm docs roles`.')];
+      return [createWarning(what, 'Check that the machines reach STS in their Region: `everswarm docs roles`.')];
     }
     const remedy =
       names?.length === 0
         ? 'No service with this role ran there. Find the container that asks for it with a wrong token.'
         : 'STS refuses the token. Run `everswarm deploy` again. If that changes nothing, see `everswarm docs roles`.';
-    return [warning(what, remedy)];
+    return [createWarning(what, remedy)];
   });
 }
 

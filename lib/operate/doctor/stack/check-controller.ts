@@ -9,7 +9,10 @@ import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 import { typeFindings } from '../machines/check-types.ts';
 
-/** No repair takes longer than this, although a large rollout may. */
+/**
+ * `doctor` reports an error if a machine or disk has been missing, unhealthy or waiting for a change for longer than
+ * this. Every repair is faster, although replacing all machines of a large group may take longer.
+ */
 const MAX_REPAIR_TIME = 15 * MINUTE;
 
 export function checkAccess(facts: DoctorFacts): CheckResult {

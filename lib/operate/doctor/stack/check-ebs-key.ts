@@ -6,8 +6,12 @@ import type { CheckResult, Finding } from '../finding.ts';
 
 const check = 'encryption';
 const SEE = 'See `everswarm docs held-ebs-key`.';
-/** After `ResetEbsDefaultKmsKeyId`, EC2 names AWS's own key by its ARN, like a customer's key. */
-const AFTER_RESET =
+/**
+ * A sentence in the warning about an account's own KMS key for EBS, which tells the user how to recognise a false
+ * alarm. After `ResetEbsDefaultKmsKeyId`, EC2 reports AWS's managed key by its ARN, so that it looks like a customer's
+ * key.
+ */
+const FALSE_ALARM_HINT =
   "If `aws kms describe-key --key-id alias/aws/ebs` shows this key, it is AWS's own, and machines do come back.";
 
 /**
@@ -41,6 +45,6 @@ export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'c
   return toResult({
     severity: 'warning',
     what: "the account has its own key for EBS. Unless the key's policy allows the controller, no machine comes back",
-    remedy: `To allow the key, ${allowKeyRemedy(key)}. ${AFTER_RESET} ${SEE}`,
+    remedy: `To allow the key, ${allowKeyRemedy(key)}. ${FALSE_ALARM_HINT} ${SEE}`,
   });
 }

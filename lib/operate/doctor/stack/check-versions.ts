@@ -10,7 +10,7 @@ export function checkVersions({ versions }: Pick<DoctorFacts, 'versions'>): Chec
   }
   const said = `the cluster has Everswarm ${cluster}, and this command is ${command}`;
   if (cluster === command) return { check: 'versions', said, looked: true, findings: [] };
-  const { risk, step } = isBefore(cluster, command)
+  const { risk, step } = isOlderVersion(cluster, command)
     ? {
         risk: 'the cluster lacks the newer repairs and features',
         step: 'Update the project with `everswarm init --update`, and run `npx cdk deploy`',
@@ -28,8 +28,8 @@ export function checkVersions({ versions }: Pick<DoctorFacts, 'versions'>): Chec
   return { check: 'versions', said, looked: true, findings: [finding] };
 }
 
-function isBefore(version: string, otherVersion: string): boolean {
-  // 1.0.0-rc.1 comes before 1.0.0.
+function isOlderVersion(version: string, otherVersion: string): boolean {
+  // A prerelease such as 1.0.0-rc.1 is older than the release 1.0.0, although it sorts after it as text.
   if (version.startsWith(`${otherVersion}-`)) return true;
   if (otherVersion.startsWith(`${version}-`)) return false;
   return version.localeCompare(otherVersion, 'en', { numeric: true }) < 0;

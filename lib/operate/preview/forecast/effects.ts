@@ -28,8 +28,8 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
   terminate: (model, { instanceIds }) => terminate(model, instanceIds),
   forceTermination: (model, { suspicion }) => terminate(model, [suspicion.instanceId]),
   restoreTag({ cluster }, { instanceIds }) {
-    cluster.instances = cluster.instances.map(({ untagged, ...one }) =>
-      untagged === true && !instanceIds.includes(one.id) ? { ...one, untagged } : one,
+    cluster.instances = cluster.instances.map(({ untagged, ...instance }) =>
+      untagged === true && !instanceIds.includes(instance.id) ? { ...instance, untagged } : instance,
     );
   },
   initSwarm(model, { instanceId }) {
@@ -153,7 +153,8 @@ export function applyToModel(model: ClusterModel, action: Action, recorded = tru
     return;
   }
   if (concernsDisks(action)) throw new Error('the model has no disks of services');
-  // TypeScript can't see that the effect found by an action's kind takes that action.
+  // The cast is needed because TypeScript can't infer that the function in `EFFECTS` for this action's kind accepts
+  // this action.
   const effect = EFFECTS[action.kind] as Effect<Action>;
   effect(model, action, recorded);
 }
@@ -205,7 +206,7 @@ function terminate(model: ClusterModel, ids: readonly string[]): void {
 function join(model: ClusterModel, id: string, role: 'manager' | 'worker'): void {
   const { cluster } = model;
   const machine = machineOf(model, id);
-  const instance = cluster.instances.find((one) => one.id === id);
+  const instance = cluster.instances.find((candidate) => candidate.id === id);
   if (machine.engine !== 'blank' || instance === undefined) return;
   if (role === 'manager' && model.nodes.some(({ logicalId }) => logicalId === instance.logicalId))
     throw new Error(`${instance.logicalId} can't join while its former node is still in the Swarm`);
