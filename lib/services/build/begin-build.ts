@@ -54,7 +54,9 @@ export class BegunBuild {
     this.mode = chooseBuildMode(options);
     this.repository = tools.connect().then(({ findRepository }) => findRepository?.());
     const isIdle = this.mode === 'none' || options.isDryRun;
-    const alwaysBuilt = isIdle ? [] : [...builds.values()].filter((one) => isAlwaysBuilt(one, this.mode));
+    const alwaysBuilt = isIdle
+      ? []
+      : [...builds.values()].filter((serviceBuild) => isAlwaysBuilt(serviceBuild, this.mode));
     // An error while guessing which images to build is ignored: the normal build runs into the same error later, and
     // reports it.
     this.#guessedJobs = this.#guessJobs(alwaysBuilt.length === builds.size ? builds : new Map()).catch(() => undefined);
@@ -77,14 +79,14 @@ export class BegunBuild {
    */
   async finish(jobs: readonly BuildJob[]): Promise<Images> {
     const needs = jobs.flatMap((job) => job.needs);
-    const guessed = await this.#guessedJobs;
-    if (guessed !== undefined && fingerprintJobs(guessed) === fingerprintJobs(jobs))
+    const guessedJobs = await this.#guessedJobs;
+    if (guessedJobs !== undefined && fingerprintJobs(guessedJobs) === fingerprintJobs(jobs))
       this.#requiredImages.resolve(needs);
     else await this.stop();
     if (this.#interruption !== undefined) throw this.#interruption;
-    const early = this.#stop.signal.aborted ? undefined : await this.#earlyBuild;
-    if (early !== undefined) return early;
-    if (guessed !== undefined)
+    const earlyImages = this.#stop.signal.aborted ? undefined : await this.#earlyBuild;
+    if (earlyImages !== undefined) return earlyImages;
+    if (guessedJobs !== undefined)
       this.#tools.person.tell('Building again, because the machines or the files need other images.');
     return await this.#run(jobs, Promise.resolve(needs));
   }
@@ -112,7 +114,7 @@ export class BegunBuild {
     requiredImages: Promise<readonly BuildNeed[]>,
     signal?: AbortSignal,
   ): Promise<Images> {
-    const [repository, guessed] = await Promise.all([this.repository, this.#guessedJobs]);
+    const [repository, guessedJobs] = await Promise.all([this.repository, this.#guessedJobs]);
     signal?.throwIfAborted();
     this.#isBuilding = true;
     try {
@@ -120,7 +122,7 @@ export class BegunBuild {
         stack: this.files.bundle.stack,
         repository,
         answers: () => this.#askDocker(),
-        hasBuilt: guessed !== undefined,
+        hasBuilt: guessedJobs !== undefined,
         requiredImages,
         signal,
       });
@@ -139,9 +141,9 @@ export class BegunBuild {
     const serviceBuilds = [...builds];
     const repository = await this.repository;
     if (repository === undefined || serviceBuilds.length === 0 || problems.all.length > 0) return undefined;
-    // The early build is skipped if the image may get a secret by accident, or if its variables may have to come from
-    // Secrets Manager. Only the Swarm knows whether such a secret is refused, and whether the stack uses Secrets
-    // Manager.
+    // Doesn't start a build early if a secret may get into the image by accident, or if the build uses variables that
+    // may have to come from Secrets Manager. Such a build must wait for the Swarm, because only the Swarm knows whether
+    // that secret is refused, and whether the stack uses Secrets Manager.
     if (
       hasNewLeaks(this.files.bundle) ||
       buildsWithLocalValues(this.files.bundle) ||
@@ -149,16 +151,16 @@ export class BegunBuild {
     )
       return undefined;
     const names = serviceBuilds.map(([service]) => `${repository.uri}:${stack}_${service}`);
-    const [local, { committed }, missing] = await Promise.all([
+    const [localImages, { committed }, buildProblems] = await Promise.all([
       docker.ask(['image', 'inspect', '--format', '{{.Os}}/{{.Architecture}}', '--', ...names]),
       connect().then(({ operator }) => loadSpecAndRecords(operator)),
       Promise.all(
         serviceBuilds.map(async ([, build]) => [...build.problems, ...(await findMissingBuildSources(build, inspect))]),
       ),
     ]);
-    const platforms = [...new Set(local?.code === 0 ? local.output.trim().split(/\s+/) : [])];
+    const platforms = [...new Set(localImages?.code === 0 ? localImages.output.trim().split(/\s+/) : [])];
     const isMixed = platforms.length !== 1 || listEligiblePlatforms({}, [], committed.spec).length > 1;
-    if (isMixed || !platforms.every((one) => EC2_PLATFORMS.includes(one))) return undefined;
+    if (isMixed || !platforms.every((platform) => EC2_PLATFORMS.includes(platform))) return undefined;
     const needs = serviceBuilds.map(([service, build]) => ({
       service,
       build,
@@ -166,7 +168,9 @@ export class BegunBuild {
       why: undefined,
       running: undefined,
     }));
-    return missing.flat().length + findPlatformProblems(needs).length > 0 ? undefined : planBuildJobs(needs, builds);
+    return buildProblems.flat().length + findPlatformProblems(needs).length > 0
+      ? undefined
+      : planBuildJobs(needs, builds);
   }
 }
 

@@ -27,14 +27,15 @@ import { type BuildNeed, predictQuestionsAfterBuild, surveyStack, withImages } f
 export function createBundleBuilder(
   deployment: DeployContext,
   files: ReadFiles,
-  begun: BegunBuild | undefined,
+  begunBuild: BegunBuild | undefined,
 ): () => Promise<Bundle> {
-  let built: Bundle | undefined;
+  let builtBundle: Bundle | undefined;
   return async () => {
-    if (begun === undefined) return await readInSwarm(deployment, files);
-    // With `--no-build`, a service keeps its running image. That is read each time, because a release may change it.
-    if (built === undefined || begun.mode === 'none') built = await build(deployment, begun);
-    return built;
+    if (begunBuild === undefined) return await readInSwarm(deployment, files);
+    // Builds only at the first call. But with `--no-build`, each service keeps the image that it runs now, and that
+    // image is looked up again at each call, because another deployment may have replaced it meanwhile.
+    if (builtBundle === undefined || begunBuild.mode === 'none') builtBundle = await build(deployment, begunBuild);
+    return builtBundle;
   };
 }
 
@@ -51,13 +52,13 @@ function readInSwarm({ session, operator, prices }: DeployContext, files: ReadFi
  * @returns the translated Compose files (the bundle) with the images' digests
  * @throws SpecError, OperateError, SessionError, AWS's errors
  */
-async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bundle> {
+async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise<Bundle> {
   const { session, looks } = deployment;
-  const { files, mode, options } = begun;
-  const [bundle, repository] = await Promise.all([readInSwarm(deployment, files), begun.repository]);
+  const { files, mode, options } = begunBuild;
+  const [bundle, repository] = await Promise.all([readInSwarm(deployment, files), begunBuild.repository]);
   const builds: ServiceBuilds = bundle.results.builds ?? new Map();
-  const check = createBuildChecker(bundle, deployment);
-  if (mode !== 'none') await check([...builds.values()].filter((one) => isAlwaysBuilt(one, mode)));
+  const checkBuilds = createBuildChecker(bundle, deployment);
+  if (mode !== 'none') await checkBuilds([...builds.values()].filter((one) => isAlwaysBuilt(one, mode)));
   const input = await readDeployInput(deployment, bundle, options);
   const survey = await surveyStack(session, bundle, { input, builds, mode, uri: repository?.uri });
   const { needs } = survey;
@@ -65,7 +66,7 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
   const notes = [...bundle.notes, ...describePulledImages(builds, needs)];
   if (needs.length === 0) return { ...bundle, notes };
   const jobs = planBuildJobs(needs, builds);
-  const warnings = [...bundle.warnings, ...(await check([...needs, ...jobs].map((one) => one.build)))];
+  const warnings = [...bundle.warnings, ...(await checkBuilds([...needs, ...jobs].map((one) => one.build)))];
   reportProblems(bundle, findPlatformProblems(needs));
   const built = new Set(needs.map(({ service }) => service));
   for (const { name, current } of toPlannedServices(bundle, survey.answer)) {
@@ -81,7 +82,7 @@ async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bund
     return { ...withImages(bundle, knownImages), notes: [...notes, dryRunNote], remarks, warnings };
   }
   looks.expect(listRunningContainers(survey.answer.facts.tasks).map(({ machine }) => machine));
-  const images = await begun.finish(jobs);
+  const images = await begunBuild.finish(jobs);
   // Starts to inspect the running containers for data that the deployment would lose. This waits until after the build,
   // because containers keep writing files during it.
   looks.ahead(predictQuestionsAfterBuild(bundle, survey, images));
@@ -99,8 +100,9 @@ function describePulledImages(builds: ServiceBuilds, needs: readonly BuildNeed[]
     .map(([name, { image }]) => `${name} gets the image ${image}, not your sources; to build them, add --build`);
 }
 
-function reportProblems({ problems }: Bundle, found: readonly ComposeProblem[]): void {
-  for (const one of found) problems.add(one.place, one.path, one.value, one.found, one.remedy);
+function reportProblems({ problems }: Bundle, newProblems: readonly ComposeProblem[]): void {
+  for (const problem of newProblems)
+    problems.add(problem.place, problem.path, problem.value, problem.found, problem.remedy);
 }
 
 /** Returns a function that reports the mistakes of builds, each once, and returns their warnings. */

@@ -38,10 +38,11 @@ export function unsupportedCaches({ recipe }: ServiceBuild, { isClassic }: Build
  * @param environment the variables that Docker gets anyway
  */
 export function createBuildxCall(order: BuildOrder, builder: BuilderAbilities, environment: Variables): BuildCall {
-  const { build, platforms, names, bases, former } = order;
+  const { build, platforms, names, bases, former: cacheImage } = order;
   const { context, dockerfile, inline, args, secrets, contexts, cacheTo, options } = build.recipe;
   const variables = new Map<string, string>();
-  // Windows ignores the case of a variable's name.
+  // Collects the names of Docker's environment variables, so that no build argument overwrites one of them. The names
+  // are compared in upper case, because Windows ignores the case of a variable's name.
   const usedNames = new Set(Object.keys(environment).map((name) => name.toUpperCase()));
   const passBuildArgument = ([name, value]: readonly [string, string]): string => {
     if (environment[name] === value) return name;
@@ -64,11 +65,11 @@ export function createBuildxCall(order: BuildOrder, builder: BuilderAbilities, e
     ...names.map((name) => `--tag=${name}`),
     '--push',
     ...(file === undefined ? [] : [`--file=${file}`]),
-    ...args.map((one) => `--build-arg=${passBuildArgument(one)}`),
+    ...args.map((argument) => `--build-arg=${passBuildArgument(argument)}`),
     ...secretWords.map((secret) => `--secret=${secret}`),
     ...contexts.map(([name, place]) => `--build-context=${name}=${place}`),
     ...bases.map(([name, image]) => `--build-context=${name}=docker-image://${image}`),
-    ...(former === undefined ? [] : [`--cache-from=type=registry,ref=${former}`]),
+    ...(cacheImage === undefined ? [] : [`--cache-from=type=registry,ref=${cacheImage}`]),
     ...['type=inline', ...caches].map((cache) => `--cache-to=${cache}`),
     ...options,
     '--',

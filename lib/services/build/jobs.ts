@@ -8,7 +8,10 @@ import type { BuildNeed } from './survey.ts';
 export interface BuildJob {
   readonly build: ServiceBuild;
   readonly platforms: readonly string[];
-  /** The services that get the job's image. The list is empty if the image is only the base of other images. */
+  /**
+   * The services that will run the image from this run of buildx. The list is empty if the image is only built as the
+   * base of other images.
+   */
   readonly needs: BuildNeed[];
   /**
    * The builds of other services whose images this build uses through `additional_contexts`, each with the name of that
@@ -22,8 +25,8 @@ export function planBuildJobs(needs: readonly BuildNeed[], builds: ServiceBuilds
   const jobs = new Map<string, BuildJob>();
   const findOrAddJob = (build: ServiceBuild, platforms: readonly string[]): BuildJob => {
     const key = JSON.stringify([build.recipe, platforms]);
-    const known = jobs.get(key);
-    if (known !== undefined) return known;
+    const existingJob = jobs.get(key);
+    if (existingJob !== undefined) return existingJob;
     // A `build` with mistakes may refer to itself as a base image, so its base images are not followed, which could
     // loop forever.
     const bases = (build.problems.length > 0 ? [] : build.recipe.bases).flatMap(([name, service]) => {
@@ -47,13 +50,16 @@ export function servicesOfBuildJob({ needs, build }: BuildJob): readonly string[
  * Returns the platforms to build for. `build.platforms` can only narrow them, because only the cluster gets the image.
  */
 function choosePlatforms({ build, platforms }: BuildNeed): readonly string[] {
-  const listed = build.recipe.platforms.map((one) =>
-    one
+  const allowedPlatforms = build.recipe.platforms.map((platform) =>
+    platform
       .replace(/^(linux\/)?/, 'linux/')
       .replace('aarch64', 'arm64')
       .replace(/x86[_-]64/, 'amd64'),
   );
-  return platforms.filter((one) => listed.length === 0 || listed.some((it) => `${it}/`.startsWith(`${one}/`)));
+  return platforms.filter(
+    (platform) =>
+      allowedPlatforms.length === 0 || allowedPlatforms.some((allowed) => `${allowed}/`.startsWith(`${platform}/`)),
+  );
 }
 
 export function findPlatformProblems(needs: readonly BuildNeed[]): readonly ComposeProblem[] {

@@ -18,7 +18,7 @@ import { askForPlan } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { type BuildMode, isAlwaysBuilt, whyImageNeedsBuild } from './build-or-pull.ts';
 
-/** A service that needs an image from its sources. */
+/** A service whose image `deploy` must build from the source code, instead of pulling it from a registry. */
 export interface BuildNeed {
   readonly service: string;
   readonly build: ServiceBuild;
@@ -92,15 +92,15 @@ export async function surveyStack(
       onMachines,
     });
   };
-  const platformsFor = (spec: ServiceSpec): string[] =>
+  const listPlatformsFor = (spec: ServiceSpec): string[] =>
     listEligiblePlatforms(spec, nodes, input.cluster.spec).filter((platform) => EC2_PLATFORMS.includes(platform));
   const needs: BuildNeed[] = [];
   for (const [service, build] of builds) {
     const why = alwaysBuilt.includes(service) ? undefined : await whyBuildIsNeeded(build.owner);
     if (why === undefined && !alwaysBuilt.includes(service)) continue;
     const { spec, running } = findPlannedService(answer, bundle.stack, service);
-    const eligiblePlatforms = platformsFor(spec);
-    const platforms = eligiblePlatforms.length > 0 ? eligiblePlatforms : platformsFor({});
+    const eligiblePlatforms = listPlatformsFor(spec);
+    const platforms = eligiblePlatforms.length > 0 ? eligiblePlatforms : listPlatformsFor({});
     needs.push({ service, build, why, platforms, running: isBuilt(running) ? running : undefined });
   }
   // Checks that the machines can pull from ECR. That is skipped if a service already runs an image from there, which

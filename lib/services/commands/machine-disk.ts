@@ -9,8 +9,8 @@ type PruneResult = Awaited<ReturnType<typeof pruneDisk>>;
 
 /** Runs the cleanup on a machine. @returns `undefined` if the machine doesn't confirm it */
 export function pruneMachine(operator: Operator, instanceId: string): Promise<PruneResult | undefined> {
-  // The machine gets the long timeout that applies to a Swarm's only manager, because a machine with a full disk is
-  // often slow, and no other machine can do the cleanup for it.
+  // Waits for the machine as long as possible, by treating it like a Swarm's only manager, which gets the longest
+  // timeout. A machine with a full disk is often slow, and no other machine can do the cleanup for it.
   const timeouts = new ManagerTimeouts(operator.clock);
   timeouts.noteManagers([instanceId]);
   return onMachine({ ...operator, timeouts }, instanceId, pruneDisk);

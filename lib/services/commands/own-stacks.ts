@@ -13,7 +13,10 @@ import type { ServicesRead } from '../swarm/stack-state.ts';
 export interface ProjectIdentity {
   /** The stack that `deploy` would change. */
   readonly stack: string;
-  /** The files or their variables name the stack. Otherwise it has the folder's name. */
+  /**
+   * Whether the Compose files or COMPOSE_PROJECT_NAME give the stack its name. If not, the stack is named after the
+   * project's folder.
+   */
   readonly isNamed: boolean;
   /** COMPOSE_PROJECT_NAME, if it contradicts the name in the files. */
   readonly rivalName: string | undefined;
@@ -35,7 +38,7 @@ export async function identifyProject({
   const variables = await readVariables(envFiles, environment, context);
   const stack = chooseStackName(files, { ...context, variables });
   const mayHave = (service: string) =>
-    files.some((one) => fieldAt(one, 'services', service) ?? fieldAt(one, 'include'));
+    files.some((file) => fieldAt(file, 'services', service) ?? fieldAt(file, 'include'));
   const rivalName = findRivalName(files, variables);
   return { stack, rivalName, folder: context.folder, mayHave, isNamed: !isNamedByFolder(files, variables) };
 }
@@ -49,14 +52,18 @@ export function findStacksOfProject(
   project: { readonly stack: string | undefined; readonly own: OriginMarks | undefined },
   { projects }: ServicesRead,
 ): readonly string[] {
-  const { own } = project;
-  const verdicts = (marks: readonly OriginMarks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
+  const { own: localMarks } = project;
+  const compareWithLocal = (marks: readonly OriginMarks[]) =>
+    marks.flatMap((deployedMarks) => (localMarks ? compareMarks(deployedMarks, localMarks) : []));
   return [...projects].flatMap(([stack, marks]) => {
-    // Each deployment has stored identifiers of the folder that it came from (`marks`). A match is certain only if that
-    // deployment was made from this computer, because without Git there is no way to tell that folders on two computers
-    // are the same project.
-    const isCertain = verdicts(marks.filter(({ computer }) => computer === own?.computer)).includes('same');
-    const isOther = verdicts(marks).length > 0 && verdicts(marks).every((verdict) => verdict === 'other');
+    // Checks whether the stack was certainly deployed from this project, by the project identifiers (`marks`) that each
+    // deployment stores. Outside Git, only deployments from this computer count, because nothing shows whether folders
+    // on two computers are the same project.
+    const isCertain = compareWithLocal(marks.filter(({ computer }) => computer === localMarks?.computer)).includes(
+      'same',
+    );
+    const isOther =
+      compareWithLocal(marks).length > 0 && compareWithLocal(marks).every((verdict) => verdict === 'other');
     return isCertain || (stack === project.stack && !isOther) ? [stack] : [];
   });
 }

@@ -5,9 +5,9 @@ import type { VolumeUser } from '../swarm/volume-users.ts';
 
 /** Lists what `doctor` must know about the services that have an IAM role. The result contains no tokens. */
 export function listRoleUsers(
-  all: readonly Pick<VolumeUser, 'name' | 'service' | 'tasks' | 'ran'>[],
+  services: readonly Pick<VolumeUser, 'name' | 'service' | 'tasks' | 'ran'>[],
 ): readonly RoleUser[] {
-  return all.flatMap(({ name, service: { Spec }, tasks, ran }) => {
+  return services.flatMap(({ name, service: { Spec }, tasks, ran }) => {
     const role = Spec.Labels?.[ROLE_LABEL];
     if (role === undefined) return [];
     return {
@@ -16,8 +16,9 @@ export function listRoleUsers(
       role,
       iamName: iamNameOf(Spec),
       rival: findVariableOverridingRole(Spec),
-      // The list also has the machines of ended tasks (`ran`), because a task may have ended for lack of the role's
-      // credentials, and because a cron job has no tasks of its own: they belong to its runs.
+      // Lists the machines on which the service's tasks run now or ran earlier (`ran`). Ended tasks count because a
+      // task may have failed for lack of the IAM role's credentials, and because a cron job has no running tasks
+      // between its runs.
       machines: [...tasks.flatMap(({ machine }) => machine ?? []), ...ran.map(({ instanceId }) => instanceId)],
     };
   });

@@ -89,10 +89,10 @@ export async function bundleProject(
 }
 
 /**
- * Fields that Everswarm follows, and that `everswarm config` shows. `docker stack deploy` doesn't get them, because it
- * would refuse them or complain.
+ * The fields of a service that are removed before `docker stack deploy` gets the Compose file, because it would refuse
+ * them or complain. Everswarm implements these fields itself, so `everswarm config` still shows them.
  */
-const ONLY_SHOWN: ReadonlySet<string> = new Set([
+const FIELDS_HIDDEN_FROM_STACK_DEPLOY: ReadonlySet<string> = new Set([
   'build',
   'dns_opt',
   'expose',
@@ -109,7 +109,7 @@ function prepareForStackDeploy(tree: TreeFields): TreeFields {
     const mounts = service.fields.get('volumes');
     const items = itemsOf(mounts).map((mount) => withoutPath(mount, ['tmpfs', 'mode']));
     return withFields(
-      filterFields(service, (name) => !ONLY_SHOWN.has(name)),
+      filterFields(service, (name) => !FIELDS_HIDDEN_FROM_STACK_DEPLOY.has(name)),
       { depends_on: toNameList(needs), volumes: mounts?.kind === 'list' ? { ...mounts, items } : mounts },
     );
   });
@@ -137,8 +137,9 @@ function prepareForPrinting(tree: TreeFields, builds: ServiceBuilds | undefined)
         [...fieldsOf(build), ['context', textTree(serviceBuild.recipe.context, build.place)]],
         build.place,
       ),
-      // For a service that is always built, the printed file leaves out `image`. If other services use that image, it
-      // keeps the name, and `pull_policy: build` says that the image isn't pulled.
+      // Makes the printed file say that this image is built and never pulled. Usually that is done by leaving out
+      // `image`. If other services refer to the image by its name, the name must stay, so the service gets
+      // `pull_policy: build` instead.
       ...(isAlwaysBuilt && (isShared ? { pull_policy: textTree('build', build.place) } : { image: undefined })),
     });
   });

@@ -46,8 +46,8 @@ export const loopbackPorts: Translation = {
       const entries = itemsOf(list).map(
         (entry): PortEntry => ({ ...splitAddress(entry), ports: parsePortEntry(entry) ?? [] }),
       );
-      const serves = createLoadBalancerPortTest(service, entries);
-      const isClosed = (entry: PortEntry): boolean => isLoopback(entry) && !serves(entry);
+      const isNeededByLoadBalancer = createLoadBalancerPortTest(service, entries);
+      const isClosed = (entry: PortEntry): boolean => isLoopback(entry) && !isNeededByLoadBalancer(entry);
       const closed = entries.filter(isClosed).flatMap(({ ports }) => ports);
       if (closed.length > 0) loopback.set(name, closed);
       const open = entries.filter((entry) => !isClosed(entry));
@@ -66,15 +66,16 @@ export const loopbackPorts: Translation = {
 };
 
 /**
- * Whether the label `everswarm.port` is enough to publish this port. If the service publishes other ports and doesn't
- * expose this one, the number is more likely a mistake.
+ * Whether `deploy` publishes a container port just because the label `everswarm.port` names it. It does if the service
+ * lists the port under `expose`, or has no `ports` at all. If the service has only other `ports`, the label's number is
+ * more likely a mistake.
  */
 export function labelPublishes(service: TreeFields, port: number): boolean {
-  const exposed = portsIn(service, 'expose').some(({ target }) => target === port);
+  const exposed = listTcpPorts(service, 'expose').some(({ target }) => target === port);
   return exposed || itemsOf(service.fields.get('ports')).length === 0;
 }
 
-function portsIn({ fields }: TreeFields, field: 'ports' | 'expose'): readonly PublishedPort[] {
+function listTcpPorts({ fields }: TreeFields, field: 'ports' | 'expose'): readonly PublishedPort[] {
   const all = itemsOf(fields.get(field)).flatMap((entry) => parsePortEntry(entry) ?? []);
   return all.filter(({ protocol }) => protocol === 'tcp');
 }
@@ -88,7 +89,9 @@ function withLabelledPort(service: TreeFields): TreeFields {
   const label = labels.get(ADDRESS_LABELS.port);
   const port = textOf(label)?.trim() ?? '';
   if (label === undefined || !wantsAddress(service) || !/^[1-9]\d*$/.test(port)) return service;
-  const isPublished = portsIn(service, 'ports').some(({ target, mode }) => `${target}` === port && mode !== 'host');
+  const isPublished = listTcpPorts(service, 'ports').some(
+    ({ target, mode }) => `${target}` === port && mode !== 'host',
+  );
   if (isPublished || !labelPublishes(service, Number(port))) return service;
   const ports = [...itemsOf(service.fields.get('ports')), textTree(port, label.place)];
   return withFields(service, { ports: listTree(ports, label.place) });
@@ -105,18 +108,20 @@ function isLoopback({ address, ports }: PortEntry): boolean {
 function createLoadBalancerPortTest(service: TreeFields, entries: readonly PortEntry[]): (entry: PortEntry) => boolean {
   const labels = addressLabelsOf(service);
   if (!wantsAddress(service)) return () => false;
-  const chosen = textOf(labels.get(ADDRESS_LABELS.port))?.trim() ?? '';
+  const labelledPort = textOf(labels.get(ADDRESS_LABELS.port))?.trim() ?? '';
   const fits = ({ ports }: PortEntry): boolean =>
-    ports.some(({ target, protocol }) => protocol === 'tcp' && (chosen === '' || String(target) === chosen));
+    ports.some(
+      ({ target, protocol }) => protocol === 'tcp' && (labelledPort === '' || String(target) === labelledPort),
+    );
   const hasOther = entries.some((entry) => !isLoopback(entry) && fits(entry));
   return (entry) => !hasOther && fits(entry);
 }
 
 /** Removes duplicate entries, because a file may name a port once for IPv4 and once for IPv6. */
 function withoutDuplicates(entries: readonly PortEntry[]): readonly Tree[] {
-  const keyOf = ({ ports }: PortEntry, index: number) =>
+  const createEntryKey = ({ ports }: PortEntry, index: number) =>
     ports[0]?.published === undefined ? index : JSON.stringify([ports[0], ports.at(-1)]);
-  return [...new Map(entries.map((entry, index) => [keyOf(entry, index), entry.rest])).values()];
+  return [...new Map(entries.map((entry, index) => [createEntryKey(entry, index), entry.rest])).values()];
 }
 
 function describeOpenPort(service: string, entry: PortEntry): readonly string[] {

@@ -7,18 +7,18 @@ import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './value
  * Matches the data folders of databases. Another major version of the database refuses the files there, or converts
  * them for good.
  */
-const FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
+const DATABASE_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
 /** Matches the last part of a database image's name, for databases whose folder is just `/data` or `/config`. */
-const NAME = new RegExp(`^${joinDatabasePatterns('names')}$`);
+const DATABASE_IMAGE_NAME = new RegExp(`^${joinDatabasePatterns('names')}$`);
 /**
  * Matches a database server anywhere in a command. It omits names that a client may use as its host, such as
  * `cassandra`.
  */
-const SERVER = /^$|^-|\b(postgres|mysqld|mariadbd|mongod|\w+-server|start(-single-node)?)\b/;
+const SERVER_COMMAND = /^$|^-|\b(postgres|mysqld|mariadbd|mongod|\w+-server|start(-single-node)?)\b/;
 /**
  * Matches the operating system or processor in a tag, such as `alpine3.20`, whose number is not the database's version.
  */
-const SYSTEM = /(alpine|ubi|oraclelinux|debian|ubuntu|centos|arm|amd|ltsc)-?[\d.]+/g;
+const PLATFORM_IN_TAG = /(alpine|ubi|oraclelinux|debian|ubuntu|centos|arm|amd|ltsc)-?[\d.]+/g;
 
 /**
  * Returns the image of a service if it is a database with lasting data and its tag, such as `latest`, names no major
@@ -33,22 +33,23 @@ export function findUnversionedDatabaseImage(
   const base = results.storage?.get(name)?.evidence.built?.base;
   const image = base ?? (results.builds?.has(name) ? '' : (textOf(fieldAt(service, 'image')) ?? ''));
   const [program = '', tag = ''] = (image.split('/').at(-1) ?? '').split(':');
-  if (image === '' || /[@$]/.test(image) || /\d/.test(tag.replace(SYSTEM, ''))) return undefined;
+  if (image === '' || /[@$]/.test(image) || /\d/.test(tag.replace(PLATFORM_IN_TAG, ''))) return undefined;
   const mounts = itemsOf(fieldAt(service, 'volumes')).map(parseMountEntry);
-  const lasting = [
+  const persistentPaths = [
     ...mounts.flatMap(({ type, source, target, isReadOnly }) =>
       type !== 'tmpfs' && source && !isReadOnly ? [target] : [],
     ),
     ...(results.unnamed?.get(name)?.paths ?? []).flatMap(({ target, kind }) => (kind === 'cache' ? [] : [target])),
   ];
   const signs = [
-    NAME.test(program),
-    [...lasting, ...volumes].some((path) => FOLDER.test(path)),
-    // A database server also shows by starting the image's own command. Clients and backup jobs may have the same image
-    // or mount, but they have a command of their own.
-    isNothing(fieldAt(service, 'entrypoint')) && SERVER.test(textsOf(fieldAt(service, 'command')).join(' ')),
+    DATABASE_IMAGE_NAME.test(program),
+    [...persistentPaths, ...volumes].some((path) => DATABASE_FOLDER.test(path)),
+    // The third sign of a database server is that the service has no `entrypoint`, and keeps the image's command or
+    // names the server in its own. Clients and backup jobs may have the same image or mount, but they run another
+    // command.
+    isNothing(fieldAt(service, 'entrypoint')) && SERVER_COMMAND.test(textsOf(fieldAt(service, 'command')).join(' ')),
   ];
-  return lasting.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;
+  return persistentPaths.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;
 }
 
 export function describeUnversionedDatabaseImage(name: string, image: string, { builds }: TranslationResults): string {

@@ -21,7 +21,10 @@ export type BundleFiles = Map<string, Uint8Array>;
 /** The label of a secret or config whose name contains a version. Its value is the name in the Compose file. */
 export const VERSION_LABEL = 'everswarm.versioned';
 
-/** SwarmKit refuses this size and larger ones: api/validation/secrets.go and manager/controlapi/config.go */
+/**
+ * The size in bytes from which Swarm refuses a secret or a config. Source: SwarmKit's api/validation/secrets.go and
+ * manager/controlapi/config.go
+ */
 const TOO_MANY_BYTES = { secrets: 500 * 1024, configs: 1000 * 1024 } as const;
 /** The maximum length of a secret's or config's name in SwarmKit. */
 const MAX_NAME_LENGTH = 64;
@@ -89,15 +92,18 @@ async function packSection(
 
     const hasOwnName = entry.fields.has('name');
     const withName = hasOwnName ? entry : withVersionedName(entry, key, versionedName(stack, key, section, content));
-    const forPeople = section === 'secrets' ? withFields(withName, { content: undefined }) : withName;
-    named.set(key, withAbsolutePath(forPeople, files));
+    const printedEntry = section === 'secrets' ? withFields(withName, { content: undefined }) : withName;
+    named.set(key, withAbsolutePath(printedEntry, files));
     const onManager = { file: textTree(`./${cargoName}`, entry.place), environment: undefined, content: undefined };
     packed.set(key, withFields(withName, onManager));
   }
   return { packed, named };
 }
 
-/** Reports a content that Swarm would refuse, or that is probably a mistake. */
+/**
+ * Checks the content of a secret or config. It reports an error if Swarm would refuse the content as empty or too
+ * large, and adds a note if a secret is only an empty line, which is probably a mistake.
+ */
 function checkContent(
   content: Uint8Array,
   {
@@ -153,8 +159,8 @@ async function readContent(entry: TreeFields, path: TreePath, files: LocalFiles)
     return content && selectPart(content, labels);
   }
   if (source === 'content') return Buffer.from(text);
-  const found = Object.hasOwn(files.variables, text) ? files.variables[text] : undefined;
-  if (found !== undefined) return Buffer.from(found);
+  const variableValue = Object.hasOwn(files.variables, text) ? files.variables[text] : undefined;
+  if (variableValue !== undefined) return Buffer.from(variableValue);
   const remedy = `${text}=… before the command, or a line in .env`;
   files.problems.add(value?.place ?? place, [...path, source], text, 'is a variable without a value', remedy);
   return undefined;
@@ -162,8 +168,10 @@ async function readContent(entry: TreeFields, path: TreePath, files: LocalFiles)
 
 /** Finds the one field that gives a secret or config its content. It reports an entry with several, or with none. */
 function findContentSource({ fields, place }: TreeFields, path: TreePath, files: LocalFiles) {
-  const given = SOURCES.filter((name) => !isNothing(fields.get(name)) || (name === 'content' && fields.has(name)));
-  const [source, other] = given;
+  const presentSources = SOURCES.filter(
+    (name) => !isNothing(fields.get(name)) || (name === 'content' && fields.has(name)),
+  );
+  const [source, other] = presentSources;
   if (source === undefined) {
     if (!fields.has('external') && !fields.has('driver')) {
       files.problems.add(place, path, undefined, 'has no content', '`file`, `environment`, or `external: true`');
@@ -195,10 +203,10 @@ const SLOW_HASHES = new Map<string, string>();
  */
 export function versionedName(stack: string, key: string, section: 'secrets' | 'configs', content: Uint8Array): string {
   const name = `${stack}_${key}`;
-  const quick = createHash('sha256').update(name).update(content).digest('hex');
-  const id = `${section} ${name} ${quick}`;
+  const quickHash = createHash('sha256').update(name).update(content).digest('hex');
+  const id = `${section} ${name} ${quickHash}`;
   if (section === 'secrets' && !SLOW_HASHES.has(id)) SLOW_HASHES.set(id, scryptSync(content, name, 8).toString('hex'));
-  const version = (SLOW_HASHES.get(id) ?? quick).slice(0, VERSION_CHARACTERS);
+  const version = (SLOW_HASHES.get(id) ?? quickHash).slice(0, VERSION_CHARACTERS);
   return versionedNamePrefix(stack, key) + version;
 }
 

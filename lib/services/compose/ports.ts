@@ -10,9 +10,12 @@ export interface PublishedPort {
   readonly mode: string;
 }
 
-/** Matches the host IP address of a short entry, which needs two colons after it. Swarm ignores the address. */
+/**
+ * Matches the host IP address at the start of a short entry of `ports`, such as `127.0.0.1:` in `127.0.0.1:8080:80`.
+ * Only an entry with three parts has an address. Swarm ignores that address.
+ */
 const ADDRESS = /^(\[[\da-f:.]+\]|[\d.]*|[\da-f]*:[\da-f]*:[\da-f:]*):(?=[\d-]*:[^:]*$)/i;
-const SHORT = /^(?:(\d*)(?:-(\d+))?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp))?$/i;
+const SHORT_PORT_ENTRY = /^(?:(\d*)(?:-(\d+))?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp))?$/i;
 const MAX_PORT = 65_535;
 
 /** An address at which only the machine itself can connect. */
@@ -42,11 +45,11 @@ function readLongForm({ fields }: TreeFields): readonly PublishedPort[] | undefi
 
 function readShortForm(entry: Tree): readonly PublishedPort[] | undefined {
   const text = textOf(splitAddress(entry).rest)?.trim() ?? '';
-  const [match, first, last, target, lastTarget, protocol = 'tcp'] = SHORT.exec(text) ?? [];
+  const [match, first, last, target, lastTarget, protocol = 'tcp'] = SHORT_PORT_ENTRY.exec(text) ?? [];
   if (match === undefined) return undefined;
-  const inside = range(target, lastTarget);
-  const outside = Number(first ?? 0) === 0 ? [] : range(first, last);
-  if (inside === undefined || outside === undefined) return undefined;
+  const containerPorts = expandPortRange(target, lastTarget);
+  const publishedPorts = Number(first ?? 0) === 0 ? [] : expandPortRange(first, last);
+  if (containerPorts === undefined || publishedPorts === undefined) return undefined;
   const port = (inner: number | undefined, outer: number | undefined): PublishedPort => ({
     target: inner ?? 0,
     published: outer,
@@ -55,9 +58,10 @@ function readShortForm(entry: Tree): readonly PublishedPort[] | undefined {
   });
   // With a range of published ports and a single container port, as in `8000-8002:80`, Swarm publishes that container
   // port under each port of the range.
-  if (inside.length === 1 && outside.length > 1) return outside.map((outer) => port(inside[0], outer));
-  if (outside.length > 0 && outside.length !== inside.length) return undefined;
-  return inside.map((inner, index) => port(inner, outside[index]));
+  if (containerPorts.length === 1 && publishedPorts.length > 1)
+    return publishedPorts.map((outer) => port(containerPorts[0], outer));
+  if (publishedPorts.length > 0 && publishedPorts.length !== containerPorts.length) return undefined;
+  return containerPorts.map((inner, index) => port(inner, publishedPorts[index]));
 }
 
 /** Takes the host's address from an entry of `ports`. @returns `address`: empty if it has none */
@@ -95,7 +99,7 @@ export function portKey({ published, protocol }: Pick<PublishedPort, 'published'
   return `${published}/${protocol}`;
 }
 
-function range(first = '', last = first): readonly number[] | undefined {
+function expandPortRange(first = '', last = first): readonly number[] | undefined {
   const from = Number(first);
   const to = Number(last);
   if (!isPort(from) || !isPort(to) || to < from) return undefined;

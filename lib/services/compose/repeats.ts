@@ -23,7 +23,7 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
     const hosts = new Set(
       services.flatMap(([, service]) => listVariablesAndCommand(service).flatMap(findHostsInCommand)),
     );
-    const checks = Map.groupBy(services, ([, service]) => healthcheckOf(service));
+    const servicesByHealthcheck = Map.groupBy(services, ([, service]) => healthcheckOf(service));
     const notes: string[] = [];
     const repeated: string[] = [];
     for (const [name, service] of services) {
@@ -35,7 +35,7 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
       if (tool === undefined && whyServer(service, awaited, { hasLoopback, isDatabase })) continue;
       // A healthcheck only suggests a server if no other service has the same one, because a migration often shares the
       // healthcheck of its application.
-      const hasOwnCheck = hasHealthcheck(service) && checks.get(healthcheckOf(service))?.length === 1;
+      const hasOwnCheck = hasHealthcheck(service) && servicesByHealthcheck.get(healthcheckOf(service))?.length === 1;
       const note = describeNeedlessRestarts(name, service, built.get(name));
       if (note !== undefined) notes.push(note);
       else if (!(hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name)))) repeated.push(name);
@@ -48,7 +48,7 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
 /** Whether the files already show if a service should stay up or end. */
 function isRestartDecided(name: string, service: TreeFields, order: StartOrder): boolean {
   if (order.once.has(name) || order.servers.has(name)) return true;
-  // A migration has only one replica.
+  // A service with several replicas is meant to stay up, because a one-off task such as a migration has only one.
   const hasReplicas = Number(textOf(fieldAt(service, 'deploy', 'replicas') ?? service.fields.get('scale'))) > 1;
   const hasPolicy = ['restart_policy', 'mode'].some((field) => fieldAt(service, 'deploy', field) !== undefined);
   const labels = labelsIn(fieldAt(service, 'deploy', 'labels'));
@@ -92,9 +92,11 @@ function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): b
   if (fields.has('expose')) return true;
   if (fields.has('entrypoint')) return false;
   const command = textsOf(fields.get('command')).join(' ');
-  const known = findKnownImage(built?.image?.base ?? textOf(fields.get('image')) ?? '');
+  const knownImage = findKnownImage(built?.image?.base ?? textOf(fields.get('image')) ?? '');
   if (command === '' && built?.image?.hasPort) return true;
-  return built?.image?.hasEntrypoint !== true && known?.server.test(command || built?.image?.command || '-') === true;
+  return (
+    built?.image?.hasEntrypoint !== true && knownImage?.server.test(command || built?.image?.command || '-') === true
+  );
 }
 
 /**

@@ -54,8 +54,9 @@ interface ServiceResults {
 }
 
 /**
- * `unnamedVolumes` always sets `unnamed` and `storage`. `translateMounts` sets all other fields together, if a service
- * mounts a path of this computer.
+ * What the translation of the Compose files has found out about the services' mounts and data. The step
+ * `unnamedVolumes` always sets `unnamed` and `storage`. The step `translateMounts` sets all other fields together, but
+ * only if a service mounts a path of this computer.
  */
 interface StorageResults {
   /** The container paths at which each service has data in anonymous volumes, by the service's name. */
@@ -65,13 +66,16 @@ interface StorageResults {
   /** The writable mounts that are left out, so that what services write there has no volume. */
   readonly leftOut?: readonly LeftOut[];
   /**
-   * The volumes that newly mounted folders for logs and caches don't get, because such folders need no disk. Such a
-   * volume is used only if it exists already.
+   * The names of the volumes that newly mounted folders for logs and caches would get if they needed a disk. These
+   * volumes aren't created. But if one of them already has a disk or a backup, `deploy` uses it after all.
    */
   readonly forgoneVolumes?: readonly string[];
   /** Looks up files in the project's mounted folders, for the checks that compare them with the running containers. */
   readonly project?: ProjectFiles;
-  /** The folders that are no volumes because an `x-everswarm` line says so, e.g. `./data`. */
+  /**
+   * The mounted local paths, such as `./data`, for which the user's `x-everswarm` line chooses something other than a
+   * volume, such as `files` or `skip`.
+   */
   readonly declined?: readonly string[];
 }
 
@@ -88,7 +92,10 @@ interface SecretResults {
    * all translations.
    */
   readonly leaks?: readonly JudgedLeak[];
-  /** The names of the files and variables that `x-everswarm` lines allow to be sent. */
+  /**
+   * The names of the possibly secret files and variables that the user allows to be uploaded to the cluster, with a
+   * line such as `x-everswarm NAME: send`.
+   */
   readonly allowed?: readonly string[];
   /** Where the secrets come from. It is missing if the command has not looked for stored secrets. */
   readonly secrets?: SecretSource;
@@ -127,7 +134,10 @@ export interface StartOrder {
    * migrations have it too.
    */
   readonly servers: ReadonlySet<string>;
-  /** The services that must become healthy, although the files give them no healthcheck. */
+  /**
+   * The services that others wait for with `condition: service_healthy`, although the Compose files give them no
+   * healthcheck.
+   */
   readonly unchecked: ReadonlySet<string>;
   /**
    * The services that Swarm starts again whenever they end, although Compose would not, and that don't look like
@@ -167,7 +177,10 @@ export interface ReadingWish {
   readonly hasSettings?: boolean;
 }
 
-/** What a field adds to the spec of a service, although `docker stack deploy` would ignore it. */
+/**
+ * A setting that Everswarm puts into a Docker service's spec, because `docker stack deploy` would ignore the Compose
+ * field (`field`) that asks for it.
+ */
 export type SpecAddition = { readonly service: string; readonly field: string } & (
   | { readonly kind: 'alias'; readonly name: string }
   | { readonly kind: 'mount'; readonly target: string }
@@ -175,8 +188,9 @@ export type SpecAddition = { readonly service: string; readonly field: string } 
   | { readonly kind: 'no entrypoint' }
   | { readonly kind: 'host network' }
   | { readonly kind: 'no network' }
-  // The kinds `mode` (of a tmpfs) and `setting` can't be written in a file for `docker stack deploy`, so unlike the
-  // kinds above they don't appear in the translated Compose files.
+  // No Compose file for `docker stack deploy` can express the following two kinds: the permissions of a tmpfs (`mode`),
+  // and other settings of the container (`setting`). All other kinds are also written into the translated Compose
+  // files.
   | { readonly kind: 'mode'; readonly target: string; readonly mode: number }
   | {
       readonly kind: 'setting';
@@ -232,7 +246,10 @@ export interface LeftOut {
   /** The name of the mount's source, such as `./public`. */
   readonly name?: string;
   readonly target: string;
-  /** Whether the folder has no code, so that a disk there would hide none. @default false */
+  /**
+   * Whether the mounted local folder contains no source code, so that a disk at its container path would not hide the
+   * image's code. @default false
+   */
   readonly isPlain?: boolean;
   /** The container paths of the database files that this computer has in the mounted source code, which is left out. */
   readonly databases: readonly string[];
@@ -270,7 +287,10 @@ export interface CertificateIssuer {
    * work, so the warning is decided later, when the cluster's settings are known.
    */
   readonly isDirect: boolean;
-  /** The note for a cluster without a load balancer, if no service has a host label. */
+  /**
+   * The note to show in a cluster without a load balancer, which suggests the label `everswarm.host` for the proxy's
+   * sites. It is set only if no service has a label for a host name.
+   */
   readonly note?: string | undefined;
 }
 
@@ -281,8 +301,9 @@ export interface ServiceUse extends VariableUse {
   readonly path: TreePath;
   readonly place: FilePlace;
   /**
-   * Set only if the variable has no value: the text that stands before and after it in the field, up to the next
-   * variable without a value, and without quotes and spaces. That text may be a secret.
+   * The text just before and just after a variable that has no value, without quotes and spaces. `deploy` searches the
+   * running service for these two texts, to see whether the variable had a value there. Each text ends at the next
+   * variable without a value, and may be a secret. @default the variable has a value
    */
   readonly around?: readonly [before: string, after: string];
 }

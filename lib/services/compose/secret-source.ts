@@ -39,8 +39,8 @@ export const FILE_FACTS = z.object({
   /** The local file from which the stored file was imported, if that had another name. */
   from: z.string().optional(),
   /**
-   * The file's mode and Git state at the import. They are stored so that a mount of the file means the same on every
-   * computer.
+   * The file's Unix permissions, and in `git` whether Git tracked or ignored it, at the time of `secrets import`. Both
+   * influence what a bind mount of the file becomes, so they are stored to get the same result on every computer.
    */
   mode: z.number().default(0o600),
   git: z.enum(['tracked', 'ignored', 'new']).default('ignored'),

@@ -18,20 +18,21 @@ import {
 export function normalizeServiceFields(service: TreeFields): TreeFields {
   const ports = service.fields.get('ports');
   const envFile = service.fields.get('env_file');
-  const long = (item: Tree): Tree => (item.kind === 'text' ? fieldsTree([['path', item]], item.place) : item);
+  const toLongEnvFileEntry = (item: Tree): Tree =>
+    item.kind === 'text' ? fieldsTree([['path', item]], item.place) : item;
   return withFields(service, {
     // Marks each short entry of `ports` as text, because older versions of YAML would read `22:22` as a number.
     ports: ports?.kind === 'list' ? { ...ports, items: ports.items.map(asText) } : ports,
     env_file: envFile && {
-      ...listTree(oneOrMany(envFile).map(long), envFile.place),
+      ...listTree(oneOrMany(envFile).map(toLongEnvFileEntry), envFile.place),
       ...(envFile.merging !== undefined && { merging: envFile.merging }),
     },
   });
 }
 
 /**
- * Reduces `published` in a long port entry to one port. Compose publishes one free port of a range, and any port for an
- * empty text.
+ * Rewrites the values of `published` in `ports` that only Compose accepts. A range such as `8000-8010`, from which
+ * Compose picks a free port, becomes its first port. An empty text, which means any port, becomes 0.
  */
 export function withSinglePorts(file: TreeFields): { readonly tree: TreeFields; readonly isChanged: boolean } {
   let isChanged = false;
@@ -62,10 +63,10 @@ export const surprises: Translation = {
 function describeSurprisingValues(values: Tree | undefined, path: string): readonly string[] {
   return [...fieldsOf(values)].flatMap(([name, value]) => {
     if (value.kind !== 'text' || !value.plain) return [];
-    const read = readAsNumber(value.text);
+    const numberAsRead = readAsNumber(value.text);
     const first = value.text.charAt(0);
-    if (read !== undefined)
-      return [`${path}.${name}: Docker reads ${value.text} as ${read}; put it in quotes to keep it`];
+    if (numberAsRead !== undefined)
+      return [`${path}.${name}: Docker reads ${value.text} as ${numberAsRead}; put it in quotes to keep it`];
     return TYPOGRAPHIC_QUOTE.test(first)
       ? [`${path}.${name}: ${first} is no quote in YAML, but a part of the text`]
       : [];

@@ -65,7 +65,10 @@ export interface Translation<Facts = unknown> {
 
 export interface TranslatedFiles {
   readonly tree: TreeFields;
-  /** The lines that the plan shows below each service, by the service's name. */
+  /**
+   * The extra lines of text that `everswarm deploy` prints below each service when it shows the planned changes, by the
+   * service's name.
+   */
   readonly lines: ReadonlyMap<string, readonly string[]>;
   /** The messages for the user that only inform and need no action (remarks), each with a code for its kind. */
   readonly remarks: readonly Remark[];

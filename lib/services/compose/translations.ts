@@ -34,8 +34,8 @@ export const TRANSLATIONS: readonly Translation[] = [
   limits,
   volumesFrom,
   readBuilds,
-  // Finds secrets that would be uploaded by accident (leaks). This runs before the next translations replace the names
-  // of files, or add further files.
+  // This step finds secret files that would be uploaded by accident (leaks). It must see the files as the user named
+  // them, so it comes before the steps that replace file names or add files.
   fileLeaks,
   labelFiles,
   proxyFiles,

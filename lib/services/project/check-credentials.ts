@@ -38,11 +38,12 @@ const PARTS = [
  * @param signing the credentials that sign the requests; `undefined` for a command that sends no request
  */
 export function credentialsInUse(shell: Variables, signing: AwsCredentials | undefined): readonly AwsCredentials[] {
-  const ofShell: AwsCredentials = Object.fromEntries(PARTS.map(([part, name]) => [part, shell[name]]));
-  if (signing === undefined) return shell['AWS_PROFILE'] || !ofShell.secretAccessKey ? [] : [ofShell];
-  // Temporary credentials may have been issued for the keys in the shell's variables, so those keys count as in use
-  // too. A profile with long-term keys doesn't use the shell's keys.
-  return signing.sessionToken ? [signing, ofShell] : [signing];
+  const shellCredentials: AwsCredentials = Object.fromEntries(PARTS.map(([part, name]) => [part, shell[name]]));
+  if (signing === undefined) return shell['AWS_PROFILE'] || !shellCredentials.secretAccessKey ? [] : [shellCredentials];
+  // If the requests are signed with temporary credentials, the AWS keys in the shell's variables are protected too,
+  // because they may be the keys that obtained those credentials. Long-term credentials either are the shell's keys, or
+  // come from a profile that doesn't use them.
+  return signing.sessionToken ? [signing, shellCredentials] : [signing];
 }
 
 /** A value or file that a service or its build gets, and that is searched for the user's AWS credentials. */
@@ -118,8 +119,9 @@ function findFieldsWithValue(
 ): readonly SentContent[] {
   const direct = variables.filter(({ content }) => hasValue(`${content}`, value));
   if (value.length < MIN_SEARCH_LENGTH) return direct;
-  const isNew = (one: SentContent) => !direct.some((it) => it.service === one.service && it.path[0] === one.path[0]);
-  return [...direct, ...contents.filter((one) => one.content.includes(value) && isNew(one))];
+  const isNew = (sent: SentContent) =>
+    !direct.some((variable) => variable.service === sent.service && variable.path[0] === sent.path[0]);
+  return [...direct, ...contents.filter((sent) => sent.content.includes(value) && isNew(sent))];
 }
 
 function hasValue(text: string, value: string): boolean {
@@ -164,9 +166,9 @@ function alreadyGetsCredentials(
 
 function listSentToTasks({ tree, cargo }: Bundle): readonly SentContent[] {
   return servicesOfTree(tree).flatMap(([service, fields]) => {
-    const texts = (value: Tree, path: TreePath): SentContent[] =>
+    const listTexts = (value: Tree, path: TreePath): SentContent[] =>
       value.kind === 'fields'
-        ? [...value.fields].flatMap(([name, inner]) => texts(inner, [...path, name]))
+        ? [...value.fields].flatMap(([name, inner]) => listTexts(inner, [...path, name]))
         : textsIn(value).map(({ text, place }) => ({ service, path, place, content: text }));
     const objects = findReferencedObjects(fields, tree).flatMap(({ path, section, key, entry }): SentContent[] => {
       const bytes = cargo.get(`${section}-${key}`) ?? new Uint8Array();
@@ -176,7 +178,7 @@ function listSentToTasks({ tree, cargo }: Bundle): readonly SentContent[] {
       ];
       return all.map((content) => ({ service, path, place: entry.place, content }));
     });
-    return [...[...fieldsOf(fields)].flatMap(([name, value]) => texts(value, [name])), ...objects];
+    return [...[...fieldsOf(fields)].flatMap(([name, value]) => listTexts(value, [name])), ...objects];
   });
 }
 

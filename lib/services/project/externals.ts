@@ -34,7 +34,10 @@ export function adviseCreatingNetwork(name: string): string {
   );
 }
 
-/** Notes that each external network must exist, for the commands that don't ask the Swarm. */
+/**
+ * Returns a note for each external network of the Compose files, which says that the network must exist before
+ * `deploy`. It is for commands that don't connect to the Swarm, and so can't check that themselves.
+ */
 export function externalNetworkNotes(tree: TreeFields): readonly string[] {
   return findExternalObjects({ tree })
     .filter(({ section }) => section === 'networks')

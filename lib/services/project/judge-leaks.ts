@@ -34,28 +34,31 @@ export function hasNewLeaks({ results }: Bundle): boolean {
  * already, the user gets a warning, and otherwise an error. Secrets that would get into an image are only reported when
  * the image is built, by `reportLeaks`.
  */
-export function judgeLeaks(bundle: Bundle, { services, kept }: RunningStack): Bundle {
+export function judgeLeaks(bundle: Bundle, { services, kept: releases }: RunningStack): Bundle {
   const all = bundle.results.leaks ?? [];
-  const running = all.filter((leak) => {
+  const deployedLeaks = all.filter((leak) => {
     const name = `${bundle.stack}_${leak.service}`;
     const spec = services.find((one) => nameOf(one) === name)?.Spec;
     if (spec === undefined || leak.isIn?.(spec) === false) return false;
-    return (!leak.isOfBuild || isBuiltFor(imageOf(spec), name)) && mayHaveBeenSent(leak, kept);
+    return (!leak.isOfBuild || isBuiltFor(imageOf(spec), name)) && mayHaveBeenSent(leak, releases);
   });
   const leaks = all.map((leak): JudgedLeak => {
-    const isOld = running.some((one) => (leak.isFile ? hashLeakName(one) === hashLeakName(leak) : one === leak));
-    return isLeakRefused(leak) && isOld ? { ...leak, state: 'running' } : leak;
+    const isDeployed = deployedLeaks.some((one) =>
+      leak.isFile ? hashLeakName(one) === hashLeakName(leak) : one === leak,
+    );
+    return isLeakRefused(leak) && isDeployed ? { ...leak, state: 'running' } : leak;
   });
   const judged = { ...bundle, results: { ...bundle.results, leaks } };
   return { ...judged, warnings: [...bundle.warnings, ...reportLeaks(judged, ({ isOfBuild }) => !isOfBuild)] };
 }
 
 /**
- * Among the leaks of secrets that `counts` selects, reports the refused ones as errors, and returns warnings about the
- * others.
+ * Reports the secrets that would be uploaded by accident (leaks). It adds those that `deploy` refuses to the errors in
+ * `bundle.problems`, and returns warnings about the others.
+ * @param shouldReport selects the leaks to report
  */
-export function reportLeaks(bundle: Bundle, counts: (leak: Leak) => boolean): readonly string[] {
-  const leaks = (bundle.results.leaks ?? []).filter(counts);
+export function reportLeaks(bundle: Bundle, shouldReport: (leak: Leak) => boolean): readonly string[] {
+  const leaks = (bundle.results.leaks ?? []).filter(shouldReport);
   for (const { place, path, value, found, remedy } of leaks.filter(isLeakRefused).map(leakAsProblem)) {
     bundle.problems.add(place, path, value, found, remedy);
   }
@@ -80,22 +83,23 @@ export function listSentLeakHashes({ tree, results }: Bundle): ReleaseMetadata['
  * Whether an earlier release may already have sent this secret (leak) to the service. Earlier versions of Everswarm did
  * not record that, so their releases may have sent anything.
  */
-function mayHaveBeenSent(leak: Leak, kept: readonly ReleaseRecord[]): boolean {
+function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
   let undoneFrom = Number.POSITIVE_INFINITY;
-  for (const { number, about: metadata, verdict } of numberReleases(kept)) {
+  for (const { number, about: metadata, verdict } of numberReleases(releases)) {
     if (number >= undoneFrom || metadata?.isByHand) continue;
     if (metadata?.from !== undefined) {
       undoneFrom = metadata.from;
       continue;
     }
     if (metadata?.sent === undefined) return true;
-    const marks = Object.hasOwn(metadata.sent, leak.service) ? metadata.sent[leak.service] : undefined;
-    if (marks?.includes(hashLeakName(leak))) return true;
-    // A release that has worked (`served`) replaced the service for certain, so older releases don't matter. After any
-    // other release, the service may still be that of the release before.
-    if (marks !== undefined && verdict === 'served') return false;
-    isRecorded ||= marks !== undefined;
+    const sentHashes = Object.hasOwn(metadata.sent, leak.service) ? metadata.sent[leak.service] : undefined;
+    if (sentHashes?.includes(hashLeakName(leak))) return true;
+    // Stops at a release that succeeded (`served`) and gave the service no such secret, because it has certainly
+    // replaced what older releases sent. After a release that didn't succeed, the service may still run as the release
+    // before left it, so the search continues.
+    if (sentHashes !== undefined && verdict === 'served') return false;
+    isRecorded ||= sentHashes !== undefined;
   }
   return !isRecorded;
 }

@@ -15,7 +15,10 @@ export interface SwarmBackup {
 
 /** Which images one or several Swarms need. */
 export interface ImageUse {
-  /** When it was read which images are needed, by a manager's clock, because this computer's clock may be wrong. */
+  /**
+   * The time at which the needed images were read from the Swarm. It comes from a manager's clock, because this
+   * computer's clock may be wrong.
+   */
   readonly at: Timestamp;
   /** Each digest that appears in a service, its previous spec, a task, a job or a release. */
   readonly digests: ReadonlySet<string>;
@@ -38,12 +41,17 @@ export interface ImageFacts {
   readonly notes: ImageNotes;
 }
 
-/** The reasons to keep an image. If several apply, the first one counts. */
+/**
+ * The reasons to keep an image in ECR: a Swarm has `used` it, it is `tagged`, its last push or pull is `recent`, or a
+ * `backup` of the Swarm may refer to it. If several reasons apply, the first one in this list is reported.
+ */
 export const IMAGE_KEEP_REASONS = ['used', 'tagged', 'recent', 'backup'] as const;
 export type ImageKeepReason = (typeof IMAGE_KEEP_REASONS)[number];
 
 export interface ImagesVerdict {
-  /** Why each image stays, by its digest. Nothing needs the other images. */
+  /**
+   * The images that must stay in ECR, by digest, each with the reason. Images that aren't in this map may be deleted.
+   */
   readonly staying: ReadonlyMap<string, ImageKeepReason>;
   /**
    * The backups of the Swarm that keep at least one image from being deleted, because they may refer to an image that
@@ -75,7 +83,7 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVe
   const touchedAt = (digest: string): number =>
     Math.max(byDigest.get(digest)?.touchedAt ?? 0, ...(parts.get(digest) ?? []).map(touchedAt));
   const backups = use.backups.map((backup) => ({ backup, since: findCheckBefore(backup, notes)?.at }));
-  const holding = new Set<SwarmBackup>();
+  const blockingBackups = new Set<SwarmBackup>();
   // Whether a backup of the Swarm may refer to an image, which only a restore could show for certain. A backup can only
   // name images that were in use at the last cleanup before it, or that somebody has pushed or pulled since then.
   const isInBackup = ({ digest, pushedAt }: BuiltImage): boolean => {
@@ -84,7 +92,7 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVe
     const matchingBackups = backups.filter(
       ({ backup, since = 0 }) => firstPush <= backup.takenAt + MARGIN && until >= since,
     );
-    for (const { backup } of matchingBackups) holding.add(backup);
+    for (const { backup } of matchingBackups) blockingBackups.add(backup);
     return matchingBackups.length > 0;
   };
   const applies: Record<ImageKeepReason, (image: BuiltImage) => boolean> = {
@@ -94,17 +102,17 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVe
     backup: isInBackup,
   };
   const referrers = Map.groupBy(images, ({ subject }) => subject);
-  const staying = new Map<string, ImageKeepReason>();
+  const keptImages = new Map<string, ImageKeepReason>();
   const keep = (digest: string, reason: ImageKeepReason): void => {
-    if (staying.has(digest) || !byDigest.has(digest)) return;
-    staying.set(digest, reason);
+    if (keptImages.has(digest) || !byDigest.has(digest)) return;
+    keptImages.set(digest, reason);
     for (const part of parts.get(digest) ?? []) keep(part, reason);
     for (const referrer of referrers.get(digest) ?? []) keep(referrer.digest, reason);
   };
   for (const reason of IMAGE_KEEP_REASONS) {
-    for (const image of images) if (!staying.has(image.digest) && applies[reason](image)) keep(image.digest, reason);
+    for (const image of images) if (!keptImages.has(image.digest) && applies[reason](image)) keep(image.digest, reason);
   }
-  return { staying, holding: [...holding].sort((a, b) => a.takenAt - b.takenAt) };
+  return { staying: keptImages, holding: [...blockingBackups].sort((a, b) => a.takenAt - b.takenAt) };
 }
 
 /**
@@ -120,16 +128,20 @@ function findCheckBefore({ volumeId = '', takenAt }: SwarmBackup, { checks }: Pi
  * Swarm depends on.
  */
 export function withImageCheck(notes: ImageNotes, { images, use }: Pick<ImageFacts, 'images' | 'use'>): ImageNotes {
-  // EC2 may not list a backup that was taken this minute, so the history is kept as if each manager's volume had one.
-  const unlisted = use.volumes.map((volumeId) => ({ id: '', volumeId, takenAt: use.at }));
-  const needed = new Set([...use.backups, ...unlisted].map((backup) => findCheckBefore(backup, notes)));
-  const checks = [...notes.checks.filter((check) => needed.has(check)), { at: use.at, volumes: [...use.volumes] }];
+  // Assumes that each manager's EBS volume has a snapshot from this moment, because EC2 may not list a brand-new
+  // snapshot yet. The entries of the history that such a snapshot would depend on are then kept.
+  const assumedBackups = use.volumes.map((volumeId) => ({ id: '', volumeId, takenAt: use.at }));
+  const neededChecks = new Set([...use.backups, ...assumedBackups].map((backup) => findCheckBefore(backup, notes)));
+  const checks = [
+    ...notes.checks.filter((check) => neededChecks.has(check)),
+    { at: use.at, volumes: [...use.volumes] },
+  ];
   const oldest = Math.min(...checks.map(({ at }) => at));
   const used: ImageNotes['used'] = {};
   for (const { digest, pushedAt } of images) {
     const key = shortenDigest(digest);
-    const [firstPush = pushedAt, before = 0] = used[key] ?? notes.used[key] ?? [];
-    const lastUse = use.digests.has(digest) ? Math.max(before, use.at) : before;
+    const [firstPush = pushedAt, previousUse = 0] = used[key] ?? notes.used[key] ?? [];
+    const lastUse = use.digests.has(digest) ? Math.max(previousUse, use.at) : previousUse;
     if (lastUse >= oldest) used[key] = [Math.min(firstPush, pushedAt), lastUse];
   }
   return { checks, used };

@@ -25,16 +25,18 @@ export async function readImageUse(operator: Operator): Promise<ImageUse> {
   refuseWithoutSwarm(cluster);
   refuseUnreadable(cluster.records, RECOVERY_RECORD_KINDS);
   const { name, swarm, records, committed } = cluster;
-  const repeat = 'Repeat this when `everswarm status` says that the cluster is whole.';
-  if (records.recovery !== undefined) throw createUnknownUseError(`a recovery of ${name} is under way`, repeat);
-  if (swarm.kind !== 'quorum') throw createUnknownUseError(`no quorum of the managers of ${name} answers`, repeat);
+  const retryAdvice = 'Repeat this when `everswarm status` says that the cluster is whole.';
+  if (records.recovery !== undefined) throw createUnknownUseError(`a recovery of ${name} is under way`, retryAdvice);
+  if (swarm.kind !== 'quorum') throw createUnknownUseError(`no quorum of the managers of ${name} answers`, retryAdvice);
   // All managers must be up, because the Swarm could later be rebuilt from a missing manager's older state, which may
   // need other images.
   if (swarm.agreeingManagers.length < swarm.voters.length)
-    throw createUnknownUseError(`a manager of ${name} is down`, repeat);
+    throw createUnknownUseError(`a manager of ${name} is down`, retryAdvice);
   const managers = new Set<string | undefined>(swarm.agreeingManagers.map(({ instanceId }) => instanceId));
-  const volumes = cluster.volumes.flatMap((one) => (one.logicalId && managers.has(one.attachedTo) ? [one.id] : []));
-  const { state, kept } = await withSession(operator, async (session) => {
+  const volumes = cluster.volumes.flatMap((volume) =>
+    volume.logicalId && managers.has(volume.attachedTo) ? [volume.id] : [],
+  );
+  const { state, kept: releases } = await withSession(operator, async (session) => {
     // The services are read before the stored releases, so that no image is missed: a deployment records an image in
     // its release before it takes that image from a service.
     const state = await readState(session);
@@ -47,7 +49,7 @@ export async function readImageUse(operator: Operator): Promise<ImageUse> {
     );
   // The whole text of the Swarm's state, of swarm.yaml and of the stored releases is searched for digests, because any
   // field may name an image. An example is a variable of a service that starts containers itself.
-  const texts = [JSON.stringify([state, committed.spec]), ...kept.map(unpackRelease)];
+  const texts = [JSON.stringify([state, committed.spec]), ...releases.map(unpackRelease)];
   const digests = new Set(texts.flatMap((text) => text.match(/sha256:[0-9a-f]{64}/g) ?? []));
   return { at: state.clock, digests, volumes, backups: await readBackups(operator, cluster, volumes) };
 }
@@ -72,13 +74,14 @@ async function readBackups(
 ): Promise<readonly SwarmBackup[]> {
   const nonManagers = declaredLogicalIds(spec).filter(({ group }) => group !== managerGroup(spec).name);
   const all = await readSnapshots(ec2, name);
-  const tagged = all.filter(({ logicalId }) => nonManagers.every((one) => one.logicalId !== logicalId));
-  // The snapshots are also searched by the IDs of the managers' EBS volumes, to find those without tags.
-  // A copied snapshot has a later time than its data, but that does no harm: the history of image use doesn't know the
-  // copy's volume ID, so no entry of that history is applied to the copy.
-  const Values = [...new Set([...volumes, ...tagged.flatMap(({ volumeId }) => volumeId ?? [])])];
-  const others = Values.length === 0 ? [] : await describeSnapshots(ec2, [{ Name: 'volume-id', Values }]);
-  const snapshots = [...tagged, ...others.flatMap((one) => readCommonSnapshotFields(one) ?? [])];
+  const taggedSnapshots = all.filter(({ logicalId }) => nonManagers.every((one) => one.logicalId !== logicalId));
+  // Also searches for snapshots by the IDs of the managers' EBS volumes, to find the snapshots that have no tags.
+  // A copy of a snapshot carries the time of the copying, which is later than its data. That can't get a needed image
+  // deleted: the copy has a volume ID that the history of image use doesn't know, so the copy is assumed to need every
+  // image that was pushed before it.
+  const Values = [...new Set([...volumes, ...taggedSnapshots.flatMap(({ volumeId }) => volumeId ?? [])])];
+  const snapshotsOfVolumes = Values.length === 0 ? [] : await describeSnapshots(ec2, [{ Name: 'volume-id', Values }]);
+  const snapshots = [...taggedSnapshots, ...snapshotsOfVolumes.flatMap((one) => readCommonSnapshotFields(one) ?? [])];
   const byId = new Map(snapshots.filter(({ state }) => state !== 'error').map((one) => [one.id, one]));
   return [...byId.values()].map(({ id, volumeId, takenAt }) => ({ id, volumeId, takenAt }));
 }

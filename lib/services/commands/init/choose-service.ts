@@ -27,27 +27,29 @@ export type EntryServiceChoice =
  */
 const CLEAR_LEAD = 2;
 
-/** Chooses the service that gets the project's URL. @param all the services that `deploy` deploys */
-export function chooseEntryService(all: readonly ServiceFacts[]): EntryServiceChoice {
-  const serving = all.filter((one) => findWebPorts(one).length > 0 || one.routes.length > 0 || speaksTls(one));
-  const objections = new Map(serving.map((one) => [one, findObjection(one, all)]));
-  const candidates = serving.filter((one) => objections.get(one) === undefined);
-  const scores = new Map(candidates.map((one) => [one, scoreService(one, candidates)]));
-  const score = (one: ServiceFacts): number => scores.get(one) ?? 0;
-  const ranked = candidates.toSorted((one, other) => score(other) - score(one));
+/** Chooses the service that gets the project's URL. @param services the services that `deploy` deploys */
+export function chooseEntryService(services: readonly ServiceFacts[]): EntryServiceChoice {
+  const serving = services.filter(
+    (candidate) => findWebPorts(candidate).length > 0 || candidate.routes.length > 0 || speaksTls(candidate),
+  );
+  const objections = new Map(serving.map((candidate) => [candidate, findObjection(candidate, services)]));
+  const candidates = serving.filter((candidate) => objections.get(candidate) === undefined);
+  const scores = new Map(candidates.map((candidate) => [candidate, scoreService(candidate, candidates)]));
+  const score = (candidate: ServiceFacts): number => scores.get(candidate) ?? 0;
+  const ranked = candidates.toSorted((candidate, other) => score(other) - score(candidate));
   const [best] = ranked;
-  const unknown = best !== undefined && isProxyService(best) ? undefined : describeUnknownPort(all);
-  if (unknown !== undefined) return { service: undefined, doubt: unknown };
+  const unknownPortDoubt = best !== undefined && isProxyService(best) ? undefined : describeUnknownPort(services);
+  if (unknownPortDoubt !== undefined) return { service: undefined, doubt: unknownPortDoubt };
   if (best === undefined) {
     // Lists why no service can get the public URL. Proxies come before admin tools and databases, because a proxy's
     // reason says more about the project.
     const reasons = serving
-      .toSorted((one, other) => Number(!findPrivateKind(other)) - Number(!findPrivateKind(one)))
-      .map((one) => `${one.name} ${objections.get(one)}`);
+      .toSorted((candidate, other) => Number(!findPrivateKind(other)) - Number(!findPrivateKind(candidate)))
+      .map((candidate) => `${candidate.name} ${objections.get(candidate)}`);
     const doubt = reasons.length > 2 ? `${reasons[0]}, and no other service is for visitors` : reasons.join(', and ');
     return { service: undefined, doubt: doubt || 'no service names a port for HTTP' };
   }
-  const closeCandidates = ranked.filter((one) => score(best) - score(one) < CLEAR_LEAD);
+  const closeCandidates = ranked.filter((candidate) => score(best) - score(candidate) < CLEAR_LEAD);
   if (closeCandidates.length > 1) {
     return {
       service: best,
@@ -58,22 +60,25 @@ export function chooseEntryService(all: readonly ServiceFacts[]): EntryServiceCh
     const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
     // The best candidate is a proxy whose HTTP port may only redirect, so one of the proxy's upstream services is
     // proposed for the public URL instead. Port 9000 is skipped, because it is mostly PHP's FastCGI and not HTTP.
-    const upstream = findUpstreams(best, all).find(({ service, port }) => port !== 9000 && !findPrivateKind(service));
-    // Publishing a service behind the proxy would bypass the proxy's passwords and IP filters.
+    const upstream = findUpstreams(best, services).find(
+      ({ service, port }) => port !== 9000 && !findPrivateKind(service),
+    );
+    // Checks whether the proxy's settings have a password or an IP filter. If so, no service behind the proxy is
+    // proposed for the public URL, because the load balancer would reach that service without the proxy's protection.
     const restrictsAccess = /auth_(basic|request)|basic_?auth|forward_auth|(remote|client)_ip|\ballow\s+\d/.test(
       best.settings,
     );
     return restrictsAccess ? { service: undefined, doubt } : { service: ranked[1], ...upstream, doubt };
   }
-  const doubt = findDoubt(best, all);
+  const doubt = findDoubt(best, services);
   return doubt === undefined ? { service: best } : { service: best, doubt };
 }
 
 /**
- * Says why a service is never made public without a question. The text continues a sentence that begins with the
- * service's name.
+ * Returns why `init` must not give this service the public URL without asking the user, or `undefined` if nothing
+ * speaks against it. The text follows the service's name in a sentence, e.g. `is a mail catcher`.
  */
-function findObjection(service: ServiceFacts, all: readonly ServiceFacts[]): string | undefined {
+function findObjection(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
   const { routes, needs, proxy } = service;
   const readsLabels = proxy?.finds !== undefined || (isProxyService(service) && socketOf(service.tree) !== undefined);
   if (readsLabels && routes.length === 0) return 'is a proxy that reads labels';
@@ -82,31 +87,31 @@ function findObjection(service: ServiceFacts, all: readonly ServiceFacts[]): str
   const [guard] = routes.flatMap(({ guards }) => guards);
   if (guard !== undefined) return `would lose ${guard}`;
   if (!isProxyService(service)) return undefined;
-  const others = all.filter((one) => one !== service);
-  const named = [...needs, ...findUpstreams(service, all).map((one) => one.service.name)];
-  const isAlone = others.every((one) => findPrivateKind(one) !== undefined);
-  const tool = others.find((one) => isOperatorTool(one) && (isAlone || named.includes(one.name)));
+  const others = services.filter((other) => other !== service);
+  const upstreamNames = [...needs, ...findUpstreams(service, services).map((other) => other.service.name)];
+  const isAlone = others.every((other) => findPrivateKind(other) !== undefined);
+  const tool = others.find((other) => isOperatorTool(other) && (isAlone || upstreamNames.includes(other.name)));
   return tool && `may lead to ${tool.name}, which is ${findPrivateKind(tool)}`;
 }
 
 function scoreService(service: ServiceFacts, candidates: readonly ServiceFacts[]): number {
   const { name, ports, routes, isBuilt } = service;
-  const web = findWebPorts(service);
-  const webPortEntries = ports.filter(({ target }) => web.includes(target));
+  const webPorts = findWebPorts(service);
+  const webPortEntries = ports.filter(({ target }) => webPorts.includes(target));
   const isOffered = routes.length > 0 || speaksTls(service) || webPortEntries.some(({ reach }) => reach === 'open');
   const isMain = !isSideService(service);
-  const isNeeded = candidates.some((one) => one.needs.includes(name) && !isSideService(one));
+  const isNeeded = candidates.some((candidate) => candidate.needs.includes(name) && !isSideService(candidate));
   const points: readonly (readonly [number, boolean])[] = [
     [5, isOffered],
     [3, !isOffered && webPortEntries.some(({ reach }) => reach === 'local')],
     [5, isProxyService(service) && isMain],
     [3, FRONT_END_NAMES.test(name) && isMain],
     [1, isBuilt || (APPLICATION_NAMES.test(name) && isMain)],
-    [1, web.some(isUsualWebPort)],
+    [1, webPorts.some(isUsualWebPort)],
     [2, speaksTls(service) || webPortEntries.some(({ outside }) => outside === 80)],
     // A service gets 2 points as the likely main service if others are named after it, as `shop-search` is named after
     // `shop`.
-    [2, candidates.some((one) => one.name.replace(/[-_][^-_]+$/, '') === name && one !== service)],
+    [2, candidates.some((candidate) => candidate.name.replace(/[-_][^-_]+$/, '') === name && candidate !== service)],
     [-2, isNeeded && !isProxyService(service)],
     [-3, !isMain],
     [-4, routes.length > 0 && !routes.some(({ paths }) => servesRootPath(paths))],
@@ -136,10 +141,10 @@ function onlyRedirects(service: ServiceFacts): boolean {
  */
 function findUpstreams(
   { settings }: ServiceFacts,
-  all: readonly ServiceFacts[],
+  services: readonly ServiceFacts[],
 ): readonly { service: ServiceFacts; port: number }[] {
   return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
-    const service = all.find(({ name }) => name === host);
+    const service = services.find(({ name }) => name === host);
     return service === undefined ? [] : [{ service, port: Number(port) }];
   });
 }
@@ -148,38 +153,41 @@ function findUpstreams(
  * Returns a sentence about the first service whose published port depends on a variable that is not set. `init` then
  * asks the user, because that service may be the one that should get the public URL.
  */
-function describeUnknownPort(all: readonly ServiceFacts[]): string | undefined {
-  return all.flatMap((service) => {
+function describeUnknownPort(services: readonly ServiceFacts[]): string | undefined {
+  return services.flatMap((service) => {
     const [unset] = itemsOf(fieldAt(service.tree, 'ports')).flatMap(findUnsetVariables);
     const counts = unset !== undefined && service.published.length === 0 && findPrivateKind(service) === undefined;
     return counts && service.hasOtherPorts ? [`the port of ${service.name} needs the variable ${unset}`] : [];
   })[0];
 }
 
-function findDoubt(service: ServiceFacts, all: readonly ServiceFacts[]): string | undefined {
+function findDoubt(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
   const { name, ports, routes } = service;
-  const web = findWebPorts(service);
-  if (web.length === 0) return `the files don't say at which port ${name} speaks HTTP`;
-  if (web.length > 1) return `${name} may speak HTTP at any of its ports ${shortList(web.map(String))}`;
+  const webPorts = findWebPorts(service);
+  if (webPorts.length === 0) return `the files don't say at which port ${name} speaks HTTP`;
+  if (webPorts.length > 1) return `${name} may speak HTTP at any of its ports ${shortList(webPorts.map(String))}`;
   if (routes.length > 0) {
     const paths = routes.flatMap((route) => route.paths);
     return routes.some((route) => servesRootPath(route.paths))
       ? undefined
       : `${name} is public only at ${shortList(paths)}`;
   }
-  const others = all.filter((one) => one !== service);
+  const others = services.filter((other) => other !== service);
   const main = others.find(
-    (one) => one.published.length > 0 && !isSideService(one) && findPrivateKind(one) === undefined,
+    (other) => other.published.length > 0 && !isSideService(other) && findPrivateKind(other) === undefined,
   );
   if (isSideService(service) && main !== undefined) return `${name} may be an admin tool for ${main.name}`;
   if (mayRunTool(service)) return `the command of ${name} may start a tool without a login`;
   // Looks for another service through which visitors may be meant to come in: a service with a reverse proxy's routing
   // labels, or a proxy that publishes a port.
-  const entry = others.find((one) => one.routes.length > 0 || (isProxyService(one) && one.published.length > 0));
-  const reach = ports.filter(({ target }) => web.includes(target)).map((port) => port.reach);
+  const otherEntryService = others.find(
+    (other) => other.routes.length > 0 || (isProxyService(other) && other.published.length > 0),
+  );
+  const reach = ports.filter(({ target }) => webPorts.includes(target)).map((port) => port.reach);
   if (reach.includes('open')) return undefined;
-  if (entry !== undefined && isProxyService(entry)) return `${name} is only reached through ${entry.name}`;
-  return reach.includes('local') || (web.every(isUsualWebPort) && entry === undefined)
+  if (otherEntryService !== undefined && isProxyService(otherEntryService))
+    return `${name} is only reached through ${otherEntryService.name}`;
+  return reach.includes('local') || (webPorts.every(isUsualWebPort) && otherEntryService === undefined)
     ? undefined
     : `${name} publishes no port`;
 }

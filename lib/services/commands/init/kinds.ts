@@ -66,8 +66,9 @@ export function findPrivateKind(service: ServiceFacts): string | undefined {
     // An image counts as a database only if its name begins with the database's, because an application's image may end
     // with it, as `umami-postgres` does.
     if (kind === DATABASE ? program.search(pattern) === 0 : pattern.test(program)) return true;
-    // A service's name also shows its kind, unless the service is built and named like an application: `metrics-app` is
-    // the project's own code, and no tool for metrics.
+    // Also recognises the program by the service's name, such as `grafana`. An exception is a service with a `build`
+    // whose name also has a word such as `app` or `api`: `metrics-app` is the project's own code, and not a tool for
+    // metrics.
     return pattern.test(name) && !(isBuilt && APPLICATION_NAMES.test(name.replace(pattern, '')));
   };
   const [kind] = Object.entries(PRIVATE_PROGRAMS).find(isKind) ?? [];
@@ -109,17 +110,19 @@ export function isProxyService(service: ServiceFacts): boolean {
   return PROXY_NAMES.test(service.name) || PROXY_NAMES.test(parseProgramName(service));
 }
 
-const SERVES = createWordPattern(
+const SERVER_COMMANDS = createWordPattern(
   '(guni|uvi|hyper)corn daphne uwsgi puma rails runserver serve start main index prod(uction)?',
 );
 
 const INTERPRETER = /^(exec|env|(ba|da)?sh|node|bun|python[\d.]*|ruby|php|java|dotnet|-\S*|\w+=\S*)$/;
-const INSTALLED = /^\/(usr|s?bin)\/|\/(node_modules|\.?venv|vendor)\//;
+const INSTALLED_PACKAGE_PATH = /^\/(usr|s?bin)\/|\/(node_modules|\.?venv|vendor)\//;
 const SCRIPT = /\.(sh|[cm]?[jt]s|py|rb|php|jar|dll)$/;
 
 /**
- * Whether a command ends by starting the image's own program: a file of the project, or the program that the image is
- * named after. A tool comes from a package, so people call it by its name. Earlier steps, such as a migration, serve nothing.
+ * Whether a service's command starts the program that its image is made for: a file of the project, such as
+ * `./server.js`, or the program that the image is named after. An admin tool comes from a package instead, and is
+ * called by its bare name. Only the last part of `a && b` counts, because earlier parts, such as a migration, serve no
+ * requests.
  */
 function startsOwnProgram(command: string, service: ServiceFacts): boolean {
   const lastStep =
@@ -129,18 +132,19 @@ function startsOwnProgram(command: string, service: ServiceFacts): boolean {
       .findLast((step) => step.trim() !== '') ?? '';
   const program = lastStep.split(/\s+/).find((word) => word !== '' && !INTERPRETER.test(posix.basename(word)));
   if (program === undefined) return false;
-  const isProjectFile = (program.includes('/') || SCRIPT.test(program)) && !INSTALLED.test(program);
+  const isProjectFile = (program.includes('/') || SCRIPT.test(program)) && !INSTALLED_PACKAGE_PATH.test(program);
   return isProjectFile || posix.basename(program) === parseProgramName(service);
 }
 
 /**
- * Whether a service's command may start a tool instead of a site. A command can start any tool in an image, so it is
- * only trusted if it starts the image's own program, or if a name suggests a site.
+ * Whether a service's `command` may start an admin tool instead of a website, so that `init` must ask before it gives
+ * the service a public URL. The command counts as a website only if it starts the image's own program, or if the
+ * service's name or the command has a word such as `app`, `api` or `serve`.
  */
 export function mayRunTool(service: ServiceFacts): boolean {
   const command = commandOf(service);
   if (command === '' || command.startsWith('-') || isProxyService(service)) return false;
   if (startsOwnProgram(command, service)) return false;
   const isNamedAsSite = FRONT_END_NAMES.test(service.name) || APPLICATION_NAMES.test(service.name);
-  return !isNamedAsSite && !SERVES.test(command) && !APPLICATION_NAMES.test(command);
+  return !isNamedAsSite && !SERVER_COMMANDS.test(command) && !APPLICATION_NAMES.test(command);
 }

@@ -24,7 +24,10 @@ export interface ServiceFacts {
   readonly tree: TreeFields;
   readonly image: string;
   readonly isBuilt: boolean;
-  /** The service has a Dockerfile, and neither that file nor a well-known base image has a `VOLUME`. @default false */
+  /**
+   * Whether the service is built from a Dockerfile, and its image seems to have no `VOLUME`: the Dockerfile declares
+   * none, and its base image is not a well-known one that stores data, such as `postgres`. @default false
+   */
   readonly isBuiltWithoutVolume?: boolean;
   readonly needsAmd64: boolean;
   /** The service's public or private host name. */
@@ -39,7 +42,7 @@ export interface ServiceFacts {
   readonly loopback: readonly number[];
   /** The TCP ports in the container that the Compose files mention, but don't publish to other machines. */
   readonly inner: readonly number[];
-  /** The service's `ports` have further entries, such as ranges or UDP. */
+  /** Whether the service's `ports` have entries that aren't a single TCP port, such as a range or a UDP port. */
   readonly hasOtherPorts: boolean;
   /** What kind of proxy the service is; `undefined` if it is no known proxy. */
   readonly proxy: OwnProxy | undefined;
@@ -87,13 +90,13 @@ export function isPortReachable({ published, loopback, tree }: ServiceFacts, por
 
 /**
  * Derives the facts about all services from the Compose files.
- * @param found the configuration files of the proxies; without them, no proxy is recognised
+ * @param filesOfProxies the configuration files of the proxies; without them, no proxy is recognised
  */
 export function deriveServiceFacts(
   project: TreeFields,
-  found: ReadonlyMap<string, ProxyFiles> = new Map(),
+  filesOfProxies: ReadonlyMap<string, ProxyFiles> = new Map(),
 ): readonly ServiceFacts[] {
-  return listProxyMembers(project, found).map(({ name, service: tree, own: proxy, routes }) => {
+  return listProxyMembers(project, filesOfProxies).map(({ name, service: tree, own: proxy, routes }) => {
     const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
     const portEntries = entries.flatMap(parseSinglePort);
     const ports = [
@@ -102,7 +105,7 @@ export function deriveServiceFacts(
     ];
     const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
     const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
-    const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
+    const mentionedPorts = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
     const [host] = HOST_LABELS.flatMap((label) => addressLabelsOf(tree).get(label) ?? []);
     return {
       ...{ name, tree, ports, published, proxy, routes },
@@ -110,12 +113,12 @@ export function deriveServiceFacts(
         .filter(isLoopback)
         .flatMap(parseSinglePort)
         .flatMap(({ protocol, target }) => (protocol === 'tcp' ? [target] : [])),
-      settings: [...(found.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
+      settings: [...(filesOfProxies.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
       isBuilt: tree.fields.has('build'),
       needsAmd64: /amd64|x86_64/.test(textOf(fieldAt(tree, 'platform')) ?? ''),
       host: host && (textOf(host) ?? ''),
-      inner: [...new Set(named)].filter((port) => !published.includes(port)),
+      inner: [...new Set(mentionedPorts)].filter((port) => !published.includes(port)),
       hasOtherPorts: portEntries.filter(({ protocol }) => protocol === 'tcp').length < entries.length,
       needs: readNeeds(name, tree).needs.map(({ service }) => service),
     };

@@ -9,7 +9,10 @@ export function runsOf({ runs }: Pick<ServicesRead, 'runs'>, job: string): reado
 
 const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
 
-/** Whether a run's task has not reported its end. A task on a silent machine may still be working. */
+/**
+ * Whether a run of a cron job may still be working, because its task has not reported that it has ended. That includes
+ * a task on a machine that no longer answers.
+ */
 export function isRunUnderWay({ tasks, desired }: ServiceState): boolean {
   return tasks.length === 0 ? desired > 0 : tasks.some(({ state }) => !ENDED.has(state));
 }
@@ -26,7 +29,10 @@ export function shortenTaskError(error: string): string {
     .replace(/: unknown$/, '');
 }
 
-/** The runs of a stack's jobs, also of those that were removed before their runs. */
+/**
+ * Lists the temporary services that execute the runs of a stack's cron jobs. It includes runs whose cron job has been
+ * removed meanwhile, which it recognises by the stack's prefix in the job's name.
+ */
 export function runsOfStack({ services, runs }: ServicesRead, stack: string): readonly ServiceState[] {
   return runs.filter(({ runOf = '' }) => {
     const job = services.find(({ name }) => name === runOf);
@@ -40,7 +46,7 @@ export function runsOfStack({ services, runs }: ServicesRead, stack: string): re
  */
 export async function removeWithRuns(
   session: ManagerSession,
-  before: ServicesRead,
+  servicesBefore: ServicesRead,
   stack: string,
 ): Promise<DockerOutcome & { readonly runs: readonly string[] }> {
   const remove = async (services: readonly ServiceState[]): Promise<readonly string[]> => {
@@ -51,12 +57,12 @@ export async function removeWithRuns(
   const removeStack = () => runDocker(session, ['stack', 'rm', stack]);
   // The services that define the cron jobs are removed first, so that no further run begins, and no run is reported as
   // failed.
-  const jobs = await remove(before.services.filter((service) => service.stack === stack && service.jobLabels));
-  const runs = await remove(runsOfStack(jobs.length === 0 ? before : await readServices(session), stack));
+  const jobs = await remove(servicesBefore.services.filter((service) => service.stack === stack && service.jobLabels));
+  const runs = await remove(runsOfStack(jobs.length === 0 ? servicesBefore : await readServices(session), stack));
   const outcome = await removeStack();
   if (outcome.exitCode === 0 || jobs.length === 0) return { ...outcome, runs };
   // The stack's removal may have failed because a manager was just starting a run of a cron job. So late runs are
   // removed, and the removal is tried again.
-  const late = await remove(runsOfStack(await readServices(session), stack));
-  return { ...(late.length === 0 ? outcome : await removeStack()), runs: [...runs, ...late] };
+  const lateRuns = await remove(runsOfStack(await readServices(session), stack));
+  return { ...(lateRuns.length === 0 ? outcome : await removeStack()), runs: [...runs, ...lateRuns] };
 }

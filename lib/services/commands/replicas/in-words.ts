@@ -11,7 +11,10 @@ export interface ScalingSeen {
   /** The controller's record for the service. */
   readonly entry: ScaledService | undefined;
   readonly isPaused: boolean;
-  /** More services have the labels for autoscaling than the controller can scale. */
+  /**
+   * Whether the controller already autoscales its maximum number of services, so that further services with the labels
+   * for autoscaling aren't scaled.
+   */
   readonly isFull: boolean;
   readonly now: Timestamp;
 }
@@ -41,25 +44,27 @@ const FRESH_MS = 150 * SECOND;
  * Explains why a service has its number of replicas.
  * @returns `undefined` if the service has no labels for autoscaling
  */
-export function explainScaling(service: ServiceState, seen: ScalingSeen): ScalingReason | undefined {
+export function explainScaling(service: ServiceState, scalingState: ScalingSeen): ScalingReason | undefined {
   const { scaling, scalingProblem, desired } = service;
   if (scalingProblem !== undefined) return { reason: 'refused', why: `doesn't autoscale: ${scalingProblem}` };
   if (scaling === undefined) return undefined;
   const { min, max, target } = scaling;
-  const { entry, isFull, now } = seen;
+  const { entry, isFull, now } = scalingState;
   if (entry === undefined && isFull) {
     return {
       reason: 'refused',
       why: `doesn't autoscale: the controller scales only the oldest ${REPLICA_LIMITS.services} services`,
     };
   }
-  const { wish, replicas, asked } = entry ?? {};
-  const isSame = wish?.min === min && wish.max === max && wish.target === target;
-  // The controller's autoscaling record is used only if it matches the service's labels and replicas, because a
-  // deployment or a manual change makes it outdated.
-  const validEntry = isSame && (replicas === desired || asked?.to === desired) ? entry : undefined;
+  const { wish: recordedSettings, replicas, asked: requestedChange } = entry ?? {};
+  const hasSameSettings =
+    recordedSettings?.min === min && recordedSettings.max === max && recordedSettings.target === target;
+  // Ignores what the controller has recorded about the service's autoscaling if the record is outdated. It is outdated
+  // if its minimum, maximum, CPU target or number of replicas differs from the service's, as after a deployment or
+  // `docker service scale`.
+  const validEntry = hasSameSettings && (replicas === desired || requestedChange?.to === desired) ? entry : undefined;
   const [reason, clause] =
-    explainBySwarm(service, seen) ??
+    explainBySwarm(service, scalingState) ??
     (validEntry === undefined ? UNSEEN : explainByController(validEntry, desired, now));
   const { used, usedAt, figures } = describeCpuUse(validEntry, desired, now);
   const why = `${desired} of ${min}-${max}: ${figures}target ${target}%${clause === '' ? '' : `; ${clause}`}`;
@@ -73,8 +78,8 @@ function describeCpuUse(entry: ScaledService | undefined, desired: number, now: 
   const isOutdated = entry?.why.kind === 'scaling' && entry.asked?.from !== desired;
   if (entry?.used === undefined || isOutdated) return { used: undefined, usedAt: undefined, figures: '' };
   const used = Math.round(entry.used);
-  const about = now - entry.at > FRESH_MS ? 'about ' : '';
-  return { used, usedAt: entry.at, figures: `CPU ${about}${used}% of the reservation, ` };
+  const approximation = now - entry.at > FRESH_MS ? 'about ' : '';
+  return { used, usedAt: entry.at, figures: `CPU ${approximation}${used}% of the reservation, ` };
 }
 
 type Verdict = readonly [ScalingReason['reason'], clause: string];
@@ -104,7 +109,11 @@ function explainUnplacedTasks(tasks: number): Verdict {
   return ['unplaced', `no machine has room for ${counted(tasks, 'task')}`];
 }
 
-function explainByController({ why, asked, last }: ScaledService, desired: number, now: number): Verdict {
+function explainByController(
+  { why, asked: requestedChange, last }: ScaledService,
+  desired: number,
+  now: number,
+): Verdict {
   switch (why.kind) {
     case 'steady':
       return [why.kind, ''];
@@ -113,7 +122,7 @@ function explainByController({ why, asked, last }: ScaledService, desired: numbe
     case 'most':
       return [why.kind, 'at the maximum'];
     case 'scaling': {
-      const { from = desired, to = desired, used } = asked ?? last ?? {};
+      const { from = desired, to = desired, used } = requestedChange ?? last ?? {};
       if (to !== desired) return [why.kind, `${to > from ? 'grows' : 'shrinks'} to ${to}`];
       const cause = used === undefined ? '' : `, which used ${Math.round(used)}%`;
       return [why.kind, `has just ${to > from ? 'grown' : 'shrunk'} from ${from}${cause}`];

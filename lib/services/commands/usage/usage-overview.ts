@@ -36,7 +36,10 @@ export interface ServiceUsage {
   readonly stack: string | undefined;
   /** The total use of the service's tasks that have figures; `undefined` if no task has figures. */
   readonly used: ResourceAmounts | undefined;
-  /** The reservation of all running tasks together. `limit` is their total too. */
+  /**
+   * The CPUs and memory that all running tasks of the service reserve together. `limit` adds up their limits in the
+   * same way.
+   */
   readonly reserved: DeclaredAmounts;
   readonly limit: DeclaredAmounts;
   /** The service's running tasks, according to a manager. */
@@ -96,12 +99,12 @@ export function createUsageOverview({ cluster, at, machines, reservations, chose
     : undefined;
   // The temporary services of a cron job's ended runs are left out, because they use no CPU or memory and would crowd
   // the list.
-  const shown =
+  const shownServices =
     chosen ?? listed?.services.filter((one, _, all) => one.running.size > 0 || !isNamedAsRun(one.name, all));
   return {
     cluster,
     at,
-    services: shown?.map((service) => calculateServiceUsage(service, reports)).sort(busiestFirst),
+    services: shownServices?.map((service) => calculateServiceUsage(service, reports)).sort(busiestFirst),
     unlisted: reservations?.seen === false ? reservations.reason : truncationReason,
     machines: machines
       .map(({ instance, answer }) =>
@@ -125,8 +128,8 @@ function calculateServiceUsage(
   const { name, stack, running } = service;
   const perTask = { reserved: toDeclaredAmounts(service.reserved, 1), limit: toDeclaredAmounts(service.limit, 1) };
   const measured = [...running].flatMap(([machine, count]) => {
-    const claimed = reports.get(machine)?.tasks.filter((task) => task.service === name) ?? [];
-    return Array.from({ length: count }, (_, index) => ({ machine, task: claimed[index] }));
+    const reportedTasks = reports.get(machine)?.tasks.filter((task) => task.service === name) ?? [];
+    return Array.from({ length: count }, (_, index) => ({ machine, task: reportedTasks[index] }));
   });
   const figures = measured.flatMap(({ task }) => task?.used ?? []);
   return {
@@ -152,7 +155,7 @@ function calculateMachineUsage(
   services: readonly ServiceReservation[] | undefined,
 ): MachineUsage {
   const report = answer.seen ? answer.value : undefined;
-  const reserved = services?.map((one) => multiply(one.reserved, one.running.get(privateIp ?? '') ?? 0));
+  const reserved = services?.map((service) => multiply(service.reserved, service.running.get(privateIp ?? '') ?? 0));
   return {
     instanceId: id,
     address: privateIp,
@@ -186,8 +189,8 @@ function padIpAddress(address = ''): string {
 }
 
 function sum(all: readonly ReportedResources[]): ReportedResources {
-  const of = (key: keyof ReportedResources) => all.reduce((total, one) => total + one[key], 0);
-  return { cpus: of('cpus'), memoryBytes: of('memoryBytes') };
+  const sumUp = (key: keyof ReportedResources) => all.reduce((total, resources) => total + resources[key], 0);
+  return { cpus: sumUp('cpus'), memoryBytes: sumUp('memoryBytes') };
 }
 
 function multiply({ cpus, memoryBytes }: ReportedResources, count: number): ReportedResources {

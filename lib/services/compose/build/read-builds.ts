@@ -34,14 +34,14 @@ export const readBuilds: Translation = {
     }
     if (declaredBuilds.size === 0) return {};
     const builds = new Map([...declaredBuilds, ...findServicesSharingImage(tree, declaredBuilds)]);
-    const named = mapServices(tree, (service, name) =>
+    const treeWithImages = mapServices(tree, (service, name) =>
       declaredBuilds.has(name) && imageOf(service) === undefined
         ? withFields(service, { image: textTree(`${PLACEHOLDER_IMAGE}:${name}`, service.place) })
         : service,
     );
     const alwaysBuilt = [...declaredBuilds.values()].filter(({ image }) => image === undefined);
     return {
-      tree: withoutBuildSecrets(named),
+      tree: withoutBuildSecrets(treeWithImages),
       problems: alwaysBuilt.flatMap(({ problems }) => problems),
       wasRefused: servicesOfTree(tree).some(
         ([name, service]) => declaredBuilds.has(name) && imageOf(service) === undefined,
@@ -74,22 +74,26 @@ function readBuild(owner: string, tree: TreeFields, project: TranslationContext)
       continue;
     }
     const needed = new Set([base]);
-    for (const one of needed) for (const [, next] of readRecipe(createReader(one), tree).bases) needed.add(next);
+    for (const neededService of needed)
+      for (const [, next] of readRecipe(createReader(neededService), tree).bases) needed.add(next);
     if (needed.has(owner))
       refuse(`needs the image of ${owner} itself`, "builds that don't depend on each other in a cycle");
   }
-  const isAlways = ['build', 'never'].includes(textOf(fieldAt(service, 'pull_policy')) ?? '');
+  const isAlwaysBuilt = ['build', 'never'].includes(textOf(fieldAt(service, 'pull_policy')) ?? '');
   const notes = [...BUILD_FATES].flatMap(([name, fate]) =>
     fate.kind === 'left out' && reader.field(name) !== undefined
       ? [remark('fieldLeftOut', `services.${owner}.build.${name} is left out, so ${fate.follows}`)]
       : [],
   );
   const { build, problems } = reader;
-  const image = isAlways ? undefined : imageOf(service);
+  const image = isAlwaysBuilt ? undefined : imageOf(service);
   return { owner, place: build.place, folder: project.folder, recipe, image, problems, notes };
 }
 
-/** The services that have no `build`, but the `image` of a service with one. */
+/**
+ * Finds the services that have no `build` of their own, but whose `image` is one that another service builds. Each is
+ * returned with that other service's build.
+ */
 function findServicesSharingImage(
   tree: TreeFields,
   declaredBuilds: ServiceBuilds,
@@ -111,13 +115,15 @@ function findServicesSharingImage(
 function withoutBuildSecrets(tree: TreeFields): TreeFields {
   const secrets = tree.fields.get('secrets');
   if (secrets?.kind !== 'fields') return tree;
-  const usedAt = (...path: readonly string[]): ReadonlySet<string> =>
+  const findSecretsUsedAt = (...path: readonly string[]): ReadonlySet<string> =>
     new Set(servicesOfTree(tree).flatMap(([, service]) => itemsOf(fieldAt(service, ...path)).map(sourceOfObjectEntry)));
-  const byBuilds = usedAt('build', 'secrets');
-  const byTasks = usedAt('secrets');
-  const left = [...secrets.fields].filter(
+  const byBuilds = findSecretsUsedAt('build', 'secrets');
+  const byTasks = findSecretsUsedAt('secrets');
+  const keptSecrets = [...secrets.fields].filter(
     ([name, secret]) => !byBuilds.has(name) || byTasks.has(name) || fieldsOf(secret).has('name'),
   );
-  if (left.length === secrets.fields.size) return tree;
-  return withFields(tree, { secrets: left.length === 0 ? undefined : { ...secrets, fields: new Map(left) } });
+  if (keptSecrets.length === secrets.fields.size) return tree;
+  return withFields(tree, {
+    secrets: keptSecrets.length === 0 ? undefined : { ...secrets, fields: new Map(keptSecrets) },
+  });
 }

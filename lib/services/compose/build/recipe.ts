@@ -36,7 +36,7 @@ export interface ServiceBuild {
   /** The service that has the `build`. That is another service if this one only uses the same `image`. */
   readonly owner: string;
   readonly place: FilePlace;
-  /** Where relative paths in the options start. */
+  /** The project's folder, in which `docker buildx build` runs, so that relative paths in its options start there. */
   readonly folder: string;
   readonly recipe: BuildRecipe;
   /** The `image` in the files, which a registry may have. `undefined` if only a build gives the image. */

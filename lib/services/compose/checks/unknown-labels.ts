@@ -51,11 +51,11 @@ export function findUnknownLabels(labels: readonly string[]): readonly UnknownLa
     const [, prefix = '', name = ''] = /^([a-z]{7,11})[._-](.*)/is.exec(label) ?? [];
     const isKnown = label.startsWith(PREFIX) && (KNOWN_NAMES.includes(name) || GENERATED.test(label));
     if (isKnown || editDistance(`${prefix.toLowerCase()}.`, PREFIX) > 2) return [];
-    const meant = findMeantName(name.toLowerCase());
+    const meantName = findMeantName(name.toLowerCase());
     // A label that neither begins with exactly `everswarm.` nor resembles a known name may belong to another program,
     // so it gets no warning.
-    if (meant === undefined && !label.startsWith(PREFIX)) return [];
-    return [{ label, nearest: `${PREFIX}${meant ?? findNearestName(name)}`, isNearMiss: meant !== undefined }];
+    if (meantName === undefined && !label.startsWith(PREFIX)) return [];
+    return [{ label, nearest: `${PREFIX}${meantName ?? findNearestName(name)}`, isNearMiss: meantName !== undefined }];
   });
 }
 
@@ -73,13 +73,16 @@ function isFormOf(word: string, stem: string): boolean {
   return (stem.length > 4 && word.startsWith(stem)) || suggest(word, [stem]) !== undefined;
 }
 
-/** Recognises typing mistakes, and names that were cut or extended, such as `private` and `allowed-ips`. */
+/**
+ * Guesses which of Everswarm's labels the user meant by an unknown name, or returns `undefined`. It recognises typing
+ * mistakes, and known names that were shortened or extended, as in `private` and `allowed-ips`.
+ */
 function findMeantName(name: string): string | undefined {
   const words = name.split(/[^a-z]+/);
   const sortLetters = (text: string): string => [...text].sort().join('');
-  const isVariant = (known: string): boolean => {
-    const [stem = known] = known.split('-');
-    const hasSwappedLetters = sortLetters(name) === sortLetters(known);
+  const isVariant = (knownName: string): boolean => {
+    const [stem = knownName] = knownName.split('-');
+    const hasSwappedLetters = sortLetters(name) === sortLetters(knownName);
     return hasSwappedLetters || (words.length <= MAX_WORDS && words.some((word) => isFormOf(word, stem)));
   };
   return suggest(name, KNOWN_NAMES) ?? KNOWN_NAMES.find(isVariant);
@@ -91,8 +94,8 @@ function findMeantName(name: string): string | undefined {
 const MAX_COMPARED_LENGTH = 40;
 
 function findNearestName(name: string): string {
-  const distanceTo = (known: string): number => editDistance(name.slice(0, MAX_COMPARED_LENGTH), known);
-  return KNOWN_NAMES.reduce((best, known) => (distanceTo(known) < distanceTo(best) ? known : best));
+  const distanceTo = (knownName: string): number => editDistance(name.slice(0, MAX_COMPARED_LENGTH), knownName);
+  return KNOWN_NAMES.reduce((best, knownName) => (distanceTo(knownName) < distanceTo(best) ? knownName : best));
 }
 
 /** Warns of each unknown label on the services, their containers and the volumes. */

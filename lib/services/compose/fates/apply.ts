@@ -9,14 +9,16 @@ import { isNothing, type Tree, type TreeFields, type TreePath } from '../values/
 import { asksNothing, type FieldFate } from './fate.ts';
 import { FATES, ONCE_REFUSED, UNCHECKED } from './table.ts';
 
-const FATE_OF = new Map(FATES.flatMap(({ paths, fate }) => paths.map((path) => [path, fate] as const)));
+const HANDLING_BY_PATH = new Map(
+  FATES.flatMap(({ paths, fate: handling }) => paths.map((path) => [path, handling] as const)),
+);
 
 /**
  * The names of the known Compose fields below each path, e.g. `image` and `ports` below `services.*`. It is derived
  * from `FATES`.
  */
 const KNOWN_FIELDS_BELOW = new Map<string, Set<string>>();
-for (const parts of [...FATE_OF.keys()].map((path) => path.split('.'))) {
+for (const parts of [...HANDLING_BY_PATH.keys()].map((path) => path.split('.'))) {
   for (const [index, name] of parts.entries()) {
     const parent = parts.slice(0, index).join('.');
     KNOWN_FIELDS_BELOW.set(parent, (KNOWN_FIELDS_BELOW.get(parent) ?? new Set()).add(name));
@@ -38,23 +40,23 @@ interface VisitedField {
  * Copies the Compose files with only the fields that `keeps` accepts. `keeps` is asked only about the levels whose
  * fields `FATES` lists, so not about the user's own keys, such as those in `environment`.
  */
-function filterKnownFields(tree: TreeFields, keeps: (found: VisitedField) => boolean): TreeFields {
-  function inFields(value: TreeFields, path: TreePath, parent: string): TreeFields {
+function filterKnownFields(tree: TreeFields, keeps: (field: VisitedField) => boolean): TreeFields {
+  function filterMapping(value: TreeFields, path: TreePath, parent: string): TreeFields {
     const names = KNOWN_FIELDS_BELOW.get(parent);
     if (names === undefined || parent === 'services.*.build') return value;
     const kept = [...value.fields].flatMap(([name, inner]) => {
       const pattern = [parent, names.has('*') ? '*' : name].filter(Boolean).join('.');
-      const found = { value: inner, path: [...path, name], pattern, parent };
-      return names.has('*') || keeps(found) ? [[name, visit(inner, found.path, pattern)] as const] : [];
+      const field = { value: inner, path: [...path, name], pattern, parent };
+      return names.has('*') || keeps(field) ? [[name, visit(inner, field.path, pattern)] as const] : [];
     });
     return { ...value, fields: new Map(kept) };
   }
   function visit(value: Tree, path: TreePath, pattern: string): Tree {
-    if (value.kind === 'fields') return inFields(value, path, pattern);
+    if (value.kind === 'fields') return filterMapping(value, path, pattern);
     if (value.kind === 'text' || !KNOWN_FIELDS_BELOW.has(`${pattern}.*`)) return value;
     return { ...value, items: value.items.map((item, index) => visit(item, [...path, index], `${pattern}.*`)) };
   }
-  return inFields(tree, [], '');
+  return filterMapping(tree, [], '');
 }
 
 /** Whether the files have a field that earlier versions of Everswarm refused. */
@@ -74,13 +76,14 @@ export function wasAnyRefused(tree: TreeFields): boolean {
 export const refuseFields: Translation = {
   translate(original) {
     const problems: ComposeProblem[] = [];
-    const tree = filterKnownFields(original, (found) => {
-      const { value, path, pattern, parent } = found;
+    const tree = filterKnownFields(original, (field) => {
+      const { value, path, pattern, parent } = field;
       const { place } = value;
-      const fate = FATE_OF.get(pattern);
-      if (fate === undefined) return judgeUnknownField(found, problems);
-      if (fate.kind !== 'refused') return !(isNothing(value) && (parent === '' || parent === 'services.*'));
-      if (!asksNothing(value, fate.usual)) problems.push({ place, path, found: fate.found, remedy: fate.remedy });
+      const handling = HANDLING_BY_PATH.get(pattern);
+      if (handling === undefined) return judgeUnknownField(field, problems);
+      if (handling.kind !== 'refused') return !(isNothing(value) && (parent === '' || parent === 'services.*'));
+      if (!asksNothing(value, handling.usual))
+        problems.push({ place, path, found: handling.found, remedy: handling.remedy });
       return false;
     });
     return { tree, problems };
@@ -98,8 +101,9 @@ function judgeUnknownField({ value: { place }, path, parent }: VisitedField, pro
     return remedy === undefined;
   }
   if (UNCHECKED.has(parent)) return true;
-  const near = suggest(name, [...(KNOWN_FIELDS_BELOW.get(parent) ?? [])]);
-  const remedy = near === undefined ? 'the fields in `everswarm docs compose`, or remove it' : `\`${near}\``;
+  const similarName = suggest(name, [...(KNOWN_FIELDS_BELOW.get(parent) ?? [])]);
+  const remedy =
+    similarName === undefined ? 'the fields in `everswarm docs compose`, or remove it' : `\`${similarName}\``;
   problems.push({ place, path, found: 'is not a field of Compose files', remedy });
   return false;
 }
@@ -113,17 +117,20 @@ function findRemedyForOwnField(name: string, parent: string): string | undefined
   return /^x-everswarm($| )/.test(name) ? undefined : 'a space after `x-everswarm`';
 }
 
-/** Removes the fields that a Swarm can't follow. Fields with the same consequence share one note. */
+/**
+ * Removes the Compose fields that Swarm doesn't support and that a service can run without, and tells the user the
+ * consequence. Fields with the same consequence share one note.
+ */
 export const leaveOutFields: Translation = {
   translate(original) {
     const omittedFields = new Map<FieldFate & { kind: 'left out' }, { owners: Set<string>; names: Set<string> }>();
     const tree = filterKnownFields(original, ({ value, path, pattern }) => {
-      const fate = FATE_OF.get(pattern);
-      if (fate?.kind !== 'left out' || fate.isForeign) return true;
-      if (asksNothing(value, fate.usual)) return false;
-      const { owners, names } = omittedFields.get(fate) ?? { owners: new Set<string>(), names: new Set<string>() };
+      const handling = HANDLING_BY_PATH.get(pattern);
+      if (handling?.kind !== 'left out' || handling.isForeign) return true;
+      if (asksNothing(value, handling.usual)) return false;
+      const { owners, names } = omittedFields.get(handling) ?? { owners: new Set<string>(), names: new Set<string>() };
       owners.add(path[0] === 'services' ? `${path[1]}` : `network ${path[1]}`);
-      omittedFields.set(fate, { owners, names: names.add(`${path.at(-1)}`) });
+      omittedFields.set(handling, { owners, names: names.add(`${path.at(-1)}`) });
       return false;
     });
     const notes = [...omittedFields].map(([{ follows }, { owners, names }]) =>

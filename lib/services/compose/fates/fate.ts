@@ -36,25 +36,29 @@ export interface FieldFateRow {
  * Each function takes field names separated by spaces.
  */
 export function createFateRowsBelow(parent: string) {
-  const row = (names: string, fate: FieldFate): FieldFateRow => ({
+  const createRow = (names: string, fate: FieldFate): FieldFateRow => ({
     paths: names.split(' ').map((name) => (parent === '' ? name : `${parent}.${name}`)),
     fate,
   });
   return {
-    works: (names: string, how = '') => row(names, { kind: 'works', how }),
+    works: (names: string, how = '') => createRow(names, { kind: 'works', how }),
     /**
      * Declares Compose fields that `deploy` leaves out, together with everything below them. `follows` is the
      * consequence for the user.
      */
     leftOut: (names: string, follows: string, more: { usual?: RegExp; isForeign?: true } = {}) =>
-      row(names, { kind: 'left out', follows, ...more }),
+      createRow(names, { kind: 'left out', follows, ...more }),
     /** Declares Compose fields that `deploy` refuses with an error, together with everything below them. */
     refused: (names: string, found: string, remedy: string, more: { usual?: RegExp } = {}) =>
-      row(names, { kind: 'refused', found, remedy, ...more }),
+      createRow(names, { kind: 'refused', found, remedy, ...more }),
   };
 }
 
-/** Whether a value asks for nothing, such as `privileged: false` or `devices: []`. */
+/**
+ * Whether a Compose field's value has no effect, such as `privileged: false` or `devices: []`, so that the field can be
+ * removed without a message.
+ * @param usual matches further values that only describe what Swarm does anyway
+ */
 export function asksNothing(value: Tree, usual: RegExp | undefined): boolean {
   if (value.kind === 'text') return /^(false|null|~|)$/i.test(value.text) || usual?.test(value.text) === true;
   return (value.kind === 'list' ? value.items.length : value.fields.size) === 0;

@@ -14,9 +14,15 @@ export interface CopiedSecret {
   /** The absolute path of the `.dockerignore` in which `line` would keep the file out of the build. */
   readonly ignoreFile: string;
   readonly line: string;
-  /** Whether the Dockerfile names the file. */
+  /**
+   * Whether a `COPY` or `ADD` asks for this file by its name, its hidden folder or a pattern such as `*.env`, instead
+   * of taking it along with `COPY . .`. The build then needs the file.
+   */
   readonly isNamed: boolean;
-  /** Whether only an earlier stage of the build has the file, and no `COPY` brings it into the image. */
+  /**
+   * Whether the file is copied only into an earlier stage of a multi-stage Dockerfile, and no `COPY` brings it from
+   * there into the final image.
+   */
   readonly staysInStage: boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
- * A leak is a file or value that would leave this computer unasked. Translations find leaks, and `judgeLeaks` decides
- * about them.
+ * A leak is a possibly secret file or value of this computer that a deployment would upload without the user having
+ * asked for it. The steps that translate the Compose files find leaks, and `judgeLeaks` decides whether each one is an
+ * error or a warning.
  */
 
 import { formatPath } from '../../../spec/read/problems.ts';
@@ -90,8 +91,8 @@ export function describeLeakWarnings(leaks: readonly JudgedLeak[] = []): readonl
   const warnings = new Map<string, string>();
   for (const leak of leaks.filter(({ state }) => state !== 'allowed')) {
     const { path, value, found, remedy } = leakAsProblem(leak);
-    const what = [formatPath(path), value].filter(Boolean).join(': ');
-    const sentences = [`${what} ${found}`, ...explainWarning(leak), `Use ${remedy}`];
+    const subject = [formatPath(path), value].filter(Boolean).join(': ');
+    const sentences = [`${subject} ${found}`, ...explainWarning(leak), `Use ${remedy}`];
     const key = JSON.stringify(leak.isFile ? [value, found, remedy] : sentences);
     if (!warnings.has(key)) warnings.set(key, sentences.join('. '));
   }

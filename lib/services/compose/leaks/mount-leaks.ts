@@ -7,13 +7,14 @@ import { describeOutsidePath, type ProjectTree } from './project-tree.ts';
  * Finds the bind mounts that would upload files from outside the project. A mount that becomes an empty volume uploads
  * none.
  */
-export function findMountLeaks(fated: readonly BindWithFate[], project: ProjectTree): readonly Leak[] {
-  return fated.flatMap(({ service, index, entry, source: { name, path }, fate, isAdded }): Leak[] => {
+export function findMountLeaks(mounts: readonly BindWithFate[], project: ProjectTree): readonly Leak[] {
+  return mounts.flatMap(({ service, index, entry, source: { name, path }, fate, isAdded }): Leak[] => {
     if (isAdded || !('sent' in fate) || fate.sent.length === 0) return [];
     const found = describeOutsidePath(project, path, fate.survey.realPath ?? path);
     if (found === undefined) return [];
-    // Checks whether the mount already uploads all its files as a read-only copy. Only then may the error suggest the
-    // line `x-everswarm PATH: files`, which would otherwise upload more files than now.
+    // Checks whether the mount would upload all of its files as a read-only copy. Only then does the error suggest
+    // allowing the upload with `x-everswarm PATH: files`, because that line means "upload everything", and must not add
+    // files that would otherwise stay on this computer.
     const isCompleteCopy = fate.kind === 'files' && fate.sent.length === fate.survey.files.length;
     return [
       {
@@ -26,7 +27,10 @@ export function findMountLeaks(fated: readonly BindWithFate[], project: ProjectT
         remedy: 'a path in the project',
         isFile: true,
         ...(isCompleteCopy && { answer: 'files' }),
-        isIn: ({ Labels }) => readDeployedMounts(Labels).some((one) => one.name === name && one.kind !== 'volume'),
+        isIn: ({ Labels }) =>
+          readDeployedMounts(Labels).some(
+            (deployedMount) => deployedMount.name === name && deployedMount.kind !== 'volume',
+          ),
       },
     ];
   });

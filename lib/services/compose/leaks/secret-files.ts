@@ -19,17 +19,20 @@ export interface SecretFile {
 }
 
 /**
- * The absolute paths of the project's files with variables, and of the files that `secrets` names. They may not exist.
+ * Lists the absolute paths of the files that may hold the project's secrets, whether they exist or not. `variables` has
+ * `.env` and the files of `--env-file` and `env_file`, and `secrets` has the files of the Compose section `secrets`.
  */
 export function listEnvAndSecretFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles) {
-  const absolute = (typed: readonly (string | undefined)[]): readonly string[] => [
+  const toAbsolutePaths = (typed: readonly (string | undefined)[]): readonly string[] => [
     ...new Set(typed.flatMap((path) => (path ? [normalizeMountPath(resolve(folder, path))] : []))),
   ];
   const entries = servicesOfTree(tree).flatMap(([, { fields }]) => itemsOf(fields.get('env_file')));
-  const ofServices = entries.map((entry) => textOf(fieldAt(entry, 'path')));
+  const serviceEnvFiles = entries.map((entry) => textOf(fieldAt(entry, 'path')));
   return {
-    variables: absolute(['.env', ...(variableFiles?.keys() ?? []), ...ofServices]),
-    secrets: absolute([...fieldsOf(tree.fields.get('secrets')).values()].map((one) => textOf(fieldAt(one, 'file')))),
+    variables: toAbsolutePaths(['.env', ...(variableFiles?.keys() ?? []), ...serviceEnvFiles]),
+    secrets: toAbsolutePaths(
+      [...fieldsOf(tree.fields.get('secrets')).values()].map((secret) => textOf(fieldAt(secret, 'file'))),
+    ),
   };
 }
 
@@ -55,25 +58,29 @@ export async function findSecretFiles(
   folders: readonly string[],
   { read, inspect }: LocalFiles,
 ): Promise<readonly SecretFile[]> {
-  const textAt = async (path: string): Promise<string> => {
+  const readTextAt = async (path: string): Promise<string> => {
     const entry = await inspect(path);
     const content = entry?.kind === 'file' && entry.names !== undefined ? await read(path) : undefined;
     return Buffer.from(content ?? []).toString('latin1');
   };
   const named = [...new Set([...variables, ...secrets])];
-  const texts = await Promise.all(named.map(textAt));
+  const texts = await Promise.all(named.map(readTextAt));
   const secretFiles = named
     .filter((path, at) => (secrets.includes(path) ? /\S/ : /^[ \t]*[^#\s]/m).test(texts[at] ?? ''))
     .map((path): SecretFile => ({ path, kind: 'stack' }));
   for (const folder of new Set([...folders, ...named.map((path) => posix.dirname(path))])) {
-    const names = ((await inspect(folder))?.names ?? []).filter((one) => ENV_FILE_NAME.test(one) && !EXAMPLE.test(one));
-    for (const path of names.map((name) => posix.join(folder, name)).filter((one) => !named.includes(one))) {
-      const kind = classifyEnvFile(await textAt(path), texts);
+    const names = ((await inspect(folder))?.names ?? []).filter(
+      (candidate) => ENV_FILE_NAME.test(candidate) && !EXAMPLE.test(candidate),
+    );
+    for (const path of names
+      .map((name) => posix.join(folder, name))
+      .filter((candidate) => !named.includes(candidate))) {
+      const kind = classifyEnvFile(await readTextAt(path), texts);
       if (kind !== undefined) secretFiles.push({ path, kind });
     }
   }
   for (const path of new Set(folders.map((folder) => posix.join(folder, '.git/config')))) {
-    const text = await textAt(path);
+    const text = await readTextAt(path);
     if (text !== '') secretFiles.push({ path, kind: CREDENTIALS.test(text) ? 'token' : 'history' });
   }
   return secretFiles;

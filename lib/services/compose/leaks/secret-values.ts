@@ -17,7 +17,11 @@ const PUBLIC_NAME = new RegExp(
   'i',
 );
 
-/** The minimum length of a value that is masked: `named` if its name or place shows that it is secret, else `other`. */
+/**
+ * How many characters a value must have to be hidden (masked) in the command's output. `named` applies to a value that
+ * is known to be secret, e.g. because its variable is called `DB_PASSWORD`, and `other` to a value that is only guessed
+ * to be secret.
+ */
 const MIN_LENGTH = { named: 6, other: 8 };
 /** Values that are never masked, because ordinary messages contain these words. */
 const COMMON_WORDS =
@@ -56,12 +60,12 @@ function findPasswords(text: string): readonly string[] {
     // configuration files have many harmless lines such as `key: word`.
     .filter(({ name, value }) => isPasswordSetting(name) || (hasSecretName(name) && !WORD.test(value)));
   return [
-    ...[...text.matchAll(LOGIN)].flatMap(([, password = '']) => [password, percentDecoded(password)]),
+    ...[...text.matchAll(LOGIN)].flatMap(([, password = '']) => [password, decodePercentEscapes(password)]),
     ...settings.map(({ value }) => value).filter((value) => !LOCATION.test(value)),
   ];
 }
 
-const percentDecoded = (text: string): string =>
+const decodePercentEscapes = (text: string): string =>
   text.replace(/(%[\da-f]{2})+/gi, (codes) => Buffer.from(codes.replaceAll('%', ''), 'hex').toString());
 
 /** Finds long, random-looking words, such as the token in the URL of a webhook. */
@@ -80,10 +84,10 @@ export function maskVariable(mask: Mask, name: string, value: string): void {
  * Registers a secret with the filter (mask) that hides secrets in the command's output. If the secret is a URL or a
  * document, its public parts, such as the host name, stay readable where they appear alone.
  */
-export function maskSecret(mask: Mask, secret: string, shown = HIDDEN): void {
+export function maskSecret(mask: Mask, secret: string, replacement = HIDDEN): void {
   const text = secret.trim();
   const isCompound = /:\/\/|\n|^[{[<].*[>\]}]$|[=:].*[ ;].*[=:]/.test(text) || LOCATION.test(text);
-  maskAllEncodings(mask, text, { shown, hasParts: !isCompound });
+  maskAllEncodings(mask, text, { shown: replacement, hasParts: !isCompound });
   maskPasswordsIn(mask, text);
   if (!isCompound) return;
   const linesOfKey = (text.match(/^[\w+/-]+=*$/gm) ?? []).filter((line) => isSecretVariable('', line));
@@ -94,13 +98,17 @@ export function maskPasswordsIn(mask: Mask, text: string): void {
   for (const password of findPasswords(text)) maskAllEncodings(mask, password, { shown: HIDDEN, hasParts: true });
 }
 
-function maskAllEncodings(mask: Mask, text: string, { shown, hasParts }: { shown: string; hasParts: boolean }): void {
+function maskAllEncodings(
+  mask: Mask,
+  text: string,
+  { shown: replacement, hasParts }: { shown: string; hasParts: boolean },
+): void {
   if (text.length < MIN_LENGTH.named || COMMON_WORDS.test(text)) return;
-  mask.add(text, shown, hasParts);
-  // A host name is printed in lower case.
-  if (!WORD.test(text)) mask.add(text.toLowerCase(), shown);
-  mask.add(JSON.stringify(text).slice(1, -1), shown);
-  mask.add(encodeURIComponent(text.toWellFormed()), shown);
+  mask.add(text, replacement, hasParts);
+  // Also hides the secret in lower case, because a program that takes it for a host name prints it that way.
+  if (!WORD.test(text)) mask.add(text.toLowerCase(), replacement);
+  mask.add(JSON.stringify(text).slice(1, -1), replacement);
+  mask.add(encodeURIComponent(text.toWellFormed()), replacement);
   mask.add(Buffer.from(text).toString('base64'), HIDDEN, true);
   // A parser may split the secret at punctuation, and quote only one piece in its error.
   for (const piece of hasParts ? text.split(/[^\p{L}\p{N}]+/u) : []) {

@@ -35,8 +35,10 @@ export interface FileCarrier {
 }
 
 /**
- * Chooses a file's mode in the container. Only the owner may write, so that another umask restarts no service.
- * Windows has no modes, and WSL shows 777 for each file on its drives. There, Git or the content marks a script.
+ * Chooses the Unix permissions that an uploaded file gets in the container. They are those of the local file, but only
+ * the owner may write, so that a colleague with another umask doesn't restart the service.
+ * Windows has no such permissions, and WSL shows 777 for each file on a Windows drive. There, a file is executable if
+ * Git's executable bit, its first bytes or the ending `.sh` say so.
  */
 export function chooseFileMode(
   { mode, isScript }: SurveyedFile,
@@ -71,14 +73,15 @@ export function createFileCarriers(file: MountedLocalFile, user: string | undefi
   // A large file is sent in parts, which a template joins again. That template names the path in the container, so each
   // path needs its own config or secret.
   const identity = content.length > PART_BYTES ? `${name} ${target}` : name;
-  const key = carrierKey(name, identity);
+  const key = createCarrierKey(name, identity);
   // A file with a password is sent as a Docker secret. But one that is already deployed as a config stays one until it
   // changes, so that an unchanged file restarts nothing.
   const hasPassword = content.length <= PART_BYTES && hasBarePassword(content) && !file.isConfig(key);
   const kind = isPrivateFile(file) || looksSecret(name, content) || hasPassword ? 'secret' : 'config';
   const [, uid, gid] = /^(\d+)(?::(\d+))?/.exec(user ?? '') ?? [];
-  const carrier = (from: Readonly<Record<string, string>>, part?: number): FileCarrier => {
-    const [objectKey, mountPath] = part === undefined ? [key, target] : [`${key}-${part}`, partPath(target, part)];
+  const createCarrier = (from: Readonly<Record<string, string>>, part?: number): FileCarrier => {
+    const [objectKey, mountPath] =
+      part === undefined ? [key, target] : [`${key}-${part}`, formatPartPath(target, part)];
     const labels = toMapping({ [FILE_LABEL]: name, [PART_LABEL]: part?.toString() }, place);
     const octal = textTree(`0${(part === undefined ? mode : 0o400).toString(8)}`, place, true);
     return {
@@ -88,14 +91,15 @@ export function createFileCarriers(file: MountedLocalFile, user: string | undefi
       reference: toMapping({ source: objectKey, target: mountPath, mode: octal, uid, gid }, place),
     };
   };
-  if (content.length > 0 && content.length <= PART_BYTES) return [carrier({ file: path })];
+  if (content.length > 0 && content.length <= PART_BYTES) return [createCarrier({ file: path })];
   const parts = Array.from({ length: Math.ceil(content.length / PART_BYTES) }, (_, part) => part);
-  const template = parts.map((part) => `{{${kind} ${JSON.stringify(partPath(target, part))}}}`).join('') || '{{""}}';
-  const joiningTemplate = carrier({ content: template, template_driver: 'golang' });
-  return [joiningTemplate, ...parts.map((part) => carrier({ file: path }, part))];
+  const template =
+    parts.map((part) => `{{${kind} ${JSON.stringify(formatPartPath(target, part))}}}`).join('') || '{{""}}';
+  const joiningTemplate = createCarrier({ content: template, template_driver: 'golang' });
+  return [joiningTemplate, ...parts.map((part) => createCarrier({ file: path }, part))];
 }
 
-function carrierKey(name: string, identity = name): string {
+function createCarrierKey(name: string, identity = name): string {
   return `file-${posix.basename(name).replace(/\W+/g, '-').slice(0, 24)}-${shortHash(identity)}`;
 }
 
@@ -106,10 +110,10 @@ function carrierKey(name: string, identity = name): string {
  * @param name the file's name in the project, such as `./conf/site.conf`
  */
 export function hasCarrier(objects: readonly string[], stack: string, name: string): boolean {
-  const prefix = versionedNamePrefix(stack, carrierKey(name));
-  return objects.some((one) => one.startsWith(prefix));
+  const prefix = versionedNamePrefix(stack, createCarrierKey(name));
+  return objects.some((objectName) => objectName.startsWith(prefix));
 }
 
-function partPath(target: string, part: number): string {
+function formatPartPath(target: string, part: number): string {
   return `${PARTS_FOLDER}${target}/${part}`;
 }

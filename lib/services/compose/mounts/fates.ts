@@ -32,8 +32,9 @@ export interface BindWithFate extends BindMount {
   /** Set if the Compose files don't have this mount. It was added to show a volume inside another mounted folder. */
   readonly isAdded?: true;
   /**
-   * If the mount of the source code is left out because the image has it: the subfolders, such as uploads, that the
-   * service shares with other services under Compose, but not in the cluster.
+   * The subfolders of this mount, such as `./media` below `.:/app`, that other services mount too, but in which they
+   * won't see this service's files in the cluster. It only has entries if this mount of source code is left out because
+   * the image already contains that code.
    */
   readonly apart?: readonly BindMount[];
   /** Why a folder that may get data has no disk. */
@@ -52,13 +53,13 @@ export function decideMachineMount(
 ): MountFate | undefined {
   const answer = facts.answers.given.get(source.name)?.answer;
   if (answer !== undefined) return answer === 'machine' ? { kind: 'machine' } : undefined;
-  const paths = facts.running.flatMap(({ mounts }) => mounts.map(boundPath));
+  const paths = facts.running.flatMap(({ mounts }) => mounts.map(findBoundHostPath));
   if (paths.some((path) => path?.replace(/\/+$/, '') === source.path)) return { kind: 'machine' };
   if (source.path === TIME_ZONE_FILE) return { kind: 'skipped', why: 'not on machines' };
   return source.where === 'machine' ? { kind: 'machine' } : undefined;
 }
 
-function boundPath(mount: Json): string | undefined {
+function findBoundHostPath(mount: Json): string | undefined {
   const text = (...path: readonly string[]) => {
     const found = path.reduce<unknown>((value, key) => Object(value)[key], mount);
     return typeof found === 'string' ? found : undefined;
@@ -84,43 +85,53 @@ export function findDeployedMountKind(
  * local path become the same.
  */
 export function decideMountFates(facts: MountFacts): readonly BindWithFate[] {
-  const early = new Map(facts.binds.map((bind) => [bind, decideWithoutEvidence(bind, facts)]));
-  const undecided = facts.binds.filter((bind) => early.get(bind) === undefined);
-  const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
+  const earlyOutcomes = new Map(facts.binds.map((bind) => [bind, decideWithoutEvidence(bind, facts)]));
+  const undecided = facts.binds.filter((bind) => earlyOutcomes.get(bind) === undefined);
+  const leftOut = facts.binds.filter((bind) => isInImage(earlyOutcomes.get(bind)));
   const shared = findSharedFolders(leftOut, facts);
-  const joining = shared.filter(({ isApart }) => !isApart);
-  const fates = withScratch(judgeSources([...undecided, ...joining], facts), [...undecided, ...joining], facts);
+  const sharedWithVolume = shared.filter(({ isApart }) => !isApart);
+  const outcomes = withScratch(
+    judgeSources([...undecided, ...sharedWithVolume], facts),
+    [...undecided, ...sharedWithVolume],
+    facts,
+  );
   const judged = facts.binds.flatMap((bind) => {
-    const fate = early.get(bind) ?? fates.get(bind.source.path);
+    const outcome = earlyOutcomes.get(bind) ?? outcomes.get(bind.source.path);
     const apart = shared.filter(({ isApart, entry }) => isApart && entry === bind.entry);
-    return fate === undefined ? [] : [{ ...bind, fate, apart: apart.filter((one) => one.service === bind.service) }];
+    return outcome === undefined
+      ? []
+      : [{ ...bind, fate: outcome, apart: apart.filter((one) => one.service === bind.service) }];
   });
   const bindsWithFate = withFirstDisks(judged, facts);
-  const added = joining.flatMap((bind): BindWithFate[] => {
-    const fate = fates.get(bind.source.path);
-    return fate !== undefined && isLasting(fate.kind) ? [{ ...bind, fate, isAdded: true }] : [];
+  const added = sharedWithVolume.flatMap((bind): BindWithFate[] => {
+    const outcome = outcomes.get(bind.source.path);
+    return outcome !== undefined && isLasting(outcome.kind) ? [{ ...bind, fate: outcome, isAdded: true }] : [];
   });
   return [...bindsWithFate, ...added, ...findInnerVolumeMounts(bindsWithFate, facts)];
 }
 
 function withFirstDisks(judged: readonly BindWithFate[], facts: MountFacts): readonly BindWithFate[] {
-  const sentBy = (some: readonly BindWithFate[]) => [
-    ...new Set(some.flatMap(({ fate }) => ('sent' in fate ? fate.sent : []))),
+  const listUploadedFiles = (some: readonly BindWithFate[]) => [
+    ...new Set(some.flatMap(({ fate: outcome }) => ('sent' in outcome ? outcome.sent : []))),
   ];
   let all = judged;
   for (const [path, bindsOfPath] of Map.groupBy(judged, ({ source }) => source.path)) {
     const [first, ...more] = bindsOfPath;
-    const isOpen = bindsOfPath.every(({ fate }) => fate.kind === 'files' || isInImage(fate));
-    if (first === undefined || !isOpen || findDeployedMountKind(facts, first.source) !== undefined) continue;
+    const mayGetDisk = bindsOfPath.every(({ fate: outcome }) => outcome.kind === 'files' || isInImage(outcome));
+    if (first === undefined || !mayGetDisk || findDeployedMountKind(facts, first.source) !== undefined) continue;
     const binds = all.filter((one) => !bindsOfPath.includes(one) && 'sent' in one.fate);
     const disk = planFirstDisk(
-      { binds: [first, ...more], copied: sentBy(bindsOfPath), others: { binds, sent: sentBy(binds) } },
+      {
+        binds: [first, ...more],
+        copied: listUploadedFiles(bindsOfPath),
+        others: { binds, sent: listUploadedFiles(binds) },
+      },
       facts,
     );
-    const survey = facts.surveys.get(path) ?? NOTHING;
+    const listing = facts.surveys.get(path) ?? NOTHING;
     const change =
       disk && 'sent' in disk
-        ? { fate: { kind: 'writable' as const, ...disk, survey }, isPrecaution: true as const }
+        ? { fate: { kind: 'writable' as const, ...disk, survey: listing }, isPrecaution: true as const }
         : disk;
     all = all.map((one) => (bindsOfPath.includes(one) ? { ...one, ...change } : one));
   }
@@ -131,8 +142,8 @@ function withFirstDisks(judged: readonly BindWithFate[], facts: MountFacts): rea
  * Whether a bind mount is left out of the deployment because it mounts source code that the built image already
  * contains.
  */
-export function isInImage(fate: MountFate | undefined): boolean {
-  return fate?.kind === 'skipped' && fate.why === 'in image';
+export function isInImage(outcome: MountFate | undefined): boolean {
+  return outcome?.kind === 'skipped' && outcome.why === 'in image';
 }
 
 function decideWithoutEvidence(bind: BindMount, facts: MountFacts): MountFate | undefined {
@@ -157,22 +168,23 @@ type SourceFates = ReadonlyMap<string, SourceRefusal | AcceptedSource>;
  * Gives mounted folders for logs and caches no disk, but a temporary folder that ends with the task (`scratch`), unless
  * the stack already runs with volumes for them.
  */
-function withScratch(fates: SourceFates, binds: readonly BindMount[], facts: MountFacts): SourceFates {
+function withScratch(outcomes: SourceFates, binds: readonly BindMount[], facts: MountFacts): SourceFates {
   const candidates = binds.filter(({ source }) => {
-    const former = findDeployedMountKind(facts, source);
-    const isFree = former === undefined ? !hasKnownData(source, facts) : former === 'scratch';
+    const deployedKind = findDeployedMountKind(facts, source);
+    const isFree = deployedKind === undefined ? !hasKnownData(source, facts) : deployedKind === 'scratch';
     const bindsOfPath = binds.filter((one) => one.source.path === source.path);
-    return fates.get(source.path)?.kind === 'volume' && isFree && isOnlyScratch(source, bindsOfPath, facts);
+    return outcomes.get(source.path)?.kind === 'volume' && isFree && isOnlyScratch(source, bindsOfPath, facts);
   });
-  // Finds the mounts that may show a parent of a folder for logs. A folder for logs below such a mount keeps its
-  // volume, because the other service, e.g. a backup, must see its files.
+  // Lists the mounts that could contain another mounted folder for logs, as `./data` contains `./data/logs`. Such an
+  // inner folder keeps its volume, because the service with the outer mount, e.g. a backup service, must see the files
+  // in it.
   const outerBinds = binds
     .filter((bind) => !candidates.includes(bind))
-    .filter(({ source }) => isLasting(fates.get(source.path)?.kind) || isNamedAsScratch(source.name));
+    .filter(({ source }) => isLasting(outcomes.get(source.path)?.kind) || isNamedAsScratch(source.name));
   const changed = candidates
     .filter(({ source }) => !outerBinds.some((outer) => pathBelow(outer.source.path, source.path)))
     .map(({ source }): [string, AcceptedSource] => [source.path, { kind: 'scratch', sent: [], survey: NOTHING }]);
-  return new Map([...fates, ...changed]);
+  return new Map([...outcomes, ...changed]);
 }
 
 function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFates {
@@ -184,28 +196,28 @@ function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFat
     former: findDeployedMountKind(facts, source),
     isDiskless: binds.some((one) => one.source.path === source.path && isDiskless(one, facts.tree)),
   });
-  const fates = new Map<string, SourceRefusal | AcceptedSource>();
+  const outcomes = new Map<string, SourceRefusal | AcceptedSource>();
   // Decides about nested mounted folders first (longest path first), because a subfolder that becomes a volume doesn't
   // count as content of its parent.
   for (const source of sources.toSorted((a, b) => b.path.length - a.path.length)) {
-    const inner = [...fates].flatMap(([path, { kind }]) =>
+    const inner = [...outcomes].flatMap(([path, { kind }]) =>
       isLasting(kind) ? (pathBelow(source.path, path) ?? []) : [],
     );
-    const survey = withoutSubfolders(facts.surveys.get(source.path) ?? NOTHING, inner);
+    const listing = withoutSubfolders(facts.surveys.get(source.path) ?? NOTHING, inner);
     // A path in the project counts as outside it (`personal`) if it is a link into a hidden folder of the home folder,
     // such as `./keys` that leads to `~/.ssh`.
     const where =
-      survey.realPath !== undefined && isHiddenInHome(survey.realPath, facts.origin) ? 'personal' : source.where;
-    const verdict = judgeMountSource({ ...collectEvidence({ ...source, where }), survey });
-    fates.set(source.path, verdict.kind === 'refused' ? verdict : { ...verdict, survey });
+      listing.realPath !== undefined && isHiddenInHome(listing.realPath, facts.origin) ? 'personal' : source.where;
+    const verdict = judgeMountSource({ ...collectEvidence({ ...source, where }), survey: listing });
+    outcomes.set(source.path, verdict.kind === 'refused' ? verdict : { ...verdict, survey: listing });
   }
   for (const source of sources) {
-    const outer = sources.find(({ path }) => pathBelow(path, source.path) && isLasting(fates.get(path)?.kind));
+    const outer = sources.find(({ path }) => pathBelow(path, source.path) && isLasting(outcomes.get(path)?.kind));
     if (outer === undefined) continue;
-    const fate = judgeInsideVolume(collectEvidence(source), { outer, kind: fates.get(source.path)?.kind }, facts);
-    if (fate !== undefined) fates.set(source.path, fate);
+    const outcome = judgeInsideVolume(collectEvidence(source), { outer, kind: outcomes.get(source.path)?.kind }, facts);
+    if (outcome !== undefined) outcomes.set(source.path, outcome);
   }
-  return fates;
+  return outcomes;
 }
 
 /**
@@ -219,11 +231,11 @@ function judgeInsideVolume(
   { outer, kind }: { readonly outer: MountSource; readonly kind: SourceVerdict['kind'] | undefined },
   facts: MountFacts,
 ): SourceRefusal | AcceptedSource | undefined {
-  const { source, answer, former } = evidence;
-  const survey = facts.surveys.get(source.path) ?? NOTHING;
-  if (answer !== undefined || former !== undefined || survey.kind === 'file') return undefined;
+  const { source, answer, former: deployedKind } = evidence;
+  const listing = facts.surveys.get(source.path) ?? NOTHING;
+  if (answer !== undefined || deployedKind !== undefined || listing.kind === 'file') return undefined;
 
-  const hasTrackedFiles = survey.files.some(({ git }) => git === 'tracked') && kind === 'files';
+  const hasTrackedFiles = listing.files.some(({ git }) => git === 'tracked') && kind === 'files';
   const isSettings = guessMountContent(evidence) === 'settings' && kind !== 'empty';
   if (!isLasting(kind) && (hasTrackedFiles || isSettings)) return undefined;
 
@@ -231,33 +243,36 @@ function judgeInsideVolume(
     const found = `would be a new, empty volume that hides this part of the data of ${outer.name}`;
     return { kind: 'refused', found, remedy: `a copy of that data, and ${offerAnswerLines(source.name, ['volume'])}` };
   }
-  return isLasting(kind) ? undefined : { kind: 'volume', sent: [], survey };
+  return isLasting(kind) ? undefined : { kind: 'volume', sent: [], survey: listing };
 }
 
 /**
- * Adds the mounts with which a service that mounts `./data` also sees `./data/uploads`. The inner folder is a volume of
- * its own if a service mounts it, or once did.
+ * Returns the extra mounts that let a service which mounts `./data` also see `./data/uploads`, as it does under
+ * Compose. They are needed when the inner folder is a separate volume, because a service mounts it by itself, either in
+ * the Compose files or in the running stack.
  */
 function findInnerVolumeMounts(
   bindsWithFate: readonly BindWithFate[],
   { running, origin }: MountFacts,
 ): readonly BindWithFate[] {
-  const former = running
+  const deployedVolumes = running
     .flatMap(({ labels }) => readDeployedMounts(labels))
     .filter(({ kind }) => isLasting(kind))
     .map(({ name }) => ({
       source: locateMountSource(name, origin),
       fate: { kind: 'volume', sent: [], survey: NOTHING } as const,
     }));
-  const all = new Map([...former, ...bindsWithFate].map(({ source, fate }) => [source.path, { source, fate }]));
+  const all = new Map(
+    [...deployedVolumes, ...bindsWithFate].map(({ source, fate: outcome }) => [source.path, { source, fate: outcome }]),
+  );
   const added = bindsWithFate.flatMap((outer) => {
-    // A mount of the whole project (`.`) that is uploaded as a copy doesn't get the volumes of its subfolders.
-    // Otherwise its service would have to run on the machine of each database.
+    // Adds no volumes of subfolders to a read-only copy of the whole project (`.`). Otherwise the service would have to
+    // run on the machine of each database whose folder lies in the project.
     if (!('sent' in outer.fate) || (outer.fate.kind === 'files' && /^[./]+$/.test(outer.source.name))) return [];
-    return [...all.values()].flatMap(({ source, fate }): BindWithFate[] => {
+    return [...all.values()].flatMap(({ source, fate: outcome }): BindWithFate[] => {
       const rest = pathBelow(outer.source.path, source.path);
-      if (!rest || !isLasting(fate.kind)) return [];
-      return [{ ...outer, source, fate, target: `${outer.target}/${rest}`, isAdded: true }];
+      if (!rest || !isLasting(outcome.kind)) return [];
+      return [{ ...outer, source, fate: outcome, target: `${outer.target}/${rest}`, isAdded: true }];
     });
   });
   return [...new Map(added.map((one) => [`${one.service} ${one.target}`, one])).values()];

@@ -49,7 +49,7 @@ export async function gatherMounts(
 ): Promise<GatheredMounts> {
   const origin = await findPathOrigin(files);
   const { running = [], keptVolumes = [] } = files;
-  const known = {
+  const baseFacts = {
     stack,
     origin,
     hasLine: createLineFinder(tree),
@@ -59,59 +59,59 @@ export async function gatherMounts(
     running,
     keptVolumes,
   };
-  const local = known.binds.filter((one) => decideMachineMount(one, known) === undefined);
+  const localBinds = baseFacts.binds.filter((bind) => decideMachineMount(bind, baseFacts) === undefined);
   const built = await readBuildEvidence(
     builds,
-    local.map(({ service }) => service),
+    localBinds.map(({ service }) => service),
     files,
   );
-  const surveys = await surveySources(local, { ...known, built }, files);
-  const baked = await findBakedFolders(local, { surveys, built }, files);
-  const facts = { ...known, surveys, built, baked };
+  const listings = await listMountSources(localBinds, { ...baseFacts, built }, files);
+  const baked = await findBakedFolders(localBinds, { surveys: listings, built }, files);
+  const facts = { ...baseFacts, surveys: listings, built, baked };
   const bindsWithFate = decideMountFates(facts);
   const databases = await findLeftOutDatabases(bindsWithFate, files);
   const contents = await readSentFiles(bindsWithFate, files);
-  const project = await findProjectTree(origin, files, [...surveys.keys()]);
+  const project = await findProjectTree(origin, files, [...listings.keys()]);
   return {
     ...facts,
     contents,
     databases,
     project,
-    projectFiles: createProjectFileLookup(local, files),
+    projectFiles: createProjectFileLookup(localBinds, files),
     configs: files.configs ?? [],
     stored: (files.stored?.paths ?? []).map(normalizeMountPath),
   };
 }
 
 /** Lists the files behind each mounted local path once. A path whose mount is left out anyway is skipped. */
-async function surveySources(
+async function listMountSources(
   binds: readonly BindMount[],
   facts: Pick<MountFacts, 'answers' | 'stack' | 'built'>,
   files: LocalFiles,
 ): Promise<MountFacts['surveys']> {
-  const surveys = new Map<string, SourceSurvey>();
+  const listings = new Map<string, SourceSurvey>();
   for (const bind of binds) {
     const { service, source } = bind;
     const build = facts.built.get(service);
     const answer = facts.answers.given.get(source.name)?.answer;
     const isLeftOut = answer === undefined ? build !== undefined && mountsContext(bind, build) : answer === 'skip';
-    if (isLeftOut || surveys.has(source.path)) continue;
-    surveys.set(source.path, await surveySource(source, facts, files));
+    if (isLeftOut || listings.has(source.path)) continue;
+    listings.set(source.path, await listMountSource(source, facts, files));
   }
-  return surveys;
+  return listings;
 }
 
 /** Finds the mounted folders from which a Dockerfile copies (bakes) data that is not in Git into the image. */
 async function findBakedFolders(
   binds: readonly BindMount[],
-  { surveys, built }: Pick<MountFacts, 'surveys' | 'built'>,
+  { surveys: listings, built }: Pick<MountFacts, 'surveys' | 'built'>,
   files: LocalFiles,
 ): Promise<MountFacts['baked']> {
   const baked = new Set<string>();
   for (const { service, source, target } of binds) {
     const build = built.get(service);
-    const survey = surveys.get(source.path) ?? NOTHING;
-    if (build === undefined || holdsCode(survey) || survey.files.every(({ git }) => git === 'tracked')) continue;
+    const listing = listings.get(source.path) ?? NOTHING;
+    if (build === undefined || holdsCode(listing) || listing.files.every(({ git }) => git === 'tracked')) continue;
     const data = await findLocalDataInImage(build, [{ target, isFolder: true }], files);
     if (data.length > 0) baked.add(source.path);
   }
@@ -151,17 +151,17 @@ function createLineFinder(tree: TreeFields): MountFacts['hasLine'] {
       .some((line) => line.service === service && pathBelow(line.target, path) !== undefined);
 }
 
-async function surveySource(
+async function listMountSource(
   { path, name }: MountSource,
   { answers, stack }: Pick<MountFacts, 'answers' | 'stack'>,
   files: LocalFiles,
 ): Promise<SourceSurvey> {
-  const survey = await surveyLocalPath(path, files);
-  if (answers.given.get(name)?.answer === 'files') return survey;
-  // Editor backups such as `x.conf~` are not uploaded. But one that the Swarm already has as a config or secret stays,
-  // so that an unchanged project restarts nothing.
-  const objects = [...(files.configs ?? []), ...(files.secrets ?? [])];
-  return withoutLeftovers(survey, (file) => hasCarrier(objects, stack, `${name}/${file}`));
+  const listing = await surveyLocalPath(path, files);
+  if (answers.given.get(name)?.answer === 'files') return listing;
+  // Leaves out editor backups such as `x.conf~`, so that they aren't uploaded. A backup that is already deployed as a
+  // Docker config or secret is still uploaded, because removing it would restart a service of an unchanged project.
+  const deployedObjectNames = [...(files.configs ?? []), ...(files.secrets ?? [])];
+  return withoutLeftovers(listing, (file) => hasCarrier(deployedObjectNames, stack, `${name}/${file}`));
 }
 
 export async function findPathOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<PathOrigin> {
@@ -175,7 +175,7 @@ export async function findPathOrigin({ folder, variables, isPiped = false, inspe
 export function listSentMountFiles(bindsWithFate: readonly BindWithFate[]): ReadonlyMap<string, SurveyedFile> {
   return new Map(
     bindsWithFate.flatMap(({ source, fate }) =>
-      'sent' in fate ? fate.sent.map((one) => [posix.join(source.path, one.path), one] as const) : [],
+      'sent' in fate ? fate.sent.map((file) => [posix.join(source.path, file.path), file] as const) : [],
     ),
   );
 }

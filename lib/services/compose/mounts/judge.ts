@@ -57,32 +57,37 @@ const EMPTY: SourceVerdict = { kind: 'empty', sent: [] };
  * Compose files and what Git tracks, so that all clones agree.
  */
 export function judgeMountSource(evidence: SourceEvidence): SourceVerdict {
-  const { survey, answer, former } = evidence;
-  const chosen = answer ?? (isLasting(former) ? former : undefined);
-  if (survey.kind === 'other') return askUser(evidence, 'is a socket or a device of this computer', ['skip']);
-  if (isLasting(chosen) && survey.kind === 'file') {
+  const { survey: listing, answer, former: deployedKind } = evidence;
+  const chosenKind = answer ?? (isLasting(deployedKind) ? deployedKind : undefined);
+  if (listing.kind === 'other')
+    return refuseUntilUserChooses(evidence, 'is a socket or a device of this computer', ['skip']);
+  if (isLasting(chosenKind) && listing.kind === 'file') {
     return refuse('is a file, and only a folder can be a volume', 'a mount of the folder that has the file');
   }
-  if (chosen === 'volume' || (answer ?? former) === 'scratch') return VOLUME;
-  if (chosen === 'both' || chosen === 'writable') return withTracked(evidence, chosen);
+  if (chosenKind === 'volume' || (answer ?? deployedKind) === 'scratch') return VOLUME;
+  if (chosenKind === 'both' || chosenKind === 'writable') return toVolumeWithTrackedFiles(evidence, chosenKind);
   const verdict = answer === 'files' ? copyAllFiles(evidence) : judgeByEvidence(evidence);
   if (verdict.kind === 'refused' || answer !== undefined) return verdict;
   return checkInferredVerdict(verdict, evidence);
 }
 
 /**
- * Checks a guess about a mount for which the user wrote no `x-everswarm` line: it must neither take files from the
- * running stack, nor upload files from outside the project.
+ * Checks the guess about what a bind mount becomes, which is made if the user wrote no `x-everswarm` line for it. The
+ * mount is refused if the running stack has files from it and this computer has none, or if it would upload files from
+ * outside the project.
  */
 function checkInferredVerdict(verdict: Exclude<SourceVerdict, SourceRefusal>, evidence: SourceEvidence): SourceVerdict {
-  const { source, former } = evidence;
-  if (former === 'files') {
+  const { source, former: deployedKind } = evidence;
+  if (deployedKind === 'files') {
     if (verdict.sent.length > 0) return { ...verdict, kind: 'files' };
     const remedy = `the same files here, ${IMPORT_ADVICE}, or ${offerAnswerLines(source.name, ['files', 'volume'])}`;
     return refuse('had files when the running stack was deployed, but this computer has none of those files', remedy);
   }
   if (source.where !== 'project' && verdict.sent.length > 0) {
-    return askUser(evidence, 'is outside the project, so `deploy` uploads it only if you say so', ['files', 'skip']);
+    return refuseUntilUserChooses(evidence, 'is outside the project, so `deploy` uploads it only if you say so', [
+      'files',
+      'skip',
+    ]);
   }
   return verdict;
 }
@@ -91,46 +96,57 @@ function refuse(found: string, remedy: string): SourceRefusal {
   return { kind: 'refused', found, remedy };
 }
 
-function askUser({ source }: SourceEvidence, found: string, answers: readonly MountAnswer[]): SourceRefusal {
+function refuseUntilUserChooses(
+  { source }: SourceEvidence,
+  found: string,
+  answers: readonly MountAnswer[],
+): SourceRefusal {
   return refuse(found, offerAnswerLines(source.name, answers));
 }
 
-function files(sent: readonly SurveyedFile[]): SourceVerdict {
+function toReadOnlyCopy(sent: readonly SurveyedFile[]): SourceVerdict {
   return sent.length === 0 ? EMPTY : { kind: 'files', sent };
 }
 
 const isTracked = ({ git }: SurveyedFile): boolean => git === 'tracked';
 
 /**
- * Chooses how a volume gets the files from Git: copied into it (`writable`), or mounted read-only over it (`both`). It
- * is `both` if the volume has no disk to fill, or if the service already runs with read-only copies, which must stay.
+ * Chooses how a volume gets the files that Git tracks in the mounted folder: they are copied into it (`writable`), or
+ * mounted read-only over it (`both`). It chooses `both` if the volume gets no EBS disk to copy them to, or if the
+ * running service already has these files as read-only mounts.
  */
-function chooseVolumeKind({ isDiskless, former }: SourceEvidence): 'both' | 'writable' {
-  return isDiskless || former === 'files' ? 'both' : 'writable';
+function chooseVolumeKind({ isDiskless, former: deployedKind }: SourceEvidence): 'both' | 'writable' {
+  return isDiskless || deployedKind === 'files' ? 'both' : 'writable';
 }
 
 /**
- * Turns a mounted folder into a volume that starts with the files that Git tracks in it. If Git tracks none, the mount
- * is refused until the user chooses with an `x-everswarm` line. Otherwise the volume would lose its files, or show the
- * empty files that Docker has created as mount points.
+ * Turns a mounted folder into a volume that starts with the files that Git tracks in that folder.
+ * If Git tracks no file there, the mount is refused until the user chooses with an `x-everswarm` line. Deploying it
+ * anyway would take those files away from the service, or show it the empty files that Docker has created as mount
+ * points.
  */
-function withTracked(evidence: SourceEvidence, kind = chooseVolumeKind(evidence)): SourceVerdict {
-  const { survey, answer } = evidence;
-  // A `writable` volume also gets placeholders such as `.gitkeep`, because programs expect their folders.
-  const sent = survey.files.filter((one) => isTracked(one) && (kind === 'writable' || !isPlaceholder(one.path)));
+function toVolumeWithTrackedFiles(evidence: SourceEvidence, kind = chooseVolumeKind(evidence)): SourceVerdict {
+  const { survey: listing, answer } = evidence;
+  // Selects the tracked files to upload. Placeholders such as `.gitkeep` are only included if the files are copied into
+  // the volume (`writable`), where they create the empty folders that programs expect.
+  const sent = listing.files.filter((entry) => isTracked(entry) && (kind === 'writable' || !isPlaceholder(entry.path)));
   if (sent.length > 0) return { kind, sent };
-  const untracked = answer === 'writable' ? survey.files.filter(({ git }) => git === 'new') : [];
+  const untracked = answer === 'writable' ? listing.files.filter(({ git }) => git === 'new') : [];
   if (untracked.length > 0) return { kind, sent: untracked };
-  return askUser(evidence, 'should start with the files that Git tracks in it, but Git tracks none there', ['volume']);
+  return refuseUntilUserChooses(
+    evidence,
+    'should start with the files that Git tracks in it, but Git tracks none there',
+    ['volume'],
+  );
 }
 
 function copyAllFiles(evidence: SourceEvidence): SourceVerdict {
-  const { source, survey, binds } = evidence;
-  if (survey.closed.length > 0) {
+  const { source, survey: listing, binds } = evidence;
+  if (listing.closed.length > 0) {
     return refuse("can't be sent, because you may not read all of it", 'the permission to read it');
   }
   const isFile = binds.some(({ target }) => isNamedLikeFile(target, evidence.former));
-  if (survey.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return files(survey.files);
+  if (listing.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return toReadOnlyCopy(listing.files);
   const database = binds.find(writesDatabase);
   if (database !== undefined && (evidence.answer ?? evidence.former) === undefined) {
     return refuse("looks like a database, and a single file can't keep changes", adviseFolderMount(database));
@@ -165,8 +181,8 @@ export function guessMountContent({
 }: Pick<SourceEvidence, 'source' | 'binds'>): FolderNameHint | undefined {
   const hints = binds
     .toSorted((a, b) => Number(a.isReadOnly) - Number(b.isReadOnly))
-    .map((one) => guessFolderContent(one.target));
-  const hint = hints.find((one) => one !== undefined);
+    .map((entry) => guessFolderContent(entry.target));
+  const hint = hints.find((entry) => entry !== undefined);
   const localHint = guessFolderContent(posix.basename(source.name));
   return hint === 'data' && localHint === 'settings' ? 'mixed' : (hint ?? localHint);
 }
@@ -180,15 +196,15 @@ function isBelowData({ source }: SourceEvidence): boolean {
 }
 
 function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
-  const { source, survey, binds } = evidence;
+  const { source, survey: listing, binds } = evidence;
   const isWritten = binds.some(({ isReadOnly }) => !isReadOnly);
-  if (survey.kind === 'file') return judgeFile(evidence, isWritten);
-  if (survey.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target, evidence.former)))
+  if (listing.kind === 'file') return judgeFile(evidence, isWritten);
+  if (listing.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target, evidence.former)))
     return copyAllFiles(evidence);
-  const content = survey.files.filter(({ path }) => !isPlaceholder(path));
+  const content = listing.files.filter(({ path }) => !isPlaceholder(path));
   // A writable folder with files that the user may not read, and none in Git, becomes a volume, because only a
   // container makes such files.
-  if (survey.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
+  if (listing.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
   if (content.length === 0) {
     const mayGetData = binds.length > 1 || binds.some(({ target }) => !isOnlyRead(target));
     return isWritten && mayGetData ? VOLUME : copyAllFiles(evidence);
@@ -199,8 +215,8 @@ function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
 }
 
 function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
-  const { source, survey, binds } = evidence;
-  const [file] = survey.files;
+  const { source, survey: listing, binds } = evidence;
+  const [file] = listing.files;
   if (file === undefined) return copyAllFiles(evidence);
   const { git, bytes } = file;
   const isOutput = git !== 'tracked' && isProgramOutput(source.name, evidence.former);
@@ -214,7 +230,7 @@ function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict 
     return refuse("looks like a file that the container writes, and a single file can't keep changes", remedy);
   }
   return isOutput
-    ? askUser(evidence, 'looks like data, so `deploy` uploads it only if you say so', ['files', 'skip'])
+    ? refuseUntilUserChooses(evidence, 'looks like data, so `deploy` uploads it only if you say so', ['files', 'skip'])
     : copyAllFiles(evidence);
 }
 
@@ -229,7 +245,7 @@ function isInData({ binds }: SourceEvidence): boolean {
 function judgeProject(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
   const sent = evidence.survey.files.filter(isTracked);
   if (sent.length === 0) {
-    return askUser(evidence, 'is the whole project, so `deploy` uploads it only if you say so', [
+    return refuseUntilUserChooses(evidence, 'is the whole project, so `deploy` uploads it only if you say so', [
       'files',
       'skip',
       'volume',
@@ -256,25 +272,33 @@ function judgePossibleData(
   const tracked = evidence.survey.files.filter(isTracked);
   // If the running stack already has this folder as a read-only copy, the deployment is not refused. It uploads only
   // the files in Git, as a fresh clone would, and leaves out the untracked files that may be data.
-  if (evidence.former === 'files' && tracked.some((one) => !isPlaceholder(one.path))) return files(tracked);
-  return askUser(evidence, `may have data, such as ${path}, which \`deploy\` uploads only if you say so`, answers);
+  if (evidence.former === 'files' && tracked.some((entry) => !isPlaceholder(entry.path)))
+    return toReadOnlyCopy(tracked);
+  return refuseUntilUserChooses(
+    evidence,
+    `may have data, such as ${path}, which \`deploy\` uploads only if you say so`,
+    answers,
+  );
 }
 
 function judgeTracked(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
-  const { survey } = evidence;
+  const { survey: listing } = evidence;
   const hint = guessMountContent(evidence);
-  const database = content.find((one) => isTracked(one) && isDatabaseFile(one.path, evidence.former));
+  const database = content.find((entry) => isTracked(entry) && isDatabaseFile(entry.path, evidence.former));
   if (database !== undefined) {
-    return askUser(evidence, `has ${database.path} from Git, which \`deploy\` uploads only if you say so`, [
-      'writable',
-      'volume',
-      'files',
-    ]);
+    return refuseUntilUserChooses(
+      evidence,
+      `has ${database.path} from Git, which \`deploy\` uploads only if you say so`,
+      ['writable', 'volume', 'files'],
+    );
   }
-  const expectsMore = survey.files.some((one) => isTracked(one) && /(^|\/)\.(gitignore|(git)?keep)$/.test(one.path));
-  if (hint === 'data' || hint === 'mixed' || (hint === undefined && expectsMore)) return withTracked(evidence);
-  const mustWrite = content.some((one) => isTracked(one) && isRewritten(one.path));
-  if (mustWrite && chooseVolumeKind(evidence) === 'writable') return withTracked(evidence);
+  const expectsMore = listing.files.some(
+    (entry) => isTracked(entry) && /(^|\/)\.(gitignore|(git)?keep)$/.test(entry.path),
+  );
+  if (hint === 'data' || hint === 'mixed' || (hint === undefined && expectsMore))
+    return toVolumeWithTrackedFiles(evidence);
+  const mustWrite = content.some((entry) => isTracked(entry) && isRewritten(entry.path));
+  if (mustWrite && chooseVolumeKind(evidence) === 'writable') return toVolumeWithTrackedFiles(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
     return (
@@ -297,10 +321,13 @@ function judgeUntracked(evidence: SourceEvidence, content: readonly SurveyedFile
   const isWrittenByPeople =
     hint === 'settings'
       ? !content.some(({ path }) => isProgramOutput(path, evidence.former))
-      : content.every((one) => mayBeHandWritten(one.path) || isScript(one)) &&
-        content.some((one) => isHandWritten(one.path) || isScript(one));
+      : content.every((entry) => mayBeHandWritten(entry.path) || isScript(entry)) &&
+        content.some((entry) => isHandWritten(entry.path) || isScript(entry));
   const isKnown = evidence.former === 'files' || (!isIgnored && hint !== 'mixed');
   if (isWrittenByPeople && isKnown) return copyAllFiles(evidence);
   if (isBelowData(evidence) && !content.some(({ path }) => isHandWritten(path))) return VOLUME;
-  return askUser(evidence, 'may have your settings, or data that the container writes', ['files', 'volume']);
+  return refuseUntilUserChooses(evidence, 'may have your settings, or data that the container writes', [
+    'files',
+    'volume',
+  ]);
 }

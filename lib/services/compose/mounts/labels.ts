@@ -15,7 +15,10 @@ export const PARTS_FOLDER = '/.everswarm';
  * name.
  */
 export const STEP_LABEL = 'everswarm.copies';
-/** A container's label for each `writable` mount, e.g. `everswarm.copied./data`. Its value changes with the files. */
+/**
+ * The prefix of a container label, e.g. `everswarm.copied./data`, for each volume into which the project's files are
+ * copied (`writable`). Its value is a hash of those files, so that the service restarts when a file changes.
+ */
 export const COPIED_LABEL_PREFIX = 'everswarm.copied.';
 
 /**
@@ -48,7 +51,7 @@ export function mountLabel({ target, kind, name }: DeployedMount): readonly [str
 export function readDeployedMounts(labels: Labels | null | undefined): readonly DeployedMount[] {
   return Object.entries(labels ?? {}).flatMap(([key, value]) => {
     const [word, ...name] = value.split(' ');
-    const kind = KINDS.find((one) => one === word);
+    const kind = KINDS.find((knownKind) => knownKind === word);
     if (!key.startsWith(MOUNT_LABEL_PREFIX) || kind === undefined) return [];
     return [{ target: key.slice(MOUNT_LABEL_PREFIX.length), kind, name: name.join(' ') }];
   });

@@ -50,36 +50,41 @@ export function rewriteServiceMounts(
   facts: GatheredMounts,
 ): RewrittenService {
   const entries = itemsOf(service.fields.get('volumes'));
-  const taken = [...entries.map((entry) => parseMountEntry(entry).target), ...listConfigAndSecretTargets(service)];
-  const fated = all.filter(({ isAdded, target }) => !isAdded || !taken.includes(target));
-  const bindsByIndex = new Map(fated.flatMap((bind) => (bind.isAdded ? [] : [[bind.index, bind] as const])));
-  const dropped = entries.filter((entry, index) => !bindsByIndex.has(index) && onlyPreservesPackages(entry, fated));
+  const occupiedTargets = [
+    ...entries.map((entry) => parseMountEntry(entry).target),
+    ...listConfigAndSecretTargets(service),
+  ];
+  const binds = all.filter(({ isAdded, target }) => !isAdded || !occupiedTargets.includes(target));
+  const bindsByIndex = new Map(binds.flatMap((bind) => (bind.isAdded ? [] : [[bind.index, bind] as const])));
+  const dropped = entries.filter((entry, index) => !bindsByIndex.has(index) && onlyPreservesPackages(entry, binds));
   const volumes = [
     ...entries.flatMap((entry, index) => {
       const bind = bindsByIndex.get(index);
       if (bind !== undefined) return createMountEntries(bind, service);
       return dropped.includes(entry) ? [] : [entry];
     }),
-    ...fated.filter(({ isAdded }) => isAdded).flatMap((bind) => createMountEntries(bind, service)),
+    ...binds.filter(({ isAdded }) => isAdded).flatMap((bind) => createMountEntries(bind, service)),
   ];
-  const skipped = fated.filter(({ fate }) => fate.kind === 'skipped').map(({ target }) => target);
-  const targets = [...taken, ...fated.map(({ target }) => target)].filter((target) => !skipped.includes(target));
-  const files = fated.flatMap((bind) => (bind.fate.kind === 'writable' ? [] : listMountedFiles(bind, targets, facts)));
+  const skipped = binds.filter(({ fate: outcome }) => outcome.kind === 'skipped').map(({ target }) => target);
+  const targets = [...occupiedTargets, ...binds.map(({ target }) => target)].filter(
+    (target) => !skipped.includes(target),
+  );
+  const files = binds.flatMap((bind) => (bind.fate.kind === 'writable' ? [] : listMountedFiles(bind, targets, facts)));
   const carriers = files.flatMap((file) => createFileCarriers(file, textOf(service.fields.get('user'))));
   const changed = withFields(service, {
     volumes: volumes.length === 0 ? undefined : listTree(volumes, fieldAt(service, 'volumes')?.place ?? service.place),
   });
-  const result = { fated, files, carriers, dropped: dropped.map((entry) => parseMountEntry(entry).target) };
-  return { ...result, service: withLabels(withCarriers(changed, carriers), fated) };
+  const result = { fated: binds, files, carriers, dropped: dropped.map((entry) => parseMountEntry(entry).target) };
+  return { ...result, service: withLabels(withCarriers(changed, carriers), binds) };
 }
 
 export function withCarriers(service: TreeFields, carriers: readonly FileCarrier[]): TreeFields {
-  const listed = (section: FileCarrier['section']): Tree | undefined => {
-    const added = carriers.filter((one) => one.section === section).map(({ reference }) => reference);
+  const listWithCarriers = (section: FileCarrier['section']): Tree | undefined => {
+    const added = carriers.filter((carrier) => carrier.section === section).map(({ reference }) => reference);
     const existing = service.fields.get(section);
     return added.length === 0 ? existing : listTree([...itemsOf(existing), ...added], existing?.place ?? service.place);
   };
-  return withFields(service, { configs: listed('configs'), secrets: listed('secrets') });
+  return withFields(service, { configs: listWithCarriers('configs'), secrets: listWithCarriers('secrets') });
 }
 
 function listConfigAndSecretTargets({ fields }: TreeFields): readonly string[] {
@@ -92,12 +97,12 @@ function listConfigAndSecretTargets({ fields }: TreeFields): readonly string[] {
  * image's packages. When that bind mount is left out, the volume is dropped too, because it would keep the packages of
  * the first image forever.
  */
-function onlyPreservesPackages(entry: Tree, fated: readonly BindWithFate[]): boolean {
+function onlyPreservesPackages(entry: Tree, binds: readonly BindWithFate[]): boolean {
   const { type, source, target } = parseMountEntry(entry);
-  const skipped = fated.filter(({ fate }) => isInImage(fate));
+  const skipped = binds.filter(({ fate: outcome }) => isInImage(outcome));
   if (type !== 'volume' || skipped.length === 0) return false;
   if (/\/(node_modules|vendor|\.?venv)$/.test(target)) return true;
-  return source === '' && skipped.some((one) => pathBelow(one.target, target));
+  return source === '' && skipped.some((bind) => pathBelow(bind.target, target));
 }
 
 /** Whether a service runs as root, as far as the Compose files say. */
@@ -106,34 +111,35 @@ function runsAsRoot({ fields }: TreeFields): boolean {
 }
 
 function createMountEntries(
-  { entry, source, target, isReadOnly, fate }: BindWithFate,
+  { entry, source, target, isReadOnly, fate: outcome }: BindWithFate,
   service: TreeFields,
 ): readonly Tree[] {
   const { place } = entry;
-  const mount = (type: string, from?: string): readonly Tree[] => [
+  const createMount = (type: string, from?: string): readonly Tree[] => [
     toMapping({ type, source: from, target, read_only: isReadOnly ? textTree('true', place, true) : undefined }, place),
   ];
-  if (fate.kind === 'machine') {
+  if (outcome.kind === 'machine') {
     const typed = parseMountEntry(entry);
-    return typed.source.startsWith('/') || typed.type !== 'bind' ? [entry] : mount('bind', source.path);
+    return typed.source.startsWith('/') || typed.type !== 'bind' ? [entry] : createMount('bind', source.path);
   }
-  if (!('sent' in fate) || fate.survey.kind === 'file') return [];
-  if (isLasting(fate.kind)) return mount('volume', volumeKeyOf(source));
-  if (fate.kind === 'scratch') return mount('volume');
-  // A read-only copy of a folder gets an empty mount below its uploaded files, to hide what the image has at that path.
-  // The mount is a tmpfs if it is read-only, because only a tmpfs then accepts further mounts, or if the service
-  // doesn't run as root, because a volume would belong to root.
-  return mount(isReadOnly || !runsAsRoot(service) ? 'tmpfs' : 'volume');
+  if (!('sent' in outcome) || outcome.survey.kind === 'file') return [];
+  if (isLasting(outcome.kind)) return createMount('volume', volumeKeyOf(source));
+  if (outcome.kind === 'scratch') return createMount('volume');
+  // For a folder that is uploaded as a read-only copy, mounts something empty underneath the uploaded files. That hides
+  // what the image has at this path, as the bind mount did.
+  // It is a volume, except in two cases that need a tmpfs: files can't be mounted into a read-only volume, and a volume
+  // would belong to root although the service runs as another user.
+  return createMount(isReadOnly || !runsAsRoot(service) ? 'tmpfs' : 'volume');
 }
 
 /** Lists the files that a mount gives its service, without those that another mount of the service hides. */
 export function listMountedFiles(
-  { source, target, fate, entry }: BindWithFate,
+  { source, target, fate: outcome, entry }: BindWithFate,
   targets: readonly string[],
   facts: GatheredMounts,
 ): MountedLocalFile[] {
   const inner = targets.filter((other) => pathBelow(target, other));
-  return ('sent' in fate ? fate.sent : []).flatMap((file) => {
+  return ('sent' in outcome ? outcome.sent : []).flatMap((file) => {
     const path = posix.join(source.path, file.path);
     const containerPath = posix.join(target, file.path);
     const content = facts.contents.get(path);
@@ -149,10 +155,10 @@ export function listMountedFiles(
  * Records in labels what each mount became, so that the next deployment knows it, also from another computer. A changed
  * label of a service restarts no task.
  */
-function withLabels(service: TreeFields, fated: readonly BindWithFate[]): TreeFields {
-  const labels = fated.flatMap(({ target, source: { name }, fate, entry }) => {
-    if (!('sent' in fate)) return [];
-    const [key, value] = mountLabel({ target, kind: fate.kind, name });
+function withLabels(service: TreeFields, binds: readonly BindWithFate[]): TreeFields {
+  const labels = binds.flatMap(({ target, source: { name }, fate: outcome, entry }) => {
+    if (!('sent' in outcome)) return [];
+    const [key, value] = mountLabel({ target, kind: outcome.kind, name });
     return [[key, textTree(value, entry.place)] as const];
   });
   if (labels.length === 0) return service;
@@ -164,7 +170,7 @@ function withLabels(service: TreeFields, fated: readonly BindWithFate[]): TreeFi
 /** Declares the volumes, configs and secrets of these services. The files may have declared a volume already. */
 export function withDeclarations(tree: TreeFields, all: readonly RewrittenService[]): TreeFields {
   const volumes = all
-    .flatMap(({ fated }) => fated.filter(({ fate }) => isLasting(fate.kind)))
+    .flatMap(({ fated: binds }) => binds.filter(({ fate: outcome }) => isLasting(outcome.kind)))
     .map(({ source, entry }) => ({
       section: 'volumes',
       key: volumeKeyOf(source),

@@ -38,7 +38,8 @@ export function isNamedAsScratch(path: string): boolean {
 export function isOnlyScratch(source: MountSource, binds: readonly BindMount[], facts: MountFacts): boolean {
   const isDeclared = fieldAt(facts.tree, 'volumes', volumeKeyOf(source)) !== undefined;
   if (isDeclared || facts.answers.given.has(source.name)) return false;
-  // A read-only mount, such as that of a log shipper, needs the files that other services write.
+  // The folder needs a real volume if a service mounts it read-only, because that service, e.g. a log shipper, must see
+  // the files that other services write. It also needs one if the user has asked for it with an `x-everswarm` line.
   if (binds.some(({ service, target, isReadOnly }) => isReadOnly || facts.hasLine(service, target, 'volume'))) {
     return false;
   }
@@ -53,7 +54,7 @@ export function findTempSharers(bind: BindMount, binds: readonly BindMount[]): r
   const overlaps = ({ source: { path } }: BindMount): boolean =>
     pathBelow(path, bind.source.path) !== undefined || pathBelow(bind.source.path, path) !== undefined;
   return isTemporary(bind)
-    ? binds.filter((one) => one.service !== bind.service && isTemporary(one) && overlaps(one))
+    ? binds.filter((other) => other.service !== bind.service && isTemporary(other) && overlaps(other))
     : [];
 }
 
@@ -69,10 +70,10 @@ function isTemporary({ source, target }: BindMount): boolean {
  */
 function needsSharing(bind: BindMount, { binds, running, stack, tree }: MountFacts): boolean {
   const others = findTempSharers(bind, binds);
-  const all = [bind, ...others];
+  const sharers = [bind, ...others];
   const runsApart = ({ service, target }: BindMount): boolean =>
     scratchPaths(running.find(({ name }) => name === `${stack}_${service}`)?.labels).includes(target);
-  return others.length > 0 && !all.every(runsApart) && !all.some((one) => isDiskless(one, tree));
+  return others.length > 0 && !sharers.every(runsApart) && !sharers.some((sharer) => isDiskless(sharer, tree));
 }
 
 /**

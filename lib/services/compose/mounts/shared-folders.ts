@@ -14,8 +14,8 @@ import { findKnownImage } from './unnamed/known-images.ts';
  */
 export interface SharedFolder extends BindMount {
   /**
-   * Whether the application is deployed without a volume for this subfolder, so that the other services don't see what
-   * it writes there.
+   * Whether the application is deployed without this subfolder's volume. The other services that mount the subfolder
+   * then don't see what the application writes there, although they do under Compose.
    */
   readonly isApart: boolean;
 }
@@ -37,15 +37,15 @@ export function findSharedFolders(leftOut: readonly BindMount[], facts: MountFac
       const rest = pathBelow(outer.source.path, source.path);
       const target = `${outer.target}/${rest}`;
       if (!rest || outer.isReadOnly || others.some(({ service }) => service === outer.service)) return [];
-      const writes = facts.hasLine(outer.service, target)
+      const writeLikelihood = facts.hasLine(outer.service, target)
         ? undefined
         : estimateAppWrites({ source, target }, others, facts);
-      if (writes === undefined) return [];
+      if (writeLikelihood === undefined) return [];
       const running = facts.running.find(({ name }) => name === `${facts.stack}_${outer.service}`);
       const isApart =
         running === undefined
-          ? writes === 'likely' && describeCostOfDisk({ ...outer, source }, facts.tree) !== undefined
-          : !readDeployedMounts(running.labels).some((one) => one.target === target);
+          ? writeLikelihood === 'likely' && describeCostOfDisk({ ...outer, source }, facts.tree) !== undefined
+          : !readDeployedMounts(running.labels).some((entry) => entry.target === target);
       return [{ ...outer, source, target, isApart }];
     }),
   );
@@ -62,23 +62,28 @@ function estimateAppWrites(
   others: readonly BindMount[],
   { surveys, answers, tree }: MountFacts,
 ): 'surely' | 'likely' | undefined {
-  const survey = surveys.get(path);
-  const hasTracked = survey?.files.some((one) => one.git === 'tracked' && !isPlaceholder(one.path));
+  const listing = surveys.get(path);
+  const hasTracked = listing?.files.some((entry) => entry.git === 'tracked' && !isPlaceholder(entry.path));
   const answer = answers.given.get(name)?.answer ?? 'volume';
-  if (survey === undefined || survey.kind === 'file' || !isLasting(answer)) return undefined;
+  if (listing === undefined || listing.kind === 'file' || !isLasting(answer)) return undefined;
   const hasWriter = others.some(({ isReadOnly }) => !isReadOnly);
   if (isForUploads(target)) return !hasTracked || hasWriter ? 'surely' : undefined;
   const hint = guessFolderContent(name);
   if (hasTracked || isScratch(target)) return undefined;
-  if (hint === 'data' && others.every((one) => one.isReadOnly || one.target === target)) return 'surely';
-  const mayBeData = hint === undefined ? looksLikeOutput(survey, others) : hint === 'data';
-  return mayBeData && !BACKUP.test(name) && others.every((one) => mayOnlyRead(one, hint, tree)) ? 'likely' : undefined;
+  if (hint === 'data' && others.every((entry) => entry.isReadOnly || entry.target === target)) return 'surely';
+  const mayBeData = hint === undefined ? looksLikeOutput(listing, others) : hint === 'data';
+  return mayBeData && !BACKUP.test(name) && others.every((entry) => mayOnlyRead(entry, hint, tree))
+    ? 'likely'
+    : undefined;
 }
 
-/** Whether a folder seems to hold data: Git has no files in it, and a service writes or backs it up. */
+/**
+ * Whether a mounted folder seems to be filled by a program: it has only files that Git ignores or placeholders such as
+ * `.gitkeep`, and a service mounts it writable or backs it up.
+ */
 function looksLikeOutput({ files }: SourceSurvey, binds: readonly BindMount[]): boolean {
-  const isUnfilled = files.every((one) => one.git === 'ignored' || isPlaceholder(one.path));
-  return isUnfilled && binds.some((one) => !one.isReadOnly || BACKUP.test(one.service));
+  const isUnfilled = files.every((entry) => entry.git === 'ignored' || isPlaceholder(entry.path));
+  return isUnfilled && binds.some((entry) => !entry.isReadOnly || BACKUP.test(entry.service));
 }
 
 /**

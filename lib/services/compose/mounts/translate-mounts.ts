@@ -37,52 +37,57 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
         return serviceBinds.length === 0 ? [] : [[name, rewriteServiceMounts(service, serviceBinds, facts)] as const];
       }),
     );
-    const fated = [...rewritten.values()].flatMap((one) => one.fated);
+    const binds = [...rewritten.values()].flatMap((one) => one.fated);
     const changed = mapServices(tree, (service, name) => rewritten.get(name)?.service ?? service);
-    const steps = withCopySteps(withDeclarations(changed, [...rewritten.values()]), fated, facts);
+    const withCopyServices = withCopySteps(withDeclarations(changed, [...rewritten.values()]), binds, facts);
     const answers = [...tree.fields.keys()].filter((key) => isAboutSource(key, tree));
-    const unused = [...facts.answers.given].filter(([name]) => !fated.some(({ source }) => source.name === name));
-    const copied = fated.filter(
-      ({ source, fate }) => facts.answers.given.has(source.name) && 'sent' in fate && fate.sent.length > 0,
+    const unusedAnswers = [...facts.answers.given].filter(
+      ([name]) => !binds.some(({ source }) => source.name === name),
+    );
+    const copied = binds.filter(
+      ({ source, fate: outcome }) =>
+        facts.answers.given.has(source.name) && 'sent' in outcome && outcome.sent.length > 0,
     );
     return {
-      tree: withFields(steps.tree, Object.fromEntries(answers.map((key) => [key, undefined]))),
+      tree: withFields(withCopyServices.tree, Object.fromEntries(answers.map((key) => [key, undefined]))),
       lines: [
-        ...fated.flatMap((one) => {
+        ...binds.flatMap((one) => {
           const line = describeMount(one, tree, project.stack);
           return line === undefined ? [] : [{ service: one.service, line }];
         }),
-        ...steps.lines,
+        ...withCopyServices.lines,
       ],
       notes: [
         ...collectMountNotes(rewritten),
-        ...describeScratchMounts(findNewScratchMounts(fated, facts)),
-        ...describeSentIgnoredFiles(fated, facts),
-        ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
+        ...describeScratchMounts(findNewScratchMounts(binds, facts)),
+        ...describeSentIgnoredFiles(binds, facts),
+        ...unusedAnswers.map(
+          ([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`,
+        ),
       ],
-      problems: [...facts.answers.problems, ...findRefusals(fated, facts)],
+      problems: [...facts.answers.problems, ...findRefusals(binds, facts)],
       warnings: [
-        ...describeMachineMounts(fated).warnings,
-        ...fated.flatMap((one) => warnOfUnsharedFolders(one, project.stack)),
-        ...warnOfFoldersWithoutDisk(fated),
-        ...warnOfSeparateTempFolders(fated),
-        ...findSkippedDatabases(fated, facts).map(skippedDatabaseWarning),
+        ...describeMachineMounts(binds).warnings,
+        ...binds.flatMap((one) => warnOfUnsharedFolders(one, project.stack)),
+        ...warnOfFoldersWithoutDisk(binds),
+        ...warnOfSeparateTempFolders(binds),
+        ...findSkippedDatabases(binds, facts).map(skippedDatabaseWarning),
       ],
-      wasRefused: fated.some(
+      wasRefused: binds.some(
         ({ entry }) => parseMountEntry(entry).type === 'bind' && !parseMountEntry(entry).source.startsWith('/'),
       ),
-      leaks: findMountLeaks(fated, facts.project),
+      leaks: findMountLeaks(binds, facts.project),
       allows: [...facts.answers.sent, ...copied.map(({ source }) => source.name)],
-      results: fated.some(({ fate }) => fate.kind !== 'machine')
-        ? { needsSwarm: true, ...collectResults(fated, facts) }
+      results: binds.some(({ fate: outcome }) => outcome.kind !== 'machine')
+        ? { needsSwarm: true, ...collectResults(binds, facts) }
         : {},
     };
   },
 };
 
-function findNewScratchMounts(fated: readonly BindWithFate[], facts: GatheredMounts): readonly BindWithFate[] {
-  return fated.filter(
-    ({ fate, source }) => fate.kind === 'scratch' && findDeployedMountKind(facts, source) === undefined,
+function findNewScratchMounts(binds: readonly BindWithFate[], facts: GatheredMounts): readonly BindWithFate[] {
+  return binds.filter(
+    ({ fate: outcome, source }) => outcome.kind === 'scratch' && findDeployedMountKind(facts, source) === undefined,
   );
 }
 
@@ -91,24 +96,26 @@ function findNewScratchMounts(fated: readonly BindWithFate[], facts: GatheredMou
  * the service's writes to the database may be lost, so they get a warning.
  */
 function findSkippedDatabases(
-  fated: readonly BindWithFate[],
+  binds: readonly BindWithFate[],
   { tree, hasLine }: GatheredMounts,
 ): readonly BindWithFate[] {
   const isInVolume = ({ service, target }: BindWithFate): boolean => {
     const mounts = itemsOf(fieldAt(tree, 'services', service, 'volumes')).map(parseMountEntry);
-    const folders = fated.filter((one) => one.service === service && isLasting(one.fate.kind));
-    return [...mounts.filter(({ type }) => type === 'volume'), ...folders].some((one) => pathBelow(one.target, target));
+    const folders = binds.filter((bind) => bind.service === service && isLasting(bind.fate.kind));
+    return [...mounts.filter(({ type }) => type === 'volume'), ...folders].some((bind) =>
+      pathBelow(bind.target, target),
+    );
   };
-  return fated
-    .filter((one) => one.fate.kind === 'skipped' && writesDatabase(one))
-    .filter((one) => !hasLine(one.service, one.target) && !isInVolume(one));
+  return binds
+    .filter((bind) => bind.fate.kind === 'skipped' && writesDatabase(bind))
+    .filter((bind) => !hasLine(bind.service, bind.target) && !isInVolume(bind));
 }
 
-function collectResults(fated: readonly BindWithFate[], facts: GatheredMounts) {
+function collectResults(binds: readonly BindWithFate[], facts: GatheredMounts) {
   const { stack, answers, databases, hasLine, surveys, projectFiles } = facts;
-  const mounted = fated.filter(({ fate }) => !isInImage(fate));
-  const leftOut = fated
-    .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
+  const mounted = binds.filter(({ fate: outcome }) => !isInImage(outcome));
+  const leftOut = binds
+    .filter(({ fate: outcome, isReadOnly }) => isInImage(outcome) && !isReadOnly)
     .map(({ service, source, target }): LeftOut => {
       const isUnprotected = (path: string): boolean =>
         !hasLine(service, `${target}/${path}`) &&
@@ -118,32 +125,33 @@ function collectResults(fated: readonly BindWithFate[], facts: GatheredMounts) {
             pathBelow(other.source.path, `${source.path}/${path}`) !== undefined,
         );
       const unprotectedDatabases = (databases.get(source.path) ?? []).filter(isUnprotected);
-      const survey = surveys.get(source.path);
+      const listing = surveys.get(source.path);
       return {
         service,
         name: source.name,
         target,
-        ...(survey && !holdsCode(survey) && { isPlain: true }),
+        ...(listing && !holdsCode(listing) && { isPlain: true }),
         databases: unprotectedDatabases.map((path) => `${target}/${path}`),
       };
     });
   const declined = [...answers.given].flatMap(([name, { answer }]) => (isLasting(answer) ? [] : [name]));
-  const files = findSkippedDatabases(fated, facts).map(({ service, target }) => ({ service, target, databases: [] }));
-  const forgoneVolumes = findNewScratchMounts(fated, facts).map(({ source }) => `${stack}_${volumeKeyOf(source)}`);
+  const files = findSkippedDatabases(binds, facts).map(({ service, target }) => ({ service, target, databases: [] }));
+  const forgoneVolumes = findNewScratchMounts(binds, facts).map(({ source }) => `${stack}_${volumeKeyOf(source)}`);
   return { leftOut: [...leftOut, ...files], forgoneVolumes, declined, project: projectFiles };
 }
 
 function findRefusals(all: readonly BindWithFate[], facts: GatheredMounts): readonly ComposeProblem[] {
-  const fated = all.filter(({ isAdded }) => !isAdded);
-  const oversized = refuseOversizedMount(fated, facts);
-  const problems = fated.flatMap((one) => {
-    const { service, index, entry, source, fate } = one;
-    const refusal = fate.kind === 'refused' ? fate : oversized.get(one);
+  const binds = all.filter(({ isAdded }) => !isAdded);
+  const oversized = refuseOversizedMount(binds, facts);
+  const problems = binds.flatMap((one) => {
+    const { service, index, entry, source, fate: outcome } = one;
+    const refusal = outcome.kind === 'refused' ? outcome : oversized.get(one);
     if (refusal === undefined) return [];
     const { found, remedy } = refusal;
     return [{ place: entry.place, path: ['services', service, 'volumes', index], value: source.name, found, remedy }];
   });
-  // Each mistake is reported once, because one `x-everswarm` line fixes it for all services with that source.
+  // Removes duplicates: if several services mount the same local path, its error is reported only once, because one
+  // `x-everswarm` line fixes it for all of them.
   return problems.filter((one, at) => at === problems.findIndex((b) => b.value === one.value && b.found === one.found));
 }
 
@@ -152,26 +160,28 @@ function findRefusals(all: readonly BindWithFate[], facts: GatheredMounts): read
  * bytes.
  */
 function refuseOversizedMount(
-  fated: readonly BindWithFate[],
+  binds: readonly BindWithFate[],
   { contents }: GatheredMounts,
 ): ReadonlyMap<BindWithFate, SourceRefusal> {
-  const sent = [...listSentMountFiles(fated).values()];
-  const measureMount = ({ fate }: BindWithFate): number =>
-    'sent' in fate ? fate.sent.reduce((sum, { bytes }) => sum + (sent.length > FILE_LIMITS.count ? 1 : bytes), 0) : 0;
+  const sent = [...listSentMountFiles(binds).values()];
+  const measureMount = ({ fate: outcome }: BindWithFate): number =>
+    'sent' in outcome
+      ? outcome.sent.reduce((sum, { bytes }) => sum + (sent.length > FILE_LIMITS.count ? 1 : bytes), 0)
+      : 0;
   // A folder whose listing was cut off must be refused, because only a part of it would be sent.
-  const truncatedMount = fated.find(
-    ({ fate }) =>
-      (fate.kind === 'empty' || (fate.kind === 'files' && fate.sent.some(({ git }) => git !== 'tracked'))) &&
-      fate.survey.isCut,
+  const truncatedMount = binds.find(
+    ({ fate: outcome }) =>
+      (outcome.kind === 'empty' || (outcome.kind === 'files' && outcome.sent.some(({ git }) => git !== 'tracked'))) &&
+      outcome.survey.isCut,
   );
   const [largest = truncatedMount] =
-    truncatedMount === undefined ? fated.toSorted((a, b) => measureMount(b) - measureMount(a)) : [];
-  const excess =
+    truncatedMount === undefined ? binds.toSorted((a, b) => measureMount(b) - measureMount(a)) : [];
+  const exceededLimit =
     findExceededFileLimit(sent) ??
     findExceededPackedLimit([...contents.values()]) ??
     (truncatedMount && 'too many files to list');
-  if (largest === undefined || excess === undefined) return new Map();
-  const found = `is too large to send: with it, the stack mounts ${excess}`;
+  if (largest === undefined || exceededLimit === undefined) return new Map();
+  const found = `is too large to send: with it, the stack mounts ${exceededLimit}`;
   const remedy = `\`build\` with a COPY of it, or ${offerAnswerLines(largest.source.name, ['volume', 'skip'])}`;
   return new Map([[largest, { kind: 'refused', found, remedy }]]);
 }

@@ -9,8 +9,8 @@ export const ONCE_LABEL = { key: 'everswarm.runs', value: 'once' } as const;
 /** Says that the Compose files want a service to run once and end, as a migration does. */
 export interface RunOnceWish {
   /**
-   * Whether another service waits for this one to end. Otherwise only `restart: "no"` suggests one run, and it may be a
-   * server.
+   * Whether another service waits for this service to end, with `service_completed_successfully`. If not, the only sign
+   * that it should run once is `restart: "no"`, which people also write for servers.
    */
   readonly isAwaited: boolean;
   /** How often Swarm starts the service again after a failure. */
@@ -47,8 +47,8 @@ export function whyServer(
   if (hasLoopback || itemsOf(service.fields.get('ports')).length > 0) return 'it has ports';
   if (awaited.includes('healthy')) return 'others wait until it is healthy';
   if (isDatabase) return 'it is a database';
-  // A healthcheck only marks a server if other services also depend on it. Alone it says little, because a migration
-  // often shares the fields of its application, including the healthcheck.
+  // A healthcheck suggests a server only if other services also depend on this service. A healthcheck alone says
+  // little, because a migration often inherits it from its application through a YAML anchor.
   return awaited.length > 0 && hasHealthcheck(service) ? 'it has a healthcheck, and others need it' : undefined;
 }
 
@@ -59,15 +59,16 @@ export function hasHealthcheck(service: TreeFields): boolean {
 }
 
 /**
- * Whether a service runs a database server. `newly` means that earlier versions didn't recognise it, and may have run
- * it once.
+ * Recognises a service that runs a database server, and returns `undefined` for other services. The result is `always`
+ * if earlier versions of Everswarm recognised this database too. It is `newly` if they didn't, and so may have deployed
+ * it as a service that runs only once.
  */
 export function recogniseDatabaseServer({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
   const image = textOf(fields.get('image')) ?? '';
   const [command = '-'] = textsOf(fields.get('command'));
   if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
   if (FORMERLY.server.test(`${image} ${command}`)) return 'always';
-  // A built image doesn't count as a database by its name alone, because an image such as `acme/postgres` may only
-  // contain the migrations.
+  // A service with a `build` doesn't count as a database just because of its image's name, since a built image such as
+  // `acme/postgres` may contain only the migrations.
   return isBuilt ? undefined : 'newly';
 }

@@ -23,13 +23,13 @@ export const startOrder: Translation<readonly string[]> = {
     running.filter(({ labels }) => labels[ONCE_LABEL.key] === ONCE_LABEL.value).map(({ name }) => name),
   translate(tree, { stack, results }, runningOnce) {
     const services = new Map(servicesOfTree(tree));
-    const read = [...services].map(([name, service]) => ({ name, ...readNeeds(name, service) }));
+    const needsByService = [...services].map(([name, service]) => ({ name, ...readNeeds(name, service) }));
     const { jobs = new Set() } = results;
     const isAwaitable = ({ service }: ServiceNeed): boolean => services.has(service) && !jobs.has(service);
-    const declaredNeeds = new Map(read.map(({ name, needs }) => [name, needs.filter(isAwaitable)]));
-    const onJobs = checkDependenciesOnJobs(tree, read, jobs);
+    const declaredNeeds = new Map(needsByService.map(({ name, needs }) => [name, needs.filter(isAwaitable)]));
+    const jobDependencies = checkDependenciesOnJobs(tree, needsByService, jobs);
     const { needs, dropped } = withoutCycles(declaredNeeds);
-    const all = [...declaredNeeds.values()].flat();
+    const allNeeds = [...declaredNeeds.values()].flat();
     const decisions: RestartDecisions = {
       once: new Map(),
       servers: new Set(),
@@ -39,19 +39,19 @@ export const startOrder: Translation<readonly string[]> = {
     };
     let needsSwarm = false;
     const notes = [
-      ...read.flatMap(({ name, needs: serviceNeeds }) =>
+      ...needsByService.flatMap(({ name, needs: serviceNeeds }) =>
         serviceNeeds
           .filter(({ service, isRequired }) => isRequired && !services.has(service))
           .map(({ service }) => `${name} doesn't wait for ${service}, because the files have no such service`),
       ),
       ...dropped.map(([name, other]) => `${name} doesn't wait for ${other}, because the two would wait for each other`),
-      ...onJobs.notes,
+      ...jobDependencies.notes,
     ];
     for (const [name, service] of services) {
       const isJob = jobs.has(name);
       decisions.lines.push(...describeWaiting(name, needs.get(name) ?? [], isJob));
       if (isJob) continue;
-      const awaited = all.flatMap((need) => (need.service === name ? [need.until] : []));
+      const awaited = allNeeds.flatMap((need) => (need.service === name ? [need.until] : []));
       const ranOnce = runningOnce.includes(`${stack}_${name}`);
       const facts = { name, wish: readRunOnceWish(service, awaited), awaited, ranOnce };
       const { server, dependsOnSwarm } = whyKeptRunning(service, facts, results);
@@ -59,7 +59,7 @@ export const startOrder: Translation<readonly string[]> = {
       classifyService(service, { ...facts, server }, decisions);
     }
     const { once, servers, unchecked, lines } = decisions;
-    const problems = [...read.flatMap((one) => one.problems), ...onJobs.problems];
+    const problems = [...needsByService.flatMap((entry) => entry.problems), ...jobDependencies.problems];
     const order = { needs, once, servers, unchecked };
     return {
       notes: [...notes, ...decisions.notes],
@@ -91,10 +91,10 @@ function describeWaiting(service: string, needs: readonly ServiceNeed[], isJob: 
 /** Records whether a service runs once or stays up, and whether it lacks a healthcheck that other services wait for. */
 function classifyService(
   service: TreeFields,
-  { name, wish, awaited, server }: RestartFacts & { readonly server: string | undefined },
+  { name, wish: runOnce, awaited, server }: RestartFacts & { readonly server: string | undefined },
   { once, servers, unchecked, lines, notes }: RestartDecisions,
 ): void {
-  if (wish !== undefined && server === undefined) once.set(name, wish);
+  if (runOnce !== undefined && server === undefined) once.set(name, runOnce);
   else if (server !== undefined || STAYS_UP.test(textOf(service.fields.get('restart')) ?? '')) servers.add(name);
   if (server !== undefined && fieldAt(service, 'deploy', 'restart_policy') === undefined) {
     lines.push({ service: name, line: `Swarm keeps it running in spite of restart: "no", because ${server}` });
@@ -123,14 +123,15 @@ interface RestartFacts {
  */
 function whyKeptRunning(
   service: TreeFields,
-  { name, wish, awaited, ranOnce }: RestartFacts,
+  { name, wish: runOnce, awaited, ranOnce }: RestartFacts,
   results: TranslationResults,
 ) {
-  if (wish?.isAwaited !== false) return { server: undefined, dependsOnSwarm: false };
+  if (runOnce?.isAwaited !== false) return { server: undefined, dependsOnSwarm: false };
   const hasLoopback = (results.loopback?.get(name) ?? []).length > 0;
   const database = recogniseDatabaseServer(service, results.builds?.has(name) === true);
-  // A database that an earlier version of Everswarm deployed as a run-once service is not treated as a server now,
-  // because changing its restart policy would restart it.
+  // A database is kept running as a server, with one exception: an earlier version of Everswarm didn't recognise it
+  // (`newly`), and deployed it as a service that runs once. It then stays that way, because changing its restart policy
+  // would restart the database.
   const isDatabase = database === 'always' || (database === 'newly' && !ranOnce);
   return { server: whyServer(service, awaited, { hasLoopback, isDatabase }), dependsOnSwarm: database === 'newly' };
 }
@@ -147,11 +148,11 @@ const VERBS = { started: ['runs', 'run'], healthy: ['is healthy', 'are healthy']
 
 /** Describes what a service waits for, e.g. `db and cache are healthy, and migrate is done`. */
 export function describeServiceNeeds(needs: readonly ServiceNeed[]): string {
-  const clauses = Object.entries(VERBS).flatMap(([until, [one, several]]) => {
+  const clauses = Object.entries(VERBS).flatMap(([until, [singular, plural]]) => {
     const names = needs.flatMap((need) => (need.until === until ? [need.service] : []));
     const last = names.pop();
     if (last === undefined) return [];
-    return names.length === 0 ? `${last} ${one}` : `${names.join(', ')} and ${last} ${several}`;
+    return names.length === 0 ? `${last} ${singular}` : `${names.join(', ')} and ${last} ${plural}`;
   });
   return clauses.join(', and ');
 }

@@ -25,8 +25,11 @@ interface Member {
 
 const DOCS = '(`everswarm docs proxies`)';
 const ON_MANAGER = 'the constraint node.role==manager';
-/** What can take the place of each proxy in a Swarm. */
-const FOR_SWARM: Readonly<Record<ProxyName, string>> = {
+/**
+ * For each reverse proxy that discovers containers by their labels or variables, the setup that the warning recommends
+ * instead, because it works across the machines of a Swarm.
+ */
+const SWARM_ALTERNATIVES: Readonly<Record<ProxyName, string>> = {
   Traefik: `Traefik's Swarm provider on a manager, with the labels under \`deploy.labels\` ${DOCS}`,
   'caddy-docker-proxy': `Caddy on a manager, with the labels under \`deploy.labels\` ${DOCS}`,
   'nginx-proxy': `a proxy whose settings name the services ${DOCS}`,
@@ -36,8 +39,8 @@ const FOR_SWARM: Readonly<Record<ProxyName, string>> = {
 export const proxies: Translation = {
   translate(tree, { results: { proxyFiles = new Map() } }) {
     const members = listProxyMembers(tree, proxyFiles);
-    const kinds = members.flatMap(({ own, routes }) =>
-      [own?.finds?.proxy ?? [], routes.map((one) => one.proxy)].flat(),
+    const kinds = members.flatMap(({ own: ownProxy, routes }) =>
+      [ownProxy?.finds?.proxy ?? [], routes.map((one) => one.proxy)].flat(),
     );
     const issuers = members.flatMap((one) => {
       const isDirect = !one.hasAddress && publishedTargets(one.service, ['host']).includes(443);
@@ -66,18 +69,24 @@ export function listProxyMembers(tree: TreeFields, proxyFiles: ReadonlyMap<strin
   const services = servicesOfTree(tree).map(([, service]) => service);
   const isForServices = services.some((one) => readProxyRoutes(one).some(({ isOnService }) => isOnService));
   const projectFacts = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
-  const found = servicesOfTree(tree).map(([name, service]) => {
+  const recognisedServices = servicesOfTree(tree).map(([name, service]) => {
     const files = proxyFiles.get(name);
     const hasAddress = wantsAddress(service);
     return { name, service, hasAddress, own: files && recogniseProxy(service, files, projectFacts) };
   });
-  const ownProxies = found.flatMap(({ own }) => own ?? []);
-  const middlewares = new Map([...projectFacts.labels, ...ownProxies.flatMap((own) => [...(own.middlewares ?? [])])]);
-  const guarded = (route: ProxyRoute): ProxyRoute => {
+  const ownProxies = recognisedServices.flatMap(({ own: ownProxy }) => ownProxy ?? []);
+  const middlewares = new Map([
+    ...projectFacts.labels,
+    ...ownProxies.flatMap((ownProxy) => [...(ownProxy.middlewares ?? [])]),
+  ]);
+  const withProxyRestrictions = (route: ProxyRoute): ProxyRoute => {
     const before = ownProxies.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
     return { ...route, guards: [...new Set([...route.guards, ...before])] };
   };
-  const all = found.map((one) => ({ ...one, routes: readProxyRoutes(one.service, middlewares).map(guarded) }));
+  const all = recognisedServices.map((one) => ({
+    ...one,
+    routes: readProxyRoutes(one.service, middlewares).map(withProxyRestrictions),
+  }));
   // VIRTUAL_HOST normally declares a route for nginx-proxy. But if the project has labels for another proxy and no
   // nginx-proxy, it is just a setting of the application.
   const isMeant = ({ proxy }: ProxyRoute): boolean =>
@@ -86,17 +95,21 @@ export function listProxyMembers(tree: TreeFields, proxyFiles: ReadonlyMap<strin
   return hasOthers ? all.map((one) => ({ ...one, routes: one.routes.filter(isMeant) })) : all;
 }
 
-function describeUnlabelledSites({ name, own }: Member, members: readonly Member[], files: ProxyFiles | undefined) {
+function describeUnlabelledSites(
+  { name, own: ownProxy }: Member,
+  members: readonly Member[],
+  files: ProxyFiles | undefined,
+) {
   if (members.some(({ hasAddress }) => hasAddress)) return undefined;
-  const proxy = { name, hosts: own?.hosts ?? [], settings: [...(files?.texts.values() ?? [])] };
+  const proxy = { name, hosts: ownProxy?.hosts ?? [], settings: [...(files?.texts.values() ?? [])] };
   return unlabelledSitesNote(
     proxy,
     members.map((one) => one.name),
   );
 }
 
-function discoversOnlyOwnMachine({ own }: Member): boolean {
-  return own?.finds?.where === 'machine';
+function discoversOnlyOwnMachine({ own: ownProxy }: Member): boolean {
+  return ownProxy?.finds?.where === 'machine';
 }
 
 function joinNames(members: readonly Member[]): string {
@@ -108,10 +121,10 @@ function joinNames(members: readonly Member[]): string {
  * discover in a Swarm, and suggests the labels that give them a URL instead.
  */
 function warnOfUndiscoveredServices(kind: ProxyName, members: readonly Member[], tree: TreeFields): readonly string[] {
-  const finders = members.filter(({ own }) => own?.finds?.proxy === kind);
-  const proxy = finders.find((one) => !discoversOnlyOwnMachine(one)) ?? finders[0];
+  const discoveringProxies = members.filter(({ own: ownProxy }) => ownProxy?.finds?.proxy === kind);
+  const proxy = discoveringProxies.find((one) => !discoversOnlyOwnMachine(one)) ?? discoveringProxies[0];
   const others = members
-    .filter((one) => !finders.includes(one))
+    .filter((one) => !discoveringProxies.includes(one))
     .map((one) => ({ ...one, routes: one.routes.filter((route) => route.proxy === kind) }));
   const isFound = ({ service, routes }: Member): boolean =>
     routes.some(({ isOnService }) => isOnService) &&
@@ -122,7 +135,7 @@ function warnOfUndiscoveredServices(kind: ProxyName, members: readonly Member[],
   if (undiscovered.length === 0) {
     if (!isLocalProxy || others.some(({ hasAddress }) => hasAddress)) return [];
     return [
-      `${local} other containers fail. Give their services the label ${ADDRESS_LABELS.host}, or use ${FOR_SWARM[kind]}`,
+      `${local} other containers fail. Give their services the label ${ADDRESS_LABELS.host}, or use ${SWARM_ALTERNATIVES[kind]}`,
     ];
   }
   if (proxy !== undefined && !isLocalProxy) {
@@ -132,7 +145,7 @@ function warnOfUndiscoveredServices(kind: ProxyName, members: readonly Member[],
     ];
   }
   const declared = kind === 'nginx-proxy' ? 'VIRTUAL_HOST gives' : `the labels for ${kind} give`;
-  const issuers = members.filter(({ own }) => own?.certificates !== undefined);
+  const issuers = members.filter(({ own: ownProxy }) => ownProxy?.certificates !== undefined);
   const isGuarded = undiscovered.some(({ routes }) => routes.some(({ guards }) => guards.length > 0));
   const first = [
     proxy === undefined
@@ -144,7 +157,7 @@ function warnOfUndiscoveredServices(kind: ProxyName, members: readonly Member[],
       : [`The load balancer has the certificates, so ${joinNames(issuers)} need not get any.`]),
     'For a public URL without the proxy, add:',
   ];
-  const last = `To keep ${isGuarded ? 'passwords and IP lists' : 'a proxy'}, use ${FOR_SWARM[kind]}`;
+  const last = `To keep ${isGuarded ? 'passwords and IP lists' : 'a proxy'}, use ${SWARM_ALTERNATIVES[kind]}`;
   return [[first.join(' '), ...writeHostLabelLines(undiscovered), last].join('\n')];
 }
 
@@ -154,16 +167,17 @@ function joinsOtherStacks(service: TreeFields, tree: TreeFields): boolean {
 
 function warnOfOwnCertificates(issuer: Member, members: readonly Member[]): readonly string[] {
   const { certificates } = issuer.own ?? {};
-  const routed = members.filter(({ routes, own }) => routes.length > 0 && own?.finds === undefined);
-  // A proxy that gets its own certificates needs no warning here in two cases: `warnOfUndiscoveredServices` already
-  // mentions the certificates, or all services behind the proxy have their own URL at the load balancer.
-  const isSettled =
+  const routed = members.filter(({ routes, own: ownProxy }) => routes.length > 0 && ownProxy?.finds === undefined);
+  // Skips the warning that a proxy gets its own TLS certificates in two cases. If a proxy sees only its own machine's
+  // containers, the warning of `warnOfUndiscoveredServices` already mentions the certificates. And if all services
+  // behind the proxy have their own URL at the load balancer, the proxy's certificates don't matter.
+  const needsNoWarning =
     routed.length > 0 && (members.some(discoversOnlyOwnMachine) || routed.every(({ hasAddress }) => hasAddress));
-  if (certificates === undefined || isSettled || (certificates.isOptional && issuer.hasAddress)) return [];
+  if (certificates === undefined || needsNoWarning || (certificates.isOptional && issuer.hasAddress)) return [];
   const { step, port, isHelper } = certificates;
-  const serving = (wanted: number) =>
-    members.find((one) => one !== issuer && publishedTargets(one.service).includes(wanted));
-  const front = isHelper ? (serving(443) ?? serving(80)) : issuer;
+  const findServiceOnPort = (wantedPort: number) =>
+    members.find((one) => one !== issuer && publishedTargets(one.service).includes(wantedPort));
+  const front = isHelper ? (findServiceOnPort(443) ?? findServiceOnPort(80)) : issuer;
   const cause =
     `${issuer.name} gets certificates by itself, ` +
     'but the internet reaches only the load balancer, which has its own.';
@@ -178,33 +192,34 @@ function warnOfOwnCertificates(issuer: Member, members: readonly Member[]): read
   return [[`${cause} ${steps} ${DOCS}. For a public URL, add:`, ...lines].join('\n')];
 }
 
-function listServedHosts({ own }: Member, routed: readonly Member[]): readonly string[] {
-  const hosts = [...(own?.hosts ?? []), ...routed.flatMap(({ routes }) => routes.flatMap((one) => one.hosts))];
-  // A proxy that discovers services, but has no host in this project, serves other stacks.
-  const servesOtherStacks = hosts.length === 0 && own?.finds !== undefined;
+function listServedHosts({ own: ownProxy }: Member, routed: readonly Member[]): readonly string[] {
+  const hosts = [...(ownProxy?.hosts ?? []), ...routed.flatMap(({ routes }) => routes.flatMap((one) => one.hosts))];
+  // A proxy that discovers services by their labels, but has no host name in this project, is assumed to serve other
+  // stacks. Their host names are unknown, so the advice shows a wildcard as an example.
+  const servesOtherStacks = hosts.length === 0 && ownProxy?.finds !== undefined;
   return servesOtherStacks ? ['*.example.com'] : hosts;
 }
 
 /** Warns if the load balancer's URL for a service bypasses or breaks the passwords and IP lists of a proxy. */
-function warnOfBypassedProtection({ name, routes, hasAddress, own }: Member): readonly string[] {
+function warnOfBypassedProtection({ name, routes, hasAddress, own: ownProxy }: Member): readonly string[] {
   if (!hasAddress) return [];
-  const lists = [...new Set(own?.ipLists)].map(
+  const lists = [...new Set(ownProxy?.ipLists)].map(
     (list) =>
       `${name} sees each request come from a private IP address, ` +
       `so ${list} admits all clients or none. Let it read X-Forwarded-For ${DOCS}`,
   );
-  // Lists the passwords and IP lists that the load balancer's URL would bypass. If the service is the proxy itself,
-  // there are none, because it still checks its own routes.
-  const guards = own?.finds === undefined ? [...new Set(routes.flatMap((route) => route.guards))] : [];
+  // Lists the proxy's passwords and IP lists that visitors bypass when the load balancer sends them straight to this
+  // service. Nothing is bypassed if this service is the proxy itself, because the requests then still pass through it.
+  const guards = ownProxy?.finds === undefined ? [...new Set(routes.flatMap((route) => route.guards))] : [];
   if (guards.length === 0) return lists;
   const remedy = `If that is right, remove what it declares for ${routes[0]?.proxy}`;
   return [...lists, `the URL of ${name} is open to everybody, without ${guards.join(', and ')}. ${remedy}`];
 }
 
 function describeSocketMount(member: Member, members: readonly Member[]): readonly string[] {
-  const { name, service, own } = member;
+  const { name, service, own: ownProxy } = member;
   const path = socketOf(service);
-  if (path === undefined || own?.certificates?.isHelper) return [];
+  if (path === undefined || ownProxy?.certificates?.isHelper) return [];
   // Finds the proxies that use this service's Docker socket: the service itself, or a proxy without a socket, which
   // reaches Docker through this service.
   const socketUsers = members.filter(

@@ -46,8 +46,8 @@ export interface ProxyCertificates {
   readonly isHelper?: true;
 }
 
-const OF_CADDY: ProxyCertificates = { step: 'begin each of its sites with http://', port: 80 };
-const NOTHING = { hosts: [], guards: [], ipLists: [] } as const;
+const CADDY_CERTIFICATES: ProxyCertificates = { step: 'begin each of its sites with http://', port: 80 };
+const EMPTY_PROXY = { hosts: [], guards: [], ipLists: [] } as const;
 
 export function socketOf(service: Tree): string | undefined {
   const sources = itemsOf(fieldAt(service, 'volumes')).map((entry) => parseMountEntry(entry).source);
@@ -107,7 +107,8 @@ function caddyfileFromLabels(labels: ProjectProxyFacts['labels']): readonly stri
 }
 
 function readCaddyDockerProxy(service: Tree, texts: readonly string[], variables: ProxySettings): OwnProxy {
-  // caddy-docker-proxy reads both services and containers, but only a manager tells it about services.
+  // caddy-docker-proxy sees the whole Swarm's services only if it talks to a manager's Docker. That is assumed if it
+  // runs on a manager, or mounts no Docker socket. Otherwise it sees only the containers of its own machine.
   const where = socketOf(service) === undefined || isOnManager(service) ? 'swarm' : 'machine';
   return { ...readCaddy(texts, variables, false), finds: { proxy: 'caddy-docker-proxy', where } };
 }
@@ -120,7 +121,7 @@ function recogniseNginxOrHelper(
 ): OwnProxy | undefined {
   if (/certbot$|^(acme-companion|acme\.sh|lego)$|letsencrypt.*companion/.test(program) && !/^nginx/.test(program)) {
     const step = 'serve HTTP without a redirect to HTTPS';
-    return { ...NOTHING, certificates: { step, port: 80, isHelper: true } };
+    return { ...EMPTY_PROXY, certificates: { step, port: 80, isHelper: true } };
   }
   if (/^(nginx-proxy-manager|npmplus|swag|letsencrypt|https-portal|nginx-certbot|nginx-auto-ssl)$/.test(program)) {
     const step = 'let it serve HTTP without a redirect to HTTPS. Its IP lists then see only private IP addresses';
@@ -143,13 +144,15 @@ function readTraefik(
   { labels, hasSocket, isForServices }: ProjectProxyFacts,
 ): OwnProxy {
   const docker = ['providers.docker', 'docker'].find((part) => isTraefikSettingOn(settings, part));
-  // If Traefik's settings are not on this computer, only its placement and the labels show which provider it uses.
-  const isUnknown = docker === undefined && !isTraefikSettingOn(settings, 'providers') && hasSocket;
+  // Checks whether Traefik seems to use Docker, although the settings on this computer name no provider. Whether it
+  // uses the Swarm provider is then guessed: it does if it is placed on a manager, or if services have routes under
+  // `deploy.labels`.
+  const isProviderUnknown = docker === undefined && !isTraefikSettingOn(settings, 'providers') && hasSocket;
   const isForSwarm =
     isTraefikSettingOn(settings, 'providers.swarm') ||
     isTraefikSettingOn(settings, `${docker}.swarmmode`) ||
-    (isUnknown && (isOnManager(service) || isForServices));
-  const isForMachine = docker !== undefined || isUnknown;
+    (isProviderUnknown && (isOnManager(service) || isForServices));
+  const isForMachine = docker !== undefined || isProviderUnknown;
   let where: 'swarm' | 'machine' | undefined;
   if (isForSwarm) where = 'swarm';
   else if (isForMachine) where = 'machine';
@@ -161,14 +164,14 @@ function readTraefik(
   );
   const names = [...middlewares.keys(), ...labels.map(([name]) => name)];
   const findValues = (name: RegExp) => [...settings].flatMap(([key, value]) => (name.test(key) ? [value] : []));
-  const onEntry = findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(',');
+  const entrypointMiddlewares = findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(',');
   const hasAcme = [...settings.keys()].some((name) => /^(certificatesresolvers\.[^.]+\.)?acme\b/.test(name));
   return {
     finds: where && { proxy: 'Traefik', where },
     certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
     hosts: findValues(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
     guards: [
-      ...classifyMiddlewares(onEntry, new Map([...middlewares, ...labels])).guards,
+      ...classifyMiddlewares(entrypointMiddlewares, new Map([...middlewares, ...labels])).guards,
       ...findValues(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) =>
         describeClientCertificates(one, middlewares),
       ),
@@ -195,18 +198,18 @@ function readCaddy(texts: readonly string[], variables: ProxySettings, hasTlsPor
     .replace(/\{\$(\w+)(?::([^{}]*))?\}/g, (_, name: string, or = '') => variables.get(name.toLowerCase()) || or);
   const words = splitProxyList(text);
   const sites = findCaddySites(text);
-  const hostOf = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');
-  const named = sites.flatMap((site) => (/^http:|:80$/.test(site) ? [] : hostOf(site) || []));
+  const parseSiteHost = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');
+  const named = sites.flatMap((site) => (/^http:|:80$/.test(site) ? [] : parseSiteHost(site) || []));
   const secure = hasTlsPort ? named : named.filter(isPublicHost);
-  const unknown: ProxyCertificates | undefined =
-    hasTlsPort && sites.length === 0 ? { ...OF_CADDY, isOptional: true } : undefined;
+  const assumedCertificates: ProxyCertificates | undefined =
+    hasTlsPort && sites.length === 0 ? { ...CADDY_CERTIFICATES, isOptional: true } : undefined;
   const isTrusting = words.some((word) => word === 'trusted_proxies');
   const isOff = /^[ \t]*(auto_https (off|disable_certs)|local_certs)/m.test(text);
   const ownCertificateCount = text.match(/^[ \t]*tls (internal|\S+\.(pem|crt) )/gm)?.length ?? 0;
   const guards = Object.entries(CADDY_GUARDS).flatMap(([word, guard]) => (words.includes(word) ? [guard] : []));
   return {
-    certificates: secure.length > ownCertificateCount && !isOff ? OF_CADDY : unknown,
-    hosts: sites.map(hostOf),
+    certificates: secure.length > ownCertificateCount && !isOff ? CADDY_CERTIFICATES : assumedCertificates,
+    hosts: sites.map(parseSiteHost),
     guards: [],
     ipLists: guards.filter((guard) => guard.endsWith('remote_ip') || (guard.endsWith('client_ip') && !isTrusting)),
   };

@@ -9,26 +9,32 @@ import { readTraefikRoutes } from './traefik-routes.ts';
  * restrict access.
  */
 export function readProxyRoutes(service: Tree, middlewares: ProxySettings = new Map()): readonly ProxyRoute[] {
-  const everywhere = new Map([...middlewares, ...labelsOfAll([service])]);
-  const inLabels = (labels: ProxySettings) => [...readTraefikRoutes(labels, everywhere), ...readCaddyRoutes(labels)];
+  const allLabels = new Map([...middlewares, ...labelsOfAll([service])]);
+  const readRoutesFromLabels = (labels: ProxySettings) => [
+    ...readTraefikRoutes(labels, allLabels),
+    ...readCaddyRoutes(labels),
+  ];
   const onContainers = [
-    ...inLabels(labelsOf(service)),
+    ...readRoutesFromLabels(labelsOf(service)),
     ...readNginxRoutes(readProxySettings(fieldAt(service, 'environment'))),
   ];
   return [
-    ...inLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
+    ...readRoutesFromLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
     ...onContainers.map((route) => ({ ...route, isOnService: false })),
   ];
 }
 
-/** Reads labels or variables, with their names in lower case. */
-export function readProxySettings(given: Tree | undefined): ProxySettings {
-  return new Map([...labelsIn(given)].map(([name, value]) => [name.trim().toLowerCase(), textOf(value)?.trim() ?? '']));
+/**
+ * Reads a service's `labels` or `environment` into a map of settings for a reverse proxy. The names are put in lower
+ * case, so that a lookup ignores their case.
+ */
+export function readProxySettings(field: Tree | undefined): ProxySettings {
+  return new Map([...labelsIn(field)].map(([name, value]) => [name.trim().toLowerCase(), textOf(value)?.trim() ?? '']));
 }
 
 /** Lists the labels of these services and of their containers. If a name occurs twice, the last label counts. */
 export function labelsOfAll(services: readonly Tree[]): readonly (readonly [name: string, value: string])[] {
-  return services.flatMap((one) => [...labelsOf(one), ...labelsOf(one, 'deploy')]);
+  return services.flatMap((service) => [...labelsOf(service), ...labelsOf(service, 'deploy')]);
 }
 
 function labelsOf(service: Tree, ...below: readonly string[]): ProxySettings {
@@ -78,26 +84,26 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
     const directives = [...labels]
       .filter(([name]) => name.startsWith(`${site}.`))
       .map(([name, value]) => ({ names: name.split('.').map((one) => one.replace(/^\d+_|_\d+$/g, '')), value }));
-    const named = (...names: string[]) => directives.filter((one) => names.includes(one.names.at(-1) ?? ''));
-    const [target] = named('reverse_proxy');
+    const findDirectives = (...names: string[]) => directives.filter((one) => names.includes(one.names.at(-1) ?? ''));
+    const [target] = findDirectives('reverse_proxy');
     if (target === undefined) return [];
     const words = directives.flatMap(({ names, value }) => [...names, ...splitProxyList(value)]);
     return [
       {
         proxy: 'caddy-docker-proxy',
         hosts: splitProxyList(addresses).flatMap((one) => one.replace(/^https?:\/\/|:\d+$/g, '') || []),
-        paths: named('reverse_proxy', 'handle', 'handle_path', 'route').flatMap(
+        paths: findDirectives('reverse_proxy', 'handle', 'handle_path', 'route').flatMap(
           ({ value }) => /^\/[^\s*]*/.exec(value)?.[0] ?? [],
         ),
         port: parseProxyPort(/[\s:](\d+)\s*(?:\}\})?"?$/.exec(target.value)?.[1]),
         protocol: /\bhttps\b/.test(target.value) ? 'https' : 'http',
         guards: [
           ...Object.entries(CADDY_GUARDS).flatMap(([word, guard]) => (words.includes(word) ? [guard] : [])),
-          ...named('import').map(
+          ...findDirectives('import').map(
             ({ value }) => `any password or IP list of the snippet ${splitProxyList(value)[0] ?? ''}`,
           ),
         ],
-        rewrites: named('handle_path', 'rewrite', 'uri').map(({ names }) => names.at(-1) ?? ''),
+        rewrites: findDirectives('handle_path', 'rewrite', 'uri').map(({ names }) => names.at(-1) ?? ''),
       },
     ];
   });

@@ -48,9 +48,10 @@ function parseTomlSettings(text: string): readonly Setting[] {
     if (header !== undefined) return [[header, '']];
     const [, name, value = ''] = /^([\w.-]+)\s*=([^#]*)/.exec(line) ?? [];
     if (name === undefined) return [];
-    // A list that continues on the next line is not read, and gets a placeholder.
-    const isOpen = value.includes('[') && !value.includes(']');
-    return [[`${table}${name}`, isOpen ? '…' : splitProxyList(value.replace(/["'[\]]/g, '')).join(',')]];
+    // Detects a TOML list that continues on the next line. This simple parser can't read its items, so the setting gets
+    // the placeholder `…` as its value.
+    const isMultilineList = value.includes('[') && !value.includes(']');
+    return [[`${table}${name}`, isMultilineList ? '…' : splitProxyList(value.replace(/["'[\]]/g, '')).join(',')]];
   });
 }
 

@@ -52,7 +52,10 @@ interface ValueAtPath {
 export interface LoadedFiles {
   /** All Compose files merged into one. */
   readonly tree: TreeFields;
-  /** Whether earlier versions refused these files, e.g. for `include`, `extends`, or a variable without a value. */
+  /**
+   * Whether earlier versions of Everswarm refused these Compose files, e.g. because of `include`, `extends`, or a
+   * variable without a value. If so, no running stack depends on how those versions read the files.
+   */
   readonly wasRefused: boolean;
 }
 
@@ -94,7 +97,10 @@ class Loader {
     const file = this.#prepare(parsed, scope);
     const extended = new Map<string, TreeFields>();
     for (const [name] of servicesOfTree(file)) extended.set(name, await this.#resolveExtends(file, name, scope, []));
-    const own = mapServices(withFields(file, { include: undefined }), (service, name) => extended.get(name) ?? service);
+    const ownFile = mapServices(
+      withFields(file, { include: undefined }),
+      (service, name) => extended.get(name) ?? service,
+    );
     const include = file.fields.get('include');
     const included: TreeFields[] = [];
     for (const [index, value] of oneOrMany(include).entries()) {
@@ -102,13 +108,20 @@ class Loader {
     }
     this.wasRefused ||= include !== undefined;
     const [first, ...others] = included;
-    return first === undefined ? own : { ...mergeFiles([first, ...others, own], extendService), place: own.place };
+    return first === undefined
+      ? ownFile
+      : { ...mergeFiles([first, ...others, ownFile], extendService), place: ownFile.place };
   }
 
   #prepare(parsed: TreeFields, { folder, variables }: Scope): TreeFields {
     const { problems, mask } = this.#files;
-    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#countSize, mask };
-    const interpolated = interpolate(withoutExtensions(parsed), known, problems);
+    const interpolationContext = {
+      variables,
+      fallbacks: { COMPOSE_PROJECT_NAME: this.#stack },
+      weigh: this.#countSize,
+      mask,
+    };
+    const interpolated = interpolate(withoutExtensions(parsed), interpolationContext, problems);
     const { tree, isChanged } = withSinglePorts(interpolated.tree);
     this.wasRefused ||= interpolated.lacksValues || isChanged;
     const plain = mapServices(withTypes(tree, problems), (service, name) => {
@@ -126,8 +139,8 @@ class Loader {
   async #resolveExtends(file: TreeFields, name: string, scope: Scope, chain: readonly string[]): Promise<TreeFields> {
     const service = fieldAt(file, 'services', name) as TreeFields;
     const value = service.fields.get('extends');
-    const own = withFields(service, { extends: undefined });
-    if (value === undefined || isNothing(value)) return own;
+    const ownFields = withFields(service, { extends: undefined });
+    if (value === undefined || isNothing(value)) return ownFields;
     const at = { value, path: ['services', name, 'extends'] };
     const link = `${name} (${file.place.file})`;
     this.#countReference(at, { chain, link, what: 'extends' });
@@ -140,7 +153,7 @@ class Loader {
       const path = this.#locate({ value: named, path: [...at.path, 'file'] }, scope);
       inner = { ...scope, folder: dirname(path) };
       const otherFile = await this.#parse(path, { value: named, path: [...at.path, 'file'] });
-      other = this.#prepare(onlyServices(otherFile), inner);
+      other = this.#prepare(keepOnlyServices(otherFile), inner);
     }
     if (fieldAt(other, 'services', baseName)?.kind !== 'fields') {
       const names = servicesOfTree(other)
@@ -150,23 +163,23 @@ class Loader {
     }
     const base = await this.#resolveExtends(other, baseName, inner, [...chain, link]);
     this.#countTreeSize(at, base);
-    return { ...extendService(base, own), place: own.place };
+    return { ...extendService(base, ownFields), place: ownFields.place };
   }
 
   async #resolveInclude(at: ValueAtPath, scope: Scope): Promise<TreeFields> {
-    const listed = (field: string): readonly ValueAtPath[] =>
+    const listEntriesOf = (field: string): readonly ValueAtPath[] =>
       oneOrMany(fieldAt(at.value, field)).map((value) => ({ value, path: [...at.path, field] }));
-    const [main, ...overrides] = at.value.kind === 'text' ? [at] : listed('path');
+    const [main, ...overrides] = at.value.kind === 'text' ? [at] : listEntriesOf('path');
     if (main === undefined) this.#fail(at, 'names no file', 'a path, or a mapping with `path`');
     const path = this.#locate(main, scope);
     this.#countReference(at, { chain: scope.parents.map(displayPath), link: displayPath(path), what: 'include' });
     const parsed: [TreeFields, ...TreeFields[]] = [await this.#parse(path, main)];
     for (const one of overrides) parsed.push(await this.#parse(this.#locate(one, scope), one));
-    const [directory] = listed('project_directory');
+    const [directory] = listEntriesOf('project_directory');
     const folder = directory === undefined ? dirname(path) : this.#locate(directory, scope);
-    const own = await this.#readVariableFiles(listed('env_file'), folder, scope);
+    const variableFiles = await this.#readVariableFiles(listEntriesOf('env_file'), folder, scope);
     const weigh = (size: Partial<TreeSize>) => this.#countSize(size, at.value.place, at.path);
-    const variables = withVariables(own, scope.variables, { ...this.#files, weigh });
+    const variables = withVariables(variableFiles, scope.variables, { ...this.#files, weigh });
     const project = await this.project(parsed, { folder, variables, parents: [...scope.parents, path] });
     const rebased = withContexts(project, relative(this.#files.folder, folder));
     return withFields(rebased, { name: undefined, version: undefined });
@@ -206,13 +219,13 @@ class Loader {
 
   #countReference(
     at: ValueAtPath,
-    { chain, link, what }: { chain: readonly string[]; link: string; what: string },
+    { chain, link, what: keyword }: { chain: readonly string[]; link: string; what: string },
   ): void {
     this.wasRefused = true;
     this.#references += 1;
     if (chain.includes(link)) {
       const circle = [...chain.slice(chain.indexOf(link)), link].join(' → ');
-      this.#fail(at, `goes in a circle: ${circle}`, `one \`${what}\` less`);
+      this.#fail(at, `goes in a circle: ${circle}`, `one \`${keyword}\` less`);
     }
     if (chain.length > MAX_INCLUDE_DEPTH) this.#fail(at, 'is nested too deeply', `at most ${MAX_INCLUDE_DEPTH} levels`);
     if (this.#references > MAX_REFERENCES) {
@@ -241,6 +254,6 @@ function displayPath(path: string): string {
   return relative('.', path);
 }
 
-function onlyServices(file: TreeFields): TreeFields {
+function keepOnlyServices(file: TreeFields): TreeFields {
   return { ...file, fields: new Map([...file.fields].filter(([name]) => name === 'services')) };
 }

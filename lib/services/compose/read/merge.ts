@@ -29,7 +29,9 @@ interface Rules {
 const replace: Merge = (_, over) => over;
 
 /**
- * Merges by name, also lists of the form `[NAME=value]`. A name without a value keeps the value of the earlier file.
+ * Merges a field such as `environment` or `labels` from two Compose files, name by name. Each file may write the field
+ * as a mapping, or as a list of `NAME=value`. A name without a value in the later file keeps the value from the earlier
+ * file.
  */
 const byName: Merge = (base, over) => mergeFields(asFields(base, '='), asFields(over, '='), {});
 
@@ -45,11 +47,11 @@ const append: Merge = (base, over) => {
 /** Appends only new entries, for lists in which Docker refuses one that is there twice. */
 const appendNew: Merge = (base, over) => {
   const list = asList(append(base, over));
-  const known = new Set<string>();
+  const seenTexts = new Set<string>();
   const items = list.items.filter((item) => {
     const text = textOf(item) ?? '';
-    if (known.has(text)) return false;
-    known.add(text);
+    if (seenTexts.has(text)) return false;
+    seenTexts.add(text);
     return true;
   });
   return { ...list, items };
@@ -95,7 +97,7 @@ const logging: Merge = (base, over) => {
   return mergeFields(base, over, {});
 };
 
-const UNIQUE = [
+const LISTS_WITHOUT_DUPLICATES = [
   ...['cap_add', 'cap_drop', 'devices', 'dns', 'dns_search', 'expose', 'external_links', 'links'],
   ...['dns_opt', 'group_add', 'label_file', 'profiles', 'security_opt', 'tmpfs', 'volumes_from'],
 ] as const;
@@ -118,7 +120,7 @@ const SERVICE_FIELDS: Rules = {
   environment: byName,
   sysctls: byName,
   extra_hosts: (base, over) => appendNew(asHosts(base), asHosts(over)),
-  ...Object.fromEntries(UNIQUE.map((name) => [name, appendNew])),
+  ...Object.fromEntries(LISTS_WITHOUT_DUPLICATES.map((name) => [name, appendNew])),
   ports,
   volumes: byKey((entry) => mountTarget(entry) ?? ''),
   secrets: bySource,
@@ -128,7 +130,7 @@ const SERVICE_FIELDS: Rules = {
   networks: networksWith({ aliases: replace }),
   deploy: { labels: byName },
 };
-const SORTED = ['ports', 'volumes', 'secrets', 'configs'] as const;
+const SORTED_LISTS = ['ports', 'volumes', 'secrets', 'configs'] as const;
 
 /**
  * An internal field that keeps a service's `environment` and `env_file` from each Compose file apart while the files
@@ -165,7 +167,7 @@ export function extendService(base: TreeFields, over: TreeFields): TreeFields {
 }
 
 function mergeService(base: TreeFields, over: TreeFields, rules: Rules): TreeFields {
-  const empty = SORTED.filter((name) => base.fields.has(name) && !over.fields.has(name));
+  const empty = SORTED_LISTS.filter((name) => base.fields.has(name) && !over.fields.has(name));
   const lists = Object.fromEntries(empty.map((name) => [name, listTree([], over.place)]));
   return mergeFields(base, withFields(over, lists), rules);
 }
@@ -244,10 +246,10 @@ function asHosts(tree: Tree): Tree {
 
 /** Leaves out fields that a file removes with the tag `!reset`. */
 export function withoutResets(tree: TreeFields): TreeFields {
-  const left = [...tree.fields].filter(([, { merging }]) => merging !== 'reset');
+  const keptFields = [...tree.fields].filter(([, { merging }]) => merging !== 'reset');
   return {
     ...tree,
-    fields: new Map(left.map(([name, value]) => [name, name === LAYERS ? value : withoutNestedResets(value)])),
+    fields: new Map(keptFields.map(([name, value]) => [name, name === LAYERS ? value : withoutNestedResets(value)])),
   };
 }
 

@@ -12,7 +12,10 @@ const MARKS = z.object({
   roots: z.array(z.string()).optional(),
   /** A hash of the computer's name. It is set only outside Git. */
   computer: z.string().optional(),
-  /** Whether the command or the files named the stack, and not its folder. It is set only in the label of a service. */
+  /**
+   * Whether the stack got its name from the command line or the Compose files, and not from the project's folder. It is
+   * set only in the copy of these facts that a deployed service has in a label.
+   */
   isNamed: z.boolean().optional(),
 });
 export type OriginMarks = z.output<typeof MARKS>;
@@ -45,28 +48,28 @@ export function readMarks(text: string | undefined): OriginMarks | undefined {
  * Compares two projects. `other` means that they evidently differ. `moved` means that the folder differs, and without
  * Git they may be the same project or not.
  */
-export function compareMarks(former: OriginMarks, current: OriginMarks): 'same' | 'moved' | 'other' {
-  if (former.computer !== undefined || current.computer !== undefined) {
-    return former.computer === current.computer && former.path !== current.path ? 'moved' : 'same';
+export function compareMarks(previous: OriginMarks, current: OriginMarks): 'same' | 'moved' | 'other' {
+  if (previous.computer !== undefined || current.computer !== undefined) {
+    return previous.computer === current.computer && previous.path !== current.path ? 'moved' : 'same';
   }
   const overlap = (before: readonly string[] = [], now: readonly string[] = []): boolean | undefined =>
-    before.length === 0 || now.length === 0 ? undefined : before.some((one) => now.includes(one));
-  const endings = ({ names }: OriginMarks) => names?.map((name) => name.slice(name.indexOf('/') + 1));
+    before.length === 0 || now.length === 0 ? undefined : before.some((item) => now.includes(item));
+  const listRepositoryNames = ({ names }: OriginMarks) => names?.map((name) => name.slice(name.indexOf('/') + 1));
   // Two clones are the same project if they share a remote, or else a first commit. Without known commits, the
   // repository's name decides: a fork has the same name, but two teams can both call theirs `app`.
   const isSame =
-    overlap(former.names, current.names) ||
-    (overlap(former.roots, current.roots) ?? overlap(endings(former), endings(current)));
-  return isSame === false || former.path !== current.path ? 'other' : 'same';
+    overlap(previous.names, current.names) ||
+    (overlap(previous.roots, current.roots) ?? overlap(listRepositoryNames(previous), listRepositoryNames(current)));
+  return isSame === false || previous.path !== current.path ? 'other' : 'same';
 }
 
 /** Adds what an earlier deployment of the same project knew, such as the first commit that a shallow clone lacks. */
-export function mergeMarks(former: OriginMarks, current: OriginMarks): OriginMarks {
-  if (former.computer !== undefined) return current;
-  if (current.computer !== undefined) return former;
-  const both = (kind: 'names' | 'roots') =>
-    [...new Set([...(current[kind] ?? []), ...(former[kind] ?? [])])].slice(0, 5);
-  return { path: current.path, names: both('names'), roots: both('roots') };
+export function mergeMarks(previous: OriginMarks, current: OriginMarks): OriginMarks {
+  if (previous.computer !== undefined) return current;
+  if (current.computer !== undefined) return previous;
+  const mergeLists = (kind: 'names' | 'roots') =>
+    [...new Set([...(current[kind] ?? []), ...(previous[kind] ?? [])])].slice(0, 5);
+  return { path: current.path, names: mergeLists('names'), roots: mergeLists('roots') };
 }
 
 /** Describes a project for messages, e.g. `the folder docker of team/shop (first commit 4f2a9c1)`. */

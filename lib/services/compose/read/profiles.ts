@@ -20,7 +20,8 @@ import { asFields } from './merge.ts';
 const SECTIONS = ['networks', 'volumes', 'secrets', 'configs', 'models'] as const;
 
 /**
- * Leaves out the services that no chosen profile has, and what only they use.
+ * Applies Compose's `profiles`: it removes the services whose profiles aren't chosen, and the networks, volumes,
+ * secrets and configs that only those services use.
  * @param chosen the chosen profiles; `*` stands for all
  */
 export function withProfiles(
@@ -41,9 +42,9 @@ export function withProfiles(
   const active = all.filter(isActive);
   const inactive = new Map(all.filter((one) => !isActive(one)));
   const declared = new Set(all.flatMap(([, service]) => profilesOf(service)));
-  const unknown = chosen.filter((profile) => profile !== '*' && !declared.has(profile));
-  if (unknown.length > 0 && declared.size > 0) {
-    notes.push(`no service has the profile ${shortList(unknown)}; the files have ${[...declared].join(', ')}`);
+  const unknownProfiles = chosen.filter((profile) => profile !== '*' && !declared.has(profile));
+  if (unknownProfiles.length > 0 && declared.size > 0) {
+    notes.push(`no service has the profile ${shortList(unknownProfiles)}; the files have ${[...declared].join(', ')}`);
   }
   if (inactive.size > 0) {
     const others = [...new Set([...inactive.values()].flatMap(profilesOf))];
@@ -59,11 +60,11 @@ export function withProfiles(
   for (const section of SECTIONS) {
     const entries = tree.fields.get(section);
     if (entries?.kind !== 'fields') continue;
-    const [needed, idle] = [active, [...inactive]].map(
+    const [usedByActive, usedByInactive] = [active, [...inactive]].map(
       (some) => new Set(some.flatMap(([, one]) => listReferencedNames(one, section))),
     );
     remaining = withFields(remaining, {
-      [section]: filterFields(entries, (name) => needed?.has(name) || !idle?.has(name)),
+      [section]: filterFields(entries, (name) => usedByActive?.has(name) || !usedByInactive?.has(name)),
     });
   }
   return mapServices(remaining, (service, name) => {
@@ -83,12 +84,12 @@ export function withProfiles(
 
 /** The names in a top-level section that a service refers to. */
 function listReferencedNames(service: TreeFields, section: (typeof SECTIONS)[number]): readonly string[] {
-  const sourceOf = (entry: Tree): string => {
+  const parseSourceName = (entry: Tree): string => {
     if (entry.kind === 'fields') return textOf(entry.fields.get('source')) ?? '';
     return (section === 'volumes' ? splitMount(textOf(entry) ?? '').source : textOf(entry)) ?? '';
   };
   return [service.fields.get(section), fieldAt(service, 'build', section)].flatMap((entries) => [
     ...fieldsOf(entries).keys(),
-    ...itemsOf(entries).map(sourceOf),
+    ...itemsOf(entries).map(parseSourceName),
   ]);
 }

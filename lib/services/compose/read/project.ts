@@ -77,31 +77,36 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   const stack = chosenStack ?? chooseStackName(parsed, files);
   const loaded = await loadFiles(parsed, stack, files);
   const { COMPOSE_PROFILES = '' } = variables;
-  const chosen = (profiles.length > 0 ? profiles : COMPOSE_PROFILES.split(',')).map((one) => one.trim());
+  const chosenProfiles = (profiles.length > 0 ? profiles : COMPOSE_PROFILES.split(',')).map((profile) =>
+    profile.trim(),
+  );
   // The stack's name is passed separately, and the manager adds a `version` if its Docker needs one.
   const written = withFields(loaded.tree, { name: undefined, version: undefined });
-  const tree = withProfiles(written, chosen.filter(Boolean), files);
+  const tree = withProfiles(written, chosenProfiles.filter(Boolean), files);
   const marks = await marksOf?.(folder);
   const origin = marks && { marks, isNamedByFolder: chosenStack === undefined && isNamedByFolder(parsed, variables) };
   const inactive = servicesOfTree(written).flatMap(([name]) => (fieldAt(tree, 'services', name) ? [] : [name]));
   const rivalStackName =
-    chosenStack === undefined ? findRivalName(parsed, await readOwnVariables(options, files)) : undefined;
+    chosenStack === undefined ? findRivalName(parsed, await readLocalVariables(options, files)) : undefined;
   const wasRefused = loaded.wasRefused || wasAnyRefused(written);
   return { stack, tree, files, origin, rivalStackName, inactive, wasRefused };
 }
 
 /**
- * Reads the variables of this computer, without the stored secrets. Those belong to a stack, so their
- * COMPOSE_PROJECT_NAME can't say which stack the user means.
+ * Reads the variables from the shell and from local files such as `.env`, and ignores the files from Secrets Manager.
+ * Those files are found by the stack's name, so a COMPOSE_PROJECT_NAME in them can't show which stack the user means.
  */
-async function readOwnVariables({ envFiles = [], environment }: ProjectOptions, files: LocalFiles): Promise<Variables> {
+async function readLocalVariables(
+  { envFiles = [], environment }: ProjectOptions,
+  files: LocalFiles,
+): Promise<Variables> {
   if (files.stored === undefined) return files.variables;
   const { disk } = files.stored;
-  const present: string[] = [];
-  for (const name of envFiles) if ((await disk.read(resolve(name))) !== undefined) present.push(name);
-  if (present.length === 0 && envFiles.length > 0) return environment;
+  const existingEnvFiles: string[] = [];
+  for (const name of envFiles) if ((await disk.read(resolve(name))) !== undefined) existingEnvFiles.push(name);
+  if (existingEnvFiles.length === 0 && envFiles.length > 0) return environment;
   const silentFiles = { ...disk, folder: files.folder, problems: createComposeProblems(), notes: [] };
-  return await readVariables(present, environment, silentFiles);
+  return await readVariables(existingEnvFiles, environment, silentFiles);
 }
 
 /**

@@ -40,7 +40,7 @@ export function readCompose(text: string, file: string): TreeFields {
     const { line, col } = lines.linePos(offset);
     return { file, line, column: col };
   };
-  const [document, ...further] = parse(text, lines, start);
+  const [document, ...furtherDocuments] = parse(text, lines, start);
   const errors = document?.errors ?? [];
   if (errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) throw createDepthError(start);
   if (errors.length > 0) {
@@ -49,7 +49,7 @@ export function readCompose(text: string, file: string): TreeFields {
     );
     throw new SpecError(problems, file);
   }
-  if (further.some(({ contents }) => contents !== null && !isEmpty(contents))) {
+  if (furtherDocuments.some(({ contents }) => contents !== null && !isEmpty(contents))) {
     throw createFileError(start, [], 'has several YAML documents', 'one document in a file');
   }
   if (document === undefined || !isMap(document.contents)) {
@@ -62,7 +62,8 @@ export function readCompose(text: string, file: string): TreeFields {
 
 function parse(text: string, lineCounter: LineCounter, start: FilePlace) {
   try {
-    // The parser's own search for repeated keys compares each key with each other one. `readFields` finds them, too.
+    // Switches off the YAML parser's check for duplicate keys (`uniqueKeys`), because it compares each key with every
+    // other key, which is slow for a large mapping. `readFields` reports duplicate keys instead.
     const options = { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
     return [...parseAllDocuments(text, { ...options, lineCounter })];
   } catch (error) {
@@ -167,10 +168,10 @@ function createReader(placeOf: (offset: number) => FilePlace) {
 function withMerged(ownFields: ReadonlyMap<string, Tree>, merged: readonly Tree[], path: TreePath): Map<string, Tree> {
   const fields = new Map<string, Tree>();
   // The mapping's own fields override merged ones, and an earlier merged mapping overrides a later one.
-  for (const one of merged.toReversed()) {
-    if (one.kind !== 'fields')
-      throw createFileError(one.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
-    for (const [name, value] of one.fields) fields.set(name, value);
+  for (const mapping of merged.toReversed()) {
+    if (mapping.kind !== 'fields')
+      throw createFileError(mapping.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
+    for (const [name, value] of mapping.fields) fields.set(name, value);
   }
   for (const [name, value] of ownFields) fields.set(name, value);
   return fields;

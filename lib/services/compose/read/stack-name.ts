@@ -4,8 +4,8 @@ import type { Variables } from '../variables/use.ts';
 import { substitute } from '../variables/variables.ts';
 
 /**
- * The field in which `init` names the stack. It doesn't use `name`, because Compose would then give a project whose
- * folder has another name new, empty volumes.
+ * The Compose field in which `everswarm init` writes the stack's name. `init` doesn't write the top-level `name`,
+ * because that would also rename the project for `docker compose`, which would then start it with new, empty volumes.
  */
 export const STACK_SETTING = ['x-everswarm', 'stack'] as const;
 
@@ -29,19 +29,20 @@ export function chooseStackName(
   { folder, variables, notes }: { readonly folder: string; readonly variables: Variables; readonly notes: string[] },
 ): string {
   const { COMPOSE_PROJECT_NAME: variable = '' } = variables;
-  const file = files.findLast((one) => writtenName(one) !== undefined);
+  const file = files.findLast((candidate) => writtenName(candidate) !== undefined);
   const written = writtenName(file);
   if (written !== undefined) {
     const { text, missing } = substitute(written, variables);
     const setting = textOf(fieldAt(file, ...STACK_SETTING));
     const field = setting === written ? STACK_SETTING.join('.') : 'name';
-    const called = `the stack is called ${text}, as \`${field}\` says`;
+    const nameNote = `the stack is called ${text}, as \`${field}\` says`;
     if (variable !== '' && variable !== text) {
-      notes.push(`${called}; COMPOSE_PROJECT_NAME counts only without a \`${field}\``);
+      notes.push(`${nameNote}; COMPOSE_PROJECT_NAME counts only without a \`${field}\``);
     }
-    if (setting !== undefined && setting !== written) notes.push(`${called}; \`${stackLine(setting)}\` has no effect`);
-    // If the stack's name uses a variable that has no value, the name keeps its `${…}` and is refused later. Leaving
-    // the variable out could give the name of another stack.
+    if (setting !== undefined && setting !== written)
+      notes.push(`${nameNote}; \`${stackLine(setting)}\` has no effect`);
+    // If the stack's name uses a variable that has no value, the name is returned with its `${…}`, so that it is
+    // refused later as invalid. An empty text in the variable's place could give the name of another stack.
     return missing.length === 0 ? text : written;
   }
   if (variable !== '') return variable;

@@ -10,29 +10,30 @@ type Setting = Pick<Extract<SpecAddition, { kind: 'setting' }>, 'path' | 'value'
  * The values of `security_opt` that a Swarm service can have.
  * Source: https://docs.docker.com/reference/api/engine/version-history/#v144-api-changes
  */
-const SECURITY: readonly (Setting & { readonly pattern: RegExp })[] = [
+const SECURITY_OPTIONS: readonly (Setting & { readonly pattern: RegExp })[] = [
   { pattern: /^no-new-privileges([:=]true)?$/, path: ['Privileges', 'NoNewPrivileges'], value: true, since: 25 },
   { pattern: /^seccomp[:=]unconfined$/, path: ['Privileges', 'Seccomp', 'Mode'], value: 'unconfined', since: 25 },
   { pattern: /^apparmor[:=]unconfined$/, path: ['Privileges', 'AppArmor', 'Mode'], value: 'disabled', since: 25 },
   { pattern: /^label[:=]disable$/, path: ['Privileges', 'SELinuxContext', 'Disable'], value: true, since: 0 },
 ];
-const LISTS = { group_add: ['Groups'], dns_opt: ['DNSConfig', 'Options'] } as const;
+const LIST_SETTINGS = { group_add: ['Groups'], dns_opt: ['DNSConfig', 'Options'] } as const;
 
 /**
- * Finds the settings that the engine supports, but `docker stack deploy` can't express. Their fields stay in the tree,
- * so that `everswarm config` shows them.
+ * Collects the settings from `group_add`, `dns_opt` and `security_opt`, which the Docker Engine supports for a service,
+ * but `docker stack deploy` ignores. Everswarm adds them to the service's spec itself. The fields stay in the
+ * translated Compose files, so that `everswarm config` shows them.
  */
 export const engineSettings: Translation = {
   translate(original, project) {
     const notes: Note[] = [];
     const additions: SpecAddition[] = [];
     const tree = mapServices(original, (definition, service) => {
-      for (const [field, path] of Object.entries(LISTS)) {
+      for (const [field, path] of Object.entries(LIST_SETTINGS)) {
         const value = textsOf(definition.fields.get(field));
         if (value.length > 0) additions.push({ service, field, kind: 'setting', path, value, since: 0 });
       }
       const options = textsOf(definition.fields.get('security_opt')).filter((option) => {
-        const { pattern, ...setting } = SECURITY.find((one) => one.pattern.test(option)) ?? {};
+        const { pattern, ...setting } = SECURITY_OPTIONS.find((supported) => supported.pattern.test(option)) ?? {};
         if ('path' in setting) additions.push({ service, field: 'security_opt', kind: 'setting', ...setting });
         else if (!/^no-new-privileges[:=]false$/.test(option)) {
           notes.push(

@@ -33,15 +33,15 @@ export const networkMode: Translation = {
     const notes: Note[] = [];
     const warnings: string[] = [];
     const additions: SpecAddition[] = [];
-    const isFree = !original.fields.has('networks') || !hasOwnNetworkNamedHost(original);
+    const isHostNameFree = !original.fields.has('networks') || !hasOwnNetworkNamedHost(original);
     const added = new Map<string, 'external' | 'internal'>();
     const changed = mapServices(original, (service, name) => {
       const mode = textOf(service.fields.get('network_mode')) ?? '';
       const plain = withFields(service, { network_mode: undefined });
       if (['', 'bridge', 'default'].includes(mode)) return plain;
-      const follows = whyModeIsLeftOut(service, mode, isFree);
-      if (follows !== undefined) {
-        const leftOut = leftOutNote([name], [`network_mode: ${mode}`], follows);
+      const consequence = whyModeIsLeftOut(service, mode, isHostNameFree);
+      if (consequence !== undefined) {
+        const leftOut = leftOutNote([name], [`network_mode: ${mode}`], consequence);
         if (mode === NONE) warnings.push(leftOut.text);
         else notes.push(leftOut);
         return plain;
@@ -55,9 +55,9 @@ export const networkMode: Translation = {
       // way out of the internal network.
       return withFields(plain, { networks: listTree([textTree(key, place)], place), ports: undefined });
     });
-    const yes = textTree('true', original.place, true);
+    const trueValue = textTree('true', original.place, true);
     const tree = [...added].reduce(
-      (all, [key, field]) => withPath(all, ['networks', key], fieldsTree([[field, yes]], original.place)),
+      (all, [key, field]) => withPath(all, ['networks', key], fieldsTree([[field, trueValue]], original.place)),
       changed,
     );
     return {
@@ -76,8 +76,8 @@ function nameIsolatedNetwork(service: string, tree: TreeFields, stack: string): 
 }
 
 /**
- * Warns about services that have only internal networks but publish ports. They join Swarm's `ingress` network, which
- * has a gateway.
+ * Warns that a service with only `internal` networks still reaches the internet if it publishes ports. Swarm attaches
+ * such a service to its `ingress` network, which has a gateway.
  */
 function warnOfInternetAccess(tree: TreeFields): readonly string[] {
   const isInternal = (key: string): boolean => /^true$/i.test(textOf(fieldAt(tree, 'networks', key, 'internal')) ?? '');
@@ -96,8 +96,11 @@ function hasOwnNetworkNamedHost(tree: TreeFields): boolean {
   return networks?.kind === 'fields' && networks.fields.has(HOST) && !isBuiltIn(tree, HOST);
 }
 
-/** Returns what happens instead if a service can't have its `network_mode`, as a clause, or `undefined` if it can. */
-function whyModeIsLeftOut(service: TreeFields, mode: string, isFree: boolean): string | undefined {
+/**
+ * Checks whether a service's `network_mode` must be left out. If so, it returns the consequence for the user, as the
+ * words that complete "`network_mode` is left out, so …". It returns `undefined` if the mode works.
+ */
+function whyModeIsLeftOut(service: TreeFields, mode: string, isHostNameFree: boolean): string | undefined {
   const [, other] = /^(?:service|container):(.*)/.exec(mode) ?? [];
   if (other !== undefined) {
     return (
@@ -109,7 +112,7 @@ function whyModeIsLeftOut(service: TreeFields, mode: string, isFree: boolean): s
   const open = mode === NONE ? ', and it reaches the internet' : '';
   if (wantsAddress(service)) return `the load balancer can reach its ports${open}`;
   if (service.fields.has('networks')) return 'it stays in its `networks`';
-  return isFree || mode === NONE
+  return isHostNameFree || mode === NONE
     ? undefined
     : "it joins the stack's default network; the files have another network called host";
 }

@@ -55,12 +55,17 @@ export const spellings: Translation = {
   },
 };
 
-/** Returns the fields whose form Docker refuses, each rewritten into a form that it accepts. */
+/**
+ * Returns new values for those of a service's `extra_hosts`, `healthcheck` and `ports` that are written in a form which
+ * Compose accepts, but `docker stack deploy` refuses. An example is a port with a `name`.
+ */
 function rewriteRefusedForms({ fields }: TreeFields): Readonly<Record<string, Tree>> {
   const changes: Record<string, Tree> = {};
   const [hosts, health, ports] = ['extra_hosts', 'healthcheck', 'ports'].map((name) => fields.get(name));
   if (hosts !== undefined && [...fieldsOf(hosts).values()].some(({ kind }) => kind === 'list')) {
-    const entries = [...fieldsOf(hosts)].flatMap(([name, all]) => textsOf(all).map((address) => `${name}:${address}`));
+    const entries = [...fieldsOf(hosts)].flatMap(([name, addresses]) =>
+      textsOf(addresses).map((address) => `${name}:${address}`),
+    );
     changes['extra_hosts'] = listTree(
       entries.map((entry) => textTree(entry, hosts.place)),
       hosts.place,
@@ -73,14 +78,14 @@ function rewriteRefusedForms({ fields }: TreeFields): Readonly<Record<string, Tr
   ) {
     changes['healthcheck'] = withFields(health, { test: undefined });
   }
-  const plain = itemsOf(ports).map(plainPort);
+  const plain = itemsOf(ports).map(withoutPortDescriptions);
   if (ports !== undefined && plain.some((port, index) => port !== itemsOf(ports)[index])) {
     changes['ports'] = listTree(plain, ports.place);
   }
   return changes;
 }
 
-function plainPort(port: Tree): Tree {
+function withoutPortDescriptions(port: Tree): Tree {
   if (port.kind !== 'fields' || !['name', 'app_protocol'].some((name) => port.fields.has(name))) return port;
   return withFields(port, { name: undefined, app_protocol: undefined });
 }

@@ -76,17 +76,18 @@ export function withTypes(tree: TreeFields, problems: ComposeProblems): TreeFiel
 }
 
 /**
- * Finds the type of a field. Values below a number are numbers too, as `soft` and `hard` of `ulimits` are. Values below
- * a boolean are text, as the `name` of `external` is.
+ * Looks up which type Docker requires for the Compose field at this path. Some fields can also be written as a mapping.
+ * The values in it are numbers if the field is a number (`soft` and `hard` of a `ulimits` entry), and text if the field
+ * is a boolean (`external.name`).
  */
 function findType(path: TreePath): Type {
-  let found: Type | Types = TYPES;
+  let type: Type | Types = TYPES;
   for (const part of path) {
-    if (typeof found === 'string') return found === 'boolean' ? 'text' : found;
+    if (typeof type === 'string') return type === 'boolean' ? 'text' : type;
     const name = String(part);
-    found = (Object.hasOwn(found, name) ? found[name] : found['*']) ?? 'text';
+    type = (Object.hasOwn(type, name) ? type[name] : type['*']) ?? 'text';
   }
-  return typeof found === 'string' ? found : 'text';
+  return typeof type === 'string' ? type : 'text';
 }
 
 function asText(value: TreeText, type: 'text' | 'scalar'): TreeText {
@@ -132,8 +133,10 @@ function convertToType(
   };
   if (type === 'boolean') {
     const lower = text.toLowerCase();
-    const known = BOOLEANS[lower] ?? lower;
-    return known === 'true' || known === 'false' ? { ...value, text: known, plain: true } : refuse('true or false');
+    const booleanText = BOOLEANS[lower] ?? lower;
+    return booleanText === 'true' || booleanText === 'false'
+      ? { ...value, text: booleanText, plain: true }
+      : refuse('true or false');
   }
   if (type === 'bytes' && !INTEGER.test(text)) {
     const bytes = parseByteSize(text);

@@ -19,7 +19,10 @@ export interface DotEnv {
   readonly uses: ReadonlyMap<string, readonly VariableUse[]>;
   /** The number of characters in the file, plus those that its references add. */
   readonly characters: number;
-  /** The first references to variables without a value. They became empty texts, as in Compose. */
+  /**
+   * The file's references to variables without a value, which were replaced by empty texts, as in Compose. The list has
+   * at most `MAX_REPORTS_PER_ENV_FILE` entries.
+   */
   readonly empty: readonly { readonly line: number; readonly name: string }[];
 }
 
@@ -37,11 +40,11 @@ export class DotEnvError extends EverswarmError {
   readonly found: string;
   /** What to write instead, as the words that complete "Use …". */
   override readonly remedy: string;
-  constructor(line: number, found: string, remedy: string) {
-    super(`line ${line} ${found}`);
+  constructor(line: number, match: string, remedy: string) {
+    super(`line ${line} ${match}`);
     this.name = 'DotEnvError';
     this.line = line;
-    this.found = found;
+    this.found = match;
     this.remedy = remedy;
   }
 
@@ -96,11 +99,11 @@ export function parseDotEnv(source: string, environment: Variables, earlier: Var
   let line = 1;
   const take = (pattern: RegExp): RegExpExecArray | undefined => {
     pattern.lastIndex = at;
-    const found = pattern.exec(text);
-    if (found === null) return undefined;
-    at += found[0].length;
-    if (found[0].includes('\n')) line += found[0].split('\n').length - 1;
-    return found;
+    const match = pattern.exec(text);
+    if (match === null) return undefined;
+    at += match[0].length;
+    if (match[0].includes('\n')) line += match[0].split('\n').length - 1;
+    return match;
   };
   const expand = (value: string, start: number): Value => {
     const {

@@ -54,8 +54,8 @@ export function chooseEnvFileReading(
 ): EnvFileReading {
   if (readingFacts.chosen !== undefined) return readingFacts.chosen;
   if (running.length > 0) return readingOfServices(running);
-  // A removed stack gets its previous `env_file` syntax again, unless only Compose's syntax can parse the files, which
-  // then can't be the ones that it had.
+  // A stack that was removed and is deployed again gets the `env_file` syntax that it had before. But if only Compose's
+  // syntax can parse the files now, that syntax is chosen, because no stack ever ran with these files in the other one.
   return readingFacts.needsCompose ? 'compose' : (previousReading ?? readingFacts.atFirst);
 }
 
@@ -75,9 +75,9 @@ export const environments: Translation<Facts> = {
     previousReading: files.previousReading,
   }),
   translate(tree, { variables, wasRefused, results }, { texts, ...evidence }) {
-    const sources = () => ({ texts, variables, weigh: createSizeCounter(TOO_LARGE) });
-    const literally = sources();
-    const asCompose = sources();
+    const createSources = () => ({ texts, variables, weigh: createSizeCounter(TOO_LARGE) });
+    const literally = createSources();
+    const asCompose = createSources();
     const all = new Map(
       servicesOfTree(tree).map(([name, service]) => [
         name,
@@ -89,9 +89,9 @@ export const environments: Translation<Facts> = {
     const hasBraces = serviceReadings.some(({ literal }) =>
       [...fieldsOf(literal.values).values()].some(hasForeignBraces),
     );
-    // Checks whether the `${…}` references in an `env_file` expand to a value that is too long, on which earlier
-    // versions of Everswarm crashed. A new stack's files are then parsed as by Compose, so that the user gets that
-    // error, and the service doesn't get the references as literal text.
+    // Checks whether the `${…}` references in an `env_file` expand to a value that is too long. Earlier versions of
+    // Everswarm crashed on such a file, so no running stack has it. A new stack then gets Compose's syntax, which
+    // reports the error. The syntax of `docker stack deploy` would silently give the service the text `${…}`.
     const isTooLong = serviceReadings.some(({ compose }) => compose.isTooLong);
     const { chosen, problems } = readSetting(tree);
     const differences = findDifferences(serviceReadings, texts);
@@ -110,7 +110,7 @@ export const environments: Translation<Facts> = {
       hasSettings: tree.fields.has(SETTING[0]),
     };
     const reading = chooseEnvFileReading(readingFacts, evidence);
-    const read = serviceReadings.map((one) => one[reading]);
+    const chosenEnvironments = serviceReadings.map((readings) => readings[reading]);
     return {
       tree: mapServices(withFields(tree, { [SETTING[0]]: undefined }), (service, name) =>
         withFields(service, {
@@ -119,14 +119,14 @@ export const environments: Translation<Facts> = {
           [LAYERS]: undefined,
         }),
       ),
-      problems: [...problems, ...read.flatMap((one) => one.problems)],
-      notes: read.flatMap((one) => one.notes),
+      problems: [...problems, ...chosenEnvironments.flatMap((readings) => readings.problems)],
+      notes: chosenEnvironments.flatMap((readings) => readings.notes),
       warnings: reading === 'literal' && chosen === undefined ? warnOfDifferences(differences, tree) : [],
       results: {
         reading: readingFacts,
         uses: [
           ...(results.uses ?? []),
-          ...[...all].flatMap(([name, one]) => listEnvironmentUses(name, one.service, one[reading])),
+          ...[...all].flatMap(([name, readings]) => listEnvironmentUses(name, readings.service, readings[reading])),
         ],
         ...(chosen === undefined && (differences.size > 0 || failsLiterally) && { needsSwarm: true }),
       },
@@ -162,12 +162,12 @@ function listEnvironmentUses(
   { values, files }: ServiceEnvironment,
 ): readonly ServiceUse[] {
   const texts = new Map<string, Tree>([...files.flatMap(({ unset }) => [...unset]), ...fieldsOf(values)]);
-  const ofFiles = itemsOf(fields.fields.get('env_file')).map((entry): ServiceUse => {
+  const fileUses = itemsOf(fields.fields.get('env_file')).map((entry): ServiceUse => {
     const name = textOf(fieldAt(entry, 'path')) ?? '';
     const hasLines = files.some((file) => file.name === name && file.values.size + file.unset.size > 0);
     return { service, path: ['env_file'], place: entry.place, name, gives: hasLines ? 'value' : 'empty', rest: 0 };
   });
-  return [...[...texts].flatMap(([name, text]) => usesAt(service, ['environment', name], textsIn(text))), ...ofFiles];
+  return [...[...texts].flatMap(([name, text]) => usesAt(service, ['environment', name], textsIn(text))), ...fileUses];
 }
 
 async function readTexts(tree: TreeFields, files: LocalFiles): Promise<EnvironmentSources['texts']> {
@@ -186,11 +186,14 @@ async function readTexts(tree: TreeFields, files: LocalFiles): Promise<Environme
   return texts;
 }
 
-/** Lists a service's entries of `env_file`. An entry that a later Compose file has overridden is optional. */
+/**
+ * Lists the `env_file` entries that any of the Compose files gives a service. A file may be missing (`isOptional`) if
+ * its entry says `required: false`, or if a later Compose file has overridden the entry.
+ */
 function listEnvFiles(name: string, { fields }: TreeFields) {
   const merged = itemsOf(fields.get('env_file'));
-  const ofLayers = itemsOf(fields.get(LAYERS)).flatMap((layer) => itemsOf(fieldAt(layer, 'env_file')));
-  return [...merged, ...ofLayers].map((entry, index) => ({
+  const entriesOfEachFile = itemsOf(fields.get(LAYERS)).flatMap((layer) => itemsOf(fieldAt(layer, 'env_file')));
+  return [...merged, ...entriesOfEachFile].map((entry, index) => ({
     entry,
     isOptional: index >= merged.length || textOf(fieldAt(entry, 'required')) === 'false',
     path: ['services', name, 'env_file', ...(merged.length > 1 ? [index] : [])],
@@ -246,8 +249,9 @@ interface Readings {
 }
 
 /**
- * Whether the `env_file`s evidently rely on Compose's syntax to replace a `${NAME}`. It is false if that syntax would
- * change a password, because the database of a removed stack still knows the literal one.
+ * Whether the `env_file`s are evidently written for Compose's syntax, because a value has a `${NAME}` that only Compose
+ * replaces. It returns false if Compose's syntax would also change a password, e.g. by removing its quotes. The stack
+ * may have run before, and its database would then still expect the password as it was typed.
  */
 function needsReferences(all: readonly Readings[]): boolean {
   if (all.some(({ compose }) => compose.problems.length + compose.notes.length > 0)) return false;

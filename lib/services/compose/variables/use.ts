@@ -88,8 +88,9 @@ export function attributeUsesToLine(name: string, uses: readonly VariableUse[]):
 }
 
 /**
- * Records whether a line of a `.env` file without any `$` reference is empty. A script that writes `TOKEN=$TOKEN` into
- * the file can leave it empty by accident.
+ * For a line of a `.env` file that has no `$` reference: returns one entry that marks the variable as empty if the line
+ * has no value, and otherwise none. An empty value may be an accident, as when a script writes `TOKEN=$TOKEN` into the
+ * file while `TOKEN` is unset.
  */
 export function describeLiteralLineUse(name: string, isEmpty: boolean): readonly VariableUse[] {
   return isEmpty ? [{ name, gives: 'empty', rest: 0 }] : [];

@@ -31,7 +31,7 @@ interface Reference {
 }
 type Part = string | Reference;
 
-const START = /[A-Za-z_]\w*/y;
+const VARIABLE_NAME = /[A-Za-z_]\w*/y;
 const OPERATOR = /:?[-?+]/y;
 /** The maximum depth of references inside references. The parser is recursive, so more could overflow the stack. */
 const MAX_DEPTH = 50;
@@ -47,7 +47,7 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   const parsed = parseTemplate(text);
   if (typeof parsed === 'string') return { text, missing: [], uses: [], invalid: parsed };
   const missing: MissingVariable[] = [];
-  const found = new Map<string, { readonly use: VariableUse; readonly at: number }>();
+  const recordedUses = new Map<string, { readonly use: VariableUse; readonly at: number }>();
   let output = '';
   let added = 0;
   let gaps = 0;
@@ -55,11 +55,11 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
     for (const use of uses) {
       if (use.gives !== 'value' && ++gaps > MAX_GAPS_PER_TEXT) return;
       const at = output.length - use.rest;
-      found.set(use.gives === 'value' ? use.name : `${use.name} ${use.gives} ${at}`, { use, at });
+      recordedUses.set(use.gives === 'value' ? use.name : `${use.name} ${use.gives} ${at}`, { use, at });
     }
   };
   const lookUp = ({ name, operator, word }: Reference): void => {
-    const source = sources.find((one) => valueIn(one, name) !== undefined) ?? {};
+    const source = sources.find((variables) => valueIn(variables, name) !== undefined) ?? {};
     const value = valueIn(source, name);
     const isSet = value !== undefined && !(operator.startsWith(':') && value === '');
     if (/[-+]$/.test(operator)) {
@@ -88,7 +88,7 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
     }
     // With `${NAME:+word}`, the variable is recorded as used but without its value, because the text gets the word
     // instead.
-    if (value && !found.has(name)) recordUses([{ name, gives: 'value', rest: 0 }]);
+    if (value && !recordedUses.has(name)) recordUses([{ name, gives: 'value', rest: 0 }]);
     write(word);
   };
   const writeValue = (source: Variables, name: string): void => {
@@ -115,7 +115,7 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   write(parsed);
   if (added > MAX_COMPOSE_VALUE_LENGTH || output.length > MAX_COMPOSE_VALUE_LENGTH)
     return { text: '', missing, uses: [], invalid: undefined, isTooLong: true };
-  const uses = [...found.values()].map(({ use, at }) => ({ ...use, rest: output.length - at }));
+  const uses = [...recordedUses.values()].map(({ use, at }) => ({ ...use, rest: output.length - at }));
   return { text: output, missing, uses, invalid: undefined };
 }
 
@@ -152,7 +152,8 @@ function parseTemplate(text: string): readonly Part[] | string {
         continue;
       }
       braces += BRACE_DEPTH.get(text[at]) ?? 0;
-      // A brace without an opening one closes the reference. Outside a reference, braces are plain text.
+      // Inside `${…}`, the first `}` that matches no `{` ends the reference. Outside a reference, braces are plain
+      // text.
       if (level > 0 && braces < 0) break;
       at += 1;
     }
@@ -171,9 +172,9 @@ function parseTemplate(text: string): readonly Part[] | string {
     if (text[start + 1] === '$') return '$';
     if (text[start + 1] !== '{') {
       at = start + 1;
-      return { name: match(START) ?? '', operator: '', word: [] };
+      return { name: match(VARIABLE_NAME) ?? '', operator: '', word: [] };
     }
-    const name = match(START);
+    const name = match(VARIABLE_NAME);
     if (name === undefined || level >= MAX_DEPTH) return fail();
     const operator = match(OPERATOR) ?? '';
     const word = operator === '' ? [] : read(level + 1);

@@ -61,14 +61,15 @@ async function findFileOfRunningSecret(
   isVariable: boolean,
 ): Promise<string | undefined> {
   const wholeFileSecrets = [...files].filter(([, { hasVariables }]) => !hasVariables);
-  const isAlike = wholeFileSecrets.some(([key]) => posix.parse(key).name === name);
-  if (wholeFileSecrets.length === 0 || (isVariable && !isAlike)) return undefined;
+  const hasFileWithName = wholeFileSecrets.some(([key]) => posix.parse(key).name === name);
+  if (wholeFileSecrets.length === 0 || (isVariable && !hasFileWithName)) return undefined;
   const { secrets } = await withSession(operator, readSwarmInventory);
-  const found = wholeFileSecrets.filter(([, { content }]) =>
+  const matchingFiles = wholeFileSecrets.filter(([, { content }]) =>
     secrets.includes(versionedName(stack, name, 'secrets', content)),
   );
-  if (found.length === 1) return found[0]?.[0];
-  if (!isAlike && !secrets.some((one) => one.replace(/_[\da-f]{8}$/, '') === `${stack}_${name}`)) return undefined;
+  if (matchingFiles.length === 1) return matchingFiles[0]?.[0];
+  if (!hasFileWithName && !secrets.some((one) => one.replace(/_[\da-f]{8}$/, '') === `${stack}_${name}`))
+    return undefined;
   throw createSecretsRefusal(
     `without the Compose file, it is unknown which file the secret ${name} is`,
     `Add -f, or name one of ${wholeFileSecrets.map(([key]) => key).join(', ')}. For a variable, add \`--in .env\`.`,
@@ -84,8 +85,9 @@ export function refuseTemplate(name: string, value: string, { bundle }: SecretsP
   const environments = (bundle ? servicesOfTree(bundle.tree) : []).flatMap(
     ([, { fields }]) => fields.get('environment') ?? [],
   );
-  // Swarm replaces `{{…}}` in environment variables. We escape braces that are not meant for Swarm, but not in a
-  // variable that also has a real template. So check whether the value ends up unescaped.
+  // Checks whether a value with `{{…}}` would reach Swarm unescaped, so that Swarm would replace that part as a
+  // template. Everswarm escapes such braces in environment variables, but can't in a variable that also contains a real
+  // Swarm template.
   const isInTemplate =
     /\{\{.*\}\}/s.test(value) && environments.flatMap(textsIn).some(({ text }) => text.includes(value));
   if (!isTemplate(value) && !isInTemplate) return;
@@ -107,8 +109,8 @@ export function whyUnread(project: SecretsProject, key: string, variable?: strin
         ),
       ),
     );
-    const ofBuilds = [...(bundle.results.builds?.values() ?? [])].flatMap(({ recipe }) => recipe.secrets);
-    const paths = [...sent, ...ofBuilds.flatMap((one) => ('file' in one ? one.file : []))];
+    const buildSecrets = [...(bundle.results.builds?.values() ?? [])].flatMap(({ recipe }) => recipe.secrets);
+    const paths = [...sent, ...buildSecrets.flatMap((one) => ('file' in one ? one.file : []))];
     if (paths.some((path) => storedFileKeyOf(folder, path) === key)) return undefined;
     return `no service gets ${key}. Add its secret to the \`secrets\` of a service`;
   }

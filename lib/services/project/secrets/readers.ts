@@ -28,12 +28,13 @@ export function unreadVariables({ path, uses: fileUses, file }: LocalSecrets, re
   const references = [...uses, ...textsIn(tree).flatMap((text) => text.uses ?? [])].filter(
     (use) => !use.file || use.isBare,
   );
-  const ofLines = read.used
-    .flatMap((one) => [...variablesOfStoredFile(one.file).values()])
+  const referencedInFiles = read.used
+    .flatMap((secretFile) => [...variablesOfStoredFile(secretFile.file).values()])
     .flatMap((typed) => typed.match(/(?<=\$\{?)\w+/g) ?? []);
-  // Finds the variables that services get from this `env_file`. Such a value is recognised by its file and line
-  // (`place`), which are those of the service's `env_file` entry.
-  const passed = uses
+  // Finds the variables that services get from this `env_file`. They are already merged into `environment`, where each
+  // value remembers its position in the Compose files (`place`). A value from this file has the position of the
+  // `env_file` entry.
+  const passedVariables = uses
     .filter((use) => use.path[0] === 'env_file' && resolve(read.folder, use.name) === path)
     .flatMap(({ service, place }) =>
       [...fieldsOf(fieldAt(tree, 'services', service, 'environment'))].filter(([, value]) =>
@@ -42,8 +43,8 @@ export function unreadVariables({ path, uses: fileUses, file }: LocalSecrets, re
     );
   const reached = new Set([
     ...(fileUses.has('variables') ? references.map(({ name }) => name) : []),
-    ...ofLines,
-    ...passed.map(([name]) => name),
+    ...referencedInFiles,
+    ...passedVariables.map(([name]) => name),
   ]);
   return [...variablesOfStoredFile(file).keys()].filter((name) => !reached.has(name) && !name.startsWith('COMPOSE_'));
 }
@@ -62,11 +63,11 @@ export function describeUnreadVariables(
 export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): readonly string[] {
   const environments = servicesOfTree(read.bundle.tree).map(([, service]) => fieldAt(service, 'environment'));
   const isSet = (name: string): boolean => environments.some((all) => textOf(fieldAt(all, name)) !== undefined);
-  return files.flatMap((one) => {
-    // Lists the file's variables that no service gets, except those that a service's `environment` sets anyway. Those
-    // need no note, because an app that reads `.env` itself prefers the value from its environment, as it does under
-    // Compose.
-    const names = unreadVariables(one, read).filter((name) => one.uses.has('env_file') || !isSet(name));
-    return names.length === 0 ? [] : [describeUnreadVariables(one, names)];
+  return files.flatMap((secretFile) => {
+    // Lists the variables of the file that no service gets, for a note to the user. Unless the file is an `env_file`, a
+    // variable is skipped if a service's `environment` sets the same name. An app that reads `.env` itself would ignore
+    // that line under Compose too, because its environment takes precedence.
+    const names = unreadVariables(secretFile, read).filter((name) => secretFile.uses.has('env_file') || !isSet(name));
+    return names.length === 0 ? [] : [describeUnreadVariables(secretFile, names)];
   });
 }

@@ -46,21 +46,21 @@ export async function withSecrets<T>(
   const secretFiles = new SecretFiles(files);
   const local = withLocalSecrets(files, secretFiles);
   const lacksFiles = async () => (await secretFiles.needed()).some(({ file }) => file === undefined);
-  const found = await findStore(tools, stack).catch(async (error: unknown) => {
+  const storeAndRecord = await findStore(tools, stack).catch(async (error: unknown) => {
     // The lookup of stored secrets has failed. Mistakes in the Compose files help the user more, so they are thrown
     // instead. But a file that seems missing may be a stored secret, so that case also gets a warning.
     try {
       return await (await readStackFiles(local)).withMistakesFirst(() => Promise.reject(error));
-    } catch (first) {
-      if (first !== error && (await lacksFiles())) {
+    } catch (errorToThrow) {
+      if (errorToThrow !== error && (await lacksFiles())) {
         const warning = `can't tell whether ${stack} has stored secrets: ${errorMessage(error)}`;
         tools.person.tell({ kind: 'warnings', warnings: [warning] });
       }
-      throw first;
+      throw errorToThrow;
     }
   });
-  if (found === undefined) return await steps(await readStackFiles(local));
-  const { store, record } = found;
+  if (storeAndRecord === undefined) return await steps(await readStackFiles(local));
+  const { store, record } = storeAndRecord;
   const withStored = async (owner: StackStore & StoredSecrets): Promise<T> => {
     try {
       return await steps(await readWithStoredSecrets(files, stack, owner));
@@ -85,10 +85,10 @@ export async function withSecrets<T>(
   } catch (error) {
     await rethrowUnlessStored(error, store, lacksFiles);
   }
-  const lost =
+  const lostRecordWarning =
     `the table has lost its record that ${stack} uses stored secrets. This command uses them anyway, and ` +
     'the next change of a secret writes the record again';
-  if (record === undefined) tools.person.tell({ kind: 'warnings', warnings: [lost] });
+  if (record === undefined) tools.person.tell({ kind: 'warnings', warnings: [lostRecordWarning] });
   return await withOwnStore();
 }
 
@@ -103,7 +103,7 @@ async function rethrowUnlessStored(
 ): Promise<void> {
   let use: StoredSecretsUse | undefined;
   if (error instanceof RecordedUseError) use = error.use;
-  else if (error instanceof SpecError && (await lacksFiles())) use = await askSwarm(store);
+  else if (error instanceof SpecError && (await lacksFiles())) use = await askSwarmForSecretsUse(store);
   if (use === undefined) throw error;
   if (use === 'borrowed') throw createBorrowedSecretsError(store.stack);
 }
@@ -116,12 +116,13 @@ async function findStore({ connect, person }: DeployTools, stack: string) {
 }
 
 /**
- * Asks the Swarm for its record of stored secrets. A failure is ignored, because the mistakes in the files stop the
- * deployment anyway.
+ * Asks the Swarm whether it has recorded that this stack uses secrets from Secrets Manager, after the Compose files
+ * have failed with local secrets. If the Swarm doesn't answer, the result is `undefined`, so that the user gets the
+ * error about the Compose files.
  */
-function askSwarm({ operator, stack }: StackStore): Promise<StoredSecretsUse | undefined> {
+function askSwarmForSecretsUse({ operator, stack }: StackStore): Promise<StoredSecretsUse | undefined> {
   return withSession(operator, readSwarmInventory).then(
-    (known) => recordedUse(known, stack),
+    (inventory) => recordedUse(inventory, stack),
     () => undefined,
   );
 }

@@ -44,8 +44,8 @@ export async function findSecretsRecord(store: StackStore, person: Dialogue): Pr
   const text = await secrets.read(stack).catch((error: unknown) => {
     if (isSecretDeleted(error)) return undefined;
     if (!isUnauthorized(error)) throw explainReadError(store, error);
-    // A denial is only a warning, so that a custom IAM role can deploy a stack without stored secrets even if it may
-    // not read Secrets Manager.
+    // If IAM denies reading Secrets Manager, the user only gets a warning, and the stack gets the local files. That
+    // way, a custom IAM role without that permission can still deploy a stack that has no stored secrets.
     const found = `you may not check whether ${stack} has stored secrets, so it gets the files of this computer`;
     person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs team\``] });
     return undefined;
@@ -102,8 +102,8 @@ function explainReadError(store: StackStore, error: unknown): unknown {
 }
 
 function parseVersion(text: string | undefined, store: StackStore): SecretsVersion | undefined {
-  const found = text === undefined ? undefined : unpackSecretsVersion(text);
-  if (text === undefined || found !== undefined) return found;
+  const parsedVersion = text === undefined ? undefined : unpackSecretsVersion(text);
+  if (text === undefined || parsedVersion !== undefined) return parsedVersion;
   const remedy = "In the AWS console, move the label AWSCURRENT to the secret's previous version.";
   throw createSecretsUnreadError(store, `somebody has changed ${secretNameOf(store)} without Everswarm`, remedy);
 }
@@ -126,7 +126,7 @@ export async function readSecretsHistory(
     (_, index) => newest.version - 1 - index,
   );
   const earlier = await Promise.all(numbers.map((number) => readVersion(store, number)));
-  return [newest, ...earlier.filter((one) => one !== undefined)];
+  return [newest, ...earlier.filter((version) => version !== undefined)];
 }
 
 export const filesOfSecretsVersion = (version: SecretsVersion | undefined): StoredFiles => version?.files ?? new Map();
@@ -160,15 +160,15 @@ export async function writeChange(
 ): Promise<WrittenSecrets> {
   const { stack, operator, secrets } = store;
   const { apply, leaves = false } = change;
-  const seen = filesOfSecretsVersion(newest);
-  const changes = changesBetween(seen, apply(seen));
+  const startingFiles = filesOfSecretsVersion(newest);
+  const changes = changesBetween(startingFiles, apply(startingFiles));
   const isSame = changes.length === 0 && (newest === undefined ? leaves : (newest.hasLeft ?? false) === leaves);
   const latest = Math.max(newest?.version ?? 0, record?.version ?? 0);
   if (isSame) {
     if (record?.isUsed !== !leaves) await secrets.putRecord(stack, { isUsed: !leaves, version: latest });
     return { version: latest, changes };
   }
-  const version = await writeNextVersion(store, { apply, leaves }, { seen, latest, changes });
+  const version = await writeNextVersion(store, { apply, leaves }, { seen: startingFiles, latest, changes });
   await secrets.putRecord(stack, { isUsed: !leaves, version });
   const reason = `version ${version}: ${leaves ? 'left the store' : describeSecretChanges(changes)}`;
   await logDecision(operator, { name: 'change-secrets', subject: stack, reason });
@@ -190,10 +190,10 @@ interface ChangeBasis {
 async function writeNextVersion(
   store: StackStore,
   { apply, leaves }: Required<SecretsChange>,
-  { seen, latest, changes }: ChangeBasis,
+  { seen: startingFiles, latest, changes }: ChangeBasis,
 ): Promise<number> {
   const { stack, operator, secrets } = store;
-  let base = seen;
+  let base = startingFiles;
   for (let attempt = 1; ; attempt += 1) {
     const version = latest + attempt;
     const metadata = { version, by: operator.by, at: operator.clock.now(), hasLeft: leaves || undefined };
@@ -201,7 +201,7 @@ async function writeNextVersion(
 
     const colleagueVersion = await readVersion(store, version);
     base = filesOfSecretsVersion(colleagueVersion);
-    const theirs = changesBetween(seen, base);
+    const theirs = changesBetween(startingFiles, base);
     const isIndependent =
       colleagueVersion !== undefined && !colleagueVersion.hasLeft && !leaves && !secretChangesOverlap(changes, theirs);
     const isSameChange = () =>

@@ -18,12 +18,12 @@ import type { ManagerSession } from '../../swarm/session.ts';
  */
 export type StoredSecretsUse = 'own' | 'borrowed';
 
-function recordConfigName(stack: string, use: StoredSecretsUse): string {
+function createRecordConfigName(stack: string, use: StoredSecretsUse): string {
   return `everswarm-${use}-secrets-${createHash('sha256').update(stack).digest('hex').slice(0, 16)}`;
 }
 
 export function recordedUse({ configs }: Pick<SwarmInventory, 'configs'>, stack: string): StoredSecretsUse | undefined {
-  return (['own', 'borrowed'] as const).find((use) => configs.includes(recordConfigName(stack, use)));
+  return (['own', 'borrowed'] as const).find((use) => configs.includes(createRecordConfigName(stack, use)));
 }
 
 /**
@@ -36,13 +36,14 @@ export async function recordUse(
   stack: string,
   use: StoredSecretsUse | undefined,
 ): Promise<void> {
-  // `everswarm remove` deletes a config with the stack's label. The record of a stack's own secrets has no label,
-  // because those secrets outlive the stack.
+  // Labels the Docker config with the stack's name if the stack uses another stack's secrets (`borrowed`), so that
+  // `everswarm remove` deletes the config. If the stack has its own secrets, the config gets no such label and stays,
+  // because those secrets remain in Secrets Manager after the stack is removed.
   const labels = use === 'borrowed' ? ['--label', `${STACK_LABEL}=${stack}`] : [];
   const words =
     use === undefined
-      ? ['config', 'rm', recordConfigName(stack, 'own'), recordConfigName(stack, 'borrowed')]
-      : ['config', 'create', ...labels, recordConfigName(stack, use), '-'];
+      ? ['config', 'rm', createRecordConfigName(stack, 'own'), createRecordConfigName(stack, 'borrowed')]
+      : ['config', 'create', ...labels, createRecordConfigName(stack, use), '-'];
   const { exitCode, stderr } = await runDocker(session, words, { input: Buffer.from(stack), seconds: 30 });
   // Docker also fails if the config to create already exists, or the config to remove is already gone. So a failure
   // counts only if the Swarm's configs are not as intended afterwards.

@@ -59,29 +59,33 @@ export function isAboutSource(key: string, tree: TreeFields): boolean {
   return key.startsWith(ANSWER_PREFIX) && parseContainerPathKey(key, tree) === undefined;
 }
 
-/** The variable that a line such as `x-everswarm AWS_SECRET_ACCESS_KEY: send` can name. */
+/**
+ * Returns the variable's name from a top-level line such as `x-everswarm AWS_SECRET_ACCESS_KEY: send`, with which the
+ * user allows uploading that variable. Returns `undefined` if the line's value isn't `send`, or if its name can't be
+ * that of a variable.
+ */
 export function parseSentVariable(key: string, tree: TreeFields): string | undefined {
   const rest = key.slice(ANSWER_PREFIX.length).trim();
   return textOf(tree.fields.get(key)) === SEND && /^[A-Za-z_]\w*$/.test(rest) ? rest : undefined;
 }
 
 export function readMountAnswers(tree: TreeFields, origin: PathOrigin): MountAnswers {
-  const given = new Map<string, { answer: MountAnswer; key: string; place: FilePlace }>();
-  const sent = new Set<string>();
+  const answersByPath = new Map<string, { answer: MountAnswer; key: string; place: FilePlace }>();
+  const allowedUploads = new Set<string>();
   const problems: ComposeProblem[] = [];
   for (const [key, value] of tree.fields) {
     if (!isAboutSource(key, tree)) continue;
     const { place } = value;
-    const answer = ANSWERS.find((one) => one === textOf(value));
+    const answer = ANSWERS.find((knownAnswer) => knownAnswer === textOf(value));
     const { name } = locateMountSource(key.slice(ANSWER_PREFIX.length).trim(), origin);
-    if (answer !== undefined) given.set(name, { answer, key, place });
-    else if (textOf(value) === SEND) sent.add(name).add(parseSentVariable(key, tree) ?? name);
+    if (answer !== undefined) answersByPath.set(name, { answer, key, place });
+    else if (textOf(value) === SEND) allowedUploads.add(name).add(parseSentVariable(key, tree) ?? name);
     else {
       const remedy = 'volume, files, writable, both, skip, machine or send';
       problems.push({ place, path: [key], value: textOf(value), found: 'is not a kind of mount', remedy });
     }
   }
-  return { given, sent, problems };
+  return { given: answersByPath, sent: allowedUploads, problems };
 }
 
 /** Formats an `x-everswarm` line for the user to paste, in backticks. */

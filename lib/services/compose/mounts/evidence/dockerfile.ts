@@ -73,7 +73,7 @@ interface Stage extends Omit<DockerfileImage, 'taken'> {
   readonly moves: StageCopy[];
 }
 
-const EMPTY = {
+const EMPTY_IMAGE = {
   copies: [],
   moves: [],
   base: '',
@@ -108,11 +108,11 @@ export function readDockerfile(
     if (keyword === 'FROM') stages.push(createStage(words, stages));
     if (stage === undefined) continue;
     const instruction = { line, keyword, typed, words };
-    noteSources(stage, instruction, stages);
-    noteEffect(stage, instruction, stages);
+    recordCopySources(stage, instruction, stages);
+    recordInstructionEffect(stage, instruction, stages);
   }
   const last = findStage(target, stages) ?? stages.at(-1);
-  return { ...(last ?? EMPTY), taken: [...(last?.taken ?? [])] };
+  return { ...(last ?? EMPTY_IMAGE), taken: [...(last?.taken ?? [])] };
 }
 
 interface Instruction {
@@ -127,7 +127,7 @@ interface Instruction {
 
 /** Finds a stage by its name or by its number. */
 function findStage(name: string | undefined, stages: readonly Stage[]): Stage | undefined {
-  return stages.find((one, index) => one.name === (name ?? '').toLowerCase() || `${index}` === name);
+  return stages.find((stage, index) => stage.name === (name ?? '').toLowerCase() || `${index}` === name);
 }
 
 function declareArguments(
@@ -146,7 +146,7 @@ function declareArguments(
 /** Creates the stage that `FROM image AS name` begins. */
 function createStage([image = '', , name]: readonly string[], stages: readonly Stage[]): Stage {
   const parent = findStage(image, stages);
-  const base = parent ?? { ...EMPTY, base: image, folder: undefined };
+  const base = parent ?? { ...EMPTY_IMAGE, base: image, folder: undefined };
   return {
     ...base,
     variables: new Map(base.variables),
@@ -158,17 +158,20 @@ function createStage([image = '', , name]: readonly string[], stages: readonly S
   };
 }
 
-/** Notes which files an instruction takes from a context or from another stage. */
-function noteSources(stage: Stage, { line, keyword, typed, words }: Instruction, stages: readonly Stage[]): void {
+/**
+ * Records in a stage of the Dockerfile which files one of its instructions, such as `COPY`, takes from a build context
+ * or from another stage.
+ */
+function recordCopySources(stage: Stage, { line, keyword, typed, words }: Instruction, stages: readonly Stage[]): void {
   for (const [, name] of line.matchAll(/(?:--|,|=)from=["']?([\w.-]+)/g)) {
-    for (const one of [...(findStage(name, stages)?.taken ?? [])]) stage.taken.add(one);
+    for (const copySource of [...(findStage(name, stages)?.taken ?? [])]) stage.taken.add(copySource);
   }
   const isTargetUnknown = keyword === 'ONBUILD' || line.includes('--parents');
-  for (const one of findCopySources(keyword, typed, stage.variables)) {
-    const source = findStage(one.context, stages);
+  for (const copySource of findCopySources(keyword, typed, stage.variables)) {
+    const source = findStage(copySource.context, stages);
     const to = isTargetUnknown ? undefined : resolveInStage(stage, words.at(-1));
-    if (source === undefined) stage.taken.add(one);
-    if (source !== stage) stage.moves.push({ ...one, stage: source?.moves, to });
+    if (source === undefined) stage.taken.add(copySource);
+    if (source !== stage) stage.moves.push({ ...copySource, stage: source?.moves, to });
   }
 }
 
@@ -176,7 +179,7 @@ function noteSources(stage: Stage, { line, keyword, typed, words }: Instruction,
  * Records in a stage what a Dockerfile instruction changes, such as the working directory, the command or the copied
  * files. An instruction with `--from` counts as bringing every file that the other stage has copied.
  */
-function noteEffect(stage: Stage, { line, keyword, words }: Instruction, stages: readonly Stage[]): void {
+function recordInstructionEffect(stage: Stage, { line, keyword, words }: Instruction, stages: readonly Stage[]): void {
   const from = /(?:--|,)from=([\w.-]+)/.exec(line)?.[1];
   if (from === undefined) {
     applyInstruction(stage, keyword, words, line);
@@ -206,10 +209,10 @@ function findCopySources(instruction: string, typedWords: readonly string[], var
   if (instruction === 'ONBUILD')
     return findCopySources(typedWords[0]?.toUpperCase() ?? '', typedWords.slice(1), variables);
   if (!COPIES.test(instruction)) return [];
-  const option = (name: string): string[] =>
+  const readOptionValues = (name: string): string[] =>
     typedWords.flatMap((word) => (word.startsWith(name) ? [expandWord(word.slice(name.length), variables)] : []));
-  const [context] = option('--from=');
-  const excluded = option('--exclude=');
+  const [context] = readOptionValues('--from=');
+  const excluded = readOptionValues('--exclude=');
   return parseArguments(instruction, typedWords)
     .slice(0, -1)
     .map((word) => expandWord(word, variables).replace(/\$(\w+|\{[^}]*\})/g, '**'))
@@ -237,12 +240,15 @@ function* splitInstructions(dockerfile: string): Generator<string> {
     for (const [, dash, name] of TAKES_HEREDOCS.test(line) ? line.matchAll(HEREDOC) : []) {
       // Skips the contents of a heredoc, up to its closing line. If there is no such line, nothing is skipped, because
       // the `<<` is then something else, as in `$((1 << 2))`.
-      lines.splice(0, 1 + lines.findIndex((one) => (dash ? one.replace(/^\t+/, '') : one) === name));
+      lines.splice(0, 1 + lines.findIndex((laterLine) => (dash ? laterLine.replace(/^\t+/, '') : laterLine) === name));
     }
   }
 }
 
-/** A word without quotes, and with the values of `$A`, `${A}` and `${A:-default}`. An unknown variable stays. */
+/**
+ * Removes the quotes from a word of a Dockerfile, and replaces `$A`, `${A}` and `${A:-default}` with their values. A
+ * reference to an unknown variable without a default stays as it is.
+ */
 function expandWord(word: string, variables: Values): string {
   return word
     .replace(/^\[|[,\]]$|["']/g, '')

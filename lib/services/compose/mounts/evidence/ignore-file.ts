@@ -4,19 +4,21 @@ import type { LocalFiles } from '../../local-files.ts';
 /**
  * The `dockerignore` package needs a cast, because its types describe an ES module, but it exports only its function.
  */
-const ignoring = dockerignore as unknown as typeof dockerignore.default;
+const createIgnoreRules = dockerignore as unknown as typeof dockerignore.default;
 
 /**
- * Returns a test for whether these lines of a `.dockerignore` cover a path, or a folder above it. The package follows
- * Docker 19, so the lines are rewritten for two later rules. Source: github.com/moby/patternmatcher
+ * Returns a function that says whether these lines of a `.dockerignore` exclude a path, or a folder above it.
+ * The npm package `dockerignore` has the rules of Docker 19, so the lines are first rewritten for two later rules:
+ * characters such as `+` and `(` are literal, and `**.log` matches in every folder. Source:
+ * github.com/moby/patternmatcher
  */
 export function createIgnoreMatcher(lines: readonly string[]): (path: string) => boolean {
-  const spelled = lines.map((line) =>
+  const rewrittenLines = lines.map((line) =>
     line
-      .replace(/\\.|\[[^\]]*\]|[+(){}|]/g, (found) => (found.length === 1 ? `[${found}]` : found))
+      .replace(/\\.|\[[^\]]*\]|[+(){}|]/g, (match) => (match.length === 1 ? `[${match}]` : match))
       .replace(/^(\s*!?)\*\*(?=[^/*?[\\\s][^*?[\\]*$)/, '$1**/*'),
   );
-  const rules = ignoring({ ignorecase: false }).add(spelled);
+  const rules = createIgnoreRules({ ignorecase: false }).add(rewrittenLines);
   return (path) => {
     try {
       return rules.ignores(path);

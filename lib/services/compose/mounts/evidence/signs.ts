@@ -11,11 +11,11 @@ const PACKAGES = [
   'next|nuxt|svelte-kit|angular',
 ].join('|');
 const BUILT = `${PACKAGES}|dist|build|target|obj`;
-const REMADE = `${CACHES}|${BUILT}|run|git|out|bin`;
-const OF_THE_SYSTEM = '^/var/lib/(apt|dpkg|rpm|nginx|php|varnish|docker)(/|$)';
+const REGENERATED_FOLDERS = `${CACHES}|${BUILT}|run|git|out|bin`;
+const SYSTEM_FOLDER = '^/var/lib/(apt|dpkg|rpm|nginx|php|varnish|docker)(/|$)';
 const ASSETS = 'static|staticfiles|assets';
 
-const SCRATCH = new RegExp(`/[._]*(${REMADE}|${ASSETS})_*(/|$)|${OF_THE_SYSTEM}`);
+const SCRATCH = new RegExp(`/[._]*(${REGENERATED_FOLDERS}|${ASSETS})_*(/|$)|${SYSTEM_FOLDER}`);
 
 /**
  * Guesses from its path whether a folder in a container has no data worth keeping. That is true of caches and logs, and
@@ -26,7 +26,7 @@ export function isScratch(path: string): boolean {
 }
 
 const UPLOADS = 'uploads?|media|attachments';
-const FOR_DATA = `/\\.?(${UPLOADS}|storage|data|userdata|appdata|documents|photos|pictures|files|backups?)(?=/)`;
+const DATA_FOLDER = `/\\.?(${UPLOADS}|storage|data|userdata|appdata|documents|photos|pictures|files|backups?)(?=/)`;
 
 const BUILD_FOLDER = `/[._]*(${BUILT}|staticfiles|turbo|vite|astro|[^/]*\\.egg-info)_*/|/(\\.git|\\.output|bin/Debug|bin/Release)/`;
 const COMPILED_FILE = '\\.(pyc|pyo|class|o|beam|mo|[cm]?js|css|(js|css|ts)\\.map|d\\.ts|tsbuildinfo)$|_pb2\\w*\\.pyi?$';
@@ -55,8 +55,8 @@ const CACHES_LOGS_AND_LOCKS = [
 const LITTER = `^(?!.*/(${UPLOADS})/).*?(${CACHES_LOGS_AND_LOCKS})|/__pycache__/`;
 
 /**
- * Matches uploaded files. Bundlers write `build/static/media`, and compilers `dist/uploads/index.js`, which are no
- * uploads.
+ * Matches the files that an app's users have uploaded, by folders such as `uploads` or `media`. Build output doesn't
+ * match, such as a bundler's `build/static/media` or a compiler's `dist/uploads/index.js`.
  */
 const UPLOADED_FILE = [
   `^(?!.*(${BUILD_FOLDER}|/__pycache__/)).*/(${UPLOADS})/`,
@@ -69,20 +69,21 @@ const UPLOADED_FILE = [
 const CRASH_DUMP = '/(erl_crash\\.dump|core\\.\\d+|report\\.\\d{8}\\.\\d{6}\\.[\\d.]+json)$|\\.(heapsnapshot|hprof)$';
 
 /**
- * Regular expressions that guess from a file's path whether a container has written data that must not be lost. They
- * must work in Python too (`templates/everswarm/session/look.py`).
+ * Regular expressions that guess from a file's path whether a container has written data that must not be lost. The
+ * machines use them too, so they must also work in Python (`templates/everswarm/session/look.py`).
  * Below a mount or a `VOLUME`, each file is data unless the pattern `excused` matches it. Elsewhere, the first match
- * among the patterns `scratch`, `database`, `noise` and `folder` decides.
+ * among these patterns decides: `scratch` (no data), `database` (data), `noise` (no data) and `folder` (data).
  */
 export const SIGNS = {
   /**
    * Matches files that may be lost, such as caches, logs and compiled code. It is tested only against the path below
    * the mount, and a folder ends with a slash.
    */
-  excused: `${LITTER}|^(?:(?!${FOR_DATA}).)*?(${COMPILED}|${CRASH_DUMP})`,
+  excused: `${LITTER}|^(?:(?!${DATA_FOLDER}).)*?(${COMPILED}|${CRASH_DUMP})`,
   /**
-   * Matches only caches, logs and locks. It decides which files may be lost if the mounted path itself is in a folder
-   * for data, where files that look like compiled code count as data.
+   * Matches caches, logs and locks, which may be lost. Unlike the pattern `excused`, it doesn't match compiled code. It
+   * is used for a mount that lies in a folder such as `uploads` or `data`, where even a `.js` file may be a user's
+   * data.
    */
   litter: LITTER,
   /** Matches crash dumps. They don't count as data, unless they are in a folder that the pattern `uploads` matches. */
@@ -102,7 +103,7 @@ export const SIGNS = {
    * Matches the anonymous volumes that are not searched for data, such as `node_modules`, because packages bring
    * databases and `media` folders of their own.
    */
-  packages: `^(?!.*${FOR_DATA}).*/[._]*(${PACKAGES})$|${OF_THE_SYSTEM}`,
+  packages: `^(?!.*${DATA_FOLDER}).*/[._]*(${PACKAGES})$|${SYSTEM_FOLDER}`,
   /** Matches the files in which databases note the version of their data. */
   version: `/(${DATA_FORMATS.map(({ file }) => file).join('|')})$`,
   /**
@@ -110,22 +111,24 @@ export const SIGNS = {
    * matched, because Strapi keeps its database there. Redis's `dump.rdb` is matched, because it is taken for a cache.
    */
   scratch: [
-    `/(?!\\.tmp(/|$))[._]*(${REMADE})_*(/|$)`,
-    OF_THE_SYSTEM,
+    `/(?!\\.tmp(/|$))[._]*(${REGENERATED_FOLDERS})_*(/|$)`,
+    SYSTEM_FOLDER,
     '^/(etc|usr/(local/)?(lib|include))(/|$)',
     '/nssdb(/|$)',
     '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
   ].join('|'),
   database: `\\.${joinDatabasePatterns('extensions')}$|/${joinDatabasePatterns('files', 'serverFiles')}$`,
-  /** Matches logs, locks, source code and compiled code. */
+  /**
+   * Matches logs, locks, source code and compiled code, which don't count as data even in a folder such as `storage`.
+   */
   noise: [
     '[._]log([._-][\\w.-]+)?$|\\.(pid|lock|sock|te?mp|swp|out|err|tsbuildinfo|map)$|/\\.[^/]*$|/\\.tmp/',
     '\\.(pyc|pyo|class|jar|o|so|beam|mo|php|py|rb|sh|[cm]?js|s?css|conf|ini)$',
     `/(${ASSETS})/(?!(.*/)?uploads?/)`,
     `^(?!.*/(${UPLOADS})/).*(${CRASH_DUMP})`,
   ].join('|'),
-  /** Matches a path up to the name of a folder for data. */
-  folder: FOR_DATA,
+  /** Matches a path that lies in a folder whose name suggests data, such as `uploads`, `storage` or `backups`. */
+  folder: DATA_FOLDER,
 } as const;
 
 const matchesPattern = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);

@@ -23,7 +23,7 @@ export interface UnnamedPath {
 
 export interface DataEvidence {
   readonly service: TreeFields;
-  /** The targets of the service's writable volumes without a name. */
+  /** The container paths of the service's writable anonymous volumes. */
   readonly nameless: readonly string[];
   /** All other mounts of the service. */
   readonly others: readonly ComposeMount[];
@@ -40,76 +40,80 @@ export interface DataEvidence {
 const DATA_FOLDER_OPTION = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
 
 export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] {
-  const { service, nameless, others, built, image } = evidence;
-  const known = recogniseKnownImage(
+  const { service, nameless: anonymousTargets, others, built, image } = evidence;
+  const knownImage = recogniseKnownImage(
     built === undefined ? (textOf(service.fields.get('image')) ?? '') : built.base,
     image,
   );
   const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
   const hasEntrypoint = !isNothing(service.fields.get('entrypoint')) || (built?.hasEntrypoint && image === undefined);
-  const isServer = known !== undefined && !hasEntrypoint && (command === '' || known.server.test(command));
-  const ofServer = isServer ? findServerData(known, command, evidence) : undefined;
+  const isServer = knownImage !== undefined && !hasEntrypoint && (command === '' || knownImage.server.test(command));
+  const serverData = isServer ? findServerData(knownImage, command, evidence) : undefined;
   const isUnmounted = (path: string): boolean => !others.some(({ target }) => target === path);
-  const written = [...nameless, ...(built?.volumes ?? []).filter(isUnmounted)];
+  const written = [...anonymousTargets, ...(built?.volumes ?? []).filter(isUnmounted)];
   const declared = (image?.volumes ?? []).filter(isUnmounted);
   const hidesVolume = (path: string): boolean =>
     declared.includes(path) &&
-    others.some((one) => one.source !== '' && !one.isReadOnly && pathBelow(one.target, path));
-  // Whether a `VOLUME` path of the image may hold data that needs a disk. In a well-known image it usually doesn't,
-  // because the one folder with its data is known and handled above. In another image it does, unless the user mounts
-  // something inside that `VOLUME`, because the rest then rarely matters.
+    others.some((mount) => mount.source !== '' && !mount.isReadOnly && pathBelow(mount.target, path));
+  // Whether a `VOLUME` path of the image may hold data that needs a disk.
+  // In an unknown image it may, unless the user mounts a subfolder of that path, which then probably has what matters.
+  // A well-known image has one data folder, which `findServerData` has handled, so its other paths don't count. In both
+  // cases, a `VOLUME` counts if it hides a part of a writable mount of the user's.
   const mayHaveData = (path: string): boolean =>
-    known === undefined
-      ? hidesVolume(path) || !others.some((one) => one.source !== '' && pathBelow(path, one.target))
-      : hidesVolume(path) && !(isServer && path === known.folder);
-  const rest = [...new Set([...written, ...declared.filter(mayHaveData)])]
-    .filter((target) => target !== ofServer?.target && !isScratch(target) && guessFolderContent(target) !== 'settings')
+    knownImage === undefined
+      ? hidesVolume(path) || !others.some((mount) => mount.source !== '' && pathBelow(path, mount.target))
+      : hidesVolume(path) && !(isServer && path === knownImage.folder);
+  const otherPaths = [...new Set([...written, ...declared.filter(mayHaveData)])]
+    .filter(
+      (target) => target !== serverData?.target && !isScratch(target) && guessFolderContent(target) !== 'settings',
+    )
     .map((target): UnnamedPath => {
-      // If the Dockerfile copies files to this path, it gets no disk by itself, because a disk would hide what the next
-      // build copies there.
+      // Checks whether the Dockerfile copies files to this path. Such a path gets no disk unless the user asks for one,
+      // because a disk would hide the files that later builds copy there.
       const isCopied = built?.copies.some(({ to }) => pathBelow(target, to ?? '') !== undefined);
       const isData =
         guessFolderContent(target) !== undefined || (declared.includes(target) && !hasCodeAt(image, target));
       return { target, kind: isData && !isCopied ? 'data' : 'unclear' };
     });
-  if (ofServer === undefined) return rest;
-  return [hidesVolume(ofServer.target) ? { ...ofServer, kind: 'data' } : ofServer, ...rest];
+  if (serverData === undefined) return otherPaths;
+  return [hidesVolume(serverData.target) ? { ...serverData, kind: 'data' } : serverData, ...otherPaths];
 }
 
-function findServerData(known: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {
-  const { service, nameless, others, built, image } = evidence;
-  const { folder, variable = '' } = known;
-  const typed =
+function findServerData(knownImage: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {
+  const { service, nameless: anonymousTargets, others, built, image } = evidence;
+  const { folder, variable = '' } = knownImage;
+  const configuredPath =
     DATA_FOLDER_OPTION.exec(command)?.[1] ??
     textOf(fieldAt(service, 'environment', variable)) ??
     image?.paths[variable] ??
     built?.variables.get(variable);
-  const path = typed?.startsWith('/') ? normalizeMountPath(typed) : folder;
+  const path = configuredPath?.startsWith('/') ? normalizeMountPath(configuredPath) : folder;
   const isInside = pathBelow(folder, path) !== undefined;
   const holdsData = (target: string): boolean => {
     const rest = pathBelow(folder, target);
-    // A mount of a parent folder doesn't hold the server's data, because the image's `VOLUME` hides that part of the
-    // mount.
+    // If the server's data is in the image's `VOLUME`, a mount above that path, such as `/var/lib` for
+    // `/var/lib/mysql`, doesn't get the data. Docker mounts an anonymous volume over that part of the mount.
     if (isInside && rest === undefined) return false;
-    return pathBelow(target, path) !== undefined || (path === folder && known.inner?.test(rest ?? '') === true);
+    return pathBelow(target, path) !== undefined || (path === folder && knownImage.inner?.test(rest ?? '') === true);
   };
   if (others.some(({ target }) => holdsData(target))) return undefined;
-  const [anonymousVolume] = nameless.filter(holdsData).toSorted((a, b) => b.length - a.length);
+  const [anonymousVolume] = anonymousTargets.filter(holdsData).toSorted((a, b) => b.length - a.length);
   // A server whose data folder is in no volume at all is only reported, and gets no disk by itself. Even Compose loses
   // that data with the container, so the user may not need it.
-  if (anonymousVolume === undefined && !isInside) return { target: path, kind: known.isCache ? 'cache' : 'unclear' };
+  if (anonymousVolume === undefined && !isInside)
+    return { target: path, kind: knownImage.isCache ? 'cache' : 'unclear' };
   const isCertain = anonymousVolume !== undefined && anonymousVolume !== folder;
   return {
     target: anonymousVolume ?? folder,
-    kind: isCertain ? 'data' : classifyServerData(known, { command, built }),
+    kind: isCertain ? 'data' : classifyServerData(knownImage, { command, built }),
   };
 }
 
 function classifyServerData(
-  known: KnownImage,
+  knownImage: KnownImage,
   { command, built }: { command: string; built: DockerfileImage | undefined },
 ): UnnamedPath['kind'] {
-  if (known.isUnsure) return 'release';
-  if (known.isCache) return /--appendonly ["']?yes/.test(command) ? 'data' : 'cache';
-  return known.hasCode && built !== undefined ? 'unclear' : 'data';
+  if (knownImage.isUnsure) return 'release';
+  if (knownImage.isCache) return /--appendonly ["']?yes/.test(command) ? 'data' : 'cache';
+  return knownImage.hasCode && built !== undefined ? 'unclear' : 'data';
 }

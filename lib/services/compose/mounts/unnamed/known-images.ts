@@ -5,14 +5,14 @@ import type { InspectedImage } from '../evidence/image.ts';
 const HUB = /^((index\.|registry-1\.)?docker\.io\/|mirror\.gcr\.io\/|public\.ecr\.aws\/docker\/)?(library\/)?/;
 
 export function findKnownImage(image: string): KnownImage | undefined {
-  const [named = '', digest] = image.replace(HUB, '').split('@');
-  const [name = '', tag = 'latest'] = named.split(':');
-  const found = Object.hasOwn(IMAGES, name) ? IMAGES[name] : undefined;
-  // For an image with a digest, a moving tag such as `latest` is ignored, because the digest may be of an older
-  // version.
-  return typeof found === 'function'
-    ? found(digest === undefined || /\d|cli|rootless/.test(tag) ? tag : undefined)
-    : found;
+  const [nameAndTag = '', digest] = image.replace(HUB, '').split('@');
+  const [name = '', tag = 'latest'] = nameAndTag.split(':');
+  const entry = Object.hasOwn(IMAGES, name) ? IMAGES[name] : undefined;
+  // For some well-known images, the data folder depends on the version in the tag. If the image is pinned by a digest,
+  // a moving tag such as `latest` counts as an unknown version, because the digest may be that of an older version.
+  return typeof entry === 'function'
+    ? entry(digest === undefined || /\d|cli|rootless/.test(tag) ? tag : undefined)
+    : entry;
 }
 
 /**
@@ -28,13 +28,14 @@ const KNOWN_IMAGES = Object.values(IMAGES).flatMap((row) =>
  * another name.
  */
 export function recogniseKnownImage(name: string, image: InspectedImage | undefined): KnownImage | undefined {
-  const named = findKnownImage(name);
-  if (image === undefined || image.volumes.length === 0) return named;
-  if (named !== undefined && !named.isUnsure && image.volumes.includes(named.folder)) return named;
+  const imageByName = findKnownImage(name);
+  if (image === undefined || image.volumes.length === 0) return imageByName;
+  if (imageByName !== undefined && !imageByName.isUnsure && image.volumes.includes(imageByName.folder))
+    return imageByName;
   const command = image.command.join(' ');
   return KNOWN_IMAGES.find(
     ({ folder, server }) =>
       image.volumes.includes(folder) &&
-      (server.source === named?.server.source || (!command.startsWith('-') && server.test(command))),
+      (server.source === imageByName?.server.source || (!command.startsWith('-') && server.test(command))),
   );
 }

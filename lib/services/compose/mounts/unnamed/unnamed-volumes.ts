@@ -27,7 +27,7 @@ import { pathBelow } from '../paths.ts';
 import { findUnnamedData } from './find-data.ts';
 import { unnamedKey } from './names.ts';
 
-type Gathered = ReadonlyMap<string, BuildEvidence & Pick<StorageEvidence, 'localData'>>;
+type BuildsByService = ReadonlyMap<string, BuildEvidence & Pick<StorageEvidence, 'localData'>>;
 
 interface ContainerPathLine {
   readonly key: string;
@@ -41,15 +41,15 @@ interface ContainerPathLine {
  * (docs/apps/mounts.md). Disks are assigned later, because only the deployment's plan knows whether a service is new
  * and has a machine for a disk.
  */
-export const unnamedVolumes: Translation<Gathered> = {
+export const unnamedVolumes: Translation<BuildsByService> = {
   gather,
   translate(original, project, built) {
     const lines = readPathLines(original);
-    const unused = lines.filter(
+    const unusedLines = lines.filter(
       (line) => fieldAt(original, 'services', line.service) === undefined || isMounted(original, line),
     );
     const linesWithAnswer = (answer: string) =>
-      lines.filter((line) => textOf(line.value) === answer && !unused.includes(line));
+      lines.filter((line) => textOf(line.value) === answer && !unusedLines.includes(line));
     const tree = linesWithAnswer('volume').reduce(withVolume, original);
     const storage = servicesOfTree(tree).map(([name, service]): [string, StorageEvidence] => {
       const skipped = linesWithAnswer('skip').flatMap((line) => (line.service === name ? [line.target] : []));
@@ -57,7 +57,9 @@ export const unnamedVolumes: Translation<Gathered> = {
       const evidence = { service, ...splitAnonymousMounts(name, service, project.results), built: image };
       return [name, { evidence, skipped, localData }];
     });
-    const unnamed = storage.map(([name, own]) => [name, findUnnamedPaths(tree, name, own)] as const);
+    const unnamed = storage.map(
+      ([name, serviceStorage]) => [name, findUnnamedPaths(tree, name, serviceStorage)] as const,
+    );
     return {
       tree: withFields(tree, Object.fromEntries(lines.map(({ key }) => [key, undefined]))),
       lines: linesWithAnswer('volume').map(({ service, target }) => {
@@ -65,7 +67,7 @@ export const unnamedVolumes: Translation<Gathered> = {
         const volume = textOf(fieldAt(tree, 'volumes', key, 'name')) ?? `${project.stack}_${key}`;
         return { service, line: `${target} is the volume ${volume}` };
       }),
-      notes: unused.map(({ key, service, target }) => {
+      notes: unusedLines.map(({ key, service, target }) => {
         const why = fieldAt(original, 'services', service)
           ? `${service} mounts ${target}`
           : `no service is named ${service}`;
@@ -87,7 +89,7 @@ function readPathLines(tree: TreeFields): readonly ContainerPathLine[] {
   });
 }
 
-async function gather(tree: TreeFields, files: LocalFiles, results: TranslationResults): Promise<Gathered> {
+async function gather(tree: TreeFields, files: LocalFiles, results: TranslationResults): Promise<BuildsByService> {
   const all = await readBuildEvidence(results.builds, [...(results.builds?.keys() ?? [])], files);
   const gathered = servicesOfTree(tree).map(async ([name, service]) => {
     const built = all.get(name);
@@ -160,11 +162,12 @@ function isLocalBindMount(service: Tree | undefined, target: string): boolean {
 function isMounted(tree: TreeFields, { service, target, value }: ContainerPathLine): boolean {
   const declaredService = fieldAt(tree, 'services', service);
   const mounts = itemsOf(fieldAt(declaredService, 'volumes')).map(parseMountEntry);
-  // Checks the `x-everswarm SERVICE:PATH` line for a path that is a bind mount from this computer. If the path is only
-  // an uploaded copy, a line with `skip` does have an effect: it allows losing the files that a task adds there.
+  // An `x-everswarm SERVICE:PATH` line normally has no effect on a bind mount from this computer. The exception is a
+  // `skip` line for a mount that becomes an uploaded copy and not a named volume: that line allows losing the files
+  // that a task adds there.
   if (isLocalBindMount(declaredService, target))
-    return textOf(value) !== 'skip' || mounts.some((one) => one.target === target && one.source);
-  return mounts.some((one) => one.target === target && !isAnonymousVolume(one));
+    return textOf(value) !== 'skip' || mounts.some((mount) => mount.target === target && mount.source);
+  return mounts.some((mount) => mount.target === target && !isAnonymousVolume(mount));
 }
 
 function splitAnonymousMounts(name: string, service: TreeFields, { additions = [] }: TranslationResults) {
@@ -182,7 +185,7 @@ function withVolume(tree: TreeFields, { service, target, value }: ContainerPathL
   const place: FilePlace = value.place;
   const key = unnamedKey(service, target);
   const others = itemsOf(fieldAt(tree, 'services', service, 'volumes')).filter(
-    (one) => parseMountEntry(one).target !== target,
+    (entry) => parseMountEntry(entry).target !== target,
   );
   const mounts = listTree([...others, toMapping({ type: 'volume', source: key, target }, place)], place);
   const mounted = withPath(tree, ['services', service, 'volumes'], mounts);

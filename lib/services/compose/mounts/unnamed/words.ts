@@ -6,8 +6,8 @@ import type { UnnamedPath } from './find-data.ts';
 import { formatContainerPathLine } from './names.ts';
 
 /**
- * Two parts of the warning about a container path that gets no disk: `found` follows "because", and `remedy` follows
- * "To keep it,".
+ * Why a container path gets no disk (`found`), and what the user can do about it (`remedy`). They fill the warning "web
+ * loses /data with each restart or update, because FOUND. To keep it, REMEDY."
  */
 export interface NoDisk {
   readonly found: string;

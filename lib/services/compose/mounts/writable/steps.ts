@@ -39,8 +39,8 @@ const DEFAULT_OWNER = '1000:1000';
  * Adds a one-off service (copy step) for each mounted folder that becomes a `writable` volume. It copies the folder's
  * files into the volume before the services start.
  */
-export function withCopySteps(original: TreeFields, fated: readonly BindWithFate[], facts: GatheredMounts) {
-  const writable = fated.filter(({ fate }) => fate.kind === 'writable');
+export function withCopySteps(original: TreeFields, binds: readonly BindWithFate[], facts: GatheredMounts) {
+  const writable = binds.filter(({ fate: outcome }) => outcome.kind === 'writable');
   const lines: ServiceLine[] = [];
   let tree = original;
   for (const mounts of Map.groupBy(writable, ({ source }) => source.path).values()) {
@@ -60,9 +60,9 @@ export function withCopySteps(original: TreeFields, fated: readonly BindWithFate
 /** Names the one-off service that copies a folder's files into its volume, e.g. `copy-wp-content`. */
 function nameCopyService({ name }: MountSource, tree: TreeFields, stack: string): string {
   const plain = ['copy', ...(name.match(/[A-Za-z0-9]+/g) ?? ['project'])].join('-');
-  const room = DNS_NAME.most - stack.length - 1;
-  if (plain.length <= room && fieldAt(tree, 'services', plain) === undefined) return plain;
-  return `${plain.slice(0, Math.max(0, room - 9))}-${shortHash(name)}`.replace(/^-/, '').slice(0, room);
+  const maxLength = DNS_NAME.most - stack.length - 1;
+  if (plain.length <= maxLength && fieldAt(tree, 'services', plain) === undefined) return plain;
+  return `${plain.slice(0, Math.max(0, maxLength - 9))}-${shortHash(name)}`.replace(/^-/, '').slice(0, maxLength);
 }
 
 /**
@@ -80,7 +80,10 @@ function findOnlyWriter(mounts: readonly BindWithFate[], tree: TreeFields): stri
 interface Copy {
   readonly mount: BindWithFate;
   readonly files: readonly MountedLocalFile[];
-  /** The only user that writes to the volume. With `undefined`, every user may write, as with Docker Desktop. */
+  /**
+   * The numeric user that owns the copied files, if all services that write to the volume run as that user. With
+   * `undefined`, the files become writable for every user, as bind mounts are with Docker Desktop.
+   */
   readonly user: string | undefined;
 }
 
@@ -114,11 +117,11 @@ function withCopyService(tree: TreeFields, name: string, { mount: { source, entr
 
 /** Returns a version that changes with the files. The hash is slow, because a file can be a secret. */
 function hashFiles(files: readonly MountedLocalFile[], salt: string): string {
-  const all = createHash('sha256');
+  const hash = createHash('sha256');
   for (const { target, mode, content } of files) {
-    all.update(`${target}\0${mode & 0o100}\0${content.length}\0`).update(content);
+    hash.update(`${target}\0${mode & 0o100}\0${content.length}\0`).update(content);
   }
-  return scryptSync(all.digest(), salt, 4).toString('hex');
+  return scryptSync(hash.digest(), salt, 4).toString('hex');
 }
 
 /**
@@ -133,15 +136,17 @@ function withDependencyOnCopy(
   const service = fieldAt(tree, 'services', mount.service);
   if (service?.kind !== 'fields') return tree;
   const { place } = mount.entry;
-  const until = (name: string, condition: string): [string, Tree] => [name, toMapping({ condition }, place)];
+  const createDependency = (name: string, condition: string): [string, Tree] => [name, toMapping({ condition }, place)];
   const needs = service.fields.get('depends_on');
   const labels = service.fields.get('labels');
   const dependencies =
-    needs?.kind === 'fields' ? fieldsOf(needs) : textsOf(needs).map((one) => until(one, 'service_started'));
+    needs?.kind === 'fields'
+      ? fieldsOf(needs)
+      : textsOf(needs).map((dependency) => createDependency(dependency, 'service_started'));
   const label = [`${COPIED_LABEL_PREFIX}${mount.target}`, textTree(step.version, place)] as const;
   const waiting = withFields(service, {
     depends_on: fieldsTree(
-      [...dependencies, until(step.name, 'service_completed_successfully')],
+      [...dependencies, createDependency(step.name, 'service_completed_successfully')],
       needs?.place ?? place,
     ),
     labels: fieldsTree([...labelsIn(labels), label], labels?.place ?? place),
