@@ -83,7 +83,10 @@ export interface ServicesVerdict {
 type EventReadiness =
   /** The service causes an event in this check. */
   | 'causesEvent'
-  /** The service is named if another service causes an event, but it causes no event itself. */
+  /**
+   * The service causes no `Service Down` or `Service Back` event yet. But if another service causes one, that event
+   * lists this service too, so that people get one message for both.
+   */
   | 'joinsEvent'
   /**
    * The service has failed in two checks, which may have been two unrelated short outages. After one more failed check,

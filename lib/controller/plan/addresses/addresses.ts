@@ -42,9 +42,9 @@ export function planAddresses(cluster: Cluster, draft: Draft): void {
   );
   const ports = new Map(addresses.map(({ serviceId, port }) => [groups.get(serviceId)?.wanted, port]));
   const formerTargetGroups = [...groups.values()].flatMap((serviceGroups) => serviceGroups.former);
-  // The previous target groups that our listener rule still names, but only so that AWS checks their health. Such a
-  // group keeps its targets until the rule no longer names it, because only then does AWS show whether another listener
-  // uses the group.
+  // The previous target groups of services that our listener rule still names, although they get no requests from it.
+  // Their targets are left alone, because somebody else's listener may send requests to such a group, and AWS shows
+  // that only once our rule no longer names the group.
   const spares = formerTargetGroups.filter(({ isSpare }) => isSpare === true);
   const unwantedRoutes = findUnwantedRoutes(cluster, allRoutes);
   planTargets(

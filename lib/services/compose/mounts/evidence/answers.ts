@@ -95,8 +95,8 @@ export function answerLine(name: string, answer: MountAnswer | typeof SEND): str
 }
 
 /**
- * Writes the advice that offers the user one `x-everswarm PATH: …` line for each of these values (answers), with its
- * meaning.
+ * Writes the part of a refusal that tells the user which lines to choose from for the Compose file, such as
+ * `x-everswarm PATH: skip`, and what each line does with the mounted path.
  */
 export function offerAnswerLines(name: string, answers: readonly MountAnswer[]): string {
   const lines = answers.map((answer) => `${answerLine(name, answer)} ${MEANINGS[answer]}`);
