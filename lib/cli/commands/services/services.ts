@@ -218,7 +218,7 @@ function formatServiceDetails(
     `${paint('strong', name)}: ${state}, ${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,
     ...(update === undefined || service.runsOnce
       ? []
-      : wrapAfterLead('', `update ${update.state}: ${update.message}`, terminal.columns)),
+      : wrapAfterLead('', update.message || `update ${update.state}`, terminal.columns)),
     '',
     ...fitTable(header, current.map(row), terminal.columns, [4, 3], '  '),
     ...[...waits].flatMap((why) => wrapAfterLead('  waiting: ', why, terminal.columns)),

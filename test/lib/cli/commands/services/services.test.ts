@@ -40,6 +40,13 @@ describe('everswarm services', () => {
     ]);
   });
 
+  it("shows the state of an update once, in Swarm's words", async () => {
+    const UpdateStatus = { State: 'completed', Message: 'update completed' };
+    const services = [service('api', { more: { UpdateStatus } })];
+    const it = await createServicesWorld({ state: () => ({ services, tasks: [task('api')] }) });
+    assert.equal((await it.run('services', 'api')).out[1], 'update completed');
+  });
+
   it('says once why tasks wait', async () => {
     const stuck = task('api', 'new', { desired: 'running' });
     const it = await createServicesWorld({ state: () => ({ ...TWO, tasks: [stuck, { ...stuck, slot: 2 }] }) });
