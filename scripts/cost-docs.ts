@@ -29,7 +29,9 @@ export function costDocument(): string {
     '`everswarm cluster cost` shows the price for your own file, and needs no AWS account. ' +
       '`everswarm cluster plan -f swarm.yaml` shows what a change costs.',
     '## Item by item',
-    "The repository's `swarm.yaml` has five ARM machines, and no load balancer.",
+    "The repository's `swarm.yaml` has five ARM machines, and no load balancer. " +
+      'Managers are the machines that control the Swarm, and workers only run services. ' +
+      'The controller is the set of Lambda functions that repairs them.',
     itemTable(standard),
     'Repairs and rollouts add a few cents. [Jobs](../apps/jobs.md) and [autoscaling](../apps/replicas.md) make the ' +
       `controller's Lambda function run longer. Each second per run adds up to ${formatDollars(second)} a month.`,
@@ -47,6 +49,30 @@ export function costDocument(): string {
     `${BACKUP_ASSUMPTIONS} A disk costs the same when no service uses it.`,
     '## How to spend less',
     listOf(savings()),
+    '## Switch staging off at night',
+    'Everswarm has no timer, so run these commands yourself, or from a scheduled CI workflow. The data stays.',
+    [
+      '```sh',
+      'everswarm scale staging_web=0 staging_db=0 --yes   # in the evening',
+      'everswarm scale staging_db=1 staging_web=1 --yes   # in the morning',
+      '```',
+    ].join('\n'),
+    "**That alone saves nothing, because you pay for machines and not for containers.** Staging's disks, backups and " +
+      'stored secrets also cost the same as before. You save only if the number of workers has a range, and shrinks.',
+    'If staging has a cluster of its own, stop its machines instead. Pause the controller first, because it would ' +
+      'otherwise replace them. `everswarm status` shows the instance IDs. Alarms go off while the machines are stopped.',
+    [
+      '```sh',
+      'everswarm cluster scale workers=0   # only if the cluster has workers',
+      'everswarm cluster pause --reason night',
+      'aws ec2 stop-instances --instance-ids i-0e1898a241aff2f96',
+      '# in the morning:',
+      'aws ec2 start-instances --instance-ids i-0e1898a241aff2f96',
+      'everswarm cluster resume',
+      'everswarm cluster scale workers=2   # only if the cluster had workers',
+      '```',
+    ].join('\n'),
+    stoppedCost(standard),
     '## What is not included',
     listOf(NOT_INCLUDED),
     '## Prices',
@@ -89,6 +115,16 @@ const NOT_INCLUDED = [
   'The VPC endpoints of [private subnets](../reference/construct.md#your-own-network).',
 ];
 
+function stoppedCost({ groups }: CostEstimate): string {
+  const items = groups.find(({ name }) => name === 'managers')?.items ?? [];
+  const rest = items.filter(({ what }) => what !== 't4g.small').reduce((sum, { month }) => sum + month, 0);
+  return (
+    `The three stopped managers still cost ${formatDollars(rest)} a month, ` +
+    'for their volumes, IP addresses and backups. ' +
+    "You also keep paying for the controller, the load balancer and your services' disks."
+  );
+}
+
 function savings(): readonly string[] {
   const costOf = (change: (yaml: string) => string) => formatDollars(estimateCost(parseSpec(change(DEFAULT))).month);
   const workers = estimateCost(parseSpec(DEFAULT)).groups.find(({ name }) => name === 'workers');
@@ -96,10 +132,12 @@ function savings(): readonly string[] {
   const small = (yaml: string) =>
     yaml.replaceAll('instanceType: t4g.small', '$&\n    ami: amazon-linux-2023\n    volume: { sizeGiB: 20 }');
   return [
-    `**Let the managers run the services.** Without a group of workers, the cluster costs ${costOf(withoutWorkers)}.`,
-    '**Have only [as many workers as the services need](workers.md)**: `size: { min: 1, max: 5 }`.',
-    `**[Stop the machines at night](cluster.md#save-money-at-night).** The two workers cost ${anHour} an hour.`,
-    '**Commit to a year,** with a Savings Plan of AWS.',
+    `**Let the managers run the services.** Without a group of workers, the cluster costs ${costOf(withoutWorkers)}. ` +
+      `Besides the workers, that saves ${formatDollars(CONTROLLER_PRICES.alarm)} for the alarm that watches their disks.`,
+    '**Have only [as many workers as the services need](workers.md)**: write `size: { min: 1, max: 5 }` under their ' +
+      '`allocation` in `swarm.yaml`.',
+    `**[Stop the machines at night](#switch-staging-off-at-night).** The two workers cost ${anHour} an hour.`,
+    '**Commit to a year,** with a Savings Plan of AWS. Everswarm has no setting for Spot Instances.',
     `**Use smaller volumes.** With 20 GiB and \`ami: amazon-linux-2023\`, the cluster costs ${costOf(small)}. New ` +
       'machines then start more slowly, because they install Docker first.',
     `**Test with one manager.** Alone it costs ${costOf((yaml) => withoutWorkers(oneManager(yaml)))}. While it is ` +

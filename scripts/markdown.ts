@@ -20,6 +20,7 @@ const MAX_COLUMNS = 120;
 
 /** Wraps the paragraphs and lists of a part, but never inside inline code. Tables, code and headings keep their lines. */
 function wrapped(part: string): string {
+  if (part.startsWith('```')) return part;
   const glued = part.replace(/`[^`\n]+`/g, (code) => code.replaceAll(' ', GLUE));
   return glued
     .split('\n')
