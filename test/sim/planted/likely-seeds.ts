@@ -20,7 +20,6 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   'idle-pass-acts': 50,
   'joined-before-demoted': 3,
   'keeps-old-rules': 6,
-  'known-by-hostname': 25,
   'known-by-label': 12,
   'lease-without-fence': 5,
   'lost-wake-up': 20,

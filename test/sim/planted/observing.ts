@@ -1,5 +1,6 @@
 import type { Observation, SwarmNode } from '../../../lib/cluster/seen/observation.ts';
 import { changedInput, type PlantedBug, withNodes } from './planted-bug.ts';
+import { workerTakesAnothersHostname } from './scenario.ts';
 
 /** Bugs in reading AWS's answers. */
 export const observingBugs: readonly PlantedBug[] = [
@@ -57,16 +58,7 @@ export const observingBugs: readonly PlantedBug[] = [
       'only-dead-nodes-are-removed',
       'the-healthy-are-spared',
     ],
-    faults: {
-      fromTheStart: false,
-      duration: 900_000,
-      climates: [],
-      strikes: [
-        { kind: 'renamed-by-hand', every: 60_000 },
-        { kind: 'worker-lies', every: 20_000 },
-        { kind: 'engine-stopped', every: 60_000 },
-      ],
-    },
+    scenario: workerTakesAnothersHostname,
     plant: changedInput((input) => {
       const instances = new Map(input.observation.instances.map((instance) => [instance.id, instance]));
       // Uses the address of the machine that the hostname names.

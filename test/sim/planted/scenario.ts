@@ -95,6 +95,24 @@ export const promotedWhileManagerLeaves: Scenario = (seed, overrides) =>
     if (!(await isWholeWithin(world, 10 * MINUTE))) world.report('whole-again', truth.flaws().join('; '));
   });
 
+/**
+ * A worker's engine stops, and another worker restarts its own engine under the hostname of the first one. The controller
+ * must still know which node is whose, and keep the node of the stopped engine.
+ */
+export const workerTakesAnothersHostname: Scenario = (seed, overrides) =>
+  runScenario(seed, overrides, async (world) => {
+    const { faults } = world.fleet;
+    const [impostor, victim] = world.truth.live().filter(({ tags }) => !tags.has(TAG.logicalId));
+    if (impostor === undefined || victim === undefined) throw new Error('The scenario needs two workers.');
+    // The controller probes only machines that are some minutes old.
+    await run(world, 6 * MINUTE);
+    faults.killEngine(victim.id);
+    faults.killEngine(impostor.id);
+    faults.renameMachine(impostor.id, victim.id);
+    faults.startEngine(impostor.id);
+    await run(world, 6 * MINUTE);
+  });
+
 /** Plays a course of events in a whole cluster. */
 export async function runScenario(
   seed: number,
