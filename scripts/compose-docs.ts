@@ -27,7 +27,8 @@ const DEVELOPMENT = [
   'Put mounts, ports and services that only your laptop needs into `compose.override.yaml`. `docker compose` reads ' +
     "that file by itself, but `everswarm deploy` doesn't, unless `-f` or `COMPOSE_FILE` names it.",
   'If you prefer one file, give such a service a profile, and skip such a mount with a top-level line. ' +
-    'A mount of your sources over a built image, such as `.:/app`, is left out even without that line.',
+    'A mount of your sources over a built image, such as `.:/app`, is left out even without that line. ' +
+    'If a mount is unclear, `everswarm deploy` refuses, and shows you the line. The space in its key is intended.',
   [
     '```yaml',
     '# compose.yaml (excerpt)',
