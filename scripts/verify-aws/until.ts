@@ -20,25 +20,35 @@ export interface Wait {
 const EXACTNESS = 1 / 20;
 const [SHORTEST_MS, LONGEST_MS] = [100, 2_000];
 
+/** When something happened, in monotonic milliseconds. A slow computer or network moves the two times apart. */
+export interface Sighting {
+  /** When the last request began that found nothing yet, or else when the wait began. */
+  readonly notBefore: number;
+  /** When the answer arrived that showed it. */
+  readonly at: number;
+}
+
 /**
  * Looks until there is something to see. Ignores failures that pass by themselves.
- * @returns what it saw, and when: monotonic milliseconds
  * @throws TooSlowError, AWS's errors
  */
 export async function until<T>(
   clock: Clock,
   { what, seconds }: Wait,
   look: () => Promise<T | undefined>,
-): Promise<{ readonly found: T; readonly at: number }> {
+): Promise<Sighting & { readonly found: T }> {
   const began = clock.monotonic();
+  let notBefore = began;
   for (;;) {
-    const found = await look().catch((error: unknown) => {
-      if (isThrottle(error) || isTransient(error)) return undefined;
-      throw error;
-    });
-    const at = clock.monotonic();
-    if (found !== undefined) return { found, at };
-    const waited = at - began;
+    const askedAt = clock.monotonic();
+    try {
+      const found = await look();
+      if (found !== undefined) return { found, notBefore, at: clock.monotonic() };
+      notBefore = askedAt;
+    } catch (error) {
+      if (!isThrottle(error) && !isTransient(error)) throw error;
+    }
+    const waited = clock.monotonic() - began;
     if (waited > seconds * 1000) throw new TooSlowError(what, seconds);
     await clock.sleep(Math.min(Math.max(waited * EXACTNESS, SHORTEST_MS), LONGEST_MS));
   }

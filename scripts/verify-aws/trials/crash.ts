@@ -4,7 +4,7 @@ import type { Findings } from '../findings.ts';
 import type { Asking } from '../service/machines.ts';
 import { TooSlowError, untilTrue } from '../until.ts';
 import { isOnline, resultOf, SCRIPT, send, untilOnline } from './commands.ts';
-import { launch, type Trials, untilDone, untilState } from './trial-machine.ts';
+import { launch, stateOf, type Trials, timeStep, untilDone } from './trial-machine.ts';
 
 /** Crashes a machine's kernel, and measures when AWS notices it and how long its termination takes. */
 export async function measureCrash(trials: Trials, findings: Findings): Promise<void> {
@@ -23,7 +23,7 @@ export async function measureCrash(trials: Trials, findings: Findings): Promise<
   const ignored = findings.experiment('a command to a crashed machine', () => checkUndelivered(trials, id, findings));
   const shared = findings.experiment('a command to two machines', () => askAboutSharing(trials, id, findings));
   await Promise.all([noticed(), ignored, shared]);
-  findings.delay('cleanStopMilliseconds', await terminate(trials, id, { force: false }));
+  findings.delay('cleanStopMilliseconds', (await terminate(trials, id, { force: false })).atMost);
 }
 
 /** Milliseconds until a crash has happened, while Systems Manager still takes the agent for online. */
@@ -80,8 +80,8 @@ export async function measureForce(trials: Trials, findings: Findings): Promise<
   const forced = await terminate(trials, id, { force: true });
   const without = findings.delays.get('cleanStopMilliseconds');
   if (without === undefined) return;
-  const found = `${Math.round(forced / 1000)} s with Force, ${Math.round(without / 1000)} s without`;
-  findings.check('forced-termination', forced < without / 2, found);
+  const found = `${Math.round(forced.atMost / 1000)} s with Force, ${Math.round(without / 1000)} s without`;
+  findings.check('forced-termination', forced.atLeast < without / 2, found);
 }
 
 async function launchCrashed(trials: Trials, name: string): Promise<string> {
@@ -97,10 +97,12 @@ async function isImpaired({ clients }: Trials, id: string): Promise<boolean> {
 }
 
 /** @returns how many milliseconds EC2 needed until the instance was `terminated` */
-async function terminate(trials: Trials, id: string, { force }: { readonly force: boolean }): Promise<number> {
+async function terminate(trials: Trials, id: string, { force }: { readonly force: boolean }) {
   const { ec2 } = trials.clients;
   await ec2.send(new TerminateInstancesCommand({ InstanceIds: [id] }));
   if (force) await ec2.send(new TerminateInstancesCommand({ InstanceIds: [id], Force: true }));
   const from = trials.clock.monotonic();
-  return (await untilState(trials, id, 'terminated')) - from;
+  const isTerminated = async () => (await stateOf(trials, id)) === 'terminated';
+  const { notBefore, at } = await timeStep(trials, `${id} is terminated`, isTerminated);
+  return { atLeast: notBefore - from, atMost: at - from };
 }

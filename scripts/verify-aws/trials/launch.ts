@@ -4,7 +4,7 @@ import { errorCode } from '../../../lib/aws/errors.ts';
 import { type Findings, RESULT_SECONDS } from '../findings.ts';
 import { untilTrue } from '../until.ts';
 import { resultOf, SCRIPT, send, untilOnline } from './commands.ts';
-import { launch, stateOf, type Trials, untilDone, untilState } from './trial-machine.ts';
+import { launch, stateOf, type Trials, timeStep, untilDone, untilState } from './trial-machine.ts';
 
 const NAME = 'first';
 
@@ -50,9 +50,10 @@ export async function measureCommand(
   const result = () => resultOf(trials, id, command);
   const listed = await untilDone(trials, 'the command is listed', async () => (await result()) !== undefined);
   findings.delay('invocationVisibleMilliseconds', listed - sent);
-  const ended = await untilDone(trials, 'the command succeeds', async () => (await result())?.Status === 'Success');
-  const seconds = (ended - sent) / 1000;
-  findings.check('command-result', seconds <= RESULT_SECONDS, `after ${seconds.toFixed(1)} s`);
+  const hasSucceeded = async () => (await result())?.Status === 'Success';
+  const { notBefore, at: ended } = await timeStep(trials, 'the command succeeds', hasSucceeded);
+  const isInTime = notBefore - sent <= RESULT_SECONDS * 1000;
+  findings.check('command-result', isInTime, `after ${((ended - sent) / 1000).toFixed(1)} s`);
   const uptime = Number.parseFloat((await result())?.StandardOutputContent ?? '');
   // The answer was on its way for up to a second, so the kernel started that much earlier.
   findings.delay('firmwareMilliseconds', ended - uptime * 1000 - running);

@@ -5,7 +5,7 @@ import type { CommittedSpec } from '../../../lib/spec/spec.ts';
 import type { Clients } from '../account.ts';
 import type { Outputs } from '../cluster/deploy.ts';
 import { TRIAL_TAG } from '../names.ts';
-import { untilTrue } from '../until.ts';
+import { type Sighting, until } from '../until.ts';
 
 /** What a trial machine is launched with. */
 export interface Trials {
@@ -21,8 +21,17 @@ export interface Trials {
 const PATIENCE = 20 * 60;
 
 /** Waits until AWS has done a step. @returns when: monotonic milliseconds @throws TooSlowError */
-export function untilDone({ clock }: Trials, what: string, look: () => Promise<boolean>): Promise<number> {
-  return untilTrue(clock, { what, seconds: PATIENCE }, look);
+export async function untilDone(trials: Trials, what: string, look: () => Promise<boolean>): Promise<number> {
+  return (await timeStep(trials, what, look)).at;
+}
+
+/**
+ * Waits until AWS has done a step, for a check of its speed. Such a check judges `notBefore`, because otherwise it would
+ * blame AWS for the delays of this computer.
+ * @throws TooSlowError
+ */
+export function timeStep({ clock }: Trials, what: string, look: () => Promise<boolean>): Promise<Sighting> {
+  return until(clock, { what, seconds: PATIENCE }, async () => ((await look()) ? true : undefined));
 }
 
 /**
