@@ -54,7 +54,8 @@ describe('bad deployments on real engines', { skip }, () => {
       const once = { restart_policy: { condition: 'none' } };
       const { code, stderr } = await deploy('hungry', shop('80', BAD_VERSIONS['lacks memory'], once));
       assert.equal(code, 1, stderr);
-      assert.match(stderr, /│ loading\n.*for lack of memory\. Its limit is 16 MiB/);
+      // The machine's report on the kill may have arrived by now, and then the message has more details.
+      assert.match(stderr, /│ loading\n.*(lacked|lack of) memory.* limit (is|of) 16 MiB/);
     });
 
     it('find where a server listens, and the logs of a terminal', async () => {
