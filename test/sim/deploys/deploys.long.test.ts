@@ -34,9 +34,10 @@ describe('the simulation of deploy', () => {
   });
 
   for (const bug of PLANTED_BUGS) {
-    it(`finds the planted bug: ${bug.name}`, async () => {
+    it(`finds the planted bug: ${bug.name}`, async (t) => {
       const seed = await hunt(bug, { from: LIKELY_SEEDS[bug.name] ?? 1, seeds: MOST_SEEDS });
       assert.notEqual(seed, undefined, `none of ${MOST_SEEDS} seeds breaks the rule ${bug.caughtBy}`);
+      t.diagnostic(`found with the seed ${seed}`);
     });
   }
 });
