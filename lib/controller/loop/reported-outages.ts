@@ -1,7 +1,7 @@
 import { OUTAGE_EVENT } from '../../aws/store/keys.ts';
 import type { Store } from '../../aws/store/store.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import type { ServicesCheck } from '../../cluster/services/judge.ts';
+import type { ServicesCheck } from '../../cluster/services/judgement.ts';
 
 /**
  * When a command such as `everswarm deploy` fails and finds services down, it logs an event. This is how long the

@@ -9,7 +9,8 @@ import { judgeWarnings, type MachineFindings, SERVICE_WARNING } from '../../clus
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
-import { judgeServices, type ServicesCheck, type ServicesVerdict } from '../../cluster/services/judge.ts';
+import { judgeServices, type ServicesVerdict } from '../../cluster/services/judge.ts';
+import type { ServicesCheck } from '../../cluster/services/judgement.ts';
 import { updateKnownServices } from '../../cluster/services/known.ts';
 import { SITE_CERTIFICATE, type WatchedService } from '../../cluster/services/records.ts';
 import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/symptoms.ts';

@@ -1,5 +1,6 @@
 import type { ListedService } from '../../../../lib/cluster/seen/service-list.ts';
-import { judgeServices, type ServicesCheck } from '../../../../lib/cluster/services/judge.ts';
+import { judgeServices } from '../../../../lib/cluster/services/judge.ts';
+import type { ServicesCheck } from '../../../../lib/cluster/services/judgement.ts';
 import type { WatchedService } from '../../../../lib/cluster/services/records.ts';
 import { createServiceEvents } from '../../../../lib/controller/loop/events/service-events.ts';
 
