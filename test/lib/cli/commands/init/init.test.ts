@@ -1,186 +1,19 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
 import { runCli } from '../../../../../lib/cli/run.ts';
 import { CANCELLED } from '../../../../../lib/cli/terminal/terminal.ts';
 import { estimateCost } from '../../../../../lib/spec/cost/estimate.ts';
 import { readSpec } from '../../../../../lib/spec/flavors/read-spec.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
-import type { ClusterSpec } from '../../../../../lib/spec/spec.ts';
-import { createCliWorld } from '../../world.ts';
-
-const work = mkdtempSync(join(tmpdir(), 'everswarm-init-'));
-after(() => rmSync(work, { recursive: true, force: true }));
-const PACKED = join(work, 'packed.tgz');
-writeFileSync(PACKED, 'a package');
-
-const COMPOSE = `services:
-  db: { image: postgres, env_file: missing.env, ports: ["5432:5432"] }
-  web:
-    image: shop:$UNSET
-    ports: ["8080:80"]
-`;
-
-async function project(files: Readonly<Record<string, string>> = { 'compose.yaml': COMPOSE }) {
-  const folder = join(mkdtempSync(join(work, 'a-')), 'My Shop');
-  mkdirSync(folder);
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
-  const cli = await createCliWorld();
-  cli.world.readFile = (path) => readIfPresent(resolve(folder, path));
-  const read = (name: string) => readFileSync(join(folder, name), 'utf8');
-  return {
-    cli,
-    folder,
-    read,
-    all: () =>
-      Object.fromEntries(
-        readdirSync(folder, { recursive: true, withFileTypes: true })
-          .filter((entry) => entry.isFile())
-          .map(({ parentPath, name }) => join(parentPath, name).slice(folder.length + 1))
-          .map((name) => [name, read(name)]),
-      ),
-    spec: () => parseSpec(read('swarm.yaml')),
-    async init(...words: readonly string[]) {
-      const { exit, out, notes } = await cli.run('init', folder, '--no-install', '--package', PACKED, ...words);
-      return { exit, said: [...notes, ...out].join('\n') };
-    },
-  };
-}
+import { COMPOSE, project } from './project.ts';
 
 it('init declares hourly backups and no lock, and shows their price', async () => {
   const { init, spec } = await project();
   assert.match((await init('--yes')).said, /Backups +every hour, about \$0\.39 a month .* would add \$0\.48/);
   assert.deepEqual(spec().volumes?.backup, { every: '24h', keep: 7, hourly: 24 });
-});
-
-describe('init reads the project as deploy does', () => {
-  const WEB = 'services:\n  web:\n    image: shop\n    platform: linux/amd64\n    ports: ["80"]\n';
-  const LABEL = '    deploy:\n      labels:\n        everswarm.host: "*"\n';
-  const processor = ({ groups }: ClusterSpec) => groups['managers']?.instanceType;
-
-  it('names the stack beside another setting, and says that an external network must exist', async () => {
-    const rest = `networks: { edge: { external: true } }\n${WEB}`;
-    const { init, read } = await project({ 'compose.yaml': `x-everswarm: { env_file: compose }\n${rest}` });
-    assert.match((await init('--yes')).said, /edge is an external network/);
-    assert.equal(read('compose.yaml'), `x-everswarm: { env_file: compose, stack: myshop }\n${rest}${LABEL}`);
-  });
-
-  it('says how a new project reads its env_file, but not for one that may be deployed already', async () => {
-    const files = { 'compose.yaml': `${WEB}    env_file: .env\n`, '.env': 'PASSWORD="a b"\n' };
-    const { init, read, folder } = await project(files);
-    await init('--yes');
-    assert.match(read('compose.yaml'), /^x-everswarm: \{ stack: myshop, env_file: compose \}\n/);
-    writeFileSync(join(folder, 'compose.yaml'), files['compose.yaml']);
-    await init('--yes');
-    assert.match(read('compose.yaml'), /^x-everswarm: \{ stack: myshop \}\n/);
-  });
-
-  it('labels a service in the file that is included, and takes its processor', async () => {
-    const { init, read, spec } = await project({ 'compose.yaml': 'include: [web/a.yaml]\n', 'web/a.yaml': WEB });
-    const { said } = await init('--yes');
-    assert.deepEqual([read('web/a.yaml'), processor(spec()), spec().ingress], [WEB + LABEL, 't3.small', {}]);
-    assert.equal(read('compose.yaml'), 'x-everswarm: { stack: myshop }\ninclude: [web/a.yaml]\n');
-    assert.match(said, /\nPublic +the service web with its port 80, at the load balancer's address\n/);
-  });
-
-  it('labels the service that extends another, and not its base', async () => {
-    const own = 'name: a\nservices:\n  shop:\n    extends: { file: base.yaml, service: web }\n';
-    const { init, read, spec } = await project({ 'compose.yaml': own, 'base.yaml': WEB });
-    await init('--yes');
-    assert.deepEqual([read('compose.yaml'), read('base.yaml'), processor(spec())], [own + LABEL, WEB, 't3.small']);
-  });
-
-  it('prints the lines if a worker would inherit the label, or if the file is not in the project', async () => {
-    const worker = `name: a\n${WEB}  worker: { extends: web, ports: !reset [] }\n`;
-    for (const files of [
-      { 'compose.yaml': worker },
-      { 'compose.yaml': 'name: a\ninclude: [../a.yaml]', '../a.yaml': WEB },
-    ] as Record<string, string>[]) {
-      const { init, read } = await project(files);
-      const { said } = await init('--yes');
-      for (const [name, text] of Object.entries(files)) assert.equal(read(name), text);
-      assert.match(said, /add this yourself, for web alone:\n +web:\n +deploy:\n +labels:\n +everswarm\.host: "\*"/);
-      assert.doesNotMatch(said, /Public/);
-    }
-  });
-
-  it('takes further files, profiles and variables, and repeats their options for deploy', async () => {
-    const { init, read, spec } = await project({
-      'compose.yaml':
-        'services:\n  old: { image: a, platform: linux/amd64, profiles: [old] }\n  web:\n    profiles: [web]\n',
-      'live.yaml': 'services: { web: { image: shop, ports: ["80:$PORT"] } }',
-      'live.env': 'PORT=3000',
-    });
-    const options = '-f compose.yaml -f live.yaml --compose-profile web --env-file live.env';
-    const { said } = await init('--yes', ...options.split(' '));
-    assert.match(said, new RegExp(`web with its port 3000.*everswarm deploy ${options} `, 's'));
-    assert.deepEqual([read('compose.yaml').endsWith(LABEL), processor(spec())], [true, 't4g.small']);
-  });
-
-  it('writes no compose.yaml that would hide the files of COMPOSE_FILE', async () => {
-    const { init, all } = await project({ '.env': 'COMPOSE_FILE=a.yaml', 'a.yaml': WEB });
-    await init('--yes');
-    assert.deepEqual(
-      [all()['compose.yaml'], all()['a.yaml']],
-      [undefined, `x-everswarm: { stack: myshop }\n${WEB}${LABEL}`],
-    );
-  });
-
-  it('names the password that the proxy asks for before all routes', async () => {
-    const options = '[--providers.docker, --entrypoints.web.http.middlewares=auth]';
-    const labels = '["traefik.http.routers.web.rule=Host(`a.org`)", traefik.http.middlewares.auth.basicauth.users=a]';
-    const proxy = `  proxy: { image: traefik, command: ${options} }\n`;
-    const { init } = await project({ 'compose.yaml': `${WEB}    labels: ${labels}\n${proxy}` });
-    const { said } = await init('--yes', '--no-check', '--service', 'web');
-    assert.match(said, /The address of web bypasses the proxy, and so the password of the middleware auth\./);
-  });
-
-  it('continues without a required variable or an included file', async () => {
-    for (const start of [`x: \${A:?}\n`, 'include: [missing.yaml]\n']) {
-      const { init, read } = await project({ 'compose.yaml': start + WEB });
-      const { exit, said } = await init('--yes');
-      assert.deepEqual([exit, read('compose.yaml').endsWith(LABEL)], [0, true]);
-      assert.equal(said.includes("Can't read all that compose.yaml refers to"), start.includes('include'));
-    }
-  });
-
-  it('makes nothing public while the port of a service needs a variable', async () => {
-    const { init } = await project({ 'compose.yaml': `${WEB}  shop: { build: ., ports: ["$PORT:$PORT"] }` });
-    assert.match((await init('--yes')).said, /Nothing is public, because the port of shop needs the variable PORT/);
-  });
-
-  it("takes the port from Traefik's labels, and names the routes that get no address", async () => {
-    const routed = (name: string, rule: string) =>
-      `  ${name}:\n    labels:\n      traefik.http.routers.${name}.rule: ${rule}\n` +
-      `      traefik.http.services.${name}.loadbalancer.server.port: 3000\n`;
-    const text = `services:\n${routed('api', 'PathPrefix(`/api`)')}${routed('shop', 'Host(`a.org`)')}`;
-    const { init, read } = await project({ 'compose.yaml': text });
-    assert.match((await init('--yes')).said, /shop with its port 3000.*routes to api get no address/s);
-    assert.equal(
-      read('compose.yaml'),
-      `x-everswarm: { stack: myshop }\n${text}${LABEL}        everswarm.port: "3000"\n`,
-    );
-  });
-
-  it('makes nothing public in doubt, but prints the lines, or asks', async () => {
-    const tie = 'name: a\nservices:\n  vote:\n    ports: ["8080:80"]\n  result:\n    ports: ["8081:80"]\n';
-    const quiet = await project({ 'compose.yaml': tie });
-    const { said } = await quiet.init('--yes');
-    assert.deepEqual([quiet.read('compose.yaml'), quiet.spec().ingress], [tie, undefined]);
-    assert.match(said, /Nothing is public, because visitors may come to any of vote, result/);
-    assert.match(said, /add `ingress: \{\}` to swarm\.yaml, and this to compose\.yaml:\n +vote:\n +deploy:/);
-    const { cli, init, read } = await project({ 'compose.yaml': tie });
-    cli.answers.push('', '', 'result', '', '', '', 'y');
-    assert.match((await init()).said, /There is no default: visitors may.*Service \[none\]/s);
-    assert.equal(read('compose.yaml'), tie + LABEL);
-  });
 });
 
 describe('init', () => {

@@ -1,0 +1,49 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { after } from 'node:test';
+import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
+import { parseSpec } from '../../../../../lib/spec/parse.ts';
+import { createCliWorld } from '../../world.ts';
+
+export const work = mkdtempSync(join(tmpdir(), 'everswarm-init-'));
+after(() => rmSync(work, { recursive: true, force: true }));
+export const PACKED = join(work, 'packed.tgz');
+writeFileSync(PACKED, 'a package');
+
+export const COMPOSE = `services:
+  db: { image: postgres, env_file: missing.env, ports: ["5432:5432"] }
+  web:
+    image: shop:$UNSET
+    ports: ["8080:80"]
+`;
+
+/** Writes a project with these files into a new folder, and returns the ways to run `init` there and to read the result. */
+export async function project(files: Readonly<Record<string, string>> = { 'compose.yaml': COMPOSE }) {
+  const folder = join(mkdtempSync(join(work, 'a-')), 'My Shop');
+  mkdirSync(folder);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  const cli = await createCliWorld();
+  cli.world.readFile = (path) => readIfPresent(resolve(folder, path));
+  const read = (name: string) => readFileSync(join(folder, name), 'utf8');
+  return {
+    cli,
+    folder,
+    read,
+    all: () =>
+      Object.fromEntries(
+        readdirSync(folder, { recursive: true, withFileTypes: true })
+          .filter((entry) => entry.isFile())
+          .map(({ parentPath, name }) => join(parentPath, name).slice(folder.length + 1))
+          .map((name) => [name, read(name)]),
+      ),
+    spec: () => parseSpec(read('swarm.yaml')),
+    async init(...words: readonly string[]) {
+      const { exit, out, notes } = await cli.run('init', folder, '--no-install', '--package', PACKED, ...words);
+      return { exit, said: [...notes, ...out].join('\n') };
+    },
+  };
+}
