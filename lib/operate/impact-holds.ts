@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../aws/store/store.ts';
+import type { ClusterStatus } from '../aws/store/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Held, Plan } from '../controller/plan/action.ts';
 import { withoutNames } from '../controller/plan/without-names.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../aws/store/store.ts';
+import type { EventRecord } from '../aws/store/events.ts';
 import type { Operator } from './operator.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { parseDenialFromReason } from '../aws/errors.ts';
-import type { ClusterStatus, EventRecord } from '../aws/store/store.ts';
+import type { EventRecord } from '../aws/store/events.ts';
+import type { ClusterStatus } from '../aws/store/status.ts';
 import { SECOND } from '../base/time.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { isNetworkRule } from '../cluster/held-rules.ts';

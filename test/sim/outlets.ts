@@ -1,6 +1,6 @@
 import type { PutEventsCommand, PutEventsRequestEntry } from '@aws-sdk/client-eventbridge';
 import type { Surroundings } from '../../lambdas/reconcile/assemble.ts';
-import type { ClusterStatus } from '../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../lib/aws/store/status.ts';
 import type { Measurement } from '../../lib/base/metrics.ts';
 import type { ClusterFinding } from '../../lib/cluster/diagnosis/finding.ts';
 import { SWARM_EVENT } from '../../lib/cluster/swarm-events.ts';

@@ -6,14 +6,9 @@ import { joinSpec, splitSpec } from '../../spec/json.ts';
 import { INGRESS_DEPLOYMENT } from '../../spec/settings/ingress-deployment.ts';
 import type { CommittedSpec, Deployment } from '../../spec/spec.ts';
 import { GarbledItemError, UnwritableItemError } from './errors.ts';
-import {
-  type ClusterStatus,
-  EVENT,
-  type EventRecord,
-  type LoggedNotice,
-  STATUS,
-  type UnreadableSpec,
-} from './store.ts';
+import { EVENT, type EventRecord, type LoggedNotice } from './events.ts';
+import { type ClusterStatus, STATUS } from './status.ts';
+import type { UnreadableSpec } from './store.ts';
 
 /** An item as the document client returns it. */
 export type TableItem = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 import { textHash } from '../../base/text/text-hash.ts';
 import type { Timestamp } from '../../base/time.ts';
-import type { EventRecord } from './store.ts';
+import type { EventRecord } from './events.ts';
 
 /**
  * The sort keys (`sk`) of the items in the cluster's DynamoDB table. Like the partition key (`pk`), they are text.

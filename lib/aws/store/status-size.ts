@@ -1,6 +1,6 @@
 import type { LastKnown } from '../../cluster/last-known.ts';
 import { takeWithinBytes } from '../../cluster/stored.ts';
-import type { ClusterStatus } from './store.ts';
+import type { ClusterStatus } from './status.ts';
 
 /**
  * How many bytes of JSON the list of postponed (held) actions may take in the cluster's stored status. The constants

@@ -1,11 +1,5 @@
-import * as z from 'zod';
 import { EverswarmError } from '../../base/errors.ts';
-import { printableLine } from '../../base/text/printable.ts';
-import { STORED_FINDING } from '../../cluster/diagnosis/stored-finding.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
-import { ACTION_FAILURE, LOADS_NOTED } from '../../cluster/input.ts';
-import { LAST_KNOWN } from '../../cluster/last-known.ts';
-import { MACHINES_NOTED } from '../../cluster/machine.ts';
 import type {
   LaunchRetry,
   MachineOrder,
@@ -19,17 +13,11 @@ import type {
   RolloutRecord,
 } from '../../cluster/records.ts';
 import type { WatchRecord } from '../../cluster/services/records.ts';
-import { count, type Stored, time } from '../../cluster/stored.ts';
-import {
-  type EventNotice,
-  JOB_TROUBLES,
-  SWARM_EVENT,
-  TROUBLE_KINDS,
-  WARNING_KINDS,
-} from '../../cluster/swarm-events.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
+import type { EventRecord, LoggedNotice } from './events.ts';
 import type { InventoryRecord } from './inventory.ts';
+import type { ClusterStatus } from './status.ts';
 
 /**
  * The expiring lock in DynamoDB that lets only one run of the controller act. `fence` is a number that grows each time
@@ -78,184 +66,6 @@ export class SpecConflictError extends EverswarmError {
     this.name = 'SpecConflictError';
   }
 }
-
-/** The kinds of events in the log. `docs/runbook.md#events` explains them. */
-export const EVENT_KINDS = [
-  'action',
-  'action-failed',
-  'held',
-  'warning',
-  'machine',
-  'service',
-  'whole',
-  'not-whole',
-  'spec',
-  'woken',
-  'error',
-] as const;
-
-/** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
-const cleanText = z.string().transform(printableLine);
-
-/**
- * The schema of the notification that an event sends to EventBridge. The type `EventNotice` is declared separately and
- * not derived from this schema, because its fields are among the package's public types.
- */
-const NOTICE: z.ZodType<EventNotice> = z.object({
-  type: z.enum(SWARM_EVENT),
-  id: z.string(),
-  group: z.string().optional(),
-  instanceId: z.string().optional(),
-  rule: z.string().optional(),
-  services: z
-    .array(z.object({ name: cleanText, kind: z.enum(TROUBLE_KINDS), why: cleanText, since: z.string() }))
-    .optional(),
-  job: z
-    .object({
-      name: cleanText,
-      outcome: z.enum(JOB_TROUBLES),
-      why: cleanText,
-      due: z.string().optional(),
-      exitCode: count.optional(),
-    })
-    .optional(),
-  warning: z.object({ kind: z.enum(WARNING_KINDS), service: cleanText, why: cleanText, remedy: cleanText }).optional(),
-  count: count.optional(),
-  next: cleanText.optional(),
-});
-
-/** Where a stack has its disks: for each service, the volume at each path. */
-export type StackMounts = Stored<typeof STACK_MOUNTS>;
-const STACK_MOUNTS = z.record(z.string(), z.record(z.string(), z.string()));
-
-/** What a restore of the Swarm does to a stack that has changed since the backup (decision 50). */
-export type StackSetback = Stored<typeof STACK_SETBACK>;
-const STACK_SETBACK = z.object({
-  /**
-   * The release that the stack ran when the backup was taken, and to which the restore returns it. @default the backup
-   * has no release of the stack, or the event log doesn't know it
-   */
-  returnsTo: z.object({ number: count, commit: cleanText.optional(), at: time.optional() }).optional(),
-  /**
-   * Which volume each service mounted at which path in the stack's last release. @default unknown, because an earlier
-   * version of Everswarm made that release
-   */
-  mounts: STACK_MOUNTS.optional(),
-  wasRemoved: z.boolean(),
-  /**
-   * The IDs of the EBS snapshots that the Swarm is restored from. The restore is done once a manager has an EBS volume
-   * that was made from one of these snapshots, and that isn't among the earlier volumes in `formerVolumes`.
-   */
-  snapshots: z.array(z.string()),
-  formerVolumes: z.array(z.string()),
-});
-
-/** An event for people. Kept for 30 days. */
-export type EventRecord = Stored<typeof EVENT>;
-export const EVENT = z.object({
-  /** When the event happened, in milliseconds since the epoch. */
-  at: time,
-  kind: z.enum(EVENT_KINDS),
-  /** What the event is about within its kind, such as the kind of an action or the name of a rule. */
-  name: cleanText,
-  subject: cleanText,
-  reason: cleanText,
-  fence: count.optional(),
-  /** The id of the invocation's event or request. Finds the function's log lines. For `deploy`: the release's id. */
-  correlationId: z.string().optional(),
-  /** The release of a `deploy` event that has not failed. `isByHand` means that it is a `restart` or a `scale`. */
-  release: z.object({ number: count, commit: cleanText.optional(), isByHand: z.boolean().optional() }).optional(),
-  /** Where the stack has its disks, in the event of a `deploy` that has written its services. */
-  mounts: STACK_MOUNTS.optional(),
-  /** For a failed `deploy` that has left services down: the command that is most likely to bring them back. */
-  next: cleanText.optional(),
-  /** In an `outage` event, the full names of the services that are down. */
-  down: z.array(cleanText).readonly().optional(),
-  /**
-   * In a `restore-stack` event: how a restore of the Swarm sets the stack back to an older state. A later event with
-   * the same `correlationId` and without this field ends that state.
-   */
-  setback: STACK_SETBACK.optional(),
-  /** The notification to send to EventBridge for this event. Absent if the event is only logged. */
-  notice: NOTICE.optional(),
-});
-
-/** An event of the log that is also sent to EventBridge as a notification. */
-export interface LoggedNotice extends EventRecord {
-  readonly notice: EventNotice;
-}
-
-/** An action that the controller postpones (holds) because it is unsafe. Only older versions omit `since`. */
-export type HeldNoted = Stored<typeof HELD_NOTED>;
-const HELD_NOTED = z.object({
-  rule: z.string(),
-  subject: z.string(),
-  reason: z.string(),
-  /** When the controller first postponed the action, in milliseconds since the epoch. */
-  since: time.optional(),
-  /**
-   * The kind of wait, if this entry is no postponed action but only reports that the controller has waited too long for
-   * a volume's disk. Absent in all other entries.
-   */
-  waitKind: z.string().optional(),
-});
-
-/** Something that the controller waits for. The optional fields are missing in the statuses of older versions. */
-const WAIT_NOTED = z.object({
-  what: z.string(),
-  subject: z.string(),
-  kind: z.string().optional(),
-  details: z.array(z.string()).optional(),
-  since: time.optional(),
-});
-
-/** Swarm nodes on no machine of the cluster, as last seen with a quorum. Times are milliseconds since the epoch. */
-export type StrangersNoted = Stored<typeof STRANGERS_NOTED>;
-const STRANGERS_NOTED = z.object({ nodes: z.array(z.object({ id: z.string(), what: z.string(), since: time })) });
-
-/** The cluster's status, as the controller stored it after its last check. */
-export type ClusterStatus = Stored<typeof STATUS>;
-export const STATUS = z.object({
-  whole: z.boolean(),
-  at: time,
-  /** Since when a machine is missing or unhealthy. `undefined` while all is well, and in statuses of older versions. */
-  notWholeSince: time.optional(),
-  fence: count,
-  specVersion: count,
-  /** The version of Everswarm that the controller runs. Controllers before 0.2.0 don't store it. */
-  version: z.string().optional(),
-  held: z.array(HELD_NOTED),
-  waiting: z.array(WAIT_NOTED),
-  /** The Swarm's nodes that are on no machine of the cluster; `undefined` if there are none. */
-  strangers: STRANGERS_NOTED.optional(),
-  /** The machines that are in service or lost; `undefined` only in statuses of older versions. */
-  machines: MACHINES_NOTED.optional(),
-  /**
-   * The last known state of the managers, the groups and the disks. It stands in for the current state while the
-   * machines don't answer. @default nothing is known
-   */
-  known: LAST_KNOWN.optional(),
-  /** The problems that the controller has found, for alert mails. @default none, or the status of an older version */
-  findings: z.array(STORED_FINDING).optional(),
-  /** Since when the quorum is unknown. @default it is known */
-  silentSince: time.optional(),
-  /** For how many milliseconds of the current incident (since `notWholeSince`) the quorum was unknown. @default 0 */
-  silentFor: count.optional(),
-  /**
-   * What the controller last found out about the load of the groups of machines that grow and shrink automatically,
-   * such as tasks that fit on no machine. `undefined` if all groups have fixed sizes.
-   */
-  loads: LOADS_NOTED.optional(),
-  /** Events for EventBridge that could not be written to the event log yet. @default none */
-  unlogged: z.array(EVENT).optional(),
-  /** Actions whose last attempt has failed. @default none */
-  failures: z.array(ACTION_FAILURE).optional(),
-  /**
-   * The controller's background work that was slow, each with the time until which it is skipped during repairs.
-   * @default none
-   */
-  slow: z.array(z.object({ work: z.string(), until: time })).optional(),
-});
 
 /** What is wrong with the newest stored `swarm.yaml`, and the parts of its DynamoDB item that are readable. */
 export interface UnreadableSpec {

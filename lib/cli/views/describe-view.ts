@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { counted, formatAge } from '../../base/text/words.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
 import type { GroupDescription, MachineDescription } from '../../operate/overview/describe.ts';

@@ -1,5 +1,5 @@
+import type { EventRecord } from '../../aws/store/events.ts';
 import { SERVICE_NOTICE } from '../../aws/store/keys.ts';
-import type { EventRecord } from '../../aws/store/store.ts';
 import type { Timestamp } from '../../base/time.ts';
 import { type JobTrouble, SWARM_EVENT } from '../../cluster/swarm-events.ts';
 import type { JobMessage } from './plan/when-to-notify.ts';

@@ -1,4 +1,5 @@
-import { type ClusterStatus, LeaseLostError } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
+import { LeaseLostError } from '../../aws/store/store.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
 import { describeSideWork } from '../plan/action-table.ts';
 import { createErrorEvent } from './events/event-log.ts';

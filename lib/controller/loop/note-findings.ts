@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { diagnoseCluster } from '../../cluster/diagnosis/diagnose.ts';
 import type { DiagnosedService } from '../../cluster/diagnosis/facts.ts';

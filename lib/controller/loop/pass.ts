@@ -1,4 +1,5 @@
-import type { EventRecord, Lease, Store } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { Lease, Store } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import { Cluster, type ClusterWithQuorum } from '../../cluster/cluster.ts';

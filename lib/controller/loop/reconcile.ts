@@ -6,7 +6,8 @@
  * controller may decide. Cron jobs and autoscaling run in the background of the loop (`chores.ts`).
  */
 
-import { type ClusterStatus, LeaseLostError } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
+import { LeaseLostError } from '../../aws/store/store.ts';
 import { awaitAtMost } from '../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
 import { converge, HAND_OVER_BEFORE_END, NO_ACTIONS_BEFORE_END, releaseLeaseDespiteWakeUps } from './converge.ts';

@@ -1,5 +1,7 @@
 import { UnwritableItemError } from '../../aws/store/errors.ts';
-import { type ClusterStatus, type EventRecord, type Lease, LeaseLostError } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
+import { type Lease, LeaseLostError } from '../../aws/store/store.ts';
 import { awaitAtMost } from '../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
 import { createDiscardedItemEvent } from './events/event-log.ts';

@@ -1,4 +1,5 @@
-import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
 import { findForeignNodes } from '../../cluster/swarm/strangers.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';

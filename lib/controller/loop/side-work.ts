@@ -1,4 +1,5 @@
-import { type ClusterStatus, type HeldNoted, LeaseLostError } from '../../aws/store/store.ts';
+import type { ClusterStatus, HeldNoted } from '../../aws/store/status.ts';
+import { LeaseLostError } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import { MINUTE, SECOND, type Timestamp } from '../../base/time.ts';
 import type { Cluster } from '../../cluster/cluster.ts';

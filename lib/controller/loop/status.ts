@@ -1,4 +1,4 @@
-import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/store.ts';
+import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/status.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { MINUTE, type Milliseconds, type Timestamp } from '../../base/time.ts';
 import { EVERSWARM_VERSION } from '../../base/version.ts';

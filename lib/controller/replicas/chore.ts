@@ -1,5 +1,6 @@
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
-import type { EventRecord, Store } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { Store } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import type { Records } from '../../cluster/records.ts';

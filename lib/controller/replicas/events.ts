@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { counted } from '../../base/text/words.ts';
 import { REPLICA_LIMITS } from '../../cluster/replicas/labels.ts';
 import type { ScaledService, ScalingRecord } from '../../cluster/replicas/records.ts';

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { METRIC, type Measurement, type MetricName } from '../../base/metrics.ts';
 import { SECOND } from '../../base/time.ts';
 import { findBackupTroubles, findOverdueDiskBackups, findOverdueStateBackups } from '../../cluster/backups.ts';

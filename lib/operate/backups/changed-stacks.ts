@@ -1,5 +1,5 @@
+import type { EventRecord, StackSetback } from '../../aws/store/events.ts';
 import { STACK_EVENTS } from '../../aws/store/keys.ts';
-import type { EventRecord, StackSetback } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Operator } from '../operator.ts';

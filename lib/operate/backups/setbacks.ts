@@ -4,8 +4,8 @@
  * deployed again (docs/decisions/0050).
  */
 
+import type { EventRecord, StackSetback } from '../../aws/store/events.ts';
 import { SETBACK_EVENT } from '../../aws/store/keys.ts';
-import type { EventRecord, StackSetback } from '../../aws/store/store.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { readMachines } from '../situation.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import { SILENT_AFTER_MS } from '../../cluster/diagnosis/controller-findings.ts';
 import { answersInWords, isAnswering } from '../addresses/in-words.ts';

@@ -1,6 +1,7 @@
 /** The dashboard's history. Releases have their own list, so that a bad day's repairs can't push them out. */
 
-import type { EventRecord, HeldNoted } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { HeldNoted } from '../../aws/store/status.ts';
 import { counted } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
 import { type FoldedEvent, foldEvents, formatCountedTitle } from '../events/fold-events.ts';

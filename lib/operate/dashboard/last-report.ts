@@ -1,4 +1,5 @@
-import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { formatAge } from '../../base/text/words.ts';
 import { buildDashboardHistory } from './history.ts';
 import { type DashboardLine, heldLines } from './lines.ts';

@@ -1,4 +1,5 @@
-import type { EventRecord, HeldNoted } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
+import type { HeldNoted } from '../../aws/store/status.ts';
 import { counted } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
 import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../cluster/diagnosis/finding.ts';

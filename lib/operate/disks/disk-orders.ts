@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { DiskChange, DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import { isOlderHoldOfWait } from '../../cluster/older-texts.ts';

@@ -6,7 +6,7 @@ import { type AmiSeen, describeAmis } from '../../aws/ec2/images.ts';
 import { readOfferings } from '../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/errors.ts';
 import { findMissingStackParts } from '../../aws/ssm/missing-parts.ts';
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { checkInvokePermission } from '../../aws/wake.ts';
 import { EVERSWARM_VERSION } from '../../base/version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';

@@ -5,7 +5,7 @@
  * came last.
  */
 
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { shortList } from '../../base/text/few.ts';
 import { formatAge } from '../../base/text/words.ts';
 import { MINUTE, type Timestamp } from '../../base/time.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import type { ActionKind } from '../../controller/plan/action.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
 

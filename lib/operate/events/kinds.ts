@@ -1,5 +1,5 @@
+import type { EventRecord } from '../../aws/store/events.ts';
 import { STACK_EVENTS } from '../../aws/store/keys.ts';
-import type { EventRecord } from '../../aws/store/store.ts';
 import { HELD_RULES } from '../../cluster/held-rules.ts';
 import { isActionKind } from './in-words.ts';
 

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import { slotOfLogicalId, slotOfZone } from '../../cluster/groups/groups.ts';
 import type { LaunchRecord, MissingStateVolume, Operation, Suspicion } from '../../cluster/records.ts';

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterFinding } from '../../cluster/diagnosis/finding.ts';
 import { groupMembers } from '../../cluster/groups/in-service.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ServicesOverview } from './services-overview.ts';

@@ -1,4 +1,4 @@
-import type { StackSetback } from '../../aws/store/store.ts';
+import type { StackSetback } from '../../aws/store/events.ts';
 import { DAY, type Timestamp } from '../../base/time.ts';
 import { findActiveSetbacks } from '../backups/setbacks.ts';
 import type { ClusterSituation } from '../situation.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../aws/store/store.ts';
+import type { EventRecord } from '../../aws/store/events.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { HOUR, MINUTE, type Timestamp } from '../../base/time.ts';
 import { hasDeadSite } from '../../cluster/addresses/sites.ts';

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { Records } from '../../cluster/records.ts';

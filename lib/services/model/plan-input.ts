@@ -1,4 +1,4 @@
-import type { StackSetback } from '../../aws/store/store.ts';
+import type { StackSetback } from '../../aws/store/events.ts';
 import type { DiskRecord } from '../../cluster/disks/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';

@@ -3,7 +3,7 @@
  * would roll the update back together with the new size.
  */
 
-import type { ClusterStatus } from '../../aws/store/store.ts';
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { type DiskWish, diskLabel, formatDiskWish } from '../../cluster/disks/labels.ts';

@@ -3,7 +3,7 @@
  * returns to an older state has a "setback" (`lib/operate/backups/setbacks.ts`).
  */
 
-import type { StackMounts } from '../../aws/store/store.ts';
+import type { StackMounts } from '../../aws/store/events.ts';
 import { endSetbacks } from '../../operate/backups/setbacks.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlannedDeployment } from '../model/planned.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import type { ClusterStatus } from '../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../lib/aws/store/status.ts';
 import { TAG } from '../../../lib/base/names.ts';
 import { textHash } from '../../../lib/base/text/text-hash.ts';
 import type { Observation } from '../../../lib/cluster/seen/observation.ts';

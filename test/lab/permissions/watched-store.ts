@@ -1,4 +1,6 @@
-import type { ClusterStatus, EventRecord, Store } from '../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../lib/aws/store/events.ts';
+import type { ClusterStatus } from '../../../lib/aws/store/status.ts';
+import type { Store } from '../../../lib/aws/store/store.ts';
 import { aroundCalls } from '../../support/store-calls.ts';
 
 /** The part of a write that the tests use. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { EVENT_KINDS, type EventRecord } from '../../../lib/aws/store/store.ts';
+import { EVENT_KINDS, type EventRecord } from '../../../lib/aws/store/events.ts';
 import { ACTIONS } from '../../../lib/controller/plan/action-table.ts';
 import { foldEvents } from '../../../lib/operate/events/fold-events.ts';
 import { eventToneOf } from '../../../lib/operate/events/in-words.ts';

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../lib/aws/store/events.ts';
 import type { JobsRecord, RunRecord } from '../../../lib/cluster/jobs/records.ts';
 import { SWARM_EVENT } from '../../../lib/cluster/swarm-events.ts';
 import { clockTime, MINUTE, WRONG } from './calendar.ts';

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { HeldNoted, Store } from '../../../lib/aws/store/store.ts';
+import type { HeldNoted } from '../../../lib/aws/store/status.ts';
+import type { Store } from '../../../lib/aws/store/store.ts';
 import type { Timeline } from '../timeline.ts';
 import type { Truth } from '../truth.ts';
 import { calmWeather, type Weather } from '../weather.ts';

@@ -3,6 +3,7 @@ import { SECOND } from '../../../base/time.ts';
 import { pollUntil } from '../../../base/waiting.ts';
 import { describeUnreadable } from '../../../cluster/unreadable.ts';
 import { GarbledItemError, readCancellationReasons, StoreBusyError } from '../errors.ts';
+import type { EventRecord } from '../events.ts';
 import { INVENTORY_RECORD, type InventoryRecord } from '../inventory.ts';
 import {
   buildValidatedItem,
@@ -29,7 +30,7 @@ import {
 } from '../keys.ts';
 import { recordName } from '../record-kinds.ts';
 import { WRITE_BACKOFF } from '../retry.ts';
-import type { EventRecord, RevisedKind, Store } from '../store.ts';
+import type { RevisedKind, Store } from '../store.ts';
 import type { DynamoTable } from './table.ts';
 import type { DynamoWrites } from './writes.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
 import { type Milliseconds, SECOND } from '../../../base/time.ts';
 import { assertCommittable, type ChangeProposal, commitProposal } from '../../../operate/change/proposal.ts';
 import type { RefreshProposal } from '../../../operate/change/refresh.ts';

@@ -1,4 +1,5 @@
-import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
+import type { ClusterStatus } from '../../../aws/store/status.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../../base/time.ts';
 import { pollUntilDecided } from '../../../base/waiting.ts';

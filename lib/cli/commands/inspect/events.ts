@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
 import { SECOND, type Timestamp } from '../../../base/time.ts';
 import { pollUntil } from '../../../base/waiting.ts';
 import { type FoldedEvent, foldEvents } from '../../../operate/events/fold-events.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
 import type { Timestamp } from '../../../base/time.ts';
 import { foldEvents } from '../../../operate/events/fold-events.ts';
 import type { Operator } from '../../../operate/operator.ts';

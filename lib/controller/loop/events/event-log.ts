@@ -1,5 +1,6 @@
 import { errorCode, errorMessage } from '../../../aws/errors.ts';
-import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
+import type { ClusterStatus } from '../../../aws/store/status.ts';
 import { HOUR } from '../../../base/time.ts';
 import { LOCAL_DATA_RULE } from '../../../cluster/disks/local-data.ts';
 import type { HeldRule } from '../../../cluster/held-rules.ts';

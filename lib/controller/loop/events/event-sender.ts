@@ -1,4 +1,5 @@
-import type { LoggedNotice, Store } from '../../../aws/store/store.ts';
+import type { LoggedNotice } from '../../../aws/store/events.ts';
+import type { Store } from '../../../aws/store/store.ts';
 import { withoutMarkup } from '../../../base/text/markup.ts';
 import { formatEventLead, type SwarmEvent } from '../../../cluster/swarm-events.ts';
 import type { OnFailure } from '../side-work.ts';

@@ -1,4 +1,5 @@
-import type { ClusterStatus, EventRecord, HeldNoted } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
+import type { ClusterStatus, HeldNoted } from '../../../aws/store/status.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import { HOUR } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';

@@ -1,5 +1,5 @@
+import type { EventRecord } from '../../../aws/store/events.ts';
 import { SERVICE_NOTICE } from '../../../aws/store/keys.ts';
-import type { EventRecord } from '../../../aws/store/store.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../../cluster/diagnosis/finding.ts';
 import type { ServicesVerdict } from '../../../cluster/services/judge.ts';

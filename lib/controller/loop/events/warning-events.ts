@@ -1,5 +1,5 @@
+import type { EventRecord } from '../../../aws/store/events.ts';
 import { SERVICE_NOTICE } from '../../../aws/store/keys.ts';
-import type { EventRecord } from '../../../aws/store/store.ts';
 import type { ServiceWarning } from '../../../cluster/resources/warnings.ts';
 import { SWARM_EVENT, type WarningKind } from '../../../cluster/swarm-events.ts';
 

@@ -1,4 +1,4 @@
-import type { EventRecord } from '../../../aws/store/store.ts';
+import type { EventRecord } from '../../../aws/store/events.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { hasQuorum } from '../../../cluster/cluster.ts';
 import { machineAt } from '../../../cluster/groups/logical-ids.ts';

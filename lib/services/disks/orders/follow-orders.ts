@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../../aws/store/store.ts';
+import type { ClusterStatus } from '../../../aws/store/status.ts';
 import { sleepUntilAborted } from '../../../base/clock.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import { MINUTE, type Milliseconds, SECOND } from '../../../base/time.ts';

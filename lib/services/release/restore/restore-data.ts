@@ -4,7 +4,7 @@
  * ends, the newer code never runs on the older data (Safety 35).
  */
 
-import type { ClusterStatus } from '../../../aws/store/store.ts';
+import type { ClusterStatus } from '../../../aws/store/status.ts';
 import { sleepUntilAborted } from '../../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../../base/time.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';

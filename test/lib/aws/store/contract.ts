@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  type EventRecord,
-  type Lease,
-  type LeaseAcquisition,
-  SpecConflictError,
-  type Store,
-} from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
+import { type Lease, type LeaseAcquisition, SpecConflictError, type Store } from '../../../../lib/aws/store/store.ts';
 import type { Clock } from '../../../../lib/base/clock.ts';
 import { RECORD_KINDS, recordId } from '../../../../lib/cluster/open-records.ts';
 import { assertSameData } from '../../../support/same-data.ts';

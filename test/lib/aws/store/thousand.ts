@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../lib/aws/store/status.ts';
 import type { LaunchRecord, RolloutRecord } from '../../../../lib/cluster/records.ts';
 import { assertSameData } from '../../../support/same-data.ts';
 import { handClock, held, type MakeStore } from './contract.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../lib/aws/store/status.ts';
 import { buildClusterStatus } from '../../../../lib/controller/loop/status.ts';
 import type { Plan } from '../../../../lib/controller/plan/action.ts';
 

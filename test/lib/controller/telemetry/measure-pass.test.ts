@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../lib/aws/store/status.ts';
 import { METRIC, METRIC_NAMESPACE, unitOf } from '../../../../lib/base/metrics.ts';
 import type { LaunchAction } from '../../../../lib/controller/plan/action.ts';
 import { measureFailedPass } from '../../../../lib/controller/telemetry/measure-pass.ts';

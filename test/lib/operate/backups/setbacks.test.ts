@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
 import { endSetbacks, readSetback } from '../../../../lib/operate/backups/setbacks.ts';
 import { MANAGER_IPS, MINUTE, NOW } from '../../../support/cluster.ts';
 import { awsError } from '../../../support/fake-aws.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
 import { Cluster } from '../../../../lib/cluster/cluster.ts';
 import type { MachineOrder } from '../../../../lib/cluster/records.ts';
 import { buildConsoleView } from '../../../../lib/operate/dashboard/console-view.ts';

@@ -1,5 +1,6 @@
 import { XMLParser } from 'fast-xml-parser';
-import type { ClusterStatus, EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
+import type { ClusterStatus } from '../../../../lib/aws/store/status.ts';
 import type { MachineOrder, Pause } from '../../../../lib/cluster/records.ts';
 import { buildConsoleView, type ViewOptions } from '../../../../lib/operate/dashboard/console-view.ts';
 import { renderConsole } from '../../../../lib/operate/dashboard/render.ts';

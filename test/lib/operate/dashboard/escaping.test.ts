@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
 import { renderTemplate } from '../../../../lib/base/templates.ts';
 import { changeGroup, instanceId, NOW, terminate, wholeCluster } from '../../../support/cluster.ts';
 import { LISTED } from '../listed-services.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../lib/aws/store/events.ts';
 import { buildDashboardHistory } from '../../../../lib/operate/dashboard/history.ts';
 import type { DashboardLine } from '../../../../lib/operate/dashboard/lines.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../lib/aws/store/status.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
 import { findDisksToGrow, growDisks } from '../../../../lib/services/release/grow-disks.ts';
 import { withDisks } from '../../../../lib/services/rules/disks/with-disks.ts';

@@ -1,5 +1,5 @@
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
-import type { ClusterStatus } from '../../../../aws/store/store.ts';
+import type { ClusterStatus } from '../../../../aws/store/status.ts';
 import { MINUTE, SECOND } from '../../../../base/time.ts';
 import { backoff } from '../../../../base/waiting.ts';
 import { isVolumeSubject } from '../../../../cluster/disks/disks.ts';

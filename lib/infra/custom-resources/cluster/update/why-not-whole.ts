@@ -1,4 +1,5 @@
-import type { ClusterStatus, Store } from '../../../../aws/store/store.ts';
+import type { ClusterStatus } from '../../../../aws/store/status.ts';
+import type { Store } from '../../../../aws/store/store.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 
 /** The most reasons that a failed deployment lists, because a response to CloudFormation is limited to 4,096 bytes. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStatus } from '../../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../../lib/aws/store/status.ts';
 import { TAG } from '../../../../../lib/base/names.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';

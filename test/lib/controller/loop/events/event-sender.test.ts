@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createVirtualClock } from '../../../../../lab/sim/clock.ts';
-import type { EventRecord } from '../../../../../lib/aws/store/store.ts';
+import type { EventRecord } from '../../../../../lib/aws/store/events.ts';
 import { SWARM_EVENT, type SwarmEvent } from '../../../../../lib/cluster/swarm-events.ts';
 import { EventSender } from '../../../../../lib/controller/loop/events/event-sender.ts';
 import { instanceId, MINUTE, NOW, terminate } from '../../../../support/cluster.ts';

@@ -10,7 +10,8 @@ import type {
   Volume,
 } from '@aws-sdk/client-ec2';
 import { createVirtualClock } from '../../../../../lab/sim/clock.ts';
-import type { ClusterStatus, Store } from '../../../../../lib/aws/store/store.ts';
+import type { ClusterStatus } from '../../../../../lib/aws/store/status.ts';
+import type { Store } from '../../../../../lib/aws/store/store.ts';
 import { launchToken } from '../../../../../lib/base/launch-token.ts';
 import { profilePath, TAG } from '../../../../../lib/base/names.ts';
 import { textHash } from '../../../../../lib/base/text/text-hash.ts';
