@@ -24,12 +24,12 @@ async function succeed(project: Project, line: string): Promise<void> {
   assert.equal(code, 0, transcript);
 }
 
-/** The two Compose files that the manual shows side by side. */
+/** The manual's two Compose files: first that of the app with the database, then that of the app which joins it. */
 function sharingFiles(): readonly [string, string] {
-  const [, block = ''] = findTopic('share-a-database-between-two-apps').section.text.split(/```\w*\n/);
-  const column = block.indexOf('# blog');
-  const lines = block.split('\n');
-  return [lines.map((line) => line.slice(0, column)).join('\n'), lines.map((line) => line.slice(column)).join('\n')];
+  const { text } = findTopic('share-a-database-between-two-apps').section;
+  const [guestbook, blog] = text.match(/(?<=```yaml\n)[^`]+/g) ?? [];
+  assert.ok(guestbook !== undefined && blog !== undefined, `the section lacks two Compose files:\n${text}`);
+  return [guestbook, blog];
 }
 
 describe("the manual's answers to everyday questions", { skip: await unfitHost() }, () => {
@@ -43,7 +43,7 @@ describe("the manual's answers to everyday questions", { skip: await unfitHost()
   }
 
   const sql = (query: string) =>
-    projectOf('blog').everswarm('exec', 'blog_web', 'psql', '-h', 'shop_db', '-U', 'shop', '-Atc', query);
+    projectOf('blog').everswarm('exec', 'blog_web', 'psql', '-h', 'guestbook_db', '-U', 'guestbook', '-Atc', query);
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'everswarm-everyday-'));
@@ -52,20 +52,26 @@ describe("the manual's answers to everyday questions", { skip: await unfitHost()
   after(() => rm(directory, { recursive: true, force: true }));
 
   it('two apps share a database', async () => {
-    const [shop, blog] = sharingFiles();
+    const [guestbook, blog] = sharingFiles();
     const db = {
       image: POSTGRES.name,
-      environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 'shop' },
+      environment: { POSTGRES_USER: 'guestbook', POSTGRES_PASSWORD: 'guestbook' },
       volumes: [`data:${PGDATA}`],
       healthcheck: { test: 'pg_isready -h 127.0.0.1', interval: '2s' },
     };
-    const web = { image: POSTGRES.name, init: true, entrypoint: 'sleep 9999', environment: { PGPASSWORD: 'shop' } };
+    const web = {
+      image: POSTGRES.name,
+      init: true,
+      entrypoint: 'sleep 9999',
+      environment: { PGPASSWORD: 'guestbook' },
+    };
     for (const [stack, networks, base] of [
-      ['shop', shop, { services: { db }, volumes: { data: { labels: { 'everswarm.size': '1G' } } } }],
+      ['guestbook', guestbook, { services: { db }, volumes: { data: { labels: { 'everswarm.size': '1G' } } } }],
       ['blog', blog, { services: { web } }],
     ] as const) {
       await projectOf(stack).commit({ 'compose.yaml': JSON.stringify(base), 'networks.yaml': networks });
-      await succeed(projectOf(stack), 'deploy -f compose.yaml -f networks.yaml');
+      // The manual's file comes first, so that the test's image replaces the made-up image of the example.
+      await succeed(projectOf(stack), 'deploy -f networks.yaml -f compose.yaml');
     }
     const { code, transcript } = await sql('create table posts as select generate_series(1, 1000) id');
     assert.equal(code, 0, transcript);
@@ -75,7 +81,7 @@ describe("the manual's answers to everyday questions", { skip: await unfitHost()
     const { stage, progress } = get();
     const ids = async () => (await stage.machines.all()).map(({ id }) => id);
     const InstanceIds = await ids();
-    await succeed(projectOf('shop'), 'cluster pause --reason night');
+    await succeed(projectOf('guestbook'), 'cluster pause --reason night');
     await stage.clients.ec2.send(new StopInstancesCommand({ InstanceIds }));
     await progress.until('the machine is stopped', 180, async () => {
       return (await stage.machines.all()).every(({ state }) => state === 'stopped') || undefined;
@@ -83,7 +89,7 @@ describe("the manual's answers to everyday questions", { skip: await unfitHost()
 
     await stage.clients.ec2.send(new StartInstancesCommand({ InstanceIds }));
     await progress.until('the machine runs', 180, async () => (await stage.machines.running('managers'))[0]);
-    await succeed(projectOf('shop'), 'cluster resume');
+    await succeed(projectOf('guestbook'), 'cluster resume');
     await progress.until('the rows are back', 400, async () => {
       return (await sql('select count(*) from posts')).stdout.trim() === '1000' || undefined;
     });
