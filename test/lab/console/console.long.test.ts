@@ -52,29 +52,34 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
 
   it('does nothing when the viewer cancels the question', async () => {
     const before = await deployed.store.events(100);
-    assert.match(await press('Reconcile now', 'Cancel'), /controller of cluster demo now\?/);
+    assert.match(
+      await press('Reconcile now', 'Cancel'),
+      /check and repair the cluster demo now, instead of within the next minute\?/,
+    );
     assert.deepEqual(
       (await deployed.store.events(100)).filter(({ name }) => name === 'reconcile'),
       before.filter(({ name }) => name === 'reconcile'),
     );
   });
 
-  it('runs a pass of the controller, and shows the event with the id of the request', async () => {
+  it('runs a pass of the controller, and logs the event with the id of the request', async () => {
     await press('Reconcile now', 'Yes');
     await page.locator('.es-notice', { hasText: 'The controller is checking the cluster now.' }).waitFor();
-    const line = page.locator('.es-lines tr', { hasText: 'requested a pass' });
-    const [, request] = /\(by console, request ([0-9a-f-]{36})\)/.exec(await textOf(line.first())) ?? [];
-    assert.ok(request !== undefined);
+    const event = (await deployed.store.events(20)).find(({ name }) => name === 'reconcile');
+    const [, request] = /^requested a pass \(by console, request ([0-9a-f-]{36})\)$/.exec(event?.reason ?? '') ?? [];
+    assert.ok(request !== undefined, event?.reason);
     const invocation = deployed.lab.journal.list().find(({ requestId }) => requestId === request);
     assert.match(invocation?.functionName ?? '', /ConsoleOrders/);
-    const event = (await deployed.store.events(20)).find(({ name }) => name === 'reconcile');
-    assert.match(event?.reason ?? '', new RegExp(request));
+    const lines = page.locator('.es-lines tr', { hasText: 'requested a pass' });
+    assert.equal(await lines.count(), 0, 'the history leaves out the request, because a pass is no repair');
   });
 
   it('pauses the controller with the given reason, and resumes it', async () => {
     await page.locator('.es input[name=reason]').fill('moving <b>the</b> disks');
     await press('Pause', 'Yes');
     await headline(/Paused by console, request .*: moving <b>the<\/b> disks/);
+    const line = page.locator('.es-lines tr', { hasText: 'moving <b>the</b> disks (by' });
+    assert.match(await textOf(line.first()), /\(by console, request [0-9a-f-]{36}\)/);
     const { records } = await deployed.store.load();
     assert.equal(records.pause?.reason, 'moving <b>the</b> disks');
     await press('Resume', 'Yes');
