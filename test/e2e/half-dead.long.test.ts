@@ -95,6 +95,9 @@ describe('a worker on which tasks fail', { skip: await unfitHost() }, () => {
   });
 
   it('is replaced if it soon fails again, now with a broken runtime', async (test) => {
+    // The controller would keep the worker while the last task of api runs there, because api has no other place.
+    await onLeader('docker service scale --detach api=0');
+    await until('the last task has ended', async () => (await onWorker('docker ps --quiet --filter name=api')) === '');
     await onWorker('mount --bind /bin/false "$(command -v runc)"');
     await onLeader('docker service scale --detach api=2');
     const began = Date.now();
