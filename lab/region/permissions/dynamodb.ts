@@ -11,6 +11,8 @@ const Writes = z.array(
 const Request = z.object({
   TableName: z.string().optional().catch(undefined),
   IndexName: z.string().optional().catch(undefined),
+  Key: Key.optional().catch(undefined),
+  Item: Key.optional().catch(undefined),
   RequestItems: z.record(z.string(), z.unknown()).catch({}),
   TransactItems: z.array(z.record(z.string(), Table)).catch([]),
 });
@@ -42,19 +44,24 @@ export function dynamodbChecks(context: RegionContext, action: string, body: str
   }
   const tables = Object.entries(request.RequestItems);
   if (tables.length > 0) {
-    return tables.map(([table, items]) => ({ ...check(action, table), context: leadingKeys(items) }));
+    return tables.map(([table, items]) => ({ ...check(action, table), context: leadingKeys(keysOfBatch(items)) }));
   }
   if (request.TableName === undefined) return [checkWithoutResource(`dynamodb:${action}`)];
-  return [check(action, request.TableName, request.IndexName)];
+  const key = request.Key ?? request.Item;
+  return [{ ...check(action, request.TableName, request.IndexName), context: leadingKeys(key ? [key] : []) }];
+}
+
+/** The keys of the items that a BatchWriteItem puts into one table, or deletes from it. */
+function keysOfBatch(items: unknown): readonly z.infer<typeof Key>[] {
+  const writes = Writes.safeParse(items).data ?? [];
+  return writes.flatMap(({ PutRequest, DeleteRequest }) => PutRequest?.Item ?? DeleteRequest?.Key ?? []);
 }
 
 /**
- * The partitions that a BatchWriteItem writes to, as `dynamodb:LeadingKeys`. The lab knows only tables with the partition
- * key `pk`. Source: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html
+ * The partitions of these items, as `dynamodb:LeadingKeys`. The lab knows only tables with the partition key `pk`, and
+ * doesn't set the condition key for queries and transactions.
+ * Source: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html
  */
-function leadingKeys(items: unknown): Context {
-  const writes = Writes.safeParse(items);
-  if (!writes.success) return {};
-  const keys = writes.data.flatMap(({ PutRequest, DeleteRequest }) => PutRequest?.Item ?? DeleteRequest?.Key ?? []);
-  return { 'dynamodb:LeadingKeys': [...new Set(keys.map(({ pk }) => pk.S))] };
+function leadingKeys(keys: readonly z.infer<typeof Key>[]): Context {
+  return keys.length === 0 ? {} : { 'dynamodb:LeadingKeys': [...new Set(keys.map(({ pk }) => pk.S))] };
 }

@@ -186,20 +186,19 @@ describe('the messages of a deployed cluster', () => {
     const own = statementsIn(iam, [functionOf(stack(), 'NotifyHandler').role]);
     const denied = new Set<string>();
     lab.services.permissions?.listen(({ check, verdict }) => verdict !== 'allowed' && denied.add(check.action));
-    const actions = own.flatMap(({ actions }) => actions).filter((action) => !action.startsWith('logs:'));
-    for (const action of new Set(actions)) {
-      topics().subscriptions.removeAll(topicOf(ADA)?.arn ?? '');
-      // Two statements allow `dynamodb:GetItem` for different partitions, and the lab can't tell them apart.
-      // So the action leaves all its statements, the last one first, because a removal shifts the later indexes.
-      const statements = own.filter((statement) => statement.actions.includes(action)).toReversed();
-      const restores = statements.map((statement) => removePermission(iam, statement, action));
-      const isForTests = /Subscribe|PutEvents/.test(action);
-      const events = isForTests
-        ? [{ ask: 'test', id: action, by: 'ada' }]
-        : [{ ask: 'listeners' }, serviceEvent({ id: action })];
-      await Promise.allSettled(events.map(invoke));
-      for (const restore of restores.toReversed()) restore();
-      assert.ok(denied.has(action), `the function does not use ${action}`);
+    for (const statement of own.filter(({ actions }) => !actions[0]?.startsWith('logs:'))) {
+      for (const action of statement.actions) {
+        topics().subscriptions.removeAll(topicOf(ADA)?.arn ?? '');
+        denied.clear();
+        const restore = removePermission(iam, statement, action);
+        const isForTests = /Subscribe|PutEvents/.test(action);
+        const events = isForTests
+          ? [{ ask: 'test', id: action, by: 'ada' }]
+          : [{ ask: 'listeners' }, serviceEvent({ id: action })];
+        await Promise.allSettled(events.map(invoke));
+        restore();
+        assert.ok(denied.has(action), `the function does not use ${action}`);
+      }
     }
   });
 
