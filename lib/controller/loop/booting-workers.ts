@@ -14,8 +14,12 @@ import type { PassDependencies } from './pass.ts';
  * No event announces that the agent is online, and the controller's read of AWS is older than the managers' reports.
  * Without polling, the worker could only join after all managers had been asked again.
  */
-
 const AGENT_POLLING = { interval: 500, timeout: 2.5 * SECOND } as const;
+/**
+ * The controller doesn't poll for more booting workers than this. SSM lists at most 50 agents in one answer, so each
+ * read of a larger launch takes several calls, only to save one round of the managers' reports.
+ */
+const MAX_POLLED_WORKERS = 50;
 
 function listWorkers({ sizedGroups }: Cluster): readonly InstanceSeen[] {
   return sizedGroups.flatMap(({ group, instances }) => (group.spec.flavor === 'swarm-worker' ? instances : []));
@@ -23,22 +27,23 @@ function listWorkers({ sizedGroups }: Cluster): readonly InstanceSeen[] {
 
 /**
  * Lists the instance IDs of the recently launched workers whose SSM agent is not online yet, so that the controller can
- * briefly wait for those agents. The list is empty if such a wait would delay other work.
+ * briefly wait for those agents. The list is empty if such a wait would delay other work, or cost too many calls.
  */
 export function listBootingWorkers(cluster: Cluster, { actions, isPressing, askCanWait }: Plan): readonly string[] {
   const { agentsOnline } = cluster.observation;
   const hasOtherWork = actions.some((action) => action.kind !== 'removeNodes' && !isBookkeeping(action));
   if (!agentsOnline.seen || hasOtherWork || isPressing || askCanWait) return [];
-  return listWorkers(cluster)
-    .filter(
-      (instance) =>
-        isLive(instance) && cluster.now - instance.launchedAt < LIMITS.engine && !agentsOnline.value.has(instance.id),
-    )
-    .map(({ id }) => id);
+  const booting = listWorkers(cluster).filter(
+    (instance) =>
+      isLive(instance) && cluster.now - instance.launchedAt < LIMITS.engine && !agentsOnline.value.has(instance.id),
+  );
+  return booting.length > MAX_POLLED_WORKERS ? [] : booting.map(({ id }) => id);
 }
 
 /**
- * Polls AWS for a few seconds, until the SSM agent of one of the booting workers is online.
+ * Polls AWS for a few seconds, until the SSM agents of the booting workers are online. Once some of the agents are
+ * online, the polling continues only while each read finds more of them. Workers that were launched together thus join
+ * together, and a worker that never boots delays the others by only one read.
  * @returns the newer facts about instances and SSM agents with which the planner can join those workers to the Swarm.
  * The result is empty if no agent came online
  */
@@ -49,16 +54,23 @@ export async function awaitAgents(
 ): Promise<Partial<Observation>> {
   const { clock } = deps;
   const deadline = clock.monotonic() + AGENT_POLLING.timeout;
+  let updates: Partial<Observation> = {};
+  let onlineCount = 0;
   const readAgents = async (): Promise<Partial<Observation> | undefined> => {
-    if (signal.aborted || clock.monotonic() >= deadline) return {};
+    if (signal.aborted || clock.monotonic() >= deadline) return updates;
     // A failed read of AWS is ignored here, because the next round of the repair loop reads again and reports the
     // failure.
     const reading = deps.observe().catch(() => undefined);
     const newerObservation = await awaitAtMost(reading, { clock, timeout: deadline - clock.monotonic(), signal });
-    if (newerObservation?.agentsOnline.seen !== true) return {};
+    if (newerObservation?.agentsOnline.seen !== true) return updates;
     const agents = newerObservation.agentsOnline.value;
     const online = booting.filter((id) => agents.has(id));
-    return online.length > 0 ? mergeWorkerUpdates(cluster, newerObservation, online) : undefined;
+    if (online.length === 0) return undefined;
+
+    const areMoreComing = online.length > onlineCount && online.length < booting.length;
+    updates = mergeWorkerUpdates(cluster, newerObservation, online);
+    onlineCount = online.length;
+    return areMoreComing ? undefined : updates;
   };
   return await pollUntilDecided(readAgents, { clock, interval: AGENT_POLLING.interval });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { powerCut } from '../../../lab/region/ec2/lifecycle.ts';
+import { scaleOut } from '../figures/scale-out.ts';
 import type { Overrides } from '../overrides.ts';
 import { isWholeWithin, run, runScenario } from '../planted/scenario.ts';
 import type { World } from '../world.ts';
@@ -37,4 +38,9 @@ it('a new worker that starts while the managers answer joins on these answers', 
   };
   assert.deepEqual(await runScenario(1, { dependencies }, play), []);
   assert.match(steps.join(), /launch,probe,join/);
+});
+
+it('workers that were launched together join together, although their agents come online one by one', async () => {
+  const { calls, ratio } = await scaleOut(17);
+  assert.ok(ratio <= 1.25, `${ratio} times the minimum, with the calls ${calls.join('; ')}`);
 });
