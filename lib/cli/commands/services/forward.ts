@@ -49,7 +49,10 @@ interface Forwarding {
  * goes to its replacement.
  * @throws CliError for a port that is not free, and the errors of the first `open`
  */
-export async function forwardPorts(context: CommandContext, { service, ports, open }: Forwarding): Promise<void> {
+export async function forwardPorts(
+  context: Pick<CommandContext, 'world' | 'terminal' | 'format' | 'live'>,
+  { service, ports, open }: Forwarding,
+): Promise<void> {
   const signal = context.world.interruption();
   const stopped = once(signal, 'abort');
   let lastNote: string | undefined;
