@@ -71,8 +71,19 @@ export function findFragileMachine({ truth }: World): Instance | undefined {
 }
 
 /**
+ * Resumes the group's rollout if it is paused. The manual says that three failed launches pause a rollout until a person
+ * resumes it. The person of `resumeHaltedRollouts` may have given up while the launches were still denied.
+ */
+async function resumeAfterFailedLaunches({ store, timeline }: World, group: string): Promise<void> {
+  if ((await store.load()).records.rollouts.get(group)?.pause === undefined) return;
+  timeline.add('user', `resumes the rollout of ${group}`);
+  await store.setRolloutPause(group, undefined);
+}
+
+/**
  * In a cluster at rest, something that a replacement needs goes missing, and then a person declares new machines.
- * The rollout must stop nothing for good, and must finish by itself once the fault is cured.
+ * The rollout must stop nothing for good, and must finish once the fault is cured. Only a pause after failed launches
+ * may need a person.
  */
 export async function rollOutAfterLatentFault(world: World): Promise<void> {
   const { truth } = world;
@@ -90,6 +101,7 @@ export async function rollOutAfterLatentFault(world: World): Promise<void> {
   if (await run(world, 2 * RETURN_LIMIT)) return;
   cure();
   world.timeline.add('user', `cures ${fault}`);
+  if (fault !== 'image-deleted') void resumeAfterFailedLaunches(world, group);
   if (await isWholeWithin(world, 60 * MINUTE)) return;
   if (world.violations.length === 0) world.report('held-work-continues', truth.flaws().join('; '));
 }
