@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openBrowser } from '../../lab/console/browser.ts';
 import { DEFAULT_DOCKER } from '../../lab/machines/image/recipe.ts';
 import { METRIC, type MetricName } from '../../lib/base/metrics.ts';
+import { LIMITS } from '../../lib/cluster/limits.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { type DeployedCluster, deployedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
@@ -84,6 +85,11 @@ describe('an only manager that is slow', { skip: await unfitHost() }, () => {
       return watch?.known?.services.find(({ name, running }) => name === 'shop_web' && running > 0);
     };
     await waitForController(stage, progress.until('the controller has seen the app', 180, isKnown));
+    // Docker normally answers late right after a boot, so a slow manager counts as starting during that time.
+    await progress.until('the boot of the manager is over', 180, async () => {
+      await sleep(2_000);
+      return Number.parseFloat(await onManagers(get(), 'cat /proc/uptime')) * 1000 > LIMITS.engine;
+    });
     lab.services.sns.topics.subscriptions.confirmAll();
     await onManagers(get(), VISITOR);
     began = Date.now();
