@@ -88,7 +88,7 @@ describe('an only manager that is slow', { skip: await unfitHost() }, () => {
     // Docker normally answers late right after a boot, so a slow manager counts as starting during that time.
     await progress.until('the boot of the manager is over', 180, async () => {
       await sleep(2_000);
-      return Number.parseFloat(await onManagers(get(), 'cat /proc/uptime')) * 1000 > LIMITS.engine;
+      return Number.parseFloat(await onManagers(get(), 'cat /proc/uptime')) * 1000 > LIMITS.engine || undefined;
     });
     lab.services.sns.topics.subscriptions.confirmAll();
     await onManagers(get(), VISITOR);
