@@ -1,5 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+/** What may end a wait. `false` is missing on purpose, because it would end the wait although it means "not yet". */
+export type WaitResult = true | string | number | object;
+
 /** A check of the demo that failed. */
 export class ClaimError extends Error {
   readonly code = 'ClaimFailed';
@@ -60,7 +63,7 @@ export class Progress {
    * "the controller is idle".
    * @throws ClaimError after `seconds`
    */
-  async until<T>(
+  async until<T extends WaitResult>(
     what: string,
     seconds: number,
     look: () => Promise<T | undefined>,

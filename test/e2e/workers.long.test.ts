@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { deployedStage } from '../../lab/demo/deployed-stage.ts';
+import type { WaitResult } from '../../lab/demo/progress.ts';
 import { Progress } from '../../lab/demo/progress.ts';
 import type { Stage } from '../../lab/demo/stage.ts';
 import { type Lab, startLab } from '../../lab/lab.ts';
@@ -54,7 +55,7 @@ describe('tasks that reserve memory, on real engines with the newest Docker rele
   });
 
   const docker = async (...words: readonly string[]) => stage.engines.onLeader(['docker', ...words]);
-  const until = <T>(what: string, look: () => Promise<T | undefined>) =>
+  const until = <T extends WaitResult>(what: string, look: () => Promise<T | undefined>) =>
     waitForController(stage, progress.until(what, 120, look));
   const create = (name: string, replicas: number, reserved: number) => {
     const options = ['--detach', '--no-resolve-image', '--network', 'host', '--stop-grace-period', '1s'];
