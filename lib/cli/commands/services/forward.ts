@@ -50,7 +50,7 @@ interface Forwarding {
  * @throws CliError for a port that is not free, and the errors of the first `open`
  */
 export async function forwardPorts(
-  context: Pick<CommandContext, 'world' | 'terminal' | 'format' | 'live'>,
+  context: Pick<CommandContext, 'world' | 'terminal' | 'mask' | 'format' | 'live'>,
   { service, ports, open }: Forwarding,
 ): Promise<void> {
   const signal = context.world.interruption();
