@@ -18,7 +18,7 @@ export const COMPOSE = `services:
     ports: ["8080:80"]
 `;
 
-/** Writes a project with these files into a new folder, and returns the ways to run `init` there and to read the result. */
+/** Writes a project into a new folder, and returns the ways to run `init` there and to read the result. */
 export async function project(files: Readonly<Record<string, string>> = { 'compose.yaml': COMPOSE }) {
   const folder = join(mkdtempSync(join(work, 'a-')), 'My Shop');
   mkdirSync(folder);
