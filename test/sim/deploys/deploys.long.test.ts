@@ -13,7 +13,7 @@ const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   '`volumes keep` forgets the host name': 26,
   'a rollback does not look': 332,
   'no image has a VOLUME': 858,
-  'a disk moves without a warning': 27,
+  'a disk moves without a warning': 245,
   'the mounts of other stacks count as read-only': 14,
   'the replicas still run when a volume loses its label': 27,
   'a silent machine gets no warning': 154,
