@@ -1,7 +1,7 @@
 import { DescribeInstanceInformationCommand, type SSMClient } from '@aws-sdk/client-ssm';
 
 /** DescribeInstanceInformation returns at most 50 instances a page (MaxResults). */
-const IDS_PER_CALL = 50;
+export const AGENTS_PER_CALL = 50;
 
 /**
  * Returns the instances whose agent is `Online`. Asks by id, because the account may have thousands of other machines.
@@ -12,8 +12,8 @@ const IDS_PER_CALL = 50;
 export async function readOnlineAgents(ssm: SSMClient, instanceIds: readonly string[]): Promise<Set<string>> {
   const online = new Set<string>();
   const calls: Promise<void>[] = [];
-  for (let at = 0; at < instanceIds.length; at += IDS_PER_CALL) {
-    calls.push(readPages(ssm, instanceIds.slice(at, at + IDS_PER_CALL), online));
+  for (let at = 0; at < instanceIds.length; at += AGENTS_PER_CALL) {
+    calls.push(readPages(ssm, instanceIds.slice(at, at + AGENTS_PER_CALL), online));
   }
   await Promise.all(calls);
   return online;
@@ -25,7 +25,7 @@ async function readPages(ssm: SSMClient, instanceIds: readonly string[], online:
     const page = await ssm.send(
       new DescribeInstanceInformationCommand({
         Filters: [{ Key: 'InstanceIds', Values: [...instanceIds] }],
-        MaxResults: IDS_PER_CALL,
+        MaxResults: AGENTS_PER_CALL,
         NextToken: token,
       }),
     );

@@ -1,3 +1,4 @@
+import { AGENTS_PER_CALL } from '../../aws/ssm/online-agents.ts';
 import { awaitAtMost } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import { pollUntilDecided } from '../../base/waiting.ts';
@@ -16,10 +17,10 @@ import type { PassDependencies } from './pass.ts';
  */
 const AGENT_POLLING = { interval: 500, timeout: 2.5 * SECOND } as const;
 /**
- * The controller doesn't poll for more booting workers than this. SSM lists at most 50 agents in one answer, so each
- * read of a larger launch takes several calls, only to save one round of the managers' reports.
+ * The controller doesn't poll for more booting workers than SSM lists in one answer. Each read of a larger launch would
+ * take several calls, only to save one round of the managers' reports.
  */
-const MAX_POLLED_WORKERS = 50;
+const MAX_POLLED_WORKERS = AGENTS_PER_CALL;
 
 function listWorkers({ sizedGroups }: Cluster): readonly InstanceSeen[] {
   return sizedGroups.flatMap(({ group, instances }) => (group.spec.flavor === 'swarm-worker' ? instances : []));
