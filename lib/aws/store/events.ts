@@ -55,7 +55,7 @@ const NOTICE: z.ZodType<EventNotice> = z.object({
   next: cleanText.optional(),
 });
 
-/** Where a stack has its disks: for each service, the volume at each path. */
+/** The volumes that a stack's services mount: for each service, the name of the volume at each path. */
 export type StackMounts = Stored<typeof STACK_MOUNTS>;
 const STACK_MOUNTS = z.record(z.string(), z.record(z.string(), z.string()));
 
@@ -81,7 +81,7 @@ const STACK_SETBACK = z.object({
   formerVolumes: z.array(z.string()),
 });
 
-/** An event for people. Kept for 30 days. */
+/** One entry of the cluster's event log, which `everswarm events` shows. DynamoDB deletes the entry after 30 days. */
 export type EventRecord = Stored<typeof EVENT>;
 export const EVENT = z.object({
   /** When the event happened, in milliseconds since the epoch. */
@@ -96,7 +96,10 @@ export const EVENT = z.object({
   correlationId: z.string().optional(),
   /** The release of a `deploy` event that has not failed. `isByHand` means that it is a `restart` or a `scale`. */
   release: z.object({ number: count, commit: cleanText.optional(), isByHand: z.boolean().optional() }).optional(),
-  /** Where the stack has its disks, in the event of a `deploy` that has written its services. */
+  /**
+   * Which volume each service of the stack mounts at which path after this release. Only a `deploy` event has this
+   * field, and only if the `deploy` got as far as updating the services in the Swarm.
+   */
   mounts: STACK_MOUNTS.optional(),
   /** For a failed `deploy` that has left services down: the command that is most likely to bring them back. */
   next: cleanText.optional(),
