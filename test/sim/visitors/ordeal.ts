@@ -71,11 +71,13 @@ export function findFragileMachine({ truth }: World): Instance | undefined {
 }
 
 /**
- * Resumes the group's rollout if it is paused. The manual says that three failed launches pause a rollout until a person
- * resumes it. The person of `resumeHaltedRollouts` may have given up while the launches were still denied.
+ * Resumes the group's rollout if failed launches have paused it. The manual says that three failed launches pause a
+ * rollout until a person resumes it. The person of `resumeHaltedRollouts` may have given up while the launches were
+ * still denied. Like a real person, this one learns the cause from the reason that `everswarm status` shows.
  */
 async function resumeAfterFailedLaunches({ store, timeline }: World, group: string): Promise<void> {
-  if ((await store.load()).records.rollouts.get(group)?.pause === undefined) return;
+  const reason = (await store.load()).records.rollouts.get(group)?.pause?.reason ?? '';
+  if (!reason.includes('launches in a row failed')) return;
   timeline.add('user', `resumes the rollout of ${group}`);
   await store.setRolloutPause(group, undefined);
 }
