@@ -81,7 +81,7 @@ const STACK_SETBACK = z.object({
   formerVolumes: z.array(z.string()),
 });
 
-/** One entry of the cluster's event log, which `everswarm events` shows. DynamoDB deletes the entry after 30 days. */
+/** One entry of the event log, which `everswarm cluster events` shows. DynamoDB deletes the entry after 30 days. */
 export type EventRecord = Stored<typeof EVENT>;
 export const EVENT = z.object({
   /** When the event happened, in milliseconds since the epoch. */
