@@ -49,7 +49,8 @@ async function openSite(world: World): Promise<boolean> {
     await world.commit(withWebPort);
   }
   if (!(await isWholeWithin(world, ROLLOUT_LIMIT))) return false;
-  const site = { name: 'site', labels: { 'everswarm.host': 'site.example.org' }, ports: [{ target: 80 }] };
+  // A cluster with a domain gives the site a URL only if its certificate covers the host name.
+  const site = { name: 'site', labels: { 'everswarm.host': 'site.example.com' }, ports: [{ target: 80 }] };
   world.timeline.add('user', 'deploys a site');
   void world.fleet.swarm.createService(viaLeader(world), { ...site, replicas: 1 });
   if (await run(world, 5 * MINUTE)) return false;
