@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { TAG } from '../../../lib/base/names.ts';
 import { publishAll } from '../amis/new-amis.ts';
 import { awsError } from '../aws-error.ts';
-import { withGroup } from '../changes.ts';
+import { CHANGES, withGroup } from '../changes.ts';
 import { acceptOutage } from '../outages/people.ts';
 import type { Overrides } from '../overrides.ts';
 import { isWholeWithin, run, runScenario } from '../planted/scenario.ts';
@@ -116,6 +116,38 @@ it("AWS's own key gets no trial", () =>
     assert.ok(await isWholeWithin(world, 20 * MINUTE));
     assert.deepEqual(trialsOf(world), []);
   }));
+
+describe("a rollout with a customer's key, after the group's AMI was withdrawn,", () => {
+  const rollWithoutAmi = (world: World, policy: object = {}) => {
+    setKey(world, 'allowed');
+    CHANGES['images-withdrawn'](world);
+    return roll('workers', policy)(world);
+  };
+
+  it('finishes with the newest AMI', () =>
+    play(
+      async (world) => {
+        await rollWithoutAmi(world);
+        assert.ok(await isWholeWithin(world, 20 * MINUTE), world.truth.flaws().join('; '));
+        const types = world.truth.sizedGroup('workers').map(({ type }) => type);
+        assert.deepEqual(types, ['t4g.medium']);
+      },
+      specOf(1, 1),
+    ));
+
+  it('keeps the healthy machines if the group may take no newer AMI', () =>
+    play(
+      async (world) => {
+        const ids = idsOf(world);
+        const noSurge = { maxSurge: { kind: 'count', count: 0 }, maxUnavailable: { kind: 'count', count: 1 } };
+        await rollWithoutAmi(world, { ...noSurge, refresh: 'never' });
+        await run(world, 5 * MINUTE);
+        assert.deepEqual(idsOf(world), ids);
+        assert.match(await holdsOf(world), /action-fails.*InvalidAMIID/);
+      },
+      specOf(1, 2),
+    ));
+});
 
 describe('a dead machine comes back, and healthy ones stay', () => {
   const TROUBLES: Readonly<Record<string, Overrides>> = {

@@ -1,11 +1,15 @@
 import { RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { describeInstances } from '../../../aws/ec2/describe-instances.ts';
+import { ImageError, readNewestAmi } from '../../../aws/ec2/images.ts';
+import { isImageRefused } from '../../../aws/errors.ts';
 import { keyTrialToken } from '../../../base/launch-token.ts';
 import { TAG } from '../../../base/names.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { MINUTE, SECOND } from '../../../base/time.ts';
 import { pollUntilDecided } from '../../../base/waiting.ts';
 import { fallbackTypesOf } from '../../../spec/groups/fallback-types.ts';
+import { refreshTime } from '../../../spec/groups/update-policy.ts';
+import type { CommittedSpec, GroupSpec, PinnedImage } from '../../../spec/spec.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
@@ -17,18 +21,62 @@ import { terminateOwnInstances } from '../machines/terminate.ts';
 const ATTEMPT_PERIOD = MINUTE;
 const LISTED_WITHIN_SECONDS = 4;
 
+/** What the instance that tests the KMS key for EBS is launched from. */
+interface KeyTrialSource {
+  readonly committed: CommittedSpec;
+  readonly declared: GroupSpec;
+  readonly image: PinnedImage;
+}
+
 /**
  * Tests the KMS key for EBS by launching an instance with the group's AMI and an encrypted root volume. The instance
  * has no boot script, so it doesn't join the Swarm.
+ *
+ * If EC2 refuses the group's AMI, the test takes the newest AMI instead. The controller replaces a withdrawn AMI only
+ * after the launch of a real machine has failed, and that launch waits for this test, so neither would ever happen.
  */
 export async function tryKey(action: ActionOf<'tryKey'>, context: ActContext): Promise<ActionOutcome> {
-  const { group, version, subject, after, subnetIds } = action;
+  const { group, version } = action;
   const committed = committedAtVersion(version, group, context);
   if ('ok' in committed) return committed;
-  const { spec, images, deployment } = committed;
+  const image = requireSpecPart(committed.images, group, group, 'pinned image');
+  const declared = requireSpecPart(committed.spec.groups, group, group, 'declaration');
+  const source = { committed, declared, image };
+  try {
+    return await launchKeyTrial(action, source, context);
+  } catch (error) {
+    const newerImage = isImageRefused(error) ? await findNewerImage(group, source, context) : undefined;
+    if (newerImage === undefined) throw error;
+    return await launchKeyTrial(action, { ...source, image: newerImage }, context);
+  }
+}
+
+/**
+ * Finds the AMI that the group would get if its own AMI is gone. Returns `undefined` if the group would get none. The
+ * test must then fail, because no replacement for a healthy machine could be launched.
+ */
+async function findNewerImage(
+  group: string,
+  { declared, image }: KeyTrialSource,
+  context: ActContext,
+): Promise<PinnedImage | undefined> {
+  if (refreshTime(declared.update) === undefined) return undefined;
+  try {
+    const newest = await readNewestAmi(group, declared, context, context.clock.now());
+    return newest.imageId === image.imageId ? undefined : newest;
+  } catch (error) {
+    if (error instanceof ImageError) return undefined;
+    throw error;
+  }
+}
+
+async function launchKeyTrial(
+  { group, subject, after, subnetIds }: ActionOf<'tryKey'>,
+  { committed, declared, image }: KeyTrialSource,
+  context: ActContext,
+): Promise<ActionOutcome> {
+  const { spec, deployment } = committed;
   const { volumeKeyArn: keyArn, securityGroupId } = deployment;
-  const image = requireSpecPart(images, group, group, 'pinned image');
-  const declared = requireSpecPart(spec.groups, group, group, 'declaration');
   const types = [declared.instanceType, ...fallbackTypesOf(declared)];
   // Each attempt takes another zone or type, because EC2 may lack capacity.
   const attempt = Math.floor(context.clock.now() / ATTEMPT_PERIOD);

@@ -61,10 +61,7 @@ function tryKey(cluster: Cluster, draft: Draft, { group, key }: { group: Group; 
   });
 }
 
-/**
- * True if EC2 keeps refusing to launch the instance that tests the KMS key for EBS, for example because the AMI is
- * gone.
- */
+/** True if EC2 keeps refusing to launch the instance that tests the KMS key for EBS. */
 export function cannotTryKey({ input }: Cluster): boolean {
   return input.lastFailures?.some(({ kind, isLasting }) => kind === 'tryKey' && isLasting) === true;
 }
