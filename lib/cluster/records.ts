@@ -234,11 +234,6 @@ export const IMAGE_CHECK = z.object({
    * configuration fails, the controller waits for another AMI.
    */
   refreshedTo: z.string().optional(),
-  /**
-   * The hash of the group's configuration after the controller last replaced an AMI that EC2 no longer offers. A
-   * rollout to that configuration counts as unavoidable.
-   */
-  withdrawnTo: z.string().optional(),
   /** True if there is a newer AMI, but the update was postponed because it would have lost local data. */
   isHeld: z.boolean().optional(),
   /** The last test of a new AMI in this group. */

@@ -15,12 +15,15 @@ export type DisruptionCause =
   | 'order'
   /** A person has requested the operation in the dashboard, whose button can't show what would be lost. */
   | 'unreviewed-order'
-  /** The machine can't stay as it is, because EC2 retires it or its AMI is withdrawn. */
+  /** The machine can't stay as it is, because EC2 retires it. */
   | 'unavoidable'
   /** The only manager gets its previous AMI back, because the new one has failed its test. */
   | 'failed-ami'
-  /** A person has changed the group's configuration, or has updated the group to a newer AMI. */
-  | 'declared-change'
+  /**
+   * A person has changed the group's configuration or has updated the group to a newer AMI, or the controller had to
+   * change the AMI because its publisher has withdrawn the old one.
+   */
+  | 'new-configuration'
   /**
    * A person has changed `swarm.yaml` so that it has fewer machines, or so that the managers run no services
    * (`workloads: false`).
@@ -43,7 +46,7 @@ const ACCEPTED_LOSSES: Readonly<Record<DisruptionCause, readonly ImpactLoss['kin
   'unreviewed-order': [],
   unavoidable: [...ACCEPTED_BY_ORDER, 'missing-image', 'launch-denied'],
   'failed-ami': [...ACCEPTED_BY_ORDER, 'missing-image'],
-  'declared-change': ['local-data'],
+  'new-configuration': ['local-data'],
   'declared-removal': ['local-data', 'no-place'],
   refresh: [],
   controller: [],
@@ -94,8 +97,7 @@ function findRequestedCause(
 
 function findRolloutCause({ records }: Cluster, { name, hash }: Group): DisruptionCause {
   const check = records.imageChecks?.get(name);
-  if (hash !== undefined && check?.withdrawnTo === hash) return 'unavoidable';
-  return hash !== undefined && check?.refreshedTo === hash ? 'refresh' : 'declared-change';
+  return hash !== undefined && check?.refreshedTo === hash ? 'refresh' : 'new-configuration';
 }
 
 /** True if the group shrinks because of its load, and not because a person has lowered its maximum size. */
@@ -132,7 +134,7 @@ function hasOutageConsent(cluster: Cluster, { instance, kind }: Disruption): boo
 }
 
 function acceptsPause(cluster: Cluster, { instance }: Disruption, cause: DisruptionCause): boolean {
-  if (cause !== 'refresh') return cause === 'declared-change' || cause === 'declared-removal';
+  if (cause !== 'refresh') return cause === 'new-configuration' || cause === 'declared-removal';
   const group = cluster.groups.find(({ name }) => name === instance.group);
   return group !== undefined && isRefreshInWindow(cluster, group);
 }

@@ -4,7 +4,7 @@ import { localData } from '../../../lab/machines/simulated/swarm/mounts.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import type { MachineOrder } from '../../../lib/cluster/records.ts';
 import { publishAll } from '../amis/new-amis.ts';
-import { withGroup } from '../changes.ts';
+import { CHANGES, withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { isWholeWithin, run, runScenario } from '../planted/scenario.ts';
 import { specOf } from '../spec.ts';
@@ -184,6 +184,20 @@ describe('if the registry has lost the image of a service', () => {
       await expectNoPause(world, 35);
       assert.ok(isGone(world, other));
       assert.doesNotMatch(readMail(world), /AMI has failed|rolled back/);
+      world.fleet.world.startFaults.deletedImages.clear();
+      await expectEnd(world, worker, 30);
+    }));
+
+  it('the replacement of a withdrawn AMI brings a lost machine back, and keeps the machine with the image', () =>
+    story(specOf(1, 2), async (world) => {
+      const worker = await deployOnWorker(world);
+      const other = listWorkers(world).find((one) => one !== worker) ?? assert.fail();
+      CHANGES['images-withdrawn'](world);
+      world.timeline.add('fault', `${other.id} dies`);
+      cut(world, other);
+      await expectNoPause(world, 15);
+      assert.ok(listWorkers(world).some((one) => one !== worker && world.truth.works(one)));
+      assert.match(readMail(world), /no longer has the image fragile/);
       world.fleet.world.startFaults.deletedImages.clear();
       await expectEnd(world, worker, 30);
     }));

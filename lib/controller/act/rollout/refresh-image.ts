@@ -102,11 +102,9 @@ async function adoptImage(
   const changed = { ...committed, images: { ...committed.images, [name]: newest } };
   const what = `replaces the image of ${name}, ${pinned.imageId}, by ${newest.imageId}`;
   const outcome = await commitChange(changed, { name: action.kind, group: name, reason, what }, context);
-  // Store the hash of the new configuration under the reason for the change: `refreshedTo` for a routine AMI update,
-  // which is rolled back if it fails, or `withdrawnTo` if EC2 no longer offers the old AMI, so that no rollback is
-  // possible.
-  const result = onlyIfGone ? { refreshedTo: undefined, withdrawnTo: hash } : { refreshedTo: hash };
-  if (outcome.ok) await recordCheck(name, result, context);
+  // `refreshedTo` marks a routine AMI update, which is rolled back if it fails. If EC2 no longer offers the old AMI,
+  // no rollback is possible.
+  if (outcome.ok) await recordCheck(name, { refreshedTo: onlyIfGone ? undefined : hash }, context);
   return outcome;
 }
 
@@ -122,7 +120,6 @@ function recordCheck(
     at: clock.now(),
     problem: undefined,
     refreshedTo: previousCheck?.refreshedTo,
-    ...(previousCheck?.withdrawnTo && { withdrawnTo: previousCheck.withdrawnTo }),
     ...(previousCheck?.trial && { trial: previousCheck.trial }),
     ...result,
   });

@@ -115,17 +115,6 @@ describe('the check before a disruption', () => {
     assert.equal(judge(wholeCluster(), services, terminate(W1)), 'allowed');
   });
 
-  it('holds nothing for a missing image while it replaces a withdrawn AMI', () => {
-    const cluster = wholeCluster();
-    outdate(cluster, 'workers');
-    const services = [workload([W1], { isImageMissing: true })];
-    assert.notEqual(judge(cluster, services, terminate(W1)), 'allowed');
-    const check = { group: 'workers', at: cluster.now, withdrawnTo: declaredHash(cluster, 'workers') };
-    Object.assign(cluster.records, { imageChecks: new Map([['workers', check]]) });
-    assert.equal(judge(cluster, services, terminate(W1)), 'allowed');
-    assert.deepEqual(planAction(cluster, answers(cluster, [], DENIED), terminate(W1)).actions, [terminate(W1)]);
-  });
-
   it('holds nothing for a machine that EC2 retires, whoever has ordered its replacement', () => {
     for (const by of ['the controller', 'ada']) {
       const cluster = wholeCluster();
