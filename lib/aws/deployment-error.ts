@@ -29,6 +29,8 @@ export type DeploymentErrorCode =
   | 'LeaseTaken'
   /** Some of the cluster's EC2 instances had not terminated when the time was up. */
   | 'InstancesLeft'
+  /** The cluster can't be deleted, because a person has protected one of its EC2 instances from termination. */
+  | 'InstanceProtected'
   /** Target groups of the load balancer were still in use when the time was up. */
   | 'AddressesLeft'
   /** Services would lose their URLs together with the domain. */

@@ -248,7 +248,12 @@ function readProperty(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null && name in value ? Reflect.get(value, name) : undefined;
 }
 
+/** EC2 refuses to terminate instances, because one of them has termination protection. */
+export function hasTerminationProtection(error: unknown): boolean {
+  return errorCode(error) === 'OperationNotPermitted';
+}
+
 /** An instance of the request has termination protection, or a policy forbids its termination. */
 export function isProtectedInstance(error: unknown): boolean {
-  return ['OperationNotPermitted', 'UnauthorizedOperation'].includes(errorCode(error));
+  return hasTerminationProtection(error) || errorCode(error) === 'UnauthorizedOperation';
 }

@@ -207,6 +207,25 @@ test('the answer contains the error if AWS refuses a call', async () => {
   assert.match(outcome.status === 'FAILED' ? outcome.reason : '', /^UnauthorizedOperation/);
 });
 
+test('Delete says how to lift the termination protection of a machine, and succeeds afterwards', async () => {
+  const world = createWorld();
+  world.addInstance('i-1');
+  let isProtected = true;
+  world.faults.push((command) => {
+    if (command !== 'TerminateInstancesCommand' || !isProtected) return;
+    throw Object.assign(awsError('OperationNotPermitted', 400), {
+      message: "The instance 'i-1' may not be terminated.",
+    });
+  });
+  const outcome = await world.serve(request('Delete'));
+  assert.match(
+    outcome.status === 'FAILED' ? outcome.reason : '',
+    /^InstanceProtected: .*--no-disable-api-termination.*delete the stack again.*'i-1'/,
+  );
+  isProtected = false;
+  assert.deepEqual(await world.serve(request('Delete')), DONE);
+});
+
 test('Delete starts again after it has lost the lease', async () => {
   const world = createWorld();
   world.addInstance('i-1');
