@@ -1,3 +1,5 @@
+import { setImmediate } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import { checkAmis, hasNewAmis, refreshSometime } from './amis/new-amis.ts';
 import { hasSiteBreakingAmi, refreshWithBrokenSites } from './amis/site-at-rest.ts';
 import { expectAnotherType, lacksCapacity, takeCapacityAmidFaults, withFallbackTypes } from './capacity/ordeal.ts';
@@ -19,7 +21,7 @@ import { hasLatentFaults, rollOutAfterLatentFault } from './visitors/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
 import { drawBackups } from './volumes/locks.ts';
 import { drawHomes, hasVolumes, useVolumes } from './volumes/people.ts';
-import { createWorld, type WorldOptions } from './world.ts';
+import { createWorld, type World, type WorldOptions } from './world.ts';
 
 export type SimulateOptions = Pick<WorldOptions, 'seed' | 'overrides' | 'carrier' | 'keepTimeline'> & {
   /** @default drawn from the seed */
@@ -137,6 +139,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   }
   if (soldOut && !side && !starts && world.violations.length === 0 && !world.removal.begun)
     await expectAnotherType(world);
+  await reportCrashedTasks(world);
   return {
     seed: options.seed,
     violations: world.violations,
@@ -148,6 +151,17 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
     virtualMilliseconds: world.now(),
     wholeAfter,
   };
+}
+
+/**
+ * Reports the errors of tasks that nobody awaits, such as a person's command. Node reports them only in a turn of the
+ * event loop, and the virtual clock allows none while the world runs.
+ */
+async function reportCrashedTasks(world: World): Promise<void> {
+  const report = (error: unknown) => world.report('nothing-crashes', inspect(error));
+  process.on('unhandledRejection', report);
+  await setImmediate();
+  process.off('unhandledRejection', report);
 }
 
 function drawSpec(dice: Dice, hasOneManager = false) {
