@@ -103,6 +103,11 @@ export function judgeMachineSoftware(
 export const WORKER_SERVICES = 'worker-services' satisfies HeldSymptom;
 export const SERVICES_UNHEALTHY: ReadonlySet<string> = new Set<HeldSymptom>(['service-unhealthy', WORKER_SERVICES]);
 
+/** True if only a worker's extra software (flavors) is unhealthy. Such a worker still runs tasks and commands. */
+export function hasOnlyUnhealthyFlavors(health: Health): boolean {
+  return health.kind === 'broken' && health.symptom === WORKER_SERVICES;
+}
+
 /** The health of a machine whose engine doesn't answer. */
 export function judgeUnresponsiveEngine({ uptimeSeconds }: MachineProbe, instanceId: string): Health {
   if (uptimeSeconds * SECOND < LIMITS.engine) return { kind: 'starting', awaits: until('engineAnswered') };

@@ -2,6 +2,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { liveMachineAt } from '../../../cluster/disks/disks.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import { isLive, ownEntry, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
+import { hasOnlyUnhealthyFlavors } from '../../../cluster/health/health.ts';
 import { until, type WaitReason } from '../../../cluster/waits/wait-kinds.ts';
 import type { NameReservation } from './actions.ts';
 import { SEE_STATUS } from './attachments.ts';
@@ -30,8 +31,12 @@ function listPossibleHolders(cluster: Cluster): readonly Holder[] {
   const holder = (name: string, logicalId: string | undefined, works: boolean): Holder => {
     return { name, logicalId, works, isWorker: !allManagers.some((candidate) => candidate.logicalId === logicalId) };
   };
-  // Broken machines are not asked, because a command that hangs would delay their repair.
-  const broken = new Set(machines.map(({ instance }) => instance.id).filter((id) => !healthy.has(id)));
+  // Broken machines are not asked, because a command that hangs would delay their repair. A worker on which only the
+  // flavors are unhealthy is asked, because the controller keeps that worker until its local data has got a disk.
+  const brokenMachines = machines.filter(
+    (machine) => !healthy.has(machine.instance.id) && !hasOnlyUnhealthyFlavors(cluster.healthOf(machine)),
+  );
+  const broken = new Set(brokenMachines.map(({ instance }) => instance.id));
   return [
     ...groups
       .flatMap(({ spec }) => (spec.flavor === 'vanilla' ? [] : sortedLogicalIdsOf(spec)))

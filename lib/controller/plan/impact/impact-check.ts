@@ -13,7 +13,7 @@ import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { keepsToWindow } from '../../../cluster/groups/refresh-delays.ts';
 import { hasSuccessor, isDrainVoluntary } from '../../../cluster/groups/replacement.ts';
-import { type Health, WORKER_SERVICES } from '../../../cluster/health/health.ts';
+import { hasOnlyUnhealthyFlavors } from '../../../cluster/health/health.ts';
 import type { HeldRule } from '../../../cluster/held-rules.ts';
 import {
   classifyDisruption,
@@ -245,14 +245,8 @@ function isWorking(cluster: Cluster, instance: InstanceSeen): boolean {
   if (group?.spec.flavor === 'vanilla') return cluster.healthy.has(instance.id);
   if (!cluster.nodesOn(instance.id).some(mayRunTasks)) return false;
   const manager = cluster.allManagers.find((candidate) => candidate.machine?.instance.id === instance.id);
-  return !isBroken(manager?.health ?? cluster.workerHealth(instance));
-}
-
-/**
- * True if a machine is broken. A worker on which only its extra software (flavors) is unhealthy still runs its tasks.
- */
-function isBroken(health: Health): boolean {
-  return health.kind === 'broken' && health.symptom !== WORKER_SERVICES;
+  const health = manager?.health ?? cluster.workerHealth(instance);
+  return health.kind !== 'broken' || hasOnlyUnhealthyFlavors(health);
 }
 
 function losesMachine({ kind }: Disruption): boolean {

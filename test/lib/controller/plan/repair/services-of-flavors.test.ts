@@ -16,6 +16,7 @@ import {
   zoneAt,
 } from '../../../../support/cluster.ts';
 import { CHECKED_FLAVOR } from '../../../../support/cluster-spec.ts';
+import { diskPlan, listed, recorded } from '../disks/with-disk.ts';
 import { begunBy, heldBy, kinds, M1, planned, suspected, suspectedBy, W1, W2 } from '../planned.ts';
 import { updateOf } from '../worlds.ts';
 
@@ -50,6 +51,14 @@ describe('the services of flavors in a Swarm', () => {
     const { actions } = planned(cluster);
     assert.deepEqual(kinds(actions), ['launch']);
     assert.match(actions[0]?.reason ?? '', /rollout/);
+  });
+
+  it('keep no volume from getting its disk, because the worker can still reserve the name', () => {
+    const cluster = withAgents();
+    answer(cluster, W1, FAILED);
+    listed(cluster, {});
+    recorded(cluster, {});
+    assert.ok(diskPlan(cluster).first.machines?.includes(W1), diskPlan(cluster).waiting);
   });
 
   it('cause the replacement of all workers in turn if all are unhealthy', () => {
