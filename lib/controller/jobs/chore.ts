@@ -3,6 +3,7 @@ import type { Store } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
+import { isLive } from '../../cluster/groups/groups.ts';
 import { findOldestStrayLaunch } from '../../cluster/jobs/places.ts';
 import type { JobsRecord } from '../../cluster/jobs/records.ts';
 import type { Records } from '../../cluster/records.ts';
@@ -129,6 +130,12 @@ export class JobChore implements Chore {
       if (command.step === 'start') return command.via;
       return command.step === 'stop' ? cluster.swarm.machines.get(command.nodeId) : via;
     };
+    // A run stays claimed for a manager that has ended, until the run counts as missed. Commands to that manager would
+    // fail for minutes, and `status` would blame its SSM agent.
+    const isGone = (instanceId: string) => {
+      const instance = cluster.instancesById.get(instanceId);
+      return instance !== undefined && !isLive(instance);
+    };
     const results: JobBatchResult[] = [];
     const unstopped: JobCommand[] = [];
     const sendToMachine = async ([instanceId, machineCommands]: [string | undefined, readonly JobCommand[]]) => {
@@ -136,7 +143,7 @@ export class JobChore implements Chore {
         const [first, ...others] = machineCommands
           .filter((candidate) => candidate.step === step)
           .slice(0, MAX_RUNS_PER_BATCH);
-        if (instanceId === undefined || first === undefined || !(await mayAct())) continue;
+        if (instanceId === undefined || first === undefined || isGone(instanceId) || !(await mayAct())) continue;
         const result = await this.#options.send({ instanceId, commands: [first, ...others], signal });
         results.push(result);
         if (step === 'stop' && result.isReported) unstopped.push(first, ...others);

@@ -27,6 +27,7 @@ async function stage(schedule: string) {
   const store = createMemoryStore({ clock });
   const scene = new Scene(schedule);
   const sent: string[] = [];
+  const instancesById = new Map<string, { state: string }>();
   async function check(minutes: number, { records, mayAct = () => true, answer, frozenFor = 0 }: Check = {}) {
     now = at(minutes);
     const chore = new JobChore({
@@ -50,12 +51,13 @@ async function stage(schedule: string) {
       records: records ?? (await store.load()).records,
       swarm,
       instances: [],
+      instancesById,
     });
     const list = { services: [], total: 0, hasAllSuspects: true };
     await chore.run({ cluster, list, via: 'i-1', signal: new AbortController().signal, mayAct: async () => mayAct() });
   }
   await check(0.5);
-  return { store, scene, sent, check };
+  return { store, scene, sent, check, instancesById };
 }
 
 describe('the chore for jobs', () => {
@@ -75,6 +77,15 @@ describe('the chore for jobs', () => {
     await assert.rejects(check(62, { answer: { ...answer, isReported: true } }));
     const stop = 'stop on i-worker when running';
     assert.deepEqual(sent.slice(1), [stop, stop, 'cancel on i-1 when running']);
+  });
+
+  it('repeats a start only until the claimed manager has ended', async () => {
+    const { sent, check, instancesById } = await stage('1 0 * * *');
+    const answer = { refusals: new Map(), failure: 'its SSM agent is not registered' };
+    for (const minutes of [1, 2]) await assert.rejects(check(minutes, { answer }));
+    instancesById.set('i-1', { state: 'terminated' });
+    await check(3, { answer });
+    assert.deepEqual(sent, ['start on i-1 when starting', 'start on i-1 when starting']);
   });
 
   it('writes nothing while nothing changes', async () => {
