@@ -132,7 +132,7 @@ async function passAndReport(
   }
   if (result.asked) state.askedAt = clock.monotonic();
   if (remaining() > HAND_OVER_BEFORE_END) {
-    deps.watch?.start(result.cluster, () => keeper.isHeld(), side.fail, status?.findings);
+    deps.watch?.start(result, () => keeper.isHeld(), side.fail, status?.findings);
   }
   progress.actions += result.performed.length;
   const milliseconds = clock.monotonic() - startedAt;

@@ -20,6 +20,7 @@ import { leaderOf, toQuorumWitness } from '../../cluster/swarm/quorum.ts';
 import { CHORE_TIMEOUT, type Chore, type ChoreInput, Chores } from './chores.ts';
 import { createServiceEvents } from './events/service-events.ts';
 import { createWarningEvent } from './events/warning-events.ts';
+import { type FinishedPass, movesTasksOnPurpose } from './planned-moves.ts';
 import { readReportedOutages } from './reported-outages.ts';
 import type { OnFailure } from './side-work.ts';
 
@@ -97,11 +98,12 @@ export class ServiceWatch {
    * @param diagnosis the cluster's last diagnosed problems, so that the event `Service Down` can advise on the cause
    */
   start(
-    cluster: Cluster,
+    pass: FinishedPass,
     holdsLease: ChoreInput['holdsLease'],
     onFailure?: OnFailure,
     diagnosis: readonly ClusterFinding[] = [],
   ): void {
+    const { cluster } = pass;
     this.#onFailure = onFailure;
     this.#diagnosis = diagnosis;
     this.#chores.see(cluster);
@@ -109,7 +111,7 @@ export class ServiceWatch {
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
     if (chooseManagersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
-    this.#running = this.#checkServices(cluster, holdsLease)
+    this.#running = this.#checkServices(pass, holdsLease)
       .catch((error: unknown) => this.#fail('checking the services', error))
       .finally(() => {
         this.#running = undefined;
@@ -155,7 +157,8 @@ export class ServiceWatch {
     return this.#invocationEnd.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
   }
 
-  async #checkServices(cluster: Cluster, holdsLease: ChoreInput['holdsLease']): Promise<void> {
+  async #checkServices(pass: FinishedPass, holdsLease: ChoreInput['holdsLease']): Promise<void> {
+    const { cluster } = pass;
     const { store, clock, correlationId, onEvents } = this.#options;
     const listed = this.#listServices(cluster).then((listing) => {
       if (!this.#isLate() && hasQuorum(cluster)) {
@@ -173,7 +176,7 @@ export class ServiceWatch {
     ]);
     if (this.#isLate()) return;
     const { revision = 0, services: before = [], machines: previousMachines = [] } = cluster.records.watch ?? {};
-    const isRollingOut = [...cluster.records.operations.values()].some(({ kind }) => kind !== 'settings');
+    const isRollingOut = movesTasksOnPurpose(pass);
     const hasDeadAddress = createDeadUrlCheck(cluster, balancer);
     const verdict = await this.#judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
     const lastList = updateKnownServices(cluster, list, now);
