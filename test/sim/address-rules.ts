@@ -195,12 +195,15 @@ export class AddressRules {
     // A key gives an address only while the cluster has a domain.
     this.swarmChanged();
     const losesDomain = this.domainRemoval.isUnderWay();
-    if ([...this.#wishes.values()].some(({ since }) => !this.#isOld(since))) return;
+    const areWishesKnown = [...this.#wishes.values()].every(({ since }) => this.#isOld(since));
     for (const [id, { place, since }] of this.#wishes) {
       if (place === '') continue;
       const isContested = [...this.#wishes].some(([other, wish]) => other !== id && wish.place === place);
+      // The rollback of a domain's removal renews wishes, and the removal may be over before they count as known.
+      if (isContested && losesDomain) this.#answered.delete(id);
+      else if (!areWishesKnown) continue;
       // Safety 20 holds for labels that work.
-      if ((isContested && losesDomain) || this.#private.leaks(id)) this.#answered.delete(id);
+      else if (this.#private.leaks(id)) this.#answered.delete(id);
       else if (serviceAt(balancer, place) === id) {
         if (hasRuleFor(balancer, id, place)) this.#answered.set(id, since);
       } else if (this.#answered.get(id) === since) {
