@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { withdrawImage } from '../../../lab/region/ec2/images.ts';
 import { powerCut } from '../../../lab/region/ec2/lifecycle.ts';
 import { TAG } from '../../../lib/base/names.ts';
+import { withGroup } from '../changes.ts';
 import { acceptOutage, allowOutage } from '../outages/people.ts';
 import type { Overrides } from '../overrides.ts';
 import { specOf } from '../spec.ts';
@@ -63,6 +64,17 @@ describe('a new AMI', () => {
     await until(() => tried.size > 0);
     await settle();
     assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+  });
+
+  it('is taken back although a change of the group has left no machine with the former one', async () => {
+    const { world, expire, until, settle, tried, withNewAmi } = await shop(specOf(3, 1), 'drops-vxlan');
+    const [former = assert.fail()] = world.truth.sizedGroup('workers');
+    await expire('workers');
+    await until(() => tried.size > 0);
+    void powerCut(world.region.internals.ec2, former);
+    await world.commit((spec) => withGroup(spec, 'workers', { instanceType: 't4g.medium' }));
+    await settle();
+    assert.equal(withNewAmi(), 0);
   });
 
   it("of a person's refresh gets one machine, and repairs get the former one", async () => {

@@ -83,7 +83,10 @@ function takeBaseline(step: TrialStep): void {
   const { cluster, draft, group, members } = step;
   const old = members.filter(isOutdated);
   if (isOnlyManager(group.spec) && old.some((machine) => findOutageConsent(cluster, machine) === undefined)) return;
-  const instanceIds = old.slice(0, LIMITS.command).map(({ instance }) => instance.id);
+  // Only the last good configuration surely has the old AMI. If a person changes the group during the test, a machine
+  // with the new AMI is outdated too, and its flaws would seem to have been there before.
+  const withOldAmi = old.filter(({ instance }) => instance.configHash === group.rollout.good?.hash);
+  const instanceIds = withOldAmi.slice(0, LIMITS.command).map(({ instance }) => instance.id);
   const seen = askForTrial(step, { instanceIds });
   if (seen?.services === undefined) {
     draft.waitForAws({ what: BASELINE, remedy: 'check "docker service ls" on a manager' }, group.name);
