@@ -199,7 +199,8 @@ export class AddressRules {
     for (const [id, { place, since }] of this.#wishes) {
       if (place === '') continue;
       const isContested = [...this.#wishes].some(([other, wish]) => other !== id && wish.place === place);
-      // The rollback of a domain's removal renews wishes, and the removal may be over before they count as known.
+      // While the cluster loses its domain, either of two services with the same host may get its requests. Note that
+      // even right after a change of the services' hosts, because the domain's removal may be over by the next check.
       if (isContested && losesDomain) this.#answered.delete(id);
       else if (!areWishesKnown) continue;
       // Safety 20 holds for labels that work.
