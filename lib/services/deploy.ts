@@ -15,30 +15,33 @@ import type { ReadFiles } from './project/read-stack.ts';
 import { recordSecretSource } from './project/secrets/check-source.ts';
 import { copyDeployedSecrets } from './project/secrets/copy-source.ts';
 import { withProject } from './project/with-project.ts';
-import { admitRangesOnSuccess } from './release/admit-ranges.ts';
-import { endCommand, tellIfUnchanged } from './release/ending/end-command.ts';
+import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
 import { adviseAfterDeploy } from './release/ending/next-steps.ts';
-import { planAskAndLock, withReleaseLock } from './release/lock.ts';
+import { planAskAndLock } from './release/lock.ts';
 import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
 import { endSetback } from './release/setback.ts';
 import { prepareUndo } from './rollback.ts';
 import { WriteLog } from './swarm/write-log.ts';
-import { readWayBack, withLateWarnings } from './verdict/advice.ts';
-import { judgeRelease } from './verdict/judge-stack.ts';
+import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
+import { readWayBack, tellLateWarnings } from './verdict/advice.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 
 /**
  * The command `everswarm deploy`: builds and plans the Compose files, asks the person, and deploys them as a stack.
- * Only the last step, `carryOut`, changes any service.
+ * Only the steps from `releaseFiles` on change any service.
  * @returns the outcome, even if the stack doesn't run afterwards
  * @throws SpecError with all mistakes of the files; OperateError if the command stops before it can check whether the
  * stack runs; SessionError, AWS's errors
  */
 export async function deploy(tools: DeployTools, options: DeployOptions): Promise<DeployOutcome> {
   const writes = new WriteLog();
-  const deploying = withProject(tools, options, (files) => deployFiles({ ...tools, writes }, files, options));
-  return await (options.isDryRun ? deploying : tellIfUnchanged(tools.person, writes, deploying));
+  try {
+    return await withProject(tools, options, (files) => deployFiles({ ...tools, writes }, files, options));
+  } catch (error) {
+    if (!options.isDryRun) tellIfUnchanged(tools.person, writes, error);
+    throw error;
+  }
 }
 
 async function deployFiles(
@@ -46,7 +49,7 @@ async function deployFiles(
   files: ReadFiles,
   options: DeployOptions,
 ): Promise<DeployOutcome> {
-  const { isDryRun, timeout, undoes } = options;
+  const { isDryRun, timeout } = options;
   await using images = beginBuild(tools, files, options);
   await using deployment = await openDeployment(tools, tools.writes);
   deployment.looks.expectAny(deployment.session.machines);
@@ -58,28 +61,35 @@ async function deployFiles(
   const question = `Deploy this to ${deployment.operator.cluster}?`;
   const planned = await planAskAndLock(deployment, buildAndPlan, { question, timeout });
 
-  const outcome = await endCommand(deployment, planned, {
-    running: carryOut(withReleaseLock(deployment, planned), planned, options),
-    undo: undoes ? prepareUndo(deployment, planned, options) : undefined,
+  using release = holdRelease(deployment, planned, prepareForFailure(deployment, planned, options));
+  const { locked } = release;
+  let outcome: DeployOutcome;
+  try {
+    await recordSecretSource(locked, planned);
+    await copyDeployedSecrets(locked, planned);
+    await rememberPlan(locked, planned.plan);
+    const released = await releaseFiles(locked, planned, options);
+    outcome = await judgeAndAdmitRanges(locked, released);
+    await tagDisksOfPlan(locked, planned);
+    if (outcome.kind !== 'stopped') await endSetback(locked, planned);
+  } catch (error) {
+    return await release.fail(error);
+  }
+  outcome = await release.end(outcome);
+  await tellLateWarnings(deployment, planned, outcome);
+  return { ...outcome, order: planned.bundle.results.order };
+}
+
+function prepareForFailure(
+  deployment: DeployContext,
+  planned: PlannedDeployment,
+  options: DeployOptions,
+): FailureResponse {
+  return {
+    undo: options.undoes ? prepareUndo(deployment, planned, options) : undefined,
     async advise(failure, writes) {
       const wayBack = await readWayBack(deployment, planned, failure);
       return adviseAfterDeploy(failure, { stack: planned.plan.stack, writes }, wayBack);
     },
-  });
-  return await withLateWarnings(deployment, planned, outcome);
-}
-
-async function carryOut(
-  deployment: DeployContext,
-  planned: PlannedDeployment,
-  options: DeployOptions,
-): Promise<DeployOutcome> {
-  await recordSecretSource(deployment, planned);
-  await copyDeployedSecrets(deployment, planned);
-  await rememberPlan(deployment, planned.plan);
-  const released = await releaseFiles(deployment, planned, options);
-  const outcome = await admitRangesOnSuccess(deployment, released, () => judgeRelease(deployment, released));
-  await tagDisksOfPlan(deployment, planned);
-  if (outcome.kind !== 'stopped') await endSetback(deployment, planned);
-  return outcome;
+  };
 }

@@ -20,9 +20,9 @@ import { planFromWrites } from './plan/plan-stack.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
 import { findUnfinishedRestore } from './plan/stopped-for-restore.ts';
-import { endCommand } from './release/ending/end-command.ts';
+import { holdRelease } from './release/ending/end-command.ts';
 import { adviseAfterRestartOrScale } from './release/ending/next-steps.ts';
-import { planAskAndLock, withReleaseLock } from './release/lock.ts';
+import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
@@ -67,10 +67,10 @@ export async function restartOrScale(connected: DeployContext, change: RunningCh
   const question = `${verb} this on ${connected.operator.cluster}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
-  return await endCommand(connected, planned, {
-    running: carryOut(withReleaseLock(connected, planned), planned),
+  using release = holdRelease(connected, planned, {
     advise: (failure) => adviseAfterRestartOrScale(failure, change.stack, listServiceChanges(connected.writes.entries)),
   });
+  return await carryOut(release.locked, planned).then(release.end, release.fail);
 }
 
 function chooseCommand({ wishes }: RunningChange): 'restart' | 'scale' {
@@ -221,7 +221,7 @@ async function planRestartsAndScalings(
 /**
  * Gives a service's Docker spec a new number of replicas, or raises its `ForceUpdate`, which makes Swarm restart it.
  * When a confirmed plan is planned again, as after a lost manager, `ForceUpdate` is not raised here, because a service
- * that has already been restarted would restart a second time. The rule `forceNewTasks` raises it instead, and only for
+ * that has already been restarted would restart a second time. The rule `forceApprovedTasks` raises it instead, for
  * the services that don't have the confirmed plan's value yet.
  */
 function applyRestartOrReplicas(

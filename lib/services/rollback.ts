@@ -3,7 +3,7 @@ import { OperateError } from '../operate/errors.ts';
 import { isRestoreDue } from './model/data-return.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
-import { type AccessOptions, createPlanIntent, withIntent } from './model/plan-input.ts';
+import { type AccessOptions, createPlanIntent, type PlanCommand, withIntent } from './model/plan-input.ts';
 import type { NextRelease, PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { createNextRelease } from './plan/next-release.ts';
@@ -24,25 +24,25 @@ import {
 import { type FailedWrites, findUndoScope } from './plan/rollback/undo-scope.ts';
 import { warnOfUnknownVersions } from './plan/rollback/unknown-versions.ts';
 import { listServicesToStop, refuseDuringRestore, warnOfOtherUnfinishedRestore } from './plan/stopped-for-restore.ts';
-import { admitRangesOnSuccess } from './release/admit-ranges.ts';
 import { describeLockHolder } from './release/await-turn.ts';
-import { endCommand, type RunningCommand, tellIfUnchanged } from './release/ending/end-command.ts';
+import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
 import {
   adviseAfterRollback,
   adviseAfterUndo,
   type CommandFailure,
   type UndoResult,
 } from './release/ending/next-steps.ts';
-import { planAskAndLock, withReleaseLock } from './release/lock.ts';
+import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
 import { finishAfterRestore, restoreData } from './release/restore/restore-data.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { numberReleases } from './swarm/history.ts';
 import { underLock } from './swarm/manager.ts';
-import { SessionError, withAnyManager } from './swarm/session.ts';
+import { withAnyManager } from './swarm/session.ts';
+import { SessionError } from './swarm/session-steps.ts';
 import { listServiceChanges, WriteLog } from './swarm/write-log.ts';
-import { judgeRelease } from './verdict/judge-stack.ts';
+import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 
 export interface RollbackOptions extends TargetChoice, WaitOptions, AccessOptions, Pick<DeployOptions, 'skip'> {
@@ -58,7 +58,12 @@ export interface RollbackOptions extends TargetChoice, WaitOptions, AccessOption
  */
 export async function rollback(tools: DeployTools, options: RollbackOptions): Promise<DeployOutcome> {
   const writes = new WriteLog();
-  return await tellIfUnchanged(tools.person, writes, askAndReturn(tools, writes, options));
+  try {
+    return await askAndReturn(tools, writes, options);
+  } catch (error) {
+    tellIfUnchanged(tools.person, writes, error);
+    throw error;
+  }
 }
 
 async function askAndReturn(tools: DeployTools, writes: WriteLog, options: RollbackOptions): Promise<DeployOutcome> {
@@ -158,7 +163,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const restored = [...new Set(options.restore)];
   const volumes = await planRestore(deployment, target, { ...options, volumes: restored });
   const addresses = target.services.some(({ spec }) => hasAddress(spec));
-  const intent = { ...createPlanIntent('rollback', { ...options, prune: true }), isUnasked: isUndo };
+  const intent = createPlanIntent(choosePlanCommand(isUndo), { ...options, prune: true });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const given = { input, restored, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
   const found = await planAroundMigrations(deployment, target, given);
@@ -243,6 +248,8 @@ function chooseUndoTarget(failedRelease: RollbackTarget['holder'], lastGood: Rol
   return { holder: failedRelease, release: failedRelease === lastGood.holder ? lastGood.release : undefined };
 }
 
+const choosePlanCommand = (isUndo: boolean): PlanCommand => (isUndo ? 'undo' : 'rollback');
+
 const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
 
 /**
@@ -260,12 +267,10 @@ type Planned = Awaited<ReturnType<typeof plan>>;
 async function returnAndUnlock(
   connected: DeployContext,
   planned: Planned,
-  options: WaitOptions & Pick<RunningCommand, 'advise'>,
+  options: WaitOptions & Pick<FailureResponse, 'advise'>,
 ): Promise<DeployOutcome> {
-  const outcome = await endCommand(connected, planned, {
-    running: carryOut(withReleaseLock(connected, planned), planned, options),
-    advise: options.advise,
-  });
+  using release = holdRelease(connected, planned, { advise: options.advise });
+  const outcome = await carryOut(release.locked, planned, options).then(release.end, release.fail);
   const { data, until } = planned.shown;
   const restored = data?.volumes.map(({ volume, snapshot }) => ({ volume, backup: snapshot.id }));
   return { ...outcome, until, restored };
@@ -297,7 +302,7 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
     const former = { command: 'rollback', plan, planRest, first, order, ingress: given.input.cluster.ingress } as const;
     const released = await releaseWithoutFiles(deployment, former, times);
     const except = [...plan.untouched, ...held];
-    return await admitRangesOnSuccess(deployment, released, () => judgeRelease(deployment, { ...released, except }));
+    return await judgeAndAdmitRanges(deployment, { ...released, except });
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
   if (outcome.kind === 'stopped' || held.length === 0) return outcome;

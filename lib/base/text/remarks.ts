@@ -68,17 +68,6 @@ export function splitNotes(notes: readonly Note[]): SplitNotes {
 }
 
 /**
- * Converts the lines that the plan of `everswarm deploy` shows below a service to the form that `-o json` prints:
- * `lines` has all their texts, and `remarks` repeats the lines that only inform, with their kinds.
- */
-export function splitLines(
-  lines: readonly Note[],
-): { readonly lines: readonly string[] } & Pick<SplitNotes, 'remarks'> {
-  const { notes, ...remarks } = splitNotes(lines);
-  return { lines: notes, ...remarks };
-}
-
-/**
  * Converts a command's notes back from the form that `-o json` prints (`splitNotes`). A text that only informs becomes
  * a `Remark` with its kind again, and all others stay plain strings.
  */

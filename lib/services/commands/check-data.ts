@@ -17,6 +17,7 @@ import {
 } from '../rules/data/at-risk.ts';
 import { chooseWayToKeepData, describeHostNameRisk } from '../rules/data/before-task-ends.ts';
 import { describeRivalWriter, findRivalWriters } from '../rules/data/one-writer.ts';
+import type { DataAdvice } from '../rules/findings.ts';
 import { describeSharedDatabase, findDatabaseSign } from '../rules/shared/databases.ts';
 import {
   calculateStartLimit,
@@ -24,7 +25,6 @@ import {
   lacksStartPeriod,
   servesDisk,
 } from '../rules/start/disk-defaults.ts';
-import type { DataAdvice } from '../rules/verdicts.ts';
 import { createEngineAsker, imageOfTasks, inspectTasks, type TaskSeen } from '../swarm/look.ts';
 import { readSwarmInventory } from '../swarm/manager.ts';
 import { type ManagerSession, onAnyManager, unlessRefused } from '../swarm/session.ts';

@@ -20,15 +20,17 @@ export interface StackPlanInput {
   readonly lookups: PlanLookups;
 }
 
+/** Only `deploy` has Compose files. `undo` is the automatic rollback of `deploy --rollback`. */
+export type PlanCommand = 'deploy' | 'rollback' | 'undo' | 'restart' | 'scale';
+
+/** Whether a command returns a stack to an earlier release. */
+export function isReturnCommand(command: PlanCommand): boolean {
+  return command === 'rollback' || command === 'undo';
+}
+
 /** Which command is being planned, and what the user has asked for or agreed to with its options. */
 export interface PlanIntent {
-  /**
-   * The command that is being planned. Only `deploy` has Compose files. Several checks that refuse the other commands
-   * only warn for a `rollback`.
-   */
-  readonly command: 'deploy' | 'rollback' | 'restart' | 'scale';
-  /** The command is the automatic rollback of `deploy --rollback`, which asks the person nothing. */
-  readonly isUnasked: boolean;
+  readonly command: PlanCommand;
   /** A person will see the plan and answer a question, because the command has no `--yes`. */
   readonly canAsk: boolean;
   /** The private host names that `--make-public` allows to become public. */
@@ -130,10 +132,10 @@ interface IntentOptions extends AccessOptions {
 
 /** Collects a command's options, such as `--prune` and `--skip`, as the input for its first plan. */
 export function createPlanIntent(
-  command: PlanIntent['command'],
+  command: PlanCommand,
   { prune, skip = [], canAsk = false, publicHosts = [] }: IntentOptions,
 ): PlanIntent {
-  const consent = { isUnasked: false, canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
+  const consent = { canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
   return { command, ...consent, prune, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 

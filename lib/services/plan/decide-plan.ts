@@ -1,16 +1,17 @@
+import { isRemark } from '../../base/text/remarks.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
 import { nameOf, ONE_COMMAND_LABEL, shortName } from '../docker/service-spec.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } from '../model/stack-plan.ts';
 import { findOpenedHosts } from '../rules/access/check-access.ts';
 import { findInactiveServices } from '../rules/disks/services.ts';
-import { judgeRemoval, SERVICE_RULES } from '../rules/guarantees.ts';
+import { listRuledProblems, listRuledTexts, type Ruling, ruleOnFindings } from '../rules/effects.ts';
+import { asWarning, attributeFindings, type Objection, type PlanFindings } from '../rules/findings.ts';
+import { RESULT_STEPS, RULE_STEPS } from '../rules/guarantees.ts';
 import { createInventoryAfterPlan } from '../rules/inventory/next-record.ts';
 import { listOwnedDisks } from '../rules/inventory/owned-disks.ts';
-import { checkResult } from '../rules/result/check-result.ts';
-import type { PlannedState } from '../rules/result/planned-state.ts';
-import type { AdjustedService, RuleContext, RuleResult } from '../rules/rule.ts';
-import { applyRules } from '../rules/rule.ts';
+import type { AdjustedService, RuleContext } from '../rules/rule.ts';
+import { applyRules, checkResult, selectDueSteps } from '../rules/steps.ts';
 import { parseEngineRefusal, predictObjectRefusals } from '../rules/updates/check-engine.ts';
 import { type DockerWrite, networkNames, type PlanAnswer } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
@@ -52,10 +53,22 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ({ method, current }) => method !== 'DELETE' || !inactiveServices.has(current?.Spec.Name ?? ''),
   );
   const context = createRuleContext(intent, facts, writes);
-  const decisions = decideChanges(context, facts, writes);
-
-  const { changes, adjusted } = decisions;
-  const services = [...adjusted.values()];
+  const services = applyRules(selectDueSteps(RULE_STEPS, intent), context);
+  const adjusted = indexByRequest(services, answer);
+  const ports = new Map(answer.services.map((service) => [nameOf(service), listFixedPublishedPorts(service.Spec)]));
+  const unordered = listChanges(writes, adjusted, { source, before: context.before, intent });
+  const { changes, exchange } = orderChanges(unordered, ports);
+  const state = { ...context, planned: services, changes, owned: listOwnedDisks(context) };
+  const networkUse = intent.approved === undefined ? checkNetworkUse(changes, facts) : [];
+  const findings = [
+    ...exchange.map((service): Objection => ({ kind: 'cannotStart', service, problem: PORT_SWAP_PROBLEM })),
+    ...networkUse,
+    ...(source.tree === undefined ? [] : warnOfChangedNetworks(stack, source.tree, answer.known)).map(asWarning),
+    ...services.flatMap((service) => service.findings),
+    ...findEngineRefusals(adjusted, changes, facts),
+    ...checkResult(selectDueSteps(RESULT_STEPS, intent), state),
+  ];
+  const rulings = ruleOnFindings(findings, intent);
   const short = (name: string): string => shortName(name, stack);
   const running = answer.services.map(nameOf);
   const written = new Set(writes.map(({ current, body }) => (current?.Spec ?? body)?.Name));
@@ -67,22 +80,19 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     changes,
     unchanged: running.filter((name) => written.has(name) && !changed.has(short(name))).map(short),
     orphans: running.filter((name) => !written.has(name) && !inactiveServices.has(name)).map(short),
-    notes: collectNotes(services, facts),
-    remarks: [facts.source, ...services].flatMap(({ remarks = [] }) => remarks),
-    warnings: collectWarnings(decisions, facts),
-    risks: services.flatMap(({ risks }) => risks),
+    ...collectMessages(rulings, services, facts),
     ...(openedHosts.length > 0 && { openedHosts }),
     evidence: facts.evidence,
     inventory: facts.inventory,
-    nextRecord: createInventoryAfterPlan(decisions.state),
+    nextRecord: createInventoryAfterPlan(state),
     before: context.before,
     rolledBack: findRolledBackServices(services, context.before),
     managers: managers.map(({ hostname }) => hostname),
   };
   return {
     plan,
-    problems: collectProblems(decisions, facts),
-    lacksIpAddresses: decisions.networkUse.problems.length > 0,
+    problems: listRuledProblems(rulings),
+    lacksIpAddresses: listRuledProblems(ruleOnFindings(networkUse, intent)).length > 0,
   };
 }
 
@@ -126,68 +136,29 @@ function createRuleContext(intent: PlanIntent, facts: GatheredFacts, writes: rea
   };
 }
 
-interface Decisions {
-  /**
-   * The services as the deploy rules have adjusted them, by the ID of the request that would create or update each
-   * service.
-   */
-  readonly adjusted: ReadonlyMap<string, AdjustedService>;
-  /** The warnings and problems about data that would be lost, for each service that the plan removes. */
-  readonly removals: readonly (RuleResult & { readonly name: string })[];
-  readonly changes: readonly StackChange[];
-  /** The names of the services that swap published ports with each other, so that no order of updates works. */
-  readonly exchange: readonly string[];
-  /** The warnings and problems about networks that have too few IP addresses for the changes. */
-  readonly networkUse: Required<Pick<RuleResult, 'warnings' | 'problems'>>;
-  /**
-   * The stack as the plan would leave it. `result` has the warnings and problems that the final check found in that
-   * state.
-   */
-  readonly state: PlannedState;
-  readonly result: ReturnType<typeof checkResult>;
-}
-
-function decideChanges(context: RuleContext, facts: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
-  const { source, answer } = facts;
-  const { intent, stack, before } = context;
-  const services = applyRules(SERVICE_RULES, context);
+/** Pairs the services with the IDs of the requests that would write them. The rules keep the order of the requests. */
+function indexByRequest(
+  services: readonly AdjustedService[],
+  answer: PlanAnswer,
+): ReadonlyMap<string, AdjustedService> {
   const adjusted = new Map<string, AdjustedService>();
-  // The rules return one service for each request, in the order of the requests.
   for (const [index, { id }] of selectServiceWrites(answer).entries()) {
     const service = services[index];
     if (service !== undefined) adjusted.set(id, service);
   }
-  const removals = context.pruned.map((Spec) => {
-    const name = shortName(nameOf({ Spec }), stack);
-    return { name, ...judgeRemoval(name, Spec, context) };
-  });
-  const unordered = listChanges(writes, adjusted, { source, before });
-  const ports = new Map(before.services.map((service) => [nameOf(service), listFixedPublishedPorts(service.Spec)]));
-  const { changes, exchange } = orderChanges(unordered, ports);
-  const state = { ...context, planned: [...adjusted.values()], changes, owned: listOwnedDisks(context) };
-  const networkUse = judgeNetworkUse(intent, changes, facts);
-  return { adjusted, removals, changes, exchange, networkUse, state, result: checkResult(state) };
+  return adjusted;
 }
 
 /**
- * Checks that the Swarm's networks have enough IP addresses for the changes. A lack of addresses is only a warning for
- * a rollback, and if the services have had as many addresses before. It isn't checked again for the remaining changes
- * of a plan that the user has approved.
+ * Checks that the Swarm's networks have enough IP addresses for the changes. A lack of addresses is only a warning if
+ * the services have had as many addresses before.
  */
-function judgeNetworkUse(
-  intent: PlanIntent,
-  changes: readonly StackChange[],
-  { answer, released = [] }: GatheredFacts,
-): Decisions['networkUse'] {
-  const overfull = intent.approved === undefined ? findOverfullNetworks(changes, answer, released) : [];
-  const allowed = overfull.filter(({ isReturn }) => isReturn || intent.command === 'rollback');
-  return {
-    warnings: allowed.map(
-      ({ path: [, name], found }) =>
-        `${name} ${found}. The command continues anyway, because it only returns to what ran before`,
-    ),
-    problems: overfull.filter((one) => !allowed.includes(one)),
-  };
+function checkNetworkUse(changes: readonly StackChange[], { answer, released = [] }: GatheredFacts): PlanFindings {
+  return findOverfullNetworks(changes, answer, released).map(({ isReturn, ...problem }) => {
+    const [, name] = problem.path;
+    const warning = `${name} ${problem.found}. The command continues anyway, because it only returns to what ran before`;
+    return isReturn ? asWarning(warning) : { kind: 'mayNotStart', problem, warning };
+  });
 }
 
 /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that the plan wants. */
@@ -204,52 +175,46 @@ function findRolledBackServices(
   return new Set(rolledBack.map(({ ID }) => ID));
 }
 
-function collectNotes(services: readonly AdjustedService[], facts: GatheredFacts): readonly string[] {
-  const { source, answer, cluster, results } = facts;
-  return [
-    ...source.notes,
-    ...listOwnProxyNotes(results.issuers ?? [], cluster.spec),
-    ...extractDockerNotes(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
-    ...describeUnresolvedImages(services, answer.facts),
-    ...new Set(services.flatMap(({ notes }) => notes)),
-  ];
+/** Sorts the messages of the Compose files, of Docker and of the rules into the fields that a plan prints. */
+function collectMessages(
+  rulings: readonly Ruling[],
+  services: readonly AdjustedService[],
+  { source, answer, cluster, results }: GatheredFacts,
+): Pick<StackPlan, 'notes' | 'remarks' | 'warnings' | 'risks'> {
+  const texts = rulings.flatMap((ruling) => ('text' in ruling ? ruling.text : []));
+  const fromTasks = rulings.filter(({ finding }) => finding.isFromTasks);
+  return {
+    notes: [
+      ...source.notes,
+      ...listOwnProxyNotes(results.issuers ?? [], cluster.spec),
+      ...extractDockerNotes(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
+      ...describeUnresolvedImages(services, answer.facts),
+      ...new Set(listRuledTexts(rulings, 'note')),
+    ],
+    remarks: [...(source.remarks ?? []), ...texts.filter(isRemark)],
+    warnings: [
+      ...correctIssuerWarnings(source.warnings ?? [], results.issuers ?? [], cluster.spec),
+      ...new Set(listRuledTexts(rulings, 'warn')),
+    ],
+    risks: listRuledTexts(fromTasks, 'warn'),
+  };
 }
 
-function collectWarnings(
-  { adjusted, removals, networkUse, result }: Decisions,
-  facts: GatheredFacts,
-): readonly string[] {
-  const { source, answer, cluster, results } = facts;
-  return [
-    ...correctIssuerWarnings(source.warnings ?? [], results.issuers ?? [], cluster.spec),
-    ...networkUse.warnings,
-    ...(source.tree === undefined ? [] : warnOfChangedNetworks(source.stack, source.tree, answer.known)),
-    ...new Set([...adjusted.values(), ...removals, result].flatMap(({ warnings = [] }) => warnings)),
-  ];
-}
-
-function collectProblems(
-  decisions: Decisions,
+/** Finds the services, networks, secrets and configs that Docker would refuse, or whose image it can't get. */
+function findEngineRefusals(
+  adjusted: ReadonlyMap<string, AdjustedService>,
+  changes: readonly StackChange[],
   { source, answer, missingImages }: GatheredFacts,
-): readonly ServiceProblem[] {
-  const { adjusted, removals, changes, exchange, networkUse, result } = decisions;
-  const problemsOfServices = [...adjusted].flatMap(([id, service]) => {
+): PlanFindings {
+  const toObjection = (problem: ServiceProblem): Objection => ({ kind: 'cannotStart', problem });
+  const ofServices = [...adjusted].flatMap(([id, service]) => {
     const isChanged = changes.some((one) => one.id === id);
     const refusal = answer.writes.find((one) => one.id === id)?.refusal;
     const refused = isChanged && refusal ? [parseEngineRefusal(refusal)] : [];
-    const serviceProblems = [...service.problems, ...refused, ...refuseMissingImage(service, missingImages)];
-    return serviceProblems.map((problem) => prefixPath(['services', service.name], problem));
+    const problems = [...refused, ...refuseMissingImage(service, missingImages)];
+    return attributeFindings(service.name, problems.map(toObjection));
   });
-  return [
-    ...exchange.map((name) => prefixPath(['services', name], PORT_SWAP_PROBLEM)),
-    ...networkUse.problems,
-    ...removals.flatMap(({ name, problems = [] }) =>
-      problems.map((problem) => prefixPath(['services', name], problem)),
-    ),
-    ...problemsOfServices,
-    ...result.problems,
-    ...findRefusedObjects(source, changes, answer),
-  ];
+  return [...ofServices, ...findRefusedObjects(source, changes, answer).map(toObjection)];
 }
 
 const PORT_SWAP_PROBLEM: ServiceProblem = {

@@ -86,12 +86,14 @@ export async function gatherEvidence(
 
 /**
  * For each service that copies project files into a volume, finds the files that it may delete there: those that it no
- * longer gets, and that have left the project.
+ * longer gets, and that have left the project. A rollback has no project, so it deletes all files that the later
+ * releases have added.
  */
-async function findDeletableFiles({ results }: PlanSource, planned: readonly PlannedService[]) {
+async function findDeletableFiles({ tree, results }: PlanSource, planned: readonly PlannedService[]) {
   const all = planned.map(async (service) => {
     const folder = copiedFolderOf(service.spec);
     const files = listDroppedProjectFiles(service);
+    if (tree === undefined) return [service.name, files] as const;
     return [
       service.name,
       (folder && files.length > 0 && (await results?.project?.departed(folder, files))) || [],

@@ -3,7 +3,9 @@ import { VERSION_LABEL } from '../compose/objects.ts';
 import { fieldAt, fieldsOf } from '../compose/values/tree.ts';
 import { type ServiceSpec, shortName, withValue } from '../docker/service-spec.ts';
 import { REPLICAS, type SpecDifference } from '../docker/spec-parts.ts';
+import type { PlanIntent } from '../model/plan-input.ts';
 import type { PlanSource, StackChange, StackNow, StartWatch } from '../model/stack-plan.ts';
+import { listRuledTexts, ruleOnFindings } from '../rules/effects.ts';
 import type { AdjustedService, RuleResult } from '../rules/rule.ts';
 import type { DockerWrite } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
@@ -20,7 +22,7 @@ import { isSharing } from '../swarm/specs/sharing.ts';
 export function listChanges(
   writes: readonly DockerWrite[],
   adjusted: ReadonlyMap<string, AdjustedService>,
-  { source, before }: { readonly source: PlanSource; readonly before: StackNow },
+  { source, before, intent }: { readonly source: PlanSource; readonly before: StackNow; readonly intent: PlanIntent },
 ): readonly StackChange[] {
   const changes = writes.flatMap((write): readonly StackChange[] => {
     const result: RuleResult = adjusted.get(write.id) ?? {};
@@ -34,7 +36,7 @@ export function listChanges(
         bounds: result.bounds,
         watch: createStartWatch(result),
         ...(result.rangesUntilSuccess && { rangesUntilSuccess: result.rangesUntilSuccess }),
-        lines: [...fileLines, ...(result.lines ?? [])],
+        lines: [...fileLines, ...listRuledTexts(ruleOnFindings(result.findings ?? [], intent), 'line')],
         ...(fileLines.length > 0 && { fileLines }),
       },
     ];

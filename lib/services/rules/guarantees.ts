@@ -1,9 +1,7 @@
 /**
- * The rules that are applied to each service when a command is planned, in their order. A rule has no side effects. It
- * can change a service's Docker spec, add a line or a warning to the plan, or refuse the deployment. `decidePlan` is
- * the only caller, and `deploy`, `rollback`, `restart` and `scale` change only what its plan says. After these rules,
- * `result/check-result.ts` compares the state that the plan would produce with the stored record of the stack's disks
- * (Safety 28).
+ * The steps of a plan in their order, and when each step runs. A step has no side effects, and doesn't know which
+ * command runs. It can change a service's Docker spec, and return findings. `effects.ts` says what each finding does to
+ * each command. `decidePlan` is the only caller, and a command changes only what its plan says.
  *
  * "Safety N" refers to the numbered guarantees in docs/dev/guarantees.md. Some guarantees also depend on these five
  * functions, which run outside the planning:
@@ -14,10 +12,12 @@
  * - `withSecrets` stops the command if a stack uses stored secrets and they can't be read (Safety 36).
  */
 
-import type { ServiceSpec } from '../docker/service-spec.ts';
-import { keepPrivate } from './access/keep-private.ts';
-import { checkDataBeforeTaskEnds } from './data/before-task-ends.ts';
+import type { PlanCommand } from '../model/plan-input.ts';
+import { checkAccessSpelling, checkOpenedHosts } from './access/check-access.ts';
+import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
+import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
+import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { refuseSecondWriter } from './data/one-writer.ts';
 import { pathLabels } from './data/path-labels.ts';
@@ -26,14 +26,18 @@ import { checkSameProject } from './data/same-project.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
 import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
-import { copyCommand } from './disks/copy-steps.ts';
+import { copyAgainAfterRestore, copyCommand, mountFilesWithoutDisk } from './disks/copy-steps.ts';
 import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
-import type { PlannedService, RuleContext, RuleResult, ServiceRule } from './rule.ts';
+import { checkDatabase } from './result/check-database.ts';
+import { warnOfFailedLookups } from './result/check-lookups.ts';
+import { checkStackName } from './result/check-stack-name.ts';
+import { checkStorage } from './result/check-storage.ts';
+import { checkVariables } from './result/check-variables.ts';
 import { warnOfIgnoredDatabaseVariables } from './settings/changed-database-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
 import { addFieldsDockerIgnores } from './settings/fields-docker-ignores.ts';
 import { checkFormerSecrets } from './settings/former-secrets.ts';
-import { checkRoleMachines, giveRole } from './settings/give-role.ts';
+import { checkRoleInFiles, checkRoleMachines, giveRole } from './settings/give-role.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { checkScaling, keepAutoscaledReplicas } from './settings/keep-scaled-replicas.ts';
 import { keepVariableValues } from './settings/keep-variable-values.ts';
@@ -41,113 +45,121 @@ import { outlastRepairs } from './settings/outlast-repairs.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
-import { judgeSharing } from './shared/judge-sharing.ts';
+import { checkSharedVolumes, explainSharing, limitDatabaseToOneTask, suggestSharing } from './shared/judge-sharing.ts';
 import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
 import { ownNameInHealthCheck } from './start/own-host-name.ts';
-import { predictTaskChange } from './task-change.ts';
+import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
-import { avoidFullMachines } from './updates/avoid-full-machines.ts';
+import { avoidFullMachines, forgetFullMachines } from './updates/avoid-full-machines.ts';
 import { checkDatabaseVersions } from './updates/check-database-versions.ts';
 import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-processor.ts';
-import { forceNewTasks } from './updates/force-new-tasks.ts';
+import { forceApprovedTasks, forceNewTasks } from './updates/force-new-tasks.ts';
 import { makeRoomForUpdate } from './updates/make-room.ts';
 import { safeUpdates } from './updates/safe-updates.ts';
 
+const DEPLOY: readonly PlanCommand[] = ['deploy'];
+const RETURNS: readonly PlanCommand[] = ['rollback', 'undo'];
+const BY_HAND: readonly PlanCommand[] = ['restart', 'scale'];
+
+/** The plan that a person has approved has passed these steps, so its remaining changes need not pass them again. */
+const UNTIL_APPROVED: readonly PlanStage[] = ['beforeBuild', 'shown'];
+
 /**
- * The rules that run first. They adapt the specs that Docker made from the Compose files to this cluster, for example
- * by giving volumes their disks. The later rules check the adapted specs.
+ * The steps that run first. They adapt the specs that Docker made from the Compose files to this cluster, for example
+ * by giving volumes their disks. The later steps check the adapted specs.
  */
-const TRANSLATING_RULES: readonly ServiceRule[] = [
-  keepUnnamed, // Safety 30: the data of a new service gets a disk
-  keepAutoscaledReplicas,
-  keepPublishedPorts,
-  keepPrivate, // A rollback admits no new visitor unasked
-  adjustFolders,
-  makeScratchWritable,
-  adjustVolumes, // A service with a disk has one task, unless its volumes are shared
-  boundLastTask,
-  runOnce,
-  checkScaling,
-  recordEnvReading,
-  giveRole,
-  keepVariableValues,
-  checkSameProject, // Safety 29: a folder's name doesn't replace another project
+const TRANSLATING_STEPS: readonly RuleStep[] = [
+  { adjustAll: keepUnnamed }, // Safety 30: the data of a new service gets a disk
+  { adjust: keepAutoscaledReplicas },
+  { adjust: keepPublishedPorts, commands: DEPLOY },
+  { check: describeNewAccess, commands: DEPLOY },
+  { adjust: keepPrivate({ isAutomatic: false }), commands: ['rollback'], stages: UNTIL_APPROVED },
+  { adjust: keepPrivate({ isAutomatic: true }), commands: ['undo'], stages: UNTIL_APPROVED },
+  { adjust: keepApprovedAccess, commands: RETURNS, stages: ['approved'] },
+  { adjust: postponeNewRanges },
+  { adjust: adjustFolders },
+  { adjust: makeScratchWritable, commands: DEPLOY },
+  { adjustAll: adjustVolumes }, // A service with a disk has one task, unless its volumes are shared
+  { adjust: copyAgainAfterRestore },
+  { adjust: mountFilesWithoutDisk, commands: DEPLOY },
+  { adjust: boundLastTask },
+  { adjust: runOnce, commands: DEPLOY },
+  { check: checkScaling },
+  { adjust: recordEnvReading, commands: DEPLOY },
+  { adjust: giveRole },
+  { check: checkRoleInFiles, commands: DEPLOY },
+  { adjust: keepVariableValues },
+  { adjust: checkSameProject, commands: DEPLOY }, // Safety 29: a folder's name doesn't replace another project
 ];
 
 /**
  * The settings that `deploy` adds by default, and that a running service gets only when its tasks are replaced anyway
- * (`defaults.ts`).
+ * (`defaults.ts`). A command that doesn't add a setting still keeps it.
  */
-const TASK_DEFAULTS: readonly ServiceDefault[] = [
-  diskDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
-  earlyChecks,
-  ownNameInHealthCheck,
-  stayFinished,
-  outlastRepairs,
-  pathLabels,
-  copyCommand,
-  diskOwners,
+const TASK_DEFAULTS: readonly (StepSchedule & { readonly setting: ServiceDefault })[] = [
+  { setting: diskDefaults }, // Safety 33, 34: a service with a disk gets time to start, and one host name
+  { setting: earlyChecks },
+  { setting: ownNameInHealthCheck },
+  { setting: stayFinished },
+  { setting: outlastRepairs },
+  { setting: pathLabels },
+  { setting: copyCommand },
+  { setting: diskOwners, commands: DEPLOY },
 ];
 
-const DISK_RULES: readonly ServiceRule[] = [
-  keepHostNameAfterRename, // Safety 34
-  refuseSecondWriter, // Safety 29: two stacks don't write to one disk
-  judgeNewDisks, // Safety 32: a new disk starts as the plan says
-];
+export const RULE_STEPS: readonly RuleStep[] = [
+  ...TRANSLATING_STEPS,
+  ...TASK_DEFAULTS.map(({ setting }) => ({ adjust: keepDefault(setting) })),
+  { check: keepHostNameAfterRename, commands: DEPLOY, stages: UNTIL_APPROVED }, // Safety 34
+  { check: refuseSecondWriter, stages: UNTIL_APPROVED }, // Safety 29
+  { adjust: judgeNewDisks, stages: UNTIL_APPROVED }, // Safety 32: a new disk starts as the plan says
+  { adjust: addFieldsDockerIgnores },
+  { check: checkDatabaseVersions },
+  { check: warnOfIgnoredDatabaseVariables },
+  { check: checkFormerSecrets, commands: RETURNS },
+  { check: checkJobs },
+  { check: checkRoleMachines, stages: UNTIL_APPROVED },
+  { adjust: avoidFullMachines },
+  { adjust: forgetFullMachines, commands: ['restart'] },
+  { adjust: forceNewTasks, stages: UNTIL_APPROVED },
+  { adjust: forceApprovedTasks, stages: ['approved'] },
+  { adjust: makeRoomForUpdate },
 
-/**
- * The rules that depend on whether Swarm will replace a service's tasks, such as the check for data that would be lost.
- * They run after every rule that can cause such a replacement.
- */
-const TASK_RULES: readonly ServiceRule[] = [
-  ...TASK_DEFAULTS.map(addWhenDue),
-  (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }), // Safety 30
-  keepData, // Safety 31: no task ends with data that has no disk
-  judgeSharing,
-  warnOfHiddenFiles,
-];
+  // The following steps depend on whether Swarm will replace a service's tasks, so they come after every step that
+  // can cause such a replacement.
+  ...TASK_DEFAULTS.map(({ setting, ...schedule }) => ({ adjust: addWhenDue(setting), ...schedule })),
+  { adjust: (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }) }, // Safety 30
+  { check: checkDataOfTasks, stages: UNTIL_APPROVED }, // Safety 31: no task ends with data that has no disk
+  { check: checkSharedVolumes },
+  { adjust: limitDatabaseToOneTask, commands: RETURNS },
+  { check: explainSharing },
+  { check: suggestSharing, commands: DEPLOY },
+  { check: warnOfHiddenFiles },
 
-export const SERVICE_RULES: readonly ServiceRule[] = [
-  ...TRANSLATING_RULES,
-  ...TASK_DEFAULTS.map(keepDefault),
-  ...DISK_RULES.map(untilApproved),
-  addFieldsDockerIgnores,
-  checkDatabaseVersions,
-  warnOfIgnoredDatabaseVariables,
-  checkFormerSecrets,
-  checkJobs,
-  checkRoleMachines,
-  avoidFullMachines,
-  forceNewTasks,
-  makeRoomForUpdate,
-  ...TASK_RULES,
-  // No later rule changes a service's tasks. So the last rules can choose how Swarm replaces the tasks
+  // No later step changes a service's tasks. So the last steps can choose how Swarm replaces the tasks
   // (`update_config`), and check whether Swarm can run them.
-  addWhenDue(safeUpdates),
-  checkIdentity,
-  checkProcessor,
+  { adjust: addWhenDue(safeUpdates) },
+  { check: checkIdentity },
+  { check: checkProcessor },
 ];
 
 /**
- * Skips a rule when a release that the user has approved must plan its remaining changes again, because the approved
- * plan has already passed the rule.
+ * The final check of every plan. It judges the state that the plan would produce, and not the edit that leads there, so
+ * that a change in several steps gets the same verdict as a change in one step.
  */
-function untilApproved(rule: ServiceRule): ServiceRule {
-  return (service, context) => (context.intent.approved === undefined ? rule(service, context) : {});
-}
-
-function keepData(service: PlannedService, context: RuleContext): RuleResult {
-  const { name, spec, current } = service;
-  if (current === undefined || context.intent.approved !== undefined) return {};
-  const verdict = checkDataBeforeTaskEnds({ name, spec, current }, predictTaskChange(service, context), context);
-  return { ...verdict, risks: verdict.warnings ?? [] };
-}
-
-/** Safety 31: checks for data that would be lost with the tasks of a service that `--prune` removes. */
-export function judgeRemoval(name: string, current: ServiceSpec, context: RuleContext): RuleResult {
-  const tasks = context.intent.approved === undefined ? (context.evidence.tasks.get(name) ?? []) : [];
-  const change = { asked: current, image: undefined, tasks, getsTasks: false, endsTasks: true, rollsBack: false };
-  return checkDataBeforeTaskEnds({ name, current, spec: undefined }, change, context);
-}
+export const RESULT_STEPS: readonly ResultStep[] = [
+  { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
+  // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
+  { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
+  { check: keepDisks, stages: UNTIL_APPROVED }, // Safety 28
+  { check: checkStorage(['itself', 'gone', 'orphan']), commands: DEPLOY, stages: UNTIL_APPROVED },
+  { check: checkStorage(['itself', 'gone']), commands: ['rollback', ...BY_HAND], stages: UNTIL_APPROVED },
+  { check: checkStorage(['itself']), commands: ['undo'], stages: UNTIL_APPROVED },
+  { check: checkDatabase, stages: ['shown'] },
+  { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { check: checkOpenedHosts, stages: UNTIL_APPROVED }, // A private host admits no new visitor unasked
+  { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: warnOfFailedLookups, stages: UNTIL_APPROVED },
+];

@@ -1,14 +1,14 @@
-import type { Remark } from '../../base/text/remarks.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { StackInventory } from '../model/inventory.ts';
 import type { ClusterFacts, PlanIntent } from '../model/plan-input.ts';
-import type { ServiceProblem, StackNow, StartWatch } from '../model/stack-plan.ts';
+import type { StackNow, StartWatch } from '../model/stack-plan.ts';
 import type { NodeFacts, SwarmFacts, SwarmInventory } from '../swarm/answers.ts';
 import type { EngineEvidence } from '../swarm/look.ts';
 import type { ReplicaBounds } from '../swarm/requests.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
+import type { PlanFindings } from './findings.ts';
 
 /** A service that a deployment creates or updates, with its planned and its present settings. */
 export interface PlannedService {
@@ -24,7 +24,8 @@ export interface PlannedService {
 
 /** Everything that a rule knows apart from the service that it is applied to. */
 export interface RuleContext {
-  readonly intent: PlanIntent;
+  /** What the person has asked for or agreed to. A rule doesn't learn which command runs. */
+  readonly intent: Omit<PlanIntent, 'command' | 'isBeforeBuild'>;
   readonly cluster: ClusterFacts;
   readonly stack: string;
   /** The Compose files; `undefined` for a rollback, a restart or a scaling. */
@@ -67,55 +68,20 @@ export interface RuleResult extends StartWatch {
    * has succeeded.
    */
   readonly rangesUntilSuccess?: readonly string[] | undefined;
-  /** The plan shows these lines below the service, if it adds or changes the service. */
-  readonly lines?: readonly string[];
-  /** What the user should know, one sentence each. The plan shows duplicate notes only once. */
-  readonly notes?: readonly string[];
-  /**
-   * Those notes and plan lines that need no action from the user, each with a kind by which code recognises it.
-   * @default none
-   */
-  readonly remarks?: readonly Remark[] | undefined;
-  /** Notes about something that can cause a loss of data. */
-  readonly warnings?: readonly string[];
-  /** The subset of `warnings` that comes from inspecting the service's running tasks. */
-  readonly risks?: readonly string[];
-  readonly problems?: readonly ServiceProblem[];
+  /** @default none */
+  readonly findings?: PlanFindings;
 }
 
 /**
  * A function that the planner applies to each service of a stack, whether the service changes or not. It can return an
- * adjusted Docker spec, messages for the user, or reasons to refuse the plan. It has no side effects.
+ * adjusted Docker spec, and findings. It has no side effects.
  */
 export type ServiceRule = (service: PlannedService, context: RuleContext) => RuleResult;
 
-export type AdjustedService = PlannedService &
-  RuleResult &
-  Required<Pick<RuleResult, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
+/** A rule that decides for all services at once. It returns the result for each service by that service's name. */
+export type StackRule = (context: RuleContext) => ReadonlyMap<string, RuleResult>;
 
-/**
- * Applies the rules to all planned services, and collects each service's final spec and messages. A rule is applied to
- * every service before the next rule begins, so that each rule sees what the earlier rules did to all services.
- */
-export function applyRules(rules: readonly ServiceRule[], initialContext: RuleContext): readonly AdjustedService[] {
-  let services = initialContext.planned.map(
-    (service): AdjustedService => ({ ...service, lines: [], notes: [], warnings: [], risks: [], problems: [] }),
-  );
-  for (const rule of rules) {
-    const context = { ...initialContext, planned: services };
-    services = services.map((service) => {
-      const { lines = [], notes = [], warnings = [], risks = [], problems = [], ...changed } = rule(service, context);
-      return {
-        ...service,
-        ...changed,
-        lines: [...service.lines, ...lines],
-        notes: [...service.notes, ...notes],
-        remarks: [...(service.remarks ?? []), ...(changed.remarks ?? [])],
-        warnings: [...service.warnings, ...warnings],
-        risks: [...service.risks, ...risks],
-        problems: [...service.problems, ...problems],
-      };
-    });
-  }
-  return services;
-}
+/** A rule that changes nothing. */
+export type ServiceCheck = (service: PlannedService, context: RuleContext) => PlanFindings;
+
+export type AdjustedService = PlannedService & RuleResult & { readonly findings: PlanFindings };

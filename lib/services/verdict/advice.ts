@@ -13,18 +13,17 @@ import { readStoredReleases } from '../swarm/manager.ts';
 import { isTransientSessionError } from '../swarm/session.ts';
 import { checkDataAfterFirstStart } from './second-look.ts';
 
-/** Adds the warnings that only the end of a deployment shows, such as data that needs a disk. */
-export async function withLateWarnings(
+/** Tells the warnings that only the end of a deployment shows, such as data that needs a disk. */
+export async function tellLateWarnings(
   deployment: DeployContext,
   planned: PlannedDeployment,
   outcome: DeployOutcome,
-): Promise<DeployOutcome> {
+): Promise<void> {
   const warnings =
     outcome.kind === 'running'
       ? await checkDataAfterFirstStart(deployment, planned)
       : warnOfReturnedSecrets(planned, outcome);
   deployment.person.tell({ kind: 'warnings', warnings });
-  return { ...outcome, order: planned.bundle.results.order };
 }
 
 /** Warns about previous secrets that Swarm's own rollback has brought back, because no plan has warned about them. */

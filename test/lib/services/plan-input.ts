@@ -1,7 +1,9 @@
 import { EMPTY_INVENTORY } from '../../../lib/services/model/inventory.ts';
 import type { ClusterFacts, PlanIntent, PlanLookups, StackPlanInput } from '../../../lib/services/model/plan-input.ts';
-import { createPlanIntent } from '../../../lib/services/model/plan-input.ts';
+import { createPlanIntent, type PlanCommand } from '../../../lib/services/model/plan-input.ts';
 import { NO_EVIDENCE } from '../../../lib/services/plan/evidence.ts';
+import { listRuledProblems, listRuledTexts, ruleOnFindings } from '../../../lib/services/rules/effects.ts';
+import type { PlanFindings } from '../../../lib/services/rules/findings.ts';
 import type { RuleContext } from '../../../lib/services/rules/rule.ts';
 import { parseSpec } from '../../../lib/spec/parse.ts';
 import { NOTHING_KNOWN } from './samples.ts';
@@ -72,5 +74,16 @@ export function contextWith(
     evidence: NO_EVIDENCE,
     roles: new Map(),
     ...given,
+  };
+}
+
+/** What a command makes of the findings of a rule. */
+export function messagesOf(findings: PlanFindings = [], command: PlanCommand = 'deploy') {
+  const rulings = ruleOnFindings(findings, { command, skip: [] });
+  return {
+    lines: listRuledTexts(rulings, 'line'),
+    notes: listRuledTexts(rulings, 'note'),
+    warnings: listRuledTexts(rulings, 'warn'),
+    problems: listRuledProblems(rulings),
   };
 }

@@ -6,10 +6,11 @@ import { CONSTRAINTS, containerOf, HOSTNAME, withValue } from '../../docker/serv
 import { findHostNameInUse } from '../../rules/data/at-risk.ts';
 import { describeRestartCondition, withDisks } from '../../rules/disks/with-disks.ts';
 import { withStartPeriod } from '../../rules/start/disk-defaults.ts';
+import { isNoManager } from '../../swarm/connection.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import { writeService } from '../../swarm/manager.ts';
-import { isNoManager, isTransientSessionError, type ManagerSession, SessionError } from '../../swarm/session.ts';
-import { LateAnswerError } from '../../swarm/session-steps.ts';
+import { isTransientSessionError, type ManagerSession } from '../../swarm/session.ts';
+import { LateAnswerError, SessionError } from '../../swarm/session-steps.ts';
 import { diskWishOf, outlineOf, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { mayShare } from '../../swarm/specs/sharing.ts';
 import { readVolumeUsers, type VolumeUser } from '../../swarm/volume-users.ts';

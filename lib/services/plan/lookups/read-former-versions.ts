@@ -1,5 +1,6 @@
 import type { StackInventory } from '../../model/inventory.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
+import { isReturnCommand } from '../../model/plan-input.ts';
 import { hasAddress } from '../../swarm/addressed-service.ts';
 import { hasPrivateHost, hasSameAccess } from '../../swarm/specs/private-host.ts';
 import type { DockerPlan } from '../evidence.ts';
@@ -16,6 +17,6 @@ export async function readFormerVersions(
 ): Promise<Pick<StackInventory, 'formerVersions'>> {
   if (intent.approved !== undefined || answer.facts.kept.length === 0) return {};
   const changed = planned.filter(({ spec, current = {} }) => hasAddress(spec) && !hasSameAccess(spec, current));
-  const isNeeded = changed.some(({ spec }) => intent.command === 'rollback' || !hasPrivateHost(spec));
+  const isNeeded = changed.some(({ spec }) => isReturnCommand(intent.command) || !hasPrivateHost(spec));
   return isNeeded ? { formerVersions: await lookups.readVersions(stack) } : {};
 }

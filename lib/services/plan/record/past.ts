@@ -3,6 +3,7 @@
  * its field `forRelease` has those that are stored in the new release's history entry for later commands.
  */
 import type { StackPlanInput } from '../../model/plan-input.ts';
+import { isReturnCommand } from '../../model/plan-input.ts';
 import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { planPrivateMarks } from '../../rules/access/private-marks.ts';
@@ -30,7 +31,10 @@ export async function readPast(
 ) {
   const records = cluster.diskRecords;
   const { before } = plan;
-  const settled = await settleEarlierReleases(deployment, before, { probe, isRollback: intent.command === 'rollback' });
+  const settled = await settleEarlierReleases(deployment, before, {
+    probe,
+    isRollback: isReturnCommand(intent.command),
+  });
   const starts = await readFirstStarts(deployment, before, records);
   const specs = [
     ...before.services.map(({ Spec }) => Spec),

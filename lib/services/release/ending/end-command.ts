@@ -11,7 +11,7 @@ import type { Dialogue } from '../../model/dialogue.ts';
 import type { NextStep, UndoReport, WriteSummary } from '../../model/failure-report.ts';
 import type { DeployOutcome } from '../../model/outcome.ts';
 import type { DeployContext } from '../../model/tools.ts';
-import { orUnfinished } from '../../swarm/connection.ts';
+import { isNoManager } from '../../swarm/connection.ts';
 import { endRelease, removeUnused } from '../../swarm/manager.ts';
 import type { ReleaseEnd } from '../../swarm/release-end.ts';
 import { renewLock } from '../../swarm/renew-lock.ts';
@@ -29,8 +29,8 @@ import {
 } from './next-steps.ts';
 import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
 
-export interface RunningCommand {
-  readonly running: Promise<DeployOutcome>;
+/** What a command does after a failure. */
+export interface FailureResponse {
   /**
    * Chooses the commands that the report suggests after a failure. It isn't called if `deploy --rollback` rolls the
    * stack back by itself.
@@ -45,29 +45,48 @@ export interface RunningCommand {
 
 const WITHOUT_MANAGER = 'Swarm finishes by itself the updates that have begun. The other services stay as they were.';
 
-/**
- * Waits for the steps of a command, and records the end of its release, which frees the lock. After a failure, it tells
- * the person in which state the stack is. `await using` can't do that, because a disposer never learns the outcome.
- */
-export async function endCommand(
+/** A release that has the stack's lock. A command ends it with `end` or `fail`, and either of them frees the lock. */
+export interface HeldRelease extends Disposable {
+  /** The context for the release's steps, which stop if a newer release begins. */
+  readonly locked: DeployContext;
+  /** Records the outcome. If the stack doesn't run, it tells the person in which state the stack is. */
+  end(outcome: DeployOutcome): Promise<DeployOutcome>;
+  /** Records and reports that a step has thrown, and throws the command's error. */
+  fail(error: unknown): Promise<never>;
+}
+
+/** Keeps renewing the lock of a release. Disposing can't end the release, because a disposer learns no outcome. */
+export function holdRelease(deployment: DeployContext, planned: Lockable, response: FailureResponse): HeldRelease {
+  const renewal = planned.release && renewLock(deployment, planned.release);
+  const stopRenewing = () => renewal?.[Symbol.dispose]();
+  const fail = async (cause: unknown): Promise<never> => {
+    const isCutOff = planned.release !== undefined && isNoManager(cause);
+    const error = isCutOff ? new OperateError('StackUnfinished', cause.message, WITHOUT_MANAGER) : cause;
+    // An error while reporting the failure is ignored, because the original error tells the person more.
+    await endWithFailure(deployment, planned, { ...response, failure: { error } }).catch(() => undefined);
+    throw error;
+  };
+  const end = async (outcome: DeployOutcome): Promise<DeployOutcome> => {
+    try {
+      if (outcome.kind === 'running') await removeUnusedSecretsAndConfigs(deployment, planned);
+    } catch (error) {
+      return await fail(error);
+    }
+    return await endWithOutcome(deployment, planned, { ...response, outcome }).finally(stopRenewing);
+  };
+  const locked = withReleaseLock(deployment, planned);
+  return { locked, end, fail, [Symbol.dispose]: stopRenewing };
+}
+
+async function endWithOutcome(
   deployment: DeployContext,
   planned: Lockable,
-  command: RunningCommand,
+  { outcome, ...response }: FailureResponse & { readonly outcome: DeployOutcome },
 ): Promise<DeployOutcome> {
   const { release } = planned;
-  using _ = release && renewLock(deployment, release);
-  let outcome: DeployOutcome;
-  try {
-    outcome = await (release === undefined ? command.running : orUnfinished(command.running, WITHOUT_MANAGER));
-    if (outcome.kind === 'running') await removeUnusedSecretsAndConfigs(deployment, planned);
-  } catch (error) {
-    // An error while reporting the failure is ignored, because the original error tells the person more.
-    await endWithFailure(deployment, planned, { ...command, failure: { error } }).catch(() => undefined);
-    throw error;
-  }
   const number = release && { release: release.about.number };
   if (outcome.kind === 'stopped') {
-    const undo = await endWithFailure(deployment, planned, { ...command, failure: { error: outcome.error, outcome } });
+    const undo = await endWithFailure(deployment, planned, { ...response, failure: { error: outcome.error, outcome } });
     // If the person has interrupted the automatic rollback with Ctrl-C, that error is thrown, so that the command's
     // exit code shows the interruption.
     if (undo?.outcome === undefined && undo?.error instanceof OperateError && undo.error.code === 'Interrupted')
@@ -85,7 +104,7 @@ export async function endCommand(
 async function endWithFailure(
   deployment: DeployContext,
   planned: Lockable,
-  { failure, advise, undo }: RunningCommand & { readonly failure: CommandFailure },
+  { failure, advise, undo }: FailureResponse & { readonly failure: CommandFailure },
 ): Promise<UndoResult | undefined> {
   const { person, writes: log } = deployment;
   const { plan, release } = planned;
@@ -187,15 +206,10 @@ async function requestOrNote(deployment: DeployContext, note: string, request: (
 }
 
 /**
- * Waits for a command, and tells the person that the stack is unchanged if the command fails before its first change.
- * That is needed only for mistakes in the Compose files and errors of AWS, whose messages say nothing about the stack.
+ * Tells the person that the stack is unchanged if a command has failed before its first change. That is needed only for
+ * mistakes in the Compose files and errors of AWS, whose messages say nothing about the stack.
  */
-export async function tellIfUnchanged<T>(person: Dialogue, writes: WriteLog, command: Promise<T>): Promise<T> {
-  try {
-    return await command;
-  } catch (error) {
-    const lacksState = error instanceof SpecError || isAwsError(error);
-    if (lacksState && writes.entries.length === 0) person.tell({ kind: 'unchanged' });
-    throw error;
-  }
+export function tellIfUnchanged(person: Dialogue, writes: WriteLog, error: unknown): void {
+  const lacksState = error instanceof SpecError || isAwsError(error);
+  if (lacksState && writes.entries.length === 0) person.tell({ kind: 'unchanged' });
 }

@@ -6,13 +6,9 @@ import { findUnknownLabels } from '../../compose/checks/unknown-labels.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
-import { checkEachService, type ResultCheck } from '../result/planned-state.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
-import { mergeVerdicts } from '../verdicts.ts';
+import { asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 import { findOpenedPlaces, hostOfPlace } from './last-access.ts';
-
-export const checkAccess: ResultCheck = (state) =>
-  checkEachService(state, (service) => mergeVerdicts([checkOpening(service, state), checkSpelling(service, state)]));
 
 /** Finds the hosts that the plan would make public, so that the confirmation before the release can name them. */
 export function findOpenedHosts(services: readonly PlannedService[], context: RuleContext): readonly string[] {
@@ -32,17 +28,18 @@ export function formatMakePublicFlags(places: readonly string[]): string {
   return `\`${places.map((place) => `--make-public ${shellWord(hostOfPlace(place))}`).join(' ')}\``;
 }
 
-function checkOpening({ name, spec, current }: PlannedService, context: RuleContext): RuleResult {
+/** Safety 44: a host that was private when it last ran becomes public only if a person asks for that. */
+export function checkOpenedHosts({ name, spec, current }: PlannedService, context: RuleContext): PlanFindings {
   const opened = findOpenedPlaces(spec, context);
-  if (opened.length === 0) return {};
+  if (opened.length === 0) return [];
   const past = hasPrivateHost(current) ? 'It is private now' : 'It was private when it last ran';
   const unapproved = findUnapprovedPlaces(spec, context);
-  if (unapproved.length === 0) return { warnings: [`${name}: this opens ${opened.join(', ')} to everybody. ${past}`] };
+  if (unapproved.length === 0) return [asWarning(`${name}: this opens ${opened.join(', ')} to everybody. ${past}`)];
   const found = `would open ${unapproved.join(', ')} to everybody. ${past}`;
   const remedy =
     `the label ${PRIVATE_LABELS.privateHost}, and check whether the command lacks a \`-f\` for a file that has it. ` +
     `If the host should be public, add ${formatMakePublicFlags(unapproved)} to the command`;
-  return { problems: [{ path: ['deploy', 'labels'], found, remedy }] };
+  return [{ kind: 'opensHost', problem: { path: ['deploy', 'labels'], found, remedy } }];
 }
 
 const ACCESS_LABELS: readonly string[] = Object.values(PRIVATE_LABELS);
@@ -51,11 +48,11 @@ const ACCESS_LABELS: readonly string[] = Object.values(PRIVATE_LABELS);
  * Refuses a misspelt label for private access, because the author wanted a private host, but the host would become
  * public.
  */
-function checkSpelling({ spec, current = {} }: PlannedService, { intent }: RuleContext): RuleResult {
-  if (intent.command !== 'deploy' || hasPrivateHost(spec)) return {};
+export function checkAccessSpelling({ spec, current = {} }: PlannedService): PlanFindings {
+  if (hasPrivateHost(spec)) return [];
   const publicNow = hasPrivateHost(current) ? [] : listHostsAndPaths(current);
   const places = listHostsAndPaths(spec).filter((place) => !publicNow.includes(place));
-  if (places.length === 0) return {};
+  if (places.length === 0) return [];
   const sections = [
     { path: ['deploy', 'labels'], labels: spec.Labels },
     { path: ['labels'], labels: containerOf(spec).Labels },
@@ -71,5 +68,5 @@ function checkSpelling({ spec, current = {} }: PlannedService, { intent }: RuleC
         }),
       ),
   );
-  return { problems };
+  return problems.map((problem): PlanFinding => ({ kind: 'opensHost', problem }));
 }

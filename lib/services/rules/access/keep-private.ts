@@ -19,24 +19,39 @@ import {
   withAccessOf,
   withAdmitted,
 } from '../../swarm/specs/private-host.ts';
+import { asLine, asNote, asWarning, type PlanFindings } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { findUnapprovedPlaces, formatMakePublicFlags } from './check-access.ts';
 import { findValidKey } from './ended-keys.ts';
 import { findPrivatePasts, listStackVersions, type PrivatePast } from './last-access.ts';
 
-export const keepPrivate: ServiceRule = (service, context) => {
-  const { spec, current = {} } = service;
-  if (!hasAddress(spec) || hasSameAccess(spec, current)) return {};
-  const result = context.intent.command === 'rollback' ? restrictRollback(service, context) : describeAccess(service);
-  return { ...result, rangesUntilSuccess: findRangesUntilSuccess(result.spec ?? spec, context) };
-};
+export function keepPrivate(manner: ReturnManner): ServiceRule {
+  return (service, context) => {
+    if (!changesAccess(service)) return {};
+    return (hasPrivateHost(service.spec) ? restrictAccess : stayPrivate)(service, context, manner);
+  };
+}
 
-function describeAccess({ spec, current = {} }: PlannedService): RuleResult {
+interface ReturnManner {
+  /** No person has typed the command, so it can't be given a flag, and must not end a key that visitors use. */
+  readonly isAutomatic: boolean;
+}
+
+function changesAccess({ spec, current = {} }: PlannedService): boolean {
+  return hasAddress(spec) && !hasSameAccess(spec, current);
+}
+
+/** Safety 44: a release admits new IP ranges only once it has succeeded. */
+export const postponeNewRanges: ServiceRule = (service, context) =>
+  changesAccess(service) ? { rangesUntilSuccess: findRangesUntilSuccess(service.spec, context) } : {};
+
+export function describeNewAccess(service: PlannedService): PlanFindings {
+  const { spec, current = {} } = service;
   const access = readServiceAccess(spec);
-  if (access === undefined) return {};
+  if (access === undefined || !changesAccess(service)) return [];
   const former = readServiceAccess(current)?.key;
   const ends = former !== undefined && former !== access.key ? '; the former key ends' : '';
-  return { lines: [`admits only ${admittedInWords(admittedBy(access))}${ends}`] };
+  return [asLine(`admits only ${admittedInWords(admittedBy(access))}${ends}`)];
 }
 
 /**
@@ -53,19 +68,19 @@ function keepFormerRanges(ranges: readonly string[], pasts: readonly PrivatePast
   return pasts.reduce((kept, { spec = {} }) => intersectRanges(kept, admittedTo(spec).ranges), ranges);
 }
 
-function restrictRollback(service: PlannedService, context: RuleContext): RuleResult {
+/**
+ * Takes the access from the plan that the user has approved. A rollback's first changes have already altered the
+ * running services, so the access can't be worked out again for its remaining changes.
+ */
+export const keepApprovedAccess: ServiceRule = (service, { intent }) => {
   const { name, spec, current } = service;
-  const { approved } = context.intent;
-  if (approved === undefined)
-    return hasPrivateHost(spec) ? restrictAccess(service, context) : stayPrivate(service, context);
-  // The rollback is planning its remaining changes again. Its first changes have already altered the running services,
-  // so the access settings are taken from the plan that the user has approved, and not worked out again.
-  const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
+  if (!changesAccess(service)) return {};
+  const change = intent.approved?.changes.find((one) => one.kind === 'service' && one.name === name);
   return { spec: withAccessOf(spec, change?.spec ?? current ?? spec) };
-}
+};
 
 /** Keeps a private service private when a rollback returns to a version that was public. */
-function stayPrivate({ name, spec }: PlannedService, context: RuleContext): RuleResult {
+function stayPrivate({ name, spec }: PlannedService, context: RuleContext, { isAutomatic }: ReturnManner): RuleResult {
   const places = findUnapprovedPlaces(spec, context);
   if (places.length === 0) return {};
   const pasts = findPrivatePasts(spec, context);
@@ -77,8 +92,8 @@ function stayPrivate({ name, spec }: PlannedService, context: RuleContext): Rule
     access,
   );
   const found = `${name} stays as private as it is now, because its former version opens ${places.join(', ')} to everybody`;
-  const remedy = context.intent.isUnasked ? '' : `. If you want that, add ${formatMakePublicFlags(places)}`;
-  return { spec: restricted, warnings: [`${found}${remedy}`, ...warnIfClosed(name, restricted)] };
+  const remedy = isAutomatic ? '' : `. If you want that, add ${formatMakePublicFlags(places)}`;
+  return { spec: restricted, findings: [`${found}${remedy}`, ...warnIfClosed(name, restricted)].map(asWarning) };
 }
 
 /**
@@ -86,10 +101,14 @@ function stayPrivate({ name, spec }: PlannedService, context: RuleContext): Rule
  * revoked access key is replaced by the valid key, and IP ranges that were removed return only if the user can be
  * asked.
  */
-function restrictAccess({ name, spec }: PlannedService, context: RuleContext): RuleResult {
+function restrictAccess(
+  { name, spec }: PlannedService,
+  context: RuleContext,
+  { isAutomatic }: ReturnManner,
+): RuleResult {
   const former = readServiceAccess(spec);
   if (former === undefined) return {};
-  const { isUnasked, canAsk } = context.intent;
+  const { canAsk } = context.intent;
   const pasts = findPrivatePasts(spec, context);
   const wanted = admittedTo(spec).ranges;
   const stillAdmitted = keepFormerRanges(wanted, pasts);
@@ -97,7 +116,7 @@ function restrictAccess({ name, spec }: PlannedService, context: RuleContext): R
 
   const last = pasts.find((past) => past.spec !== undefined)?.spec;
   const lastKey = last === undefined ? former.key : admittedTo(last).key;
-  const needsKey = former.key !== undefined || ranges.length === 0 || isUnasked;
+  const needsKey = former.key !== undefined || ranges.length === 0 || isAutomatic;
   const key = needsKey ? findValidKey(lastKey, listStackVersions(context)) : undefined;
 
   const restricted = withAdmitted(spec, { key, ranges });
@@ -108,8 +127,10 @@ function restrictAccess({ name, spec }: PlannedService, context: RuleContext): R
     : `${name} stays as private as it is now, because its former version ${opening}`;
   return {
     spec: restricted,
-    notes: former.key === undefined || former.key === key ? [] : [describeEndedKey(name, key)],
-    warnings: [...(added.length === 0 ? [] : [rangeWarning]), ...warnIfClosed(name, restricted)],
+    findings: [
+      ...(former.key === undefined || former.key === key ? [] : [asNote(describeEndedKey(name, key))]),
+      ...[...(added.length === 0 ? [] : [rangeWarning]), ...warnIfClosed(name, restricted)].map(asWarning),
+    ],
   };
 }
 

@@ -14,7 +14,7 @@ import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/ser
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import type { DataAdvice } from '../verdicts.ts';
+import type { DataAdvice } from '../findings.ts';
 
 /** Data that is lost when its task ends, because no named volume holds it. */
 export interface DataRisk {

@@ -3,16 +3,25 @@ import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
-import { containerOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, outlineOf } from '../../swarm/specs/mounts.ts';
 import { explainWhyNoMachineFits, listMachinesForDisks } from '../disks/fit.ts';
-import type { RuleContext, RuleResult } from '../rule.ts';
+import {
+  asWarning,
+  attributeFindings,
+  type DataAdvice,
+  formatDataAdvice,
+  markAsFromTasks,
+  objectToLeftData,
+  type PlanFindings,
+} from '../findings.ts';
+import type { RuleContext, ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import type { TaskChange } from '../task-change.ts';
+import { predictTaskChange } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
-import { adviceToWarning, type DataAdvice, mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 import {
   createDisposablePathTest,
   type DataRisk,
@@ -31,12 +40,25 @@ export interface ServiceBeforeEnd {
   readonly spec: ServiceSpec | undefined;
 }
 
-/** Safety 31: checks for data that would be lost with a service's tasks, and warns or refuses the plan. */
-export function checkDataBeforeTaskEnds(
-  service: ServiceBeforeEnd,
-  change: TaskChange,
-  context: RuleContext,
-): RuleResult {
+/** Safety 31: checks for data that would be lost when a service gets new tasks, or fewer. */
+export const checkDataOfTasks: ServiceCheck = (service, context) => {
+  const { name, spec, current } = service;
+  if (current === undefined) return [];
+  const change = predictTaskChange(service, context);
+  return markAsFromTasks(checkDataBeforeTaskEnds({ name, spec, current }, change, context));
+};
+
+/** Safety 31: checks for data that would be lost with the services that the plan removes. */
+export function checkDataOfRemovedTasks(context: RuleContext): PlanFindings {
+  return context.pruned.flatMap((current) => {
+    const name = shortName(nameOf({ Spec: current }), context.stack);
+    const tasks = context.evidence.tasks.get(name) ?? [];
+    const change = { asked: current, image: undefined, tasks, getsTasks: false, endsTasks: true, rollsBack: false };
+    return attributeFindings(name, checkDataBeforeTaskEnds({ name, current, spec: undefined }, change, context));
+  });
+}
+
+function checkDataBeforeTaskEnds(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
   const silentMachines = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
   const noAnswerWarning = `${shortList([...new Set(silentMachines)])} did not answer, so ${service.name} may lose data there`;
   const isListIncomplete = change.tasks.some(
@@ -44,13 +66,13 @@ export function checkDataBeforeTaskEnds(
   );
   const oldClusterWarning = `this cluster is too old to find all the data of ${service.name}; update it with \`npx cdk deploy\``;
   const driverWarning = findStorageDriverWarning(service.name, change.tasks);
-  return mergeVerdicts([
-    change.endsTasks && driverWarning ? adviceToWarning(driverWarning) : {},
-    { warnings: change.endsTasks && isListIncomplete ? [oldClusterWarning] : [] },
+  return [
+    change.endsTasks && driverWarning ? [asWarning(formatDataAdvice(driverWarning))] : [],
+    change.endsTasks && isListIncomplete ? [asWarning(oldClusterWarning)] : [],
     judgeRisks(service, change, context),
-    judgeHostName(service, change, context),
-    { warnings: change.endsTasks && silentMachines.length > 0 ? [noAnswerWarning] : [] },
-  ]);
+    judgeHostName(service, change),
+    change.endsTasks && silentMachines.length > 0 ? [asWarning(noAnswerWarning)] : [],
+  ].flat();
 }
 
 /**
@@ -77,14 +99,11 @@ function findUnacceptedRisks(
   );
 }
 
-function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): RuleResult {
+function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
   const { name, current, spec } = service;
-  const { stack, tree, intent, cluster } = context;
-  const isRollback = intent.command === 'rollback';
-  const risks = findUnacceptedRisks(service, change, context).filter(
-    ({ isGuarded }) => change.endsTasks || (isGuarded && !isRollback),
-  );
-  if (risks.length === 0) return {};
+  const { stack, tree, cluster } = context;
+  const risks = findUnacceptedRisks(service, change, context).filter(({ isGuarded }) => change.endsTasks || isGuarded);
+  if (risks.length === 0) return [];
   const flags = risks.map(({ path }) => `--skip ${nameAnonymousVolume(stack, name, path)}`).join(' ');
   // The line `x-everswarm SERVICE:PATH: skip` in the Compose file accepts the loss of data at a path, but has no effect
   // if that path has a named volume. So the advice must not offer the line there.
@@ -103,16 +122,15 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const found = `has ${describeDataRisks(risks)}`;
   const { command, effect } = chooseWayToKeepData(current, risks, cluster.volumes);
   const otherwise = `Otherwise run ${command} first, which ${effect}`;
-  if (!change.endsTasks || isRollback || !risks.some(({ isGuarded }) => isGuarded)) {
-    const advice = skipsFirst ? `${consent}. ${otherwise}` : `Run ${command}, which ${effect}. ${consent}`;
-    return { warnings: [`${name} ${found}. ${advice}`] };
-  }
+  const advice = skipsFirst ? `${consent}. ${otherwise}` : `Run ${command}, which ${effect}. ${consent}`;
+  const warning = `${name} ${found}. ${advice}`;
+  if (!change.endsTasks) return [{ kind: 'dataNotYetAtRisk', text: warning }];
+  if (!risks.some(({ isGuarded }) => isGuarded)) return [asWarning(warning)];
   const remedy = skipsFirst
     ? `${waysToAcceptLoss.join(', or ')}, if that data may be lost. ${otherwise}`
     : `${command} first, which ${effect}. ${consent}`;
-  return {
-    problems: [{ path: [], found: `${found}. This ${tree ? 'deployment' : 'command'} would end that task`, remedy }],
-  };
+  const problem = { path: [], found: `${found}. This ${tree ? 'deployment' : 'command'} would end that task`, remedy };
+  return [{ kind: 'losesTaskData', problem, warning }];
 }
 
 /**
@@ -166,9 +184,8 @@ export function describeHostNameRisk(name: string, { hostname, path }: { hostnam
 export function judgeHostName(
   { name, current, spec }: ServiceBeforeEnd,
   change: Pick<TaskChange, 'tasks' | 'endsTasks'>,
-  context: RuleContext,
-): RuleResult {
-  if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return {};
+): PlanFindings {
+  if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return [];
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
   const before = containerOf(current).Hostname;
   const after = containerOf(spec).Hostname;
@@ -183,12 +200,13 @@ export function judgeHostName(
     after === hostNameInUse.hostname ||
     (after && after === before)
   )
-    return {};
-  const warned = adviceToWarning(describeHostNameRisk(name, hostNameInUse));
-  if (!change.endsTasks) return warned;
-  return refusedUnlessSkipped(volume, context, warned, {
+    return [];
+  const warning = formatDataAdvice(describeHostNameRisk(name, hostNameInUse));
+  if (!change.endsTasks) return [asWarning(warning)];
+  const problem = {
     path: ['hostname'],
     found: `would change, but ${name} stores its data in ${hostNameInUse.path} under the host name ${hostNameInUse.hostname}`,
     remedy: `\`hostname: "${hostNameInUse.hostname}"\``,
-  });
+  };
+  return [objectToLeftData(volume, problem, warning)];
 }

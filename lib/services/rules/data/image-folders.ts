@@ -6,7 +6,8 @@ import { containerOf, MOUNTS, mountsOf, type ServiceSpec, withValue } from '../.
 import { imageOfTasks } from '../../swarm/look.ts';
 import { outlineOf, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import type { ServiceDefault } from '../defaults.ts';
-import type { ServiceRule } from '../rule.ts';
+import { asNote, asWarning } from '../findings.ts';
+import type { ServiceCheck } from '../rule.ts';
 import { getsImage } from '../updates/check-processor.ts';
 
 const findMountKind = ({ Labels }: ServiceSpec, path: string) =>
@@ -33,7 +34,7 @@ export const diskOwners: ServiceDefault = {
       paths.filter((path) => findMountKind(spec, path) === 'volume'),
     );
   },
-  add({ name, spec, current = {} }, { tree, evidence }) {
+  add({ name, spec, current = {} }, { evidence }) {
     const image = evidence.images.get(name);
     const user = containerOf(spec).User ?? '';
     const owner = image?.owners?.[user];
@@ -43,7 +44,7 @@ export const diskOwners: ServiceDefault = {
       ({ volume, target, isReadOnly }) =>
         !isReadOnly && !volumeMountOf(outlineOf(current), volume) && findMountKind(spec, target) !== 'writable',
     );
-    if (tree === undefined || added.length === 0 || /^(0|root|)(:|$)/.test(owner ?? user)) return {};
+    if (added.length === 0 || /^(0|root|)(:|$)/.test(owner ?? user)) return {};
     // A new named volume gets the owner of the image's folder at its path, as under Compose. So the service's user may
     // be unable to write to the volume.
     const unwritable = added.filter(({ target, kind }) => {
@@ -67,17 +68,17 @@ export const diskOwners: ServiceDefault = {
         empty.map(({ target }) => target),
       ),
       owner,
-      notes,
+      findings: notes.map(asNote),
     };
   },
 };
 
 /** Warns if a volume hides changed files of a new image. Docker fills a volume from the image only once. */
-export const warnOfHiddenFiles: ServiceRule = (service, { evidence }) => {
+export const warnOfHiddenFiles: ServiceCheck = (service, { evidence }) => {
   const { name, spec, current = {} } = service;
   const image = evidence.images.get(name);
   const before = imageOfTasks(evidence.tasks.get(name) ?? [])?.folders;
-  if (before === undefined || !getsImage(service)) return {};
+  if (before === undefined || !getsImage(service)) return [];
   const hidingMounts = outlineOf(spec).mounts.filter(({ volume, target }) => {
     const digest = image?.folders?.[normalizeMountPath(target)]?.digest;
     // Only a named volume that the service already has at this path gets the warning. A bind mount of a project folder
@@ -91,5 +92,5 @@ export const warnOfHiddenFiles: ServiceRule = (service, { evidence }) => {
       `the new image of ${name} has other files at ${target}, but ${volume} hides them, and keeps its own. ` +
       'To get them, let the image have them in another folder, and copy them at each start',
   );
-  return { warnings };
+  return warnings.map(asWarning);
 };

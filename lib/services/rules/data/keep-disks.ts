@@ -15,14 +15,14 @@ import {
   type VolumeMount,
   volumesOf,
 } from '../../swarm/specs/mounts.ts';
+import { asWarning, objectToLeftData, type PlanFindings } from '../findings.ts';
 import { subpathOf } from '../inventory/describe-service.ts';
-import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import type { PlannedService, RuleContext, ServiceCheck } from '../rule.ts';
 import { listAnonymousDiskPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
-import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 
 /** Safety 28: a running service keeps its disk, unless the command names the volume with `--skip`. */
-export const keepDisks: ServiceRule = (service, context) => {
+export const keepDisks: ServiceCheck = (service, context) => {
   const before = outlineOf(service.current ?? {});
   const mountsWithData = before.mounts.filter(
     (mount) => hasData(mount, context) && (mount.kind === 'disk' || !isDisposableMount(before, mount)),
@@ -31,11 +31,11 @@ export const keepDisks: ServiceRule = (service, context) => {
     ...service,
     current: service.current ?? service.spec,
   });
-  return mergeVerdicts([
+  return [
     ...mountsWithData.map((mount) => judgeMount(mount, service, context)),
     ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
     ...anonymousDiskPaths.map((path) => checkHiddenSourceCode(path, service, context)),
-  ]);
+  ].flat();
 };
 
 /** Whether a mounted volume may hold data. A disk that the controller has not created yet holds none. */
@@ -46,34 +46,35 @@ function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleCo
 }
 
 /** Checks what happens to a volume with data that the running service mounts. */
-function judgeMount(former: VolumeMount, service: PlannedService, context: RuleContext): RuleResult {
+function judgeMount(former: VolumeMount, service: PlannedService, context: RuleContext): PlanFindings {
   const { name, spec, current = {} } = service;
   const { volume, target } = former;
   const next = outlineOf(spec).mounts.find((one) => normalizeMountPath(one.target) === normalizeMountPath(target));
-  if (next?.volume === volume && subpathOf(spec, next) === subpathOf(current, former)) return {};
+  if (next?.volume === volume && subpathOf(spec, next) === subpathOf(current, former)) return [];
 
   const isNewer = next !== undefined && hasNewerDisk(next.volume, volume, context);
   if (undoesRestore(service, context, isNewer)) {
     const since = `What it has written to ${target} since then stays in ${volume}`;
-    return { warnings: [`${name} gets the disks back that it had before the restore of the Swarm. ${since}`] };
+    return [asWarning(`${name} gets the disks back that it had before the restore of the Swarm. ${since}`)];
   }
 
   const to = next === undefined ? findNewTarget(volume, service) : undefined;
   const move = to === undefined ? undefined : describeMovedDisk(volume, { from: target, to }, service);
   const warning = move?.warning ?? `${name} no longer sees its data at ${target}, which stays in ${volume}`;
-  const accepted = { warnings: [warning] };
+  const accepted = [asWarning(warning)];
   if (to && mayMoveDiskMount({ from: target, to }, service, context)) return accepted;
   const isUnmounted = next === undefined;
   const isOnlyReader = former.isReadOnly && isUnmounted && isStillUsed(volume, context);
-  if (isOnlyReader) return {};
+  if (isOnlyReader) return [];
   if (mayLoseMountData(former, service, context) || (former.kind === 'local' && isUnmounted)) return accepted;
 
-  return refusedUnlessSkipped(volume, context, accepted, {
+  const problem = {
     ...describeLostMount({ former, next }, name, context),
     ...(isNewer && { consent: `If its data is on the newer disk of ${next.volume}` }),
     ...move?.problem,
     remedy: describeEditThatKeepsVolume({ former, next }, service, context),
-  });
+  };
+  return [objectToLeftData(volume, problem, warning)];
 }
 
 /** Finds a path at which the plan mounts a volume, and at which the running service doesn't. */
@@ -231,7 +232,7 @@ function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly
  * Checks new mounts inside a disk, because they hide what the disk has at their path. An anonymous volume also loses
  * everything that is written to it later.
  */
-function judgeInnerPaths(service: PlannedService, context: RuleContext): readonly RuleResult[] {
+function judgeInnerPaths(service: PlannedService, context: RuleContext): PlanFindings {
   const { name, spec, current = {} } = service;
   const { evidence, results } = context;
   const containers = (evidence.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
@@ -244,7 +245,7 @@ function judgeInnerPaths(service: PlannedService, context: RuleContext): readonl
     const isForData = paths.some(({ target }) => target === path) && getsImage(service) && containers.length > 0;
     if (above === undefined || isHiddenAlready || skipped.includes(path) || !(isFilled || isForData)) return [];
     const hidden = { path, index, outerVolume: above.volume, isFilled };
-    return refuseHiddenPath(hidden, service, context);
+    return refuseHiddenPath(hidden, service);
   });
 }
 
@@ -264,19 +265,19 @@ interface HiddenPath {
 function refuseHiddenPath(
   { path, index, outerVolume, isFilled }: HiddenPath,
   { name, spec }: PlannedService,
-  context: RuleContext,
-): RuleResult {
+): PlanFindings {
   const isOfImage = index === -1;
   const volume = outlineOf(spec).mounts.find((one) => one.index === index)?.volume;
   const what = isOfImage ? 'the `VOLUME` of its new image' : (volume ?? 'a new mount');
   const hidden = isFilled ? 'data' : 'folder';
   const remedy = isOfImage ? 'the former image' : `no mount at ${path}`;
-  const accepted = { warnings: [`${name} no longer sees what ${outerVolume} has at ${path}`] };
-  return refusedUnlessSkipped(outerVolume, context, accepted, {
+  const warning = `${name} no longer sees what ${outerVolume} has at ${path}`;
+  const problem = {
     path: isOfImage ? ['image'] : ['volumes', index],
     found: `would hide the ${hidden} that ${name} has at ${path} in ${outerVolume}, below ${what}`,
     remedy: isFilled ? remedy : `the line ${formatContainerPathLine(name, path, 'volume')} at the top level`,
-  });
+  };
+  return [objectToLeftData(outerVolume, problem, warning)];
 }
 
 /**
@@ -284,22 +285,20 @@ function refuseHiddenPath(
  * code on the disk. That happens after `everswarm volumes keep` has saved a database file that lay among the sources,
  * because that command moves the whole folder to a disk.
  */
-function checkHiddenSourceCode(path: string, service: PlannedService, context: RuleContext): RuleResult {
+function checkHiddenSourceCode(path: string, service: PlannedService, context: RuleContext): PlanFindings {
   const { name, spec } = service;
   const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
   const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));
-  if (!isMounted || !getsSources || !hasSources(path, service, context)) return {};
+  if (!isMounted || !getsSources || !hasSources(path, service, context)) return [];
   const key = unnamedKey(name, path);
   const found = `has new sources for ${path}, but ${name} would keep running those on the disk that is there`;
   const remedy =
     `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
     `in /data instead of ${path}`;
   if (service.current === undefined) {
-    return {
-      warnings: [`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`],
-    };
+    return [asWarning(`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`)];
   }
-  return { problems: [{ path: ['build'], found, remedy }] };
+  return [{ kind: 'mistakeInFiles', problem: { path: ['build'], found, remedy } }];
 }
 
 /** Lists the paths of all mounts of a service, including anonymous volumes and `tmpfs`. */

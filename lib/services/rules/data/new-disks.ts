@@ -10,8 +10,8 @@ import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import { knownOutline, outlineOf, type VolumeMount, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { isOfStack } from '../disks/services.ts';
-import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
-import { mergeVerdicts } from '../verdicts.ts';
+import { asWarning, type PlanFindings } from '../findings.ts';
+import type { PlannedService, RuleContext, ServiceRule } from '../rule.ts';
 
 /**
  * Safety 32: checks what a service's new disks would start with. Docker fills a new volume from the image, so the plan
@@ -27,15 +27,15 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
   const sources = (context.results.leftOut ?? [])
     .filter((one) => isNew && one.service === service.name)
     .map((one) => ({ ...one, databases: one.databases.filter(isLost) }));
-  const verdict = mergeVerdicts([
+  const findings = [
     ...mounts.map((mount) =>
       judgeLocalData(mount, newDiskMounts.includes(mount), findLocalDataInImage(mount, service, context)),
     ),
     ...newDiskMounts.map((mount) => warnOfRenamedProjectFolder(mount, service, context)),
-    { warnings: sources.flatMap(warnOfDatabaseInSources) },
-  ]);
+    sources.flatMap(warnOfDatabaseInSources).map(asWarning),
+  ].flat();
   const written = newDiskMounts.filter(({ isReadOnly }) => !isReadOnly);
-  return { ...verdict, newDisks: written.map(({ volume }) => volume) };
+  return { findings, newDisks: written.map(({ volume }) => volume) };
 };
 
 function isNewDisk({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
@@ -62,8 +62,8 @@ function judgeLocalData(
   { volume, target, index }: VolumeMount,
   isNew: boolean,
   data: readonly LocalDataFile[],
-): RuleResult {
-  if (data.length === 0) return {};
+): PlanFindings {
+  if (data.length === 0) return [];
   const files = `${shortList(data.map(({ file }) => file))} from this computer`;
   const lines = [...new Set(data.map(({ line }) => `\`${line}\``))];
   const ignore = `the ${lines.length === 1 ? 'line' : 'lines'} ${shortList(lines)} in .dockerignore`;
@@ -71,11 +71,11 @@ function judgeLocalData(
     const found =
       `the build puts ${files} into the image at ${target}, ` +
       `and ${volume} was first filled with the files that an image had there`;
-    return { warnings: [`${found}. Check its data, and add ${ignore}`] };
+    return [asWarning(`${found}. Check its data, and add ${ignore}`)];
   }
   const found = `would start with ${files}, which is not in Git: the build copies it to ${target}`;
   const remedy = `${ignore}. If the disk should start with it, add it to Git`;
-  return { problems: [{ path: ['volumes', index], value: volume, found, remedy }] };
+  return [{ kind: 'mistakeInFiles', problem: { path: ['volumes', index], value: volume, found, remedy } }];
 }
 
 /**
@@ -86,10 +86,10 @@ function warnOfRenamedProjectFolder(
   { volume }: VolumeMount,
   { name }: PlannedService,
   context: RuleContext,
-): RuleResult {
+): PlanFindings {
   const { stack, known, results } = context;
   const running = known.services.map(knownOutline);
-  if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
+  if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return [];
   const { marks } = results.origin;
   const stacks = running.flatMap((one) => {
     const other = one.labels[STACK_LABEL];
@@ -106,5 +106,5 @@ function warnOfRenamedProjectFolder(
       `${stack} starts with empty disks, but this project seems to run as ${other} already, from another folder. ` +
       `To keep using its data, run \`everswarm deploy ${other}\`, or write \`${stackLine(other)}\` in the file`,
   );
-  return { warnings };
+  return warnings.map(asWarning);
 }

@@ -8,8 +8,8 @@ import {
   type ServiceOutline,
   type VolumeMount,
 } from '../../swarm/specs/mounts.ts';
-import type { ServiceRule } from '../rule.ts';
-import { adviceToWarning, type DataAdvice, mergeVerdicts } from '../verdicts.ts';
+import { asWarning, type DataAdvice, formatDataAdvice, type PlanFindings } from '../findings.ts';
+import type { ServiceCheck } from '../rule.ts';
 
 const SHARED = `the label \`${SHARED_LABEL.key}: ${SHARED_LABEL.value}\` under \`deploy.labels\``;
 
@@ -78,26 +78,24 @@ export function describeRivalWriter(name: string, { mount: { volume, kind }, oth
 }
 
 /** Safety 29: two stacks don't write to one disk by accident. */
-export const refuseSecondWriter: ServiceRule = ({ name, spec, current }, { known, stack }) => {
+export const refuseSecondWriter: ServiceCheck = ({ name, spec, current }, { known, stack }) => {
   const before = outlineOf(current ?? {}).mounts;
   const isNew = ({ volume, target }: VolumeMount): boolean =>
     !before.some(
       (one) =>
         one.volume === volume && normalizeMountPath(one.target) === normalizeMountPath(target) && !one.isReadOnly,
     );
-  return mergeVerdicts(
-    findRivalWriters(outlineOf(spec), known.services.map(knownOutline), isNew).map((rival) => {
-      const { volume, index, kind, isExternal } = rival.mount;
-      if (kind === 'local' || !isNew(rival.mount)) return adviceToWarning(describeRivalWriter(name, rival));
-      const found = `has the data of ${rival.other}, and ${name} would write beside it`;
-      // The error advises removing the volume's `name:`, so that Docker names the volume STACK_KEY. If the shared
-      // volume's name already begins with this stack's name, that could give the same volume again, so the advice also
-      // asks for another key under `volumes`.
-      const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
-      const external = isExternal ? '`external` and ' : '';
-      const separateVolume = `a volume ${key}without ${external}\`name\`, which gives each stack its own`;
-      const remedy = `${separateVolume}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
-      return { problems: [{ path: ['volumes', index], value: volume, found, remedy }] };
-    }),
-  );
+  return findRivalWriters(outlineOf(spec), known.services.map(knownOutline), isNew).flatMap((rival): PlanFindings => {
+    const { volume, index, kind, isExternal } = rival.mount;
+    if (kind === 'local' || !isNew(rival.mount)) return [asWarning(formatDataAdvice(describeRivalWriter(name, rival)))];
+    const found = `has the data of ${rival.other}, and ${name} would write beside it`;
+    // The error advises removing the volume's `name:`, so that Docker names the volume STACK_KEY. If the shared
+    // volume's name already begins with this stack's name, that could give the same volume again, so the advice also
+    // asks for another key under `volumes`.
+    const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
+    const external = isExternal ? '`external` and ' : '';
+    const separateVolume = `a volume ${key}without ${external}\`name\`, which gives each stack its own`;
+    const remedy = `${separateVolume}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
+    return [{ kind: 'secondWriter', problem: { path: ['volumes', index], value: volume, found, remedy } }];
+  });
 };

@@ -2,6 +2,7 @@ import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, describeProjectMarks, mergeMarks, readMarks } from '../../compose/read/origin.ts';
 import { stackLine } from '../../compose/read/stack-name.ts';
 import { withValue } from '../../docker/service-spec.ts';
+import { asWarning } from '../findings.ts';
 import type { ServiceRule } from '../rule.ts';
 
 /**
@@ -24,11 +25,14 @@ export const checkSameProject: ServiceRule = ({ name, spec }, { stack, results, 
   if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
   const another = `a name of its own: \`everswarm deploy NAME\`, or \`${stackLine('NAME')}\` in the file`;
   if (compareMarks(former, marks) === 'moved') {
-    return { ...labelled, warnings: [`${stack} came from another folder. If this is another project, use ${another}`] };
+    return {
+      ...labelled,
+      findings: [asWarning(`${stack} came from another folder. If this is another project, use ${another}`)],
+    };
   }
   const found =
     `would go into the stack ${stack}, only because the folder has that name. That stack came from ` +
     `${describeProjectMarks(former)}, and this is ${describeProjectMarks(marks)}`;
   const remedy = `${another}. If it is the same project, run \`everswarm deploy ${stack}\``;
-  return { ...labelled, problems: [{ path: [], found, remedy }] };
+  return { ...labelled, findings: [{ kind: 'mistakeInFiles', problem: { path: [], found, remedy } }] };
 };

@@ -7,9 +7,10 @@ import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { releaseLockPort } from '../../swarm/specs/lock-port.ts';
 import { diskWishOf, isTemplate, outlineOf, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { asLine, asNote, asWarning, type Objection } from '../findings.ts';
+import type { PlannedService, RuleContext, RuleResult, StackRule } from '../rule.ts';
 import { findLastingPolicy } from '../settings/outlast-repairs.ts';
-import { adjustCopies, copiedFolderOf } from './copy-steps.ts';
+import { copiedFolderOf } from './copy-steps.ts';
 import { describeFoundDisk } from './kinds.ts';
 import { placeVolumes, type VolumeDecisions } from './place.ts';
 import { type DiskMount, findDiskRefusals, listDiskMountsOfService } from './refusals.ts';
@@ -18,13 +19,23 @@ import { findStayingDisks } from './staying.ts';
 import { describeRestartCondition, withDisks, withRunningSizes } from './with-disks.ts';
 import { describeBackupCost, describeTotalDiskCost, formatDiskCost } from './words.ts';
 
-/** Caches the decisions about volumes. All services of a deployment get the same context, and so share them. */
-const DECIDED = new WeakMap<RuleContext, VolumeDecisions>();
+/** Gives the named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
+export const adjustVolumes: StackRule = (context) => {
+  const { planned, cluster } = context;
+  const facts = cluster.volumes;
+  if (facts === undefined) {
+    return new Map(planned.map(({ name, current }) => [name, { findings: noteLeftDisks(current).map(asNote) }]));
+  }
+  const services = collectSwarmServices(context);
+  const decided = { services, facts, placed: placeVolumes(services, facts) };
+  return new Map(planned.map((service) => [service.name, giveDisks(service, decided, context)]));
+};
 
-/** Gives a service's named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
-export function adjustVolumes({ name, spec, current, entry }: PlannedService, context: RuleContext): RuleResult {
-  const decided = decideVolumes(context);
-  if (decided === undefined) return { notes: noteLeftDisks(current) };
+function giveDisks(
+  { name, spec, current }: PlannedService,
+  decided: VolumeDecisions,
+  context: RuleContext,
+): RuleResult {
   const service = decided.services.written.find(({ short }) => short === name);
   if (service === undefined) return {};
   const disks = [...new Map(listDiskMountsOfService(service, decided).map((disk) => [disk.volume, disk])).values()];
@@ -36,22 +47,19 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, co
       : withDisks(sized, diskRequests, service.shares ? undefined : decided.services.lockPortFor(service.name));
   const specWithDisks =
     service.shares && diskRequests.length > 0 ? releaseLockPort(changed.spec, current) : changed.spec;
-  const copies = adjustCopies({ name, spec: specWithDisks, current, entry }, context);
-  return {
-    spec: copies.spec ?? specWithDisks,
-    lines: [...disks.flatMap((disk) => describeDiskChange(service, disk, decided)), ...(copies.lines ?? [])],
-    notes: [
-      ...changed.notes.map((note) => `${name}: ${note}`),
-      ...(copies.notes ?? []),
-      ...(disks.length === 0 ? [] : listRestartNotes(context, decided)),
-      ...disks.flatMap((disk) => listDiskNotes(service, disk, decided)),
-      ...noteUnusedDisks(decided),
-      ...noteTotalPrice(decided),
-      ...volumesOf([service]).flatMap((volume) => noteUnsharedVolume(volume, decided)),
-    ],
-    warnings: volumesOf([service]).flatMap((volume) => warnOfLocalVolume(volume, decided) ?? []),
-    problems: findDiskRefusals(service, decided),
-  };
+  const lines = disks.flatMap((disk) => describeDiskChange(service, disk, decided));
+  const notes = [
+    ...changed.notes.map((note) => `${name}: ${note}`),
+    ...(disks.length === 0 ? [] : listRestartNotes(context, decided)),
+    ...disks.flatMap((disk) => listDiskNotes(service, disk, decided)),
+    ...noteUnusedDisks(decided),
+    ...noteTotalPrice(decided),
+    ...volumesOf([service]).flatMap((volume) => noteUnsharedVolume(volume, decided)),
+  ];
+  const warnings = volumesOf([service]).flatMap((volume) => warnOfLocalVolume(volume, decided) ?? []);
+  const objections = findDiskRefusals(service, decided).map((problem): Objection => ({ kind: 'cannotStart', problem }));
+  const findings = [...lines.map(asLine), ...notes.map(asNote), ...warnings.map(asWarning), ...objections];
+  return { spec: specWithDisks, findings };
 }
 
 /**
@@ -77,17 +85,6 @@ function listRestartNotes({ planned, results }: RuleContext, decided: VolumeDeci
 function noteLeftDisks(current: PlannedService['current']): readonly string[] {
   const disks = outlineOf(current ?? {}).mounts.filter(({ kind }) => kind === 'disk');
   return disks.map(({ volume }) => `${volume} keeps its disk; to delete it: \`everswarm volumes delete ${volume}\``);
-}
-
-function decideVolumes(context: RuleContext): VolumeDecisions | undefined {
-  const facts = context.cluster.volumes;
-  if (facts === undefined) return undefined;
-  const cached = DECIDED.get(context);
-  if (cached !== undefined) return cached;
-  const services = collectSwarmServices(context);
-  const decided = { services, facts, placed: placeVolumes(services, facts) };
-  DECIDED.set(context, decided);
-  return decided;
 }
 
 /**

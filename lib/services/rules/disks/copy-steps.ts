@@ -15,6 +15,7 @@ import {
 import type { StackChange } from '../../model/stack-plan.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asNote } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { predictTaskChange } from '../task-change.ts';
 
@@ -35,27 +36,20 @@ export function listConfigAndSecretPaths(spec: ServiceSpec | undefined): readonl
   return FILE_LISTS.flatMap((list) => containerOf(spec)[list]?.map(fileOf) ?? []);
 }
 
-/**
- * Adjusts a service that mounts a project folder as `writable`, or the one-off service that copies that folder into its
- * volume. The service's spec must already have its disks.
- */
-export function adjustCopies(service: PlannedService, context: RuleContext): RuleResult {
-  return (copiedFolderOf(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, context);
-}
-
 const RESTORED_LABEL = 'everswarm.restored';
 
 /**
  * Copies the project's files into a volume again after the volume was restored, because the backup has older files. A
  * changed label makes the copying service run again.
  */
-function followRestore({ spec, current }: PlannedService, { cluster }: RuleContext): RuleResult {
+export function copyAgainAfterRestore({ spec, current }: PlannedService, { cluster }: RuleContext): RuleResult {
+  if (copiedFolderOf(spec) === undefined || cluster.volumes === undefined) return {};
   const [volume] = volumesOf([outlineOf(spec)]);
-  const id = cluster.volumes?.disks.find((one) => one.volume === volume && one.isCurrent && one.isRestored)?.id;
+  const id = cluster.volumes.disks.find((one) => one.volume === volume && one.isCurrent && one.isRestored)?.id;
   const isOther = current !== undefined && current.Labels?.[RESTORED_LABEL] !== id;
   return {
     spec: withValue(spec, ['Labels', RESTORED_LABEL], id),
-    lines: isOther ? [`because ${volume} has another disk now`] : [],
+    findings: isOther ? [asLine(`because ${volume} has another disk now`)] : [],
   };
 }
 
@@ -63,14 +57,12 @@ function followRestore({ spec, current }: PlannedService, { cluster }: RuleConte
  * Lets a service mount the project's files itself if the volume that they should be copied into has no disk, because
  * the copying service would fill only the local volume of its own machine.
  */
-function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree }: RuleContext): RuleResult {
+export function mountFilesWithoutDisk({ name, spec: given }: PlannedService, { planned }: RuleContext): RuleResult {
   const { mounts } = outlineOf(given);
   const lacking = readDeployedMounts(given.Labels).filter(
     ({ kind, target }) => kind === 'writable' && mounts.some((one) => one.target === target && one.kind !== 'disk'),
   );
-  // A command without Compose files (`tree`), such as a rollback, uses a stored spec. That spec already mounts the
-  // project's files, so nothing is added.
-  if (tree === undefined || lacking.length === 0) return {};
+  if (copiedFolderOf(given) !== undefined || lacking.length === 0) return {};
   let spec = given;
   for (const { name: folder, target } of lacking) {
     const step = planned.find((one) => copiedFolderOf(one.spec) === folder)?.spec;
@@ -91,7 +83,7 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
     }
   }
   const folders = shortList(lacking.map((one) => one.name));
-  return { spec, notes: [`${name} can't change the files from ${folders} while their volume has no disk`] };
+  return { spec, findings: [asNote(`${name} can't change the files from ${folders} while their volume has no disk`)] };
 }
 
 /**
@@ -132,25 +124,23 @@ export const copyCommand: ServiceDefault = {
     return isSame ? withValue(spec, COMMAND, containerOf(current).Args) : spec;
   },
   add(service, context) {
-    const { tree, evidence } = context;
     const { name, spec } = service;
     if (copiedFolderOf(spec) === undefined) return {};
     const { asked } = predictTaskChange(service, context);
     const dropped = listDroppedProjectFiles(service);
-    // A rollback, which has no Compose files (`tree`), deletes all copied files that the later releases have added.
-    const deleted = tree === undefined ? dropped : (evidence.deletions?.get(name) ?? []);
+    const deleted = context.evidence.deletions?.get(name) ?? [];
     const spared = dropped.filter((file) => !deleted.includes(file));
     const [volume] = volumesOf([outlineOf(spec)]);
     return {
       spec: withValue(spec, COMMAND, [...(containerOf(asked).Args ?? []).slice(0, STEP_WORDS), ...deleted]),
-      lines: [
+      findings: [
         ...(deleted.length > 0
           ? [`deletes ${shortList(deleted)} from ${volume}, except what a service has changed`]
           : []),
         ...(spared.length > 0
           ? [`leaves ${shortList(spared)} in ${volume}: still in the folder, or ignored by Git`]
           : []),
-      ],
+      ].map(asLine),
     };
   },
 };

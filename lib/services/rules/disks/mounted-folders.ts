@@ -1,6 +1,7 @@
 import { answerLine } from '../../compose/mounts/evidence/answers.ts';
 import { readDeployedMounts, scratchPaths } from '../../compose/mounts/labels.ts';
 import { containerOf, imageOf, MOUNTS, type Mount, mountsOf, withValue } from '../../docker/service-spec.ts';
+import { asLine, asNote } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { getsImage } from '../updates/check-processor.ts';
 
@@ -33,7 +34,7 @@ const SCRATCH_MIB = 256;
 export function makeScratchWritable(service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec } = service;
   const paths = scratchPaths(spec.Labels);
-  if (context.tree === undefined || paths.length === 0) return {};
+  if (paths.length === 0) return {};
   const notes: string[] = [];
   const mounts = mountsOf(spec).map((mount): Mount => {
     const { Target, Source } = mount;
@@ -48,7 +49,10 @@ export function makeScratchWritable(service: PlannedService, context: RuleContex
     }
     return { Type: 'tmpfs', Target, TmpfsOptions: { SizeBytes: SCRATCH_MIB * 1024 * 1024, Mode: 0o777 } };
   });
-  return { spec: withValue(spec, MOUNTS, mounts), notes, lines: describeNewScratchFolders(service) };
+  return {
+    spec: withValue(spec, MOUNTS, mounts),
+    findings: [...notes.map(asNote), ...describeNewScratchFolders(service).map(asLine)],
+  };
 }
 
 function describeNewScratchFolders({ spec, current }: PlannedService): readonly string[] {

@@ -104,11 +104,11 @@ function createSuccessorLookup(state: PlannedState) {
   const { intent, planned } = state;
   const possibleRenames = planned.flatMap((service) =>
     findExpectedData(service, state)
-      .filter(({ owner, volume }) => owner === 'orphan' && !intent.skip.includes(volume))
+      .filter(({ owner, volume }) => owner === 'orphan' && state.tree !== undefined && !intent.skip.includes(volume))
       .map(({ volume, use }) => ({ volume, previous: use.service, successor: service.name })),
   );
   return (volume: string, use: DiskUse): readonly string[] | undefined => {
-    const isInFiles = intent.command === 'deploy' && planned.some(({ name }) => name === use.service);
+    const isInFiles = state.tree !== undefined && planned.some(({ name }) => name === use.service);
     const added = possibleRenames.filter((one) => one.volume === volume && one.previous === use.service);
     const names = new Set([...(use.successors ?? []), ...added.map(({ successor }) => successor)]);
     return isInFiles || names.size === 0 ? undefined : [...names];

@@ -10,6 +10,7 @@ import { imageOf } from '../../docker/service-spec.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import type { VolumeMount } from '../../swarm/specs/mounts.ts';
 import { describeEditThatKeepsVolume } from '../data/keep-disks.ts';
+import { asWarning, objectToLeftData, type PlanFinding, type PlanFindings } from '../findings.ts';
 import {
   type DatabaseFolder,
   describeDataFolderSetting,
@@ -18,11 +19,10 @@ import {
 } from '../inventory/database-folder.ts';
 import { listDataDiskMounts, readVersionFiles, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
-import type { PlannedService, RuleResult } from '../rule.ts';
+import type { PlannedService } from '../rule.ts';
 import { judgeVersionChange } from '../updates/check-database-versions.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import { findDataFormat, readDatabaseImageVersion } from '../updates/database-change.ts';
-import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 import type { PlannedState } from './planned-state.ts';
 
 /** A database server, and one of its disks that has data. */
@@ -33,19 +33,17 @@ interface ServerOnDisk {
   readonly mount: VolumeMount;
 }
 
-export function checkDatabase(service: PlannedService, state: PlannedState): RuleResult {
-  const { intent, evidence, owned } = state;
+export function checkDatabase(service: PlannedService, state: PlannedState): PlanFindings {
+  const { evidence, owned } = state;
   const mounts = listDataDiskMounts(service.spec).filter(({ volume }) => owned.withData.has(volume));
-  // The check is skipped in the preliminary plan that is made before the images are built, because no machine has
-  // inspected the database's image or its data by then.
-  if (intent.isBeforeBuild || mounts.length === 0) return {};
+  if (mounts.length === 0) return [];
   const looksAt = findDatabaseFolder({ spec: service.spec, image: evidence.images.get(service.name) });
-  if (looksAt === undefined) return {};
+  if (looksAt === undefined) return [];
   const onePerVolume = [...new Map(mounts.map((mount) => [mount.volume, mount])).values()];
-  return mergeVerdicts(onePerVolume.map((mount) => checkDatabaseOnDisk({ service, looksAt, mount }, state)));
+  return onePerVolume.flatMap((mount) => checkDatabaseOnDisk({ service, looksAt, mount }, state));
 }
 
-function checkDatabaseOnDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
+function checkDatabaseOnDisk(server: ServerOnDisk, state: PlannedState): PlanFindings {
   const { service, looksAt, mount } = server;
   const recordedDatabases = (state.owned.remembered.get(mount.volume)?.databases ?? []).filter(
     (one) => one.server === looksAt.server,
@@ -55,14 +53,14 @@ function checkDatabaseOnDisk(server: ServerOnDisk, state: PlannedState): RuleRes
   const data = databaseInFolder ?? recordedDatabases[0];
   // If the service keeps its disk, the version is checked against the running task (`check-database-versions.ts`).
   const keepsDisk = mountsVolume(service.current, mount.volume);
-  if (data === undefined) return isItsDisk && !keepsDisk ? judgeUnknownData(server, state) : {};
-  if (databaseInFolder === undefined && data.isAbandoned) return {};
+  if (data === undefined) return isItsDisk && !keepsDisk ? judgeUnknownData(server, state) : [];
+  if (databaseInFolder === undefined && data.isAbandoned) return [];
   if (databaseInFolder === undefined && hasDatabaseThere(server, state)) return warnOfSecondDatabase(server, state);
 
   const version = readDatabaseImageVersion({ spec: service.spec, image: state.evidence.images.get(service.name) });
   const isOtherVersion = data.version !== undefined && version !== undefined && version !== data.version;
   if (databaseInFolder === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
-  return keepsDisk ? {} : checkDataVersion(server, data, state);
+  return keepsDisk ? [] : checkDataVersion(server, data, state);
 }
 
 /**
@@ -82,56 +80,48 @@ function hasDatabaseThere({ service, looksAt, mount }: ServerOnDisk, { evidence 
  * There is no warning if the image changes too, because a manual upgrade leaves the old folder behind on purpose, and
  * `check-database-versions.ts` checks that case.
  */
-function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): RuleResult {
+function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): PlanFindings {
   const { service, looksAt } = server;
-  if (getsImage(service) || !leavesRunningData(server, state)) return {};
-  return {
-    warnings: [
+  if (getsImage(service) || !leavesRunningData(server, state)) return [];
+  return [
+    asWarning(
       `${service.name} opens the database in ${looksAt.path} from now on, which lacks all later writes to its present one`,
-    ],
-  };
+    ),
+  ];
 }
 
 function checkDataVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | undefined, state: PlannedState) {
   const { name, spec } = service;
-  if (data?.image === shortHash(imageOf(spec))) return {};
+  if (data?.image === shortHash(imageOf(spec))) return [];
   const side = { spec, image: state.evidence.images.get(name) };
   const versions = { data: data?.version, from: data?.version, to: readDatabaseImageVersion(side) };
   const isKnown = versions.data !== undefined && versions.to !== undefined;
-  // A rollback returns to an image that has run before, so an unknown version is not worth a warning.
-  if (!isKnown && state.intent.command !== 'deploy') return {};
-  return judgeVersionChange(
-    name,
-    { format: findDataFormat(side), volume: mount.volume, isServer: true, ...versions },
-    state,
+  const change = { format: findDataFormat(side), volume: mount.volume, isServer: true, ...versions };
+  return judgeVersionChange(name, change, state).map(
+    (finding): PlanFinding => (isKnown || 'problem' in finding ? finding : { ...finding, kind: 'unknownVersion' }),
   );
 }
 
-function judgeUnknownData(server: ServerOnDisk, state: PlannedState): RuleResult {
+function judgeUnknownData(server: ServerOnDisk, state: PlannedState): PlanFindings {
   const { service, looksAt, mount } = server;
   const warning =
     `${service.name} looks for its data in ${looksAt.path} because of ${looksAt.setting}, and the cluster has no ` +
     `record of the folder in which ${mount.volume} has it. If that setting is new, ${service.name} starts empty`;
-  return mergeVerdicts([checkDataVersion(server, undefined, state), { warnings: looksAt.setting ? [warning] : [] }]);
+  return [checkDataVersion(server, undefined, state), looksAt.setting ? [asWarning(warning)] : []].flat();
 }
 
-function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): RuleResult {
+function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): PlanFindings {
   const { service, looksAt, mount } = server;
   const { name } = service;
-  if (mountsVolume(service.current, mount.volume) && !leavesRunningData(server, state)) return {};
+  if (mountsVolume(service.current, mount.volume) && !leavesRunningData(server, state)) return [];
   const place = data.folder === '/' ? `at the top of ${mount.volume}` : `in ${data.folder} of ${mount.volume}`;
   const warning = `${name} looks for its database in ${looksAt.path} from now on, and no longer sees the one ${place}`;
-  if (state.intent.command === 'rollback') return { warnings: [warning] };
-  return refusedUnlessSkipped(
-    mount.volume,
-    state,
-    { warnings: [warning] },
-    {
-      path: [looksAt.setting === 'PGDATA' ? 'environment' : 'volumes'],
-      found: `would make ${name} look for its database in ${looksAt.path}, but its data is ${place}`,
-      remedy: describeHowToReachData(server, data, state),
-    },
-  );
+  const problem = {
+    path: [looksAt.setting === 'PGDATA' ? 'environment' : 'volumes'],
+    found: `would make ${name} look for its database in ${looksAt.path}, but its data is ${place}`,
+    remedy: describeHowToReachData(server, data, state),
+  };
+  return [{ ...objectToLeftData(mount.volume, problem, warning), kind: 'leavesFolder' }];
 }
 
 /**

@@ -1,11 +1,12 @@
 import { errorMessage } from '../../../aws/errors.ts';
-import type { PlannedState, ResultVerdict } from './planned-state.ts';
+import { asWarning, type PlanFindings } from '../findings.ts';
+import type { PlannedState } from './planned-state.ts';
 
 /**
  * Warns if the stored record of the stack's disks, or the list of backups, couldn't be read, because the plan may then
  * overlook data. It never refuses the plan, because a rollback may be urgent.
  */
-export function warnOfFailedLookups({ stack, inventory, cluster, planned, changes }: PlannedState): ResultVerdict {
+export function warnOfFailedLookups({ stack, inventory, cluster, planned, changes }: PlannedState): PlanFindings {
   const warnings: string[] = [];
   if (inventory.recordError !== undefined && changes.length > 0) {
     warnings.push(
@@ -18,5 +19,5 @@ export function warnOfFailedLookups({ stack, inventory, cluster, planned, change
       "can't list the backups, so a new service may start with an empty folder although a backup of that folder exists",
     );
   }
-  return { warnings };
+  return warnings.map(asWarning);
 }

@@ -18,37 +18,47 @@ import {
 } from '../../swarm/specs/mounts.ts';
 import { describeEditThatKeepsVolume, describeMovedDisk, mayMoveDiskMount } from '../data/keep-disks.ts';
 import { isOfStack } from '../disks/services.ts';
+import { asWarning, objectToLeftData, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import { listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
-import type { PlannedService, RuleResult } from '../rule.ts';
+import type { PlannedService } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
 import { findFixedMountAt } from '../unnamed/mounts.ts';
-import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 import { type ExpectedData, findExpectedData, findMountForPath } from './expected-data.ts';
 import { findFolderVolumes } from './folder-volumes.ts';
 import type { PlannedState } from './planned-state.ts';
 
-export function checkStorage(service: PlannedService, state: PlannedState): RuleResult {
+export function checkStorage(owners: readonly ExpectedData['owner'][]) {
+  return (service: PlannedService, state: PlannedState) => checkDataOfOwners(service, state, owners);
+}
+
+function checkDataOfOwners(
+  service: PlannedService,
+  state: PlannedState,
+  owners: readonly ExpectedData['owner'][],
+): PlanFindings {
   const folders = findFolderVolumes(service, state);
   const expected = findExpectedData(service, state).filter(
-    (data) => !folders.some((one) => one.volume === data.volume),
+    (data) => owners.includes(data.owner) && !folders.some((one) => one.volume === data.volume),
   );
   const judged = new Set([...folders, ...expected].map(({ volume }) => volume));
   const verdicts = [
     ...folders.map(({ volume, target, remedy }) => {
       const found = `would start ${service.name} without ${volume}, which has its data of ${target}`;
-      return refusedUnlessSkipped(volume, state, {}, { path: ['volumes'], found, remedy });
+      return [objectToLeftData(volume, { path: ['volumes'], found, remedy })];
     }),
     ...expected.map((data) => judgeExpectedData(data, service, state)),
   ];
-  const isRefused = verdicts.some(({ problems }) => problems !== undefined);
+  const isRefused = verdicts
+    .flat()
+    .some((one) => 'problem' in one && !state.intent.skip.includes(one.consent?.volume ?? ''));
   const emptyDisks = isRefused ? [] : listEmptyDisks(service, state);
-  return mergeVerdicts([
+  return [
     ...verdicts,
     ...emptyDisks.map((mount) => judgeCoveredData(mount, service, state)),
     ...emptyDisks.map((mount) => judgeUnplacedData(mount, { service, judged }, state)),
-  ]);
+  ].flat();
 }
 
 function listEmptyDisks({ spec }: PlannedService, { cluster, owned }: PlannedState): readonly VolumeMount[] {
@@ -57,26 +67,26 @@ function listEmptyDisks({ spec }: PlannedService, { cluster, owned }: PlannedSta
     : listDataDiskMounts(spec).filter(({ volume }) => !owned.withData.has(volume));
 }
 
-function judgeExpectedData(data: ExpectedData, service: PlannedService, state: PlannedState): RuleResult {
+function judgeExpectedData(data: ExpectedData, service: PlannedService, state: PlannedState): PlanFindings {
   const { volume, use, owner } = data;
   const volumeMounts = outlineOf(service.spec).mounts.filter((mount) => mount.volume === volume);
   const isInPlace = (mount: VolumeMount): boolean =>
     use.path === '' ||
     (normalizeMountPath(mount.target) === use.path && subpathOf(service.spec, mount) === (use.subpath ?? ''));
-  if (volumeMounts.some(isInPlace) || isGivenUpByLine(data, service, state)) return {};
+  if (volumeMounts.some(isInPlace) || isGivenUpByLine(data, service, state)) return [];
   if (volumeMounts[0] !== undefined) return judgeMovedDisk(data, volumeMounts[0], { service, state });
-  if (owner === 'orphan') return { warnings: [describeOrphan(data, service)] };
+  if (owner === 'orphan') return [asWarning(describeOrphan(data, service))];
   if (mustHaveData(data, service, state)) {
     // If a service of another stack writes to the volume, starting without the volume gets only a warning. Demanding
     // the mount would not help, because `deploy` refuses a second stack that writes to one volume.
     const writer = findWriterInOtherStack(volume, state);
     if (writer !== undefined)
-      return { warnings: [`${service.name} starts without ${volume}, which ${writer} still uses`] };
-    return refusedUnlessSkipped(volume, state, {}, describeMissingData(data, service, state));
+      return [asWarning(`${service.name} starts without ${volume}, which ${writer} still uses`)];
+    return [objectToLeftData(volume, describeMissingData(data, service, state))];
   }
   const runsWithoutKeptFolder =
     isOwnKeptFolder(data, state) && findFixedMountAt(service, use.path, state) === undefined;
-  return { warnings: runsWithoutKeptFolder ? [describeUnusedKeptFolder(data)] : [] };
+  return runsWithoutKeptFolder ? [asWarning(describeUnusedKeptFolder(data))] : [];
 }
 
 function isGivenUpByLine({ volume, use }: ExpectedData, { name }: PlannedService, state: PlannedState): boolean {
@@ -125,17 +135,17 @@ function judgeMovedDisk(
   { volume, use }: ExpectedData,
   mount: VolumeMount,
   { service, state }: { readonly service: PlannedService; readonly state: PlannedState },
-): RuleResult {
+): PlanFindings {
   const database = findDatabaseFolder({ spec: service.spec, image: state.evidence.images.get(service.name) });
   const known = state.owned.remembered.get(volume)?.databases ?? [];
   // For a known database server, `checkDatabase` decides, because it knows where the server looks for its data.
-  if (known.some(({ server }) => server === database?.server)) return {};
+  if (known.some(({ server }) => server === database?.server)) return [];
   const move = { from: use.path, to: mount.target };
   const { warning, problem } = describeMovedDisk(volume, move, service);
   const isCovered = findFixedMountAt(service, use.path, state) !== undefined;
-  if (!isCovered && mayMoveDiskMount(move, service, state)) return { warnings: [warning] };
+  if (!isCovered && mayMoveDiskMount(move, service, state)) return [asWarning(warning)];
   const remedy = describeEditThatKeepsVolume({ former: { volume, target: use.path }, next: undefined }, service, state);
-  return refusedUnlessSkipped(volume, state, { warnings: [warning] }, { ...problem, remedy });
+  return [objectToLeftData(volume, { ...problem, remedy }, warning)];
 }
 
 function describeMissingData(data: ExpectedData, service: PlannedService, state: PlannedState) {
@@ -187,17 +197,17 @@ function describeUnusedKeptFolder({ volume, use: { service, path } }: ExpectedDa
  * Refuses to mount a new, empty disk at a path inside another disk that has data, because it could hide files there.
  * The outer disk is not mounted yet, so there is no running task in which `deploy` could look for such files.
  */
-function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: PlannedState): RuleResult {
+function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: PlannedState): PlanFindings {
   const { name, spec, current } = service;
   const path = normalizeMountPath(inner.target);
   const [outer] = listDataDiskMounts(spec)
     .filter(({ target }) => pathBelow(normalizeMountPath(target), path))
     .toSorted((a, b) => b.target.length - a.target.length);
-  if (outer === undefined || !state.owned.withData.has(outer.volume) || mountsVolume(current, outer.volume)) return {};
+  if (outer === undefined || !state.owned.withData.has(outer.volume) || mountsVolume(current, outer.volume)) return [];
   const uses = state.owned.remembered.get(outer.volume)?.uses ?? [];
   const use = uses.find((one) => one.path === normalizeMountPath(outer.target));
   const isMoved = use === undefined && uses.length > 0;
-  if (isMoved || use?.covered?.includes(path) || mountsVolume(current, inner.volume)) return {};
+  if (isMoved || use?.covered?.includes(path) || mountsVolume(current, inner.volume)) return [];
   const isOfImage = isKeyOf(name, shortName(inner.volume, state.stack));
   const moveBack = describeEditThatKeepsVolume(
     { former: { volume: outer.volume, target: path }, next: undefined },
@@ -205,17 +215,13 @@ function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: Pl
     state,
   );
   const imageRemedy = use === undefined ? `${moveBack}, if the disk was there before` : 'the former image';
-  return refusedUnlessSkipped(
-    outer.volume,
-    state,
-    {},
-    {
-      path: ['volumes', inner.index],
-      found: `would give ${name} the empty ${inner.volume} at ${path}, which covers a part of ${outer.volume}`,
-      remedy: isOfImage ? imageRemedy : `no mount at ${path}`,
-      consent: `If ${outer.volume} has no data there`,
-    },
-  );
+  const problem = {
+    path: ['volumes', inner.index],
+    found: `would give ${name} the empty ${inner.volume} at ${path}, which covers a part of ${outer.volume}`,
+    remedy: isOfImage ? imageRemedy : `no mount at ${path}`,
+    consent: `If ${outer.volume} has no data there`,
+  };
+  return [objectToLeftData(outer.volume, problem)];
 }
 
 /**
@@ -227,15 +233,15 @@ function judgeUnplacedData(
   mount: VolumeMount,
   { service, judged }: { readonly service: PlannedService; readonly judged: ReadonlySet<string> },
   state: PlannedState,
-): RuleResult {
+): PlanFindings {
   const { stack, owned, inventory, before, intent } = state;
   const unused = listUnusedVolumes(state).filter((volume) => !judged.has(volume) && !intent.skip.includes(volume));
-  if (unused.length === 0) return {};
+  if (unused.length === 0) return [];
   const found = `${service.name} starts with an empty ${mount.volume}, while no service in the files uses ${shortList(unused)}`;
   const warnings = [`${found}. If that is its data, mount a volume with \`name: ${unused[0]}\` at ${mount.target}`];
   const volume = unused.find((one) => owned.unrecorded.includes(one) && mayBelongAnywhere(shortName(one, stack)));
   const isStackKnown = isInTable(inventory) || before.services.length > 0;
-  if (isStackKnown || volume === undefined) return { warnings };
+  if (isStackKnown || volume === undefined) return warnings.map(asWarning);
   const keep = describeEditThatKeepsVolume({ former: { volume, target: mount.target }, next: mount }, service, state);
   const problem = {
     path: ['volumes', mount.index],
@@ -244,7 +250,7 @@ function judgeUnplacedData(
       `no service uses. The cluster has no record of where that data belongs`,
     remedy: `${keep}, if it belongs there`,
   };
-  return { ...refusedUnlessSkipped(volume, state, {}, problem), warnings };
+  return [objectToLeftData(volume, problem), ...warnings.map(asWarning)];
 }
 
 /**

@@ -72,15 +72,12 @@ function readUseFromName(volume: string, service: PlannedService, state: Planned
  * @returns `undefined` if that service is still a part of the stack
  */
 function findStateOfOwner({ service: owner }: DiskUse, state: PlannedState): 'gone' | 'orphan' | undefined {
-  const { stack, intent, planned, pruned, before, results } = state;
-  // The automatic rollback of `deploy --rollback` (`isUnasked`) only returns to the services that ran a moment ago. So
-  // it never treats a disk's last service as gone, and no other service is expected to take over that disk.
-  if (intent.isUnasked) return undefined;
+  const { stack, planned, pruned, before, results } = state;
+
   if (planned.some(({ name }) => name === owner) || results.inactive?.includes(owner)) return undefined;
   const name = `${stack}_${owner}`;
   const staysUp = before.services.some(({ Spec }) => Spec.Name === name) && !pruned.some(({ Name }) => Name === name);
-  if (!staysUp) return 'gone';
-  return intent.command === 'deploy' ? 'orphan' : undefined;
+  return staysUp ? 'orphan' : 'gone';
 }
 
 /**

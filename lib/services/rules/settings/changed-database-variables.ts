@@ -3,7 +3,8 @@
 import { posix } from 'node:path';
 import { keepsDataIn } from '../../docker/programs.ts';
 import { containerOf, fileOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
-import type { ServiceRule } from '../rule.ts';
+import { asWarning } from '../findings.ts';
+import type { ServiceCheck } from '../rule.ts';
 
 /**
  * The names of users, of the database and of the client program in the command that a warning suggests for changing a
@@ -94,8 +95,8 @@ const FIRST_STARTS: readonly FirstStart[] = [
  * Warns of a changed variable that a database reads only at its first start. The mounted data tells which service is
  * the database, because an app may get the same variables from an `env_file`.
  */
-export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, current }) => {
-  if (current === undefined) return {};
+export const warnOfIgnoredDatabaseVariables: ServiceCheck = ({ name, spec, current }) => {
+  if (current === undefined) return [];
   const keptVolumePaths = mountsOf(spec)
     .filter(({ Source, ReadOnly }) => Source && !ReadOnly && mountsOf(current).some((one) => one.Source === Source))
     .map(({ Target }) => Target ?? '');
@@ -104,7 +105,7 @@ export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, curren
   const database = FIRST_STARTS.find(({ server }) =>
     keptVolumePaths.some((folder) => keepsDataIn(server, folder, service)),
   );
-  if (database === undefined) return {};
+  if (database === undefined) return [];
   const warnings = Object.entries(database.commands).flatMap(([suffix, formatCommand]) => {
     const oldSetting = readSetting(current, database, suffix);
     const newSetting = readSetting(spec, database, suffix);
@@ -118,7 +119,7 @@ export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, curren
     const there = input === undefined ? '' : `\nand there: ${input}`;
     return [`${found}. To change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
   });
-  return { warnings };
+  return warnings.map(asWarning);
 };
 
 /**

@@ -2,8 +2,9 @@ import { JOB_LABELS } from '../../../base/names.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { findUntouchedServices } from '../disks/services.ts';
+import { asWarning } from '../findings.ts';
 import { listEligibleGroups, listEligibleNodes } from '../places.ts';
-import type { RuleContext, ServiceRule } from '../rule.ts';
+import type { RuleContext, ServiceCheck } from '../rule.ts';
 
 export const JOBS_PAUSED_WARNING =
   'no job runs while the controller is paused; `everswarm cluster resume` ends the pause';
@@ -12,8 +13,8 @@ export const JOBS_PAUSED_WARNING =
  * Reports what would keep a scheduled job from running. Deploying a job starts no task, so the problem would otherwise
  * stay unnoticed.
  */
-export const checkJobs: ServiceRule = ({ name, spec, current }, context) => {
-  if (!isScheduled(spec)) return {};
+export const checkJobs: ServiceCheck = ({ name, spec, current }, context) => {
+  if (!isScheduled(spec)) return [];
   const { nodes, cluster } = context;
   const hasPlace = listEligibleNodes(spec, nodes).length > 0 || listEligibleGroups(spec, cluster.spec).length > 0;
   const count = countJobs(context);
@@ -23,13 +24,11 @@ export const checkJobs: ServiceRule = ({ name, spec, current }, context) => {
     found: `would give the cluster ${count} jobs, and it can have ${JOB_LIMITS.inCluster}`,
     remedy: 'one job for several commands, or remove other jobs first',
   };
-  return {
-    warnings: [
-      ...(hasPlace ? [] : [`no machine meets the constraints of ${name}, so its runs would not start`]),
-      ...(cluster.isPaused ? [JOBS_PAUSED_WARNING] : []),
-    ],
-    problems: isTooMany ? [tooMany] : [],
-  };
+  const warnings = [
+    ...(hasPlace ? [] : [`no machine meets the constraints of ${name}, so its runs would not start`]),
+    ...(cluster.isPaused ? [JOBS_PAUSED_WARNING] : []),
+  ].map(asWarning);
+  return isTooMany ? [...warnings, { kind: 'cannotStart', problem: tooMany }] : warnings;
 };
 
 /** Counts the scheduled jobs that the cluster will have after the deployment. */

@@ -12,6 +12,7 @@ import {
   withValue,
 } from '../../docker/service-spec.ts';
 import { changesSpecPart } from '../defaults.ts';
+import { asLine, asNote, asWarning } from '../findings.ts';
 import type { ServiceRule } from '../rule.ts';
 
 const NETWORKS = ['TaskTemplate', 'Networks'] as const;
@@ -37,10 +38,14 @@ export const addFieldsDockerIgnores: ServiceRule = (service, context) => {
   const withRunningNetworks = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
   if (!isAsked && !changesSpecPart('template', { current, spec: withRunningNetworks.spec ?? spec }, context)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
-    return { ...withRunningNetworks, warnings: [`${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`] };
+    const warning = asWarning(`${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`);
+    return { ...withRunningNetworks, findings: [...(withRunningNetworks.findings ?? []), warning] };
   }
   const withAllAdditions = withAdditions(service, context);
-  return { ...withAllAdditions, lines: [...(withAllAdditions.lines ?? []), 'now follows `network_mode: none`'] };
+  return {
+    ...withAllAdditions,
+    findings: [...(withAllAdditions.findings ?? []), asLine('now follows `network_mode: none`')],
+  };
 };
 
 const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
@@ -57,7 +62,10 @@ const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
   const wantsHost = additions.some(({ kind }) => kind === 'host network');
   if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
     const isNew = wantsHost && changesSpecPart('networks', { current, spec: withAllAdditions }, context);
-    return { spec: labelledSpec, notes, warnings: isNew ? [describeHostNetwork(name)] : [] };
+    return {
+      spec: labelledSpec,
+      findings: [...notes.map(asNote), ...(isNew ? [asWarning(describeHostNetwork(name))] : [])],
+    };
   }
   // A service that was deployed when Everswarm still ignored `network_mode: host` keeps its Swarm networks and ports.
   // If it were moved to the host network now, other services could no longer reach it by its name.
@@ -66,7 +74,7 @@ const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
     notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${LABEL_TO_APPLY_NOW}`);
   const ignored = additions.filter((one) => wasIgnored(one, current));
   if (ignored.length === 0 || !changesSpecPart('template', { current, spec: compatibleSpec }, context))
-    return { spec: compatibleSpec, notes };
+    return { spec: compatibleSpec, findings: notes.map(asNote) };
   const specWithoutIgnoredFields = withValue(
     ignored.reduce(withoutAddition, compatibleSpec),
     TRANSLATED_LABEL_PATH,
@@ -74,10 +82,10 @@ const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
   );
   const fields = [...new Set(ignored.map(({ field }) => `\`${field}\``))].join(', ');
   if (changesSpecPart('template', { current, spec: specWithoutIgnoredFields }, context)) {
-    return { spec: compatibleSpec, notes, lines: [`now follows ${fields}`] };
+    return { spec: compatibleSpec, findings: [...notes.map(asNote), asLine(`now follows ${fields}`)] };
   }
   const note = `${name} follows ${fields} only from its next change. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`;
-  return { spec: specWithoutIgnoredFields, notes: [...notes, note] };
+  return { spec: specWithoutIgnoredFields, findings: [...notes, note].map(asNote) };
 };
 
 function wasIgnored(addition: SpecAddition, current: ServiceSpec): boolean {

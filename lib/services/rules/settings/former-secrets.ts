@@ -4,13 +4,14 @@ import { hasPublicName, hasSecretName, isSecretVariable } from '../../compose/le
 import { containerOf, fileOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { recordedUse } from '../../project/secrets/swarm-record.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
-import type { ServiceRule } from '../rule.ts';
+import { asWarning } from '../findings.ts';
+import type { ServiceCheck } from '../rule.ts';
 import { readVariablesLabel } from './keep-variable-values.ts';
 
 /** Warns of the secrets that a rollback brings back, because people often replace a secret after it has leaked. */
-export const checkFormerSecrets: ServiceRule = ({ name, spec, current }, { stack, known, intent }) => {
-  if (intent.command !== 'rollback' || current === undefined) return {};
-  return { warnings: warnOfFormerSecretValues(name, { former: spec, newer: current }, { stack, known }) };
+export const checkFormerSecrets: ServiceCheck = ({ name, spec, current }, { stack, known }) => {
+  if (current === undefined) return [];
+  return warnOfFormerSecretValues(name, { former: spec, newer: current }, { stack, known }).map(asWarning);
 };
 
 /**

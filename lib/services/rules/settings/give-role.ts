@@ -6,14 +6,16 @@ import { asFields } from '../../compose/read/merge.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
+import type { ServiceProblem } from '../../model/stack-plan.ts';
 import {
   CREDENTIALS_VARIABLE,
   findVariableOverridingRole,
   type RoleAccess,
   withRole,
 } from '../../swarm/specs/role-variables.ts';
+import { asLine, asWarning, type Objection } from '../findings.ts';
 import { listEligibleNodes } from '../places.ts';
-import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import type { PlannedService, RuleContext, ServiceCheck, ServiceRule } from '../rule.ts';
 
 const path = ['deploy', 'labels', ROLE_LABEL];
 
@@ -22,43 +24,55 @@ const path = ['deploy', 'labels', ROLE_LABEL];
  * because the role may have been created again since.
  */
 export const giveRole: ServiceRule = (service, context) => {
-  const { name, spec, current, entry } = service;
+  const { name, spec, current } = service;
   const role = spec.Labels?.[ROLE_LABEL];
   if (role === undefined) return {};
   const access = context.roles.get(role);
-  if (access === undefined) return { problems: [{ path, value: role, ...describeUnknownRole(role, context) }] };
+  if (access === undefined)
+    return {
+      findings: [{ kind: 'cannotStart', problem: { path, value: role, ...describeUnknownRole(role, context) } }],
+    };
   const buckets = [...access.buckets].map(([variable, bucket]) => `${variable}=${bucket}`);
   const line = `gets the role ${role}${buckets.length === 0 ? '' : `, with ${buckets.join(' and ')}`}`;
   const overridingVariable = findVariableOverridingRole(spec);
   const ignored = `${name} has the variable ${overridingVariable}, so AWS's SDKs ignore its role ${role}. Remove the variable`;
   return {
     spec: withRole(spec, access),
-    lines: current?.Labels?.[ROLE_LABEL] === role ? [] : [line],
-    warnings: [
-      ...(overridingVariable === undefined ? [] : [ignored]),
-      ...(entry === undefined
-        ? []
-        : [...warnOfOverwrittenVariables(service, access), ...warnOfSharedRole(role, context)]),
+    findings: [
+      ...(current?.Labels?.[ROLE_LABEL] === role ? [] : [asLine(line)]),
+      ...(overridingVariable === undefined ? [] : [asWarning(ignored)]),
     ],
-    problems: entry === undefined ? [] : findNetworkProblems(service, context),
   };
 };
 
+/** Checks whether the Compose files undo the effect of a service's role, or share the role by accident. */
+export const checkRoleInFiles: ServiceCheck = (service, context) => {
+  const role = service.spec.Labels?.[ROLE_LABEL];
+  const access = role === undefined ? undefined : context.roles.get(role);
+  if (role === undefined || access === undefined) return [];
+  const asked = context.asked.find(({ name }) => name === service.name) ?? service;
+  return [
+    ...[...warnOfOverwrittenVariables(asked, access), ...warnOfSharedRole(role, context)].map(asWarning),
+    ...findNetworkProblems(service, context).map((problem): Objection => ({ kind: 'mistakeInFiles', problem })),
+  ];
+};
+
 /**
- * Refuses to give a service an IAM role while a machine that may get its task is too old to hand out the role's
- * credentials. A rollback may be urgent, so it only gets a warning.
+ * Objects to an IAM role for a service while a machine that may get its task is too old to hand out the role's
+ * credentials.
  */
-export const checkRoleMachines: ServiceRule = ({ name, spec, entry }, { nodes, roles, intent, cluster }) => {
+export const checkRoleMachines: ServiceCheck = ({ name, spec }, { nodes, roles, cluster }) => {
   const role = spec.Labels?.[ROLE_LABEL];
-  if (role === undefined || !roles.has(role) || intent.approved !== undefined) return {};
+  if (role === undefined || !roles.has(role)) return [];
   const old = listEligibleNodes(spec, nodes).filter((one) => one.isReady && !(SERVES_ROLES_LABEL in one.engineLabels));
-  if (old.length === 0) return {};
+  if (old.length === 0) return [];
   const machines = old.map(({ hostname, role }) => ({ id: hostname, isManager: role === 'manager' }));
   const which = `${shortList(machines.map(({ id }) => id))} can't serve roles yet`;
   const how = howToServeRoles(machines, cluster.spec);
-  if (entry === undefined) return { warnings: [`${which}, so ${name} gets no credentials there. ${how}`] };
+  const warning = `${which}, so ${name} gets no credentials there. ${how}`;
   const remedy = `the label when ${old.length === 1 ? 'that machine is' : 'these machines are'} replaced. ${how}`;
-  return { problems: [{ path, value: role, found: `needs newer machines: ${which}`, remedy }] };
+  const problem = { path, value: role, found: `needs newer machines: ${which}`, remedy };
+  return [{ kind: 'lacksCredentials', problem, warning }];
 };
 
 function describeUnknownRole(role: string, { cluster }: RuleContext) {
@@ -107,10 +121,7 @@ function warnOfOverwrittenVariables({ name, spec }: PlannedService, access: Role
  * one of Docker's bridge networks, so they don't reach a task in the `host` network, or one that has only `internal`
  * networks.
  */
-function findNetworkProblems(
-  { spec, entry }: PlannedService,
-  { tree }: RuleContext,
-): NonNullable<RuleResult['problems']> {
+function findNetworkProblems({ spec, entry }: PlannedService, { tree }: RuleContext): readonly ServiceProblem[] {
   if (networksOf(spec).some(({ Target }) => Target === 'host')) {
     const found = "has no effect in the machine's network, where only the machine's own role is offered";
     return [{ path, found, remedy: 'a network of the stack, with `ports` in the mode `host` if you need them' }];

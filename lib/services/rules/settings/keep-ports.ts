@@ -2,6 +2,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { OPEN_TO } from '../../compose/loopback-ports.ts';
 import { portKey } from '../../compose/ports.ts';
 import { type EndpointPort, PORTS, portsOf, withValue } from '../../docker/service-spec.ts';
+import { asWarning } from '../findings.ts';
 import type { ServiceRule } from '../rule.ts';
 
 const publishedOf = (port: EndpointPort): number | undefined => port.PublishedPort || undefined;
@@ -34,5 +35,5 @@ export const keepPublishedPorts: ServiceRule = ({ name, spec, current }, { stack
   const warning =
     `${name}: port ${numbers} is meant for 127.0.0.1, but is published already. It stays ${OPEN_TO}. ` +
     `To close it, deploy once without it; \`${forward}\` needs no port`;
-  return { spec: withValue(spec, PORTS, sortedPorts), warnings: [warning] };
+  return { spec: withValue(spec, PORTS, sortedPorts), findings: [asWarning(warning)] };
 };

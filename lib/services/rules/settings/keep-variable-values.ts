@@ -9,6 +9,7 @@ import type { ServiceUse, TranslationResults } from '../../compose/results.ts';
 import { EDGE, withoutQuoting } from '../../compose/variables/service-uses.ts';
 import { containerOf, type ServiceSpec, variableOf, withValue } from '../../docker/service-spec.ts';
 import { textInSpec } from '../../swarm/specs/text-in-spec.ts';
+import { asWarning, type Objection } from '../findings.ts';
 import type { ServiceRule } from '../rule.ts';
 
 /**
@@ -45,19 +46,19 @@ export const keepVariableValues: ServiceRule = ({ name, spec, current }, { resul
   const lost = selectUses('lost');
   const hasFile = uses.some(({ path }) => path[0] === 'env_file');
   const gone = hasFile ? listRemovedVariables(current, spec) : [];
-  return {
-    spec: labelled,
-    problems: lost.map((use) => ({ path: use.path, ...describeLostValue(use) })),
-    warnings: [
-      ...selectUses('replaced').map(
-        (use) => `${formatFieldPath(use)} loses the value of ${use.name}, and gets its default`,
-      ),
-      ...selectUses('unknown').map(
-        (use) => `${formatFieldPath(use)} gets no value from ${use.name}. It may have had one until now`,
-      ),
-      ...(gone.length === 0 ? [] : [`${name} loses ${shortList(gone)}. If you don't mean that, check its env_file`]),
-    ],
-  };
+  const objections = lost.map(
+    (use): Objection => ({ kind: 'mistakeInFiles', problem: { path: use.path, ...describeLostValue(use) } }),
+  );
+  const warnings = [
+    ...selectUses('replaced').map(
+      (use) => `${formatFieldPath(use)} loses the value of ${use.name}, and gets its default`,
+    ),
+    ...selectUses('unknown').map(
+      (use) => `${formatFieldPath(use)} gets no value from ${use.name}. It may have had one until now`,
+    ),
+    ...(gone.length === 0 ? [] : [`${name} loses ${shortList(gone)}. If you don't mean that, check its env_file`]),
+  ];
+  return { spec: labelled, findings: [...objections, ...warnings.map(asWarning)] };
 };
 
 /** Refuses a build that lacks a variable with which the running image was built. This is checked before the build. */

@@ -2,6 +2,7 @@ import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/se
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { hasServerPort, runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asNote } from '../findings.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
@@ -65,13 +66,13 @@ export const outlastRepairs: ServiceDefault = {
   add(service, context) {
     const lasting = findLastingPolicy(service, context);
     if (lasting === undefined) return {};
-    return { spec: withValue(service.spec, POLICY, lasting.policy), lines: lasting.reasons };
+    return { spec: withValue(service.spec, POLICY, lasting.policy), findings: lasting.reasons.map(asLine) };
   },
   meanwhile(service, context) {
     if (findLastingPolicy(service, context) === undefined) return {};
     const note =
       `${service.name} has a restart_policy that can leave it down after its machine restarts or is replaced; ` +
       `its next tasks get a safe policy, for example from \`everswarm restart ${context.stack}_${service.name}\``;
-    return { notes: [note] };
+    return { findings: [asNote(note)] };
   },
 };

@@ -1,4 +1,4 @@
-import { noteText, remark, splitLines } from '../../../base/text/remarks.ts';
+import { noteText, remark } from '../../../base/text/remarks.ts';
 import type { RunOnceWish } from '../../compose/order/once.ts';
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
@@ -6,6 +6,7 @@ import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/se
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asNote } from '../findings.ts';
 import type { PlannedService, RuleResult, ServiceRule } from '../rule.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
@@ -31,7 +32,9 @@ export const runOnce: ServiceRule = ({ name, spec, current, entry }, { results }
   }
   if (isDeployedAsServer && !hasPolicy) {
     const remedy = 'to run it once, add to deploy: restart_policy: { condition: none }';
-    return { notes: [`${name} keeps the restart policy that it runs with, so Swarm may repeat it; ${remedy}`] };
+    return {
+      findings: [asNote(`${name} keeps the restart policy that it runs with, so Swarm may repeat it; ${remedy}`)],
+    };
   }
   return startRunningOnce(spec, request, hasPolicy);
 };
@@ -44,7 +47,7 @@ function keepRunningOnce({ name, spec, current }: PlannedService, hasPolicy: boo
   if (current === undefined || !runsOnce(current)) return {};
   if (hasPolicy) return { spec: withRunOnceSettings(spec) };
   const notes = [`${name} still runs once, as it was deployed; a server needs restart: always`];
-  return { spec: withRunOnceSettings(withRunningPolicy(spec, current)), notes };
+  return { spec: withRunOnceSettings(withRunningPolicy(spec, current)), findings: notes.map(asNote) };
 }
 
 function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: boolean): RuleResult {
@@ -55,7 +58,9 @@ function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: bo
   const serverHint = 'nothing restarts it, not even on a new machine; a server needs restart: always';
   return {
     spec: withRunOnceSettings(hasPolicy ? spec : withValue(spec, POLICY, policy)),
-    ...splitLines(request.isAwaited ? [line] : [`${noteText(line)}, because of restart: "no"`, serverHint]),
+    findings: request.isAwaited
+      ? [asLine(line)]
+      : [asLine(`${noteText(line)}, because of restart: "no"`), asLine(serverHint)],
   };
 }
 

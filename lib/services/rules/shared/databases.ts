@@ -8,7 +8,7 @@ import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spe
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
-import type { DataAdvice } from '../verdicts.ts';
+import type { DataAdvice } from '../findings.ts';
 
 /**
  * A service, and what the Docker engines report about its image and tasks, from which a database in its volumes can be

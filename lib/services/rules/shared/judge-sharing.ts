@@ -13,14 +13,13 @@ import {
   SHARED_WORDS,
   unsharedMounts,
 } from '../../swarm/specs/sharing.ts';
+import { changesSpecPart } from '../defaults.ts';
 import { findUntouchedServices } from '../disks/services.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { asLine, asNote, asWarning, formatDataAdvice, markAsFromTasks, type PlanFindings } from '../findings.ts';
+import type { PlannedService, RuleContext, ServiceCheck, ServiceRule } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
-import type { TaskChange } from '../task-change.ts';
-import { predictTaskChange } from '../task-change.ts';
 import { findUnsafeMount } from '../updates/safe-updates.ts';
-import { adviceToWarning, mergeVerdicts } from '../verdicts.ts';
-import { type DatabaseEvidence, describeSharedDatabase, findDatabaseSign } from './databases.ts';
+import { type DatabaseSign, describeSharedDatabase, findDatabaseSign } from './databases.ts';
 
 /**
  * Lists the mounts in which a running service's tasks are searched for database files, because several tasks must not
@@ -37,45 +36,45 @@ export function listVolumesToSearchForDatabases({
   );
 }
 
-/**
- * Checks a service's use of the volume label `shared`, which lets several tasks use one disk at once. It explains the
- * label's effect in the plan, refuses or warns if the volume has a database, and suggests the label where it would
- * avoid downtime.
- */
-export function judgeSharing(service: PlannedService, context: RuleContext): RuleResult {
-  const { getsTasks } = predictTaskChange(service, context);
-  const witnesses = context.planned.map(({ name, spec }) => ({
-    spec,
-    image: context.evidence.images.get(name),
-    tasks: context.evidence.tasks.get(name) ?? [],
-  }));
+/** Checks that the volumes with the label `shared`, which several tasks use at once, hold no database. */
+export const checkSharedVolumes: ServiceCheck = (service, context) => {
   const shared = outlineOf(service.spec).mounts.filter(({ isShared }) => isShared);
-  const databases = mergeVerdicts(
-    shared.map((mount) => judgeDatabase(service, mount, { witnesses, context, getsTasks })),
-  );
-  const warnings = [...(databases.warnings ?? []), ...warnOfUnlabelledWriters(service, context)];
-  const verdict = { ...databases, warnings, risks: databases.warnings ?? [] };
-  if (
-    isRollback(context) &&
-    isSharing(service.spec) &&
-    shared.some((one) => !one.isReadOnly && findDatabaseSign(one.volume, witnesses)?.isServer)
-  ) {
-    return {
-      ...verdict,
-      spec: limitToOneTask(service.spec),
-      lines: ['stops its task first, because it has a database'],
-    };
-  }
-  if (!getsTasks || !staysUp(service.spec)) return verdict;
-  const notes = [
-    ...explainMissingEffect(service),
-    ...adviseAddingReplicasLater(service),
-    ...suggestSharing(service, witnesses, context),
+  return [
+    ...markAsFromTasks(shared.flatMap((mount) => judgeDatabase(service, mount, context))),
+    ...warnOfUnlabelledWriters(service, context).map(asWarning),
   ];
-  return { ...verdict, lines: describeSharingChange(service), notes };
+};
+
+/** Lets only one task run at a time if a shared volume holds the data of a database server. */
+export const limitDatabaseToOneTask: ServiceRule = ({ spec }, context) =>
+  sharesDatabase(spec, context)
+    ? { spec: limitToOneTask(spec), findings: [asLine('stops its task first, because it has a database')] }
+    : {};
+
+/** Explains in the plan what the label `shared` does to a service that gets new tasks. */
+export const explainSharing: ServiceCheck = (service, context) => {
+  if (!getsServerTasks(service, context) || sharesDatabase(service.spec, context)) return [];
+  const notes = [...explainMissingEffect(service), ...adviseAddingReplicasLater(service)];
+  return [...describeSharingChange(service).map(asLine), ...notes.map(asNote)];
+};
+
+function getsServerTasks(service: PlannedService, context: RuleContext): boolean {
+  return staysUp(service.spec) && changesSpecPart('tasks', service, context);
 }
 
-const isRollback = ({ intent }: RuleContext): boolean => intent.command === 'rollback';
+function sharesDatabase(spec: ServiceSpec, context: RuleContext): boolean {
+  const shared = outlineOf(spec).mounts.filter(({ isShared, isReadOnly }) => isShared && !isReadOnly);
+  return isSharing(spec) && shared.some(({ volume }) => findPlannedDatabase(volume, context)?.isServer);
+}
+
+function findPlannedDatabase(volume: string, { planned, evidence }: RuleContext): DatabaseSign | undefined {
+  const witnesses = planned.map(({ name, spec }) => ({
+    spec,
+    image: evidence.images.get(name),
+    tasks: evidence.tasks.get(name) ?? [],
+  }));
+  return findDatabaseSign(volume, witnesses);
+}
 
 /**
  * Changes a spec so that only one task runs at a time, also during an update. A rollback uses this if a volume with the
@@ -105,21 +104,17 @@ function startsBeside({ spec, current = {} }: PlannedService, getsTasks: boolean
 function judgeDatabase(
   service: PlannedService,
   { volume, index, isReadOnly }: VolumeMount,
-  {
-    witnesses,
-    context,
-    getsTasks,
-  }: Pick<TaskChange, 'getsTasks'> & { readonly witnesses: readonly DatabaseEvidence[]; readonly context: RuleContext },
-): RuleResult {
-  const sign = isReadOnly ? undefined : findDatabaseSign(volume, witnesses);
-  if (sign === undefined) return {};
+  context: RuleContext,
+): PlanFindings {
+  const sign = isReadOnly ? undefined : findPlannedDatabase(volume, context);
+  if (sign === undefined) return [];
+  const warning = formatDataAdvice(describeSharedDatabase(volume, sign));
   const isNew = volumeMountOf(outlineOf(service.current ?? {}), volume)?.isShared !== true;
-  const isRefused = sign.isServer && !isRollback(context) && (isNew || startsBeside(service, getsTasks));
-  if (!isRefused) return adviceToWarning(describeSharedDatabase(volume, sign));
+  const addsServer = sign.isServer && (isNew || startsBeside(service, changesSpecPart('tasks', service, context)));
+  if (!addsServer) return [asWarning(warning)];
   const found = `has a database (${sign.words}), and two servers destroy each other's data`;
-  return {
-    problems: [{ path: ['volumes', index], value: volume, found, remedy: `the volume without ${SHARED_WORDS}` }],
-  };
+  const problem = { path: ['volumes', index], value: volume, found, remedy: `the volume without ${SHARED_WORDS}` };
+  return [{ kind: 'sharedDatabase', problem, warning }];
 }
 
 /** Warns if one service shares a volume and another writes to it without the label, whichever of them is deployed. */
@@ -181,25 +176,22 @@ function explainMissingEffect({ name, spec }: PlannedService): readonly string[]
 const FOR_A_DATABASE = /^\/(var\/lib|bitnami)\/|[/_.-](db|databases?|sqlite3?|pgdata|prometheus)($|[/_.-])/i;
 
 /** Suggests the label `shared` for volumes that seem to hold only files. Only the user knows, so it is never set. */
-function suggestSharing(
-  { name, spec }: PlannedService,
-  inspectedServices: readonly DatabaseEvidence[],
-  context: RuleContext,
-): string[] {
+export function suggestSharing(service: PlannedService, context: RuleContext): PlanFindings {
+  const { name, spec } = service;
   const mounts = unsharedMounts(outlineOf(spec));
-  if (context.tree === undefined || !hasAddress(spec) || mounts.length === 0) return [];
+  if (!getsServerTasks(service, context) || !hasAddress(spec) || mounts.length === 0) return [];
   const usesSqlite = (containerOf(spec).Env ?? []).some((one) => /sqlite/i.test(one));
   const isForFiles = ({ volume, target, kind, isExternal }: VolumeMount): boolean =>
     kind === 'disk' &&
     !isExternal &&
-    findDatabaseSign(volume, inspectedServices) === undefined &&
+    findPlannedDatabase(volume, context) === undefined &&
     (isForUploads(target) || !(usesSqlite || FOR_A_DATABASE.test(target) || FOR_A_DATABASE.test(volume)));
   if (!mounts.every(isForFiles)) return [];
   const volumes = [...new Set(mounts.map(({ volume }) => volume))];
   const have = `${shortList(volumes)} ${volumes.length > 1 ? 'have' : 'has'}`;
   const lines = volumes.map((volume) => formatSharedVolumeLine(volume, context)).join(' and ');
-  return [
+  const note =
     `${name} pauses in each update, and a bad version stays. If ${have} ` +
-      `only files such as uploads, and no database, avoid both with ${lines} below the top-level \`volumes\``,
-  ];
+    `only files such as uploads, and no database, avoid both with ${lines} below the top-level \`volumes\``;
+  return [asNote(note)];
 }

@@ -1,4 +1,4 @@
-import { remark, splitLines } from '../../../base/text/remarks.ts';
+import { remark } from '../../../base/text/remarks.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import type { Milliseconds } from '../../../base/time.ts';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
@@ -15,10 +15,10 @@ import {
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asWarning, type DataAdvice, formatDataAdvice } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import type { TaskChange } from '../task-change.ts';
 import { predictTaskChange } from '../task-change.ts';
-import { adviceToWarning, type DataAdvice } from '../verdicts.ts';
 
 /** Whether a service has a disk and is meant to stay up, unlike a job or a migration. */
 export function servesDisk(spec: ServiceSpec): boolean {
@@ -96,7 +96,10 @@ export const diskDefaults: ServiceDefault = {
     const change = predictTaskChange(service, context);
     const startLimit = calculateOwnStartLimit(spec, change);
     const isShort = startLimit !== undefined && lacksStartPeriod(current, change.image);
-    return { startLimit, ...(isShort && adviceToWarning(describeShortStartPeriod(name, startLimit))) };
+    return {
+      startLimit,
+      findings: isShort ? [asWarning(formatDataAdvice(describeShortStartPeriod(name, startLimit)))] : [],
+    };
   },
 };
 
@@ -125,15 +128,16 @@ function addStartPeriodAndHostName(service: PlannedService, context: RuleContext
     ? [remark('longStartPeriod', 'a start may take 30 minutes before its health check counts')]
     : [];
   if (containerOf(specWithStartPeriod).Hostname || (current !== undefined && servesDisk(current)))
-    return { spec: specWithStartPeriod, startLimit, ...splitLines(lines) };
+    return { spec: specWithStartPeriod, startLimit, findings: lines.map(asLine) };
   // A service in the `host` network gets no fixed host name, because that name would not resolve there, and programs
   // such as Java fail if it doesn't.
-  if (usesHostNetwork(specWithStartPeriod)) return { spec: specWithStartPeriod, startLimit, ...splitLines(lines) };
+  if (usesHostNetwork(specWithStartPeriod))
+    return { spec: specWithStartPeriod, startLimit, findings: lines.map(asLine) };
   // templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step.
   const hostname = name.replaceAll(/[_.]/g, '-');
   return {
     spec: withValue(specWithStartPeriod, HOSTNAME, hostname),
     startLimit,
-    ...splitLines([...lines, remark('keepsHostName', `keeps the host name ${hostname}`)]),
+    findings: [...lines, remark('keepsHostName', `keeps the host name ${hostname}`)].map(asLine),
   };
 }

@@ -1,4 +1,4 @@
-import { remark, splitLines } from '../../../base/text/remarks.ts';
+import { remark } from '../../../base/text/remarks.ts';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import {
@@ -13,6 +13,7 @@ import {
   withStart,
 } from '../../swarm/specs/check-settings.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { predictTaskChange } from '../task-change.ts';
 import { servesDisk } from './disk-defaults.ts';
@@ -80,10 +81,16 @@ function addEarlyChecks(service: PlannedService, context: RuleContext): RuleResu
     return { spec: specWithOwnStart };
   return {
     spec: withStart(specWithOwnStart, calculateStartPeriod(specWithOwnStart, image), EARLY_CHECK_INTERVAL),
-    ...splitLines(
+    findings:
       healthCheckOf(current).StartInterval === EARLY_CHECK_INTERVAL
         ? []
-        : [remark('earlyHealthChecks', `its health check runs every ${EARLY_CHECK_INTERVAL / 1e9} s while it starts`)],
-    ),
+        : [
+            asLine(
+              remark(
+                'earlyHealthChecks',
+                `its health check runs every ${EARLY_CHECK_INTERVAL / 1e9} s while it starts`,
+              ),
+            ),
+          ],
   };
 }

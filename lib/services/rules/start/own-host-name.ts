@@ -12,6 +12,7 @@ import {
 import { healthCheckOf, healthTestOf, staysUp, TEST } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asNote } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from './disk-defaults.ts';
 
@@ -71,15 +72,15 @@ function answerOwnName(service: PlannedService, { evidence }: RuleContext): Rule
   // A running service with a disk keeps its host name, because programs may store their data under that name.
   if (!hostname && !(current !== undefined && servesDisk(current))) {
     const lines = [`has the host name ${name}, because its health check asks for that`];
-    return { spec: withValue(spec, HOSTNAME, name), lines };
+    return { spec: withValue(spec, HOSTNAME, name), findings: lines.map(asLine) };
   }
   const test = healthCheckOf(spec).Test ?? [];
   if (`${withHost(test, name, LOOPBACK)}` !== `${test}`) {
     return {
       spec: withCheckOnLoopback(spec, name),
-      lines: [`its health check asks ${LOOPBACK} in the place of ${name}`],
+      findings: [asLine(`its health check asks ${LOOPBACK} in the place of ${name}`)],
     };
   }
   const what = `the health check of ${service.name} asks ${name}, which leads to a task only after it is healthy`;
-  return { notes: [`${what}; let it ask ${LOOPBACK}`] };
+  return { findings: [asNote(`${what}; let it ask ${LOOPBACK}`)] };
 }

@@ -1,11 +1,11 @@
-import { splitNotes } from '../../../base/text/remarks.ts';
 import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { adviseVolumeLine, describeDataLossAtPath, describeDisklessPaths } from '../../compose/mounts/unnamed/words.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, diskWishOf, outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
-import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import { asLine, asNote, asWarning } from '../findings.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
 import {
   findFixedMountAt,
@@ -17,18 +17,18 @@ import {
 import { findConflictWithDisk, findPlacementTrouble, simulatePlacement } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
 
-/** Caches the decision for all services of a deployment, because their volumes compete for the same machines. */
-const DECIDED = new WeakMap<RuleContext, ReadonlyMap<string, RuleResult>>();
-
 /**
  * Gives names to the anonymous volumes in which a new service keeps data, so that they get disks. A running service
- * stays as it is, with such a disk or without one (docs/decisions/0027).
+ * stays as it is, with such a disk or without one (docs/decisions/0027). The volumes of all services compete for the
+ * same machines.
  */
-export const keepUnnamed: ServiceRule = ({ name }, context) => {
-  const decided = DECIDED.get(context) ?? decideForAllServices(context);
-  DECIDED.set(context, decided);
-  return decided.get(name) ?? {};
-};
+export function keepUnnamed(context: RuleContext): ReadonlyMap<string, RuleResult> {
+  const choices = context.planned.map((service) => withFormerDisks(service, context));
+  for (const [index, choice] of choices.entries()) {
+    if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, context);
+  }
+  return new Map(choices.map((choice) => [choice.service.name, toRuleResult(choice, context)]));
+}
 
 /** A service, and which of its anonymous volumes (named by their paths) get disks. */
 interface PathChoice {
@@ -40,14 +40,6 @@ interface PathChoice {
    */
   readonly open: readonly string[];
   readonly warnings: readonly string[];
-}
-
-function decideForAllServices(context: RuleContext): ReadonlyMap<string, RuleResult> {
-  const choices = context.planned.map((service) => withFormerDisks(service, context));
-  for (const [index, choice] of choices.entries()) {
-    if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, context);
-  }
-  return new Map(choices.map((choice) => [choice.service.name, toRuleResult(choice, context)]));
 }
 
 /**
@@ -143,5 +135,8 @@ function toRuleResult(
     `${target} is the volume ${nameAnonymousVolume(stack, name, target)}, so that its data lasts`,
     `if it may be lost, add the line ${formatContainerPathLine(name, target, 'skip')}`,
   ]);
-  return { spec, lines, ...splitNotes(lost.notes), warnings: [...warnings, ...lost.warnings] };
+  return {
+    spec,
+    findings: [...lines.map(asLine), ...lost.notes.map(asNote), ...[...warnings, ...lost.warnings].map(asWarning)],
+  };
 }

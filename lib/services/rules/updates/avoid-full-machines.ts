@@ -9,8 +9,9 @@ import { CONSTRAINTS, constraintsOf, imageOf, type ServiceSpec, withValue } from
 import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { asWarning } from '../findings.ts';
 import { listEligibleNodes, selectDiskNodes } from '../places.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { getsImage, hasNewImage } from './check-processor.ts';
 
 /**
@@ -51,7 +52,7 @@ function canRunOn(spec: ServiceSpec, machines: readonly NodeFacts[]): boolean {
 
 const addressOf = ({ engineLabels, hostname }: NodeFacts) => printableLine(engineLabels[LOGICAL_ID_LABEL] ?? hostname);
 
-function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent }: RuleContext): RuleResult {
+function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes }: RuleContext): RuleResult {
   const withoutSpace = (evidence.failedPulls ?? []).flatMap(({ machine, image }) =>
     image === imageOf(spec) ? [machine] : [],
   );
@@ -65,16 +66,16 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent
   if (canRunOn(spec, others)) {
     const effect = `so ${name} runs on other machines until its next image or \`everswarm restart\``;
     const excluded = full.map(({ hostname }) => hostname).sort();
-    return { spec: withAvoidedMachines(spec, excluded), warnings: [`${found}, ${effect}. ${remedy}`] };
+    return { spec: withAvoidedMachines(spec, excluded), findings: [asWarning(`${found}, ${effect}. ${remedy}`)] };
   }
-  if (intent.command === 'rollback') return { spec, warnings: [`${found}, so its tasks may not start. ${remedy}`] };
+  const warning = `${found}, so its tasks may not start. ${remedy}`;
   const problem = {
     path: ['image'],
     value: withoutDigest(imageOf(spec)),
     found: `can't be pulled, because the disk of ${machines} has no space left, and no other machine can take its place`,
     remedy: `more free space there. ${remedy}`,
   };
-  return { spec, problems: [problem] };
+  return { spec, findings: [{ kind: 'mayNotStart', problem, warning }] };
 }
 
 /**
@@ -82,9 +83,12 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent
  * anyway, so that an unchanged file changes nothing.
  */
 export function avoidFullMachines(service: PlannedService, context: RuleContext): RuleResult {
-  if (!getsImage(service) && context.intent.command !== 'restart') {
+  if (!getsImage(service)) {
     return { spec: withAvoidedMachines(service.spec, listAvoidedMachines(service.current)) };
   }
   const spec = withAvoidedMachines(service.spec, []);
   return hasNewImage(service) ? judgeNewImage({ ...service, spec }, context) : { spec };
 }
+
+/** Lets a service use the machines again that were once too full for its image. */
+export const forgetFullMachines: ServiceRule = ({ spec }) => ({ spec: withAvoidedMachines(spec, []) });

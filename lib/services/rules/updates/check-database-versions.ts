@@ -1,8 +1,8 @@
 import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '../../compose/moving-tags.ts';
 import type { DataFormat } from '../../docker/data-formats.ts';
 import { imageOf } from '../../docker/service-spec.ts';
-import type { RuleContext, RuleResult, ServiceRule } from '../rule.ts';
-import { refusedUnlessSkipped } from '../verdicts.ts';
+import { asNote, asWarning, type PlanFindings } from '../findings.ts';
+import type { RuleContext, ServiceCheck } from '../rule.ts';
 import { getsImage } from './check-processor.ts';
 import { type DatabaseChange, findDatabaseChange } from './database-change.ts';
 
@@ -10,20 +10,21 @@ const MANUAL = '"Upgrade a database" in `everswarm docs volumes`';
 const RESTORE_COMMAND = '`everswarm rollback --restore`';
 
 /** Refuses to stop a database for an image whose version can't open the database's data. */
-export const checkDatabaseVersions: ServiceRule = (service, context) => {
+export const checkDatabaseVersions: ServiceCheck = (service, context) => {
   const tagResult = checkMovingTag(service, context);
   const change = getsImage(service) ? findDatabaseChange(service, context.evidence) : undefined;
   if (change === undefined) return tagResult;
   const verdict = judgeVersionChange(service.name, change, context);
   // If the database's old or new version is unknown, and its image tag names no major version (as with `latest`), only
   // the warning about that tag (`tagResult`) is shown, because both warnings would say the same.
-  return hasKnownVersions(change) ? { notes: tagResult.notes ?? [], ...verdict } : { ...verdict, ...tagResult };
+  const tagNotes = tagResult.filter(({ kind }) => kind === 'note');
+  return hasKnownVersions(change) || tagNotes.length === tagResult.length ? [...tagNotes, ...verdict] : tagResult;
 };
 
-export function judgeVersionChange(name: string, change: DatabaseChange, context: RuleContext): RuleResult {
+export function judgeVersionChange(name: string, change: DatabaseChange, context: RuleContext): PlanFindings {
   if (hasKnownVersions(change)) return checkKnownVersionChange(name, change, context);
   const keepsVersion = change.to !== undefined && change.to === change.from;
-  return keepsVersion ? {} : { warnings: [describeUnknownVersion(name, change)] };
+  return keepsVersion ? [] : [asWarning(describeUnknownVersion(name, change))];
 }
 
 function hasKnownVersions(change: DatabaseChange): change is KnownChange {
@@ -32,35 +33,35 @@ function hasKnownVersions(change: DatabaseChange): change is KnownChange {
 
 type KnownChange = DatabaseChange & { readonly format: DataFormat; readonly data: string; readonly to: string };
 
-function checkKnownVersionChange(name: string, change: KnownChange, context: RuleContext): RuleResult {
+function checkKnownVersionChange(name: string, change: KnownChange, context: RuleContext): PlanFindings {
   const { format, volume, data, from, to, isServer } = change;
-  if (to === data) return {};
+  if (to === data) return [];
   const server = `${format.program} ${to}`;
   const files = `the data of version ${data} in ${volume}`;
   const isNewer = to.localeCompare(data, 'en', { numeric: true }) > 0;
-  if (format.converts && to === from) return {};
+  if (format.converts && to === from) return [];
   if (format.converts && isNewer) {
-    return {
-      warnings: [`${name} gets ${server}, which converts or refuses ${files}. The way back is ${RESTORE_COMMAND}`],
-    };
+    return [
+      asWarning(`${name} gets ${server}, which converts or refuses ${files}. The way back is ${RESTORE_COMMAND}`),
+    ];
   }
   const found = `${server}, which can't open ${files}`;
-  if (context.intent.command === 'rollback') {
-    return { warnings: [`${name} returns to ${found}. It starts only if \`--restore\` returns the data, too`] };
-  }
-  if (!isServer) return { warnings: [`${name} gets ${found}. If it runs the server, see ${MANUAL}`] };
+
+  if (!isServer) return [asWarning(`${name} gets ${found}. If it runs the server, see ${MANUAL}`)];
   const warning = `${name} gets ${server}, so its image must convert ${files}. The way back is ${RESTORE_COMMAND}`;
-  return refusedUnlessSkipped(
-    volume,
-    context,
-    { warnings: [warning] },
+  const problem = {
+    path: [context.results.builds?.has(name) ? 'build' : 'image'],
+    found: `has ${found}`,
+    remedy: `an image of version ${data}, or load a dump into a new volume: see ${MANUAL}`,
+  };
+  return [
     {
-      path: [context.results.builds?.has(name) ? 'build' : 'image'],
-      found: `has ${found}`,
-      remedy: `an image of version ${data}, or load a dump into a new volume: see ${MANUAL}`,
-      consent: 'If the image upgrades the data by itself',
+      kind: 'cannotOpenData',
+      problem,
+      warning: `${name} returns to ${found}. It starts only if \`--restore\` returns the data, too`,
+      consent: { volume, when: 'If the image upgrades the data by itself', warning },
     },
-  );
+  ];
 }
 
 function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChange): string {
@@ -73,19 +74,19 @@ function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChan
  * Warns if a database's image tag names no major version, as with `postgres:latest`. Unlike `docker compose up`, which
  * keeps the image that it has pulled once, `deploy` takes the tag's newest image, which may be a new major version.
  */
-const checkMovingTag: ServiceRule = (service, { results, evidence }) => {
+const checkMovingTag: ServiceCheck = (service, { results, evidence }) => {
   const { name, entry, current } = service;
   const image = findUnversionedDatabaseImage(name, entry, { results, volumes: evidence.images.get(name)?.volumes });
-  if (image === undefined || !getsImage(service)) return {};
+  if (image === undefined || !getsImage(service)) return [];
   // An image that `deploy` builds gets only a note and no warning, because each change of its sources gives it another
   // digest.
   if (current === undefined || results.builds?.has(name))
-    return { notes: [describeUnversionedDatabaseImage(name, image, results)] };
+    return [asNote(describeUnversionedDatabaseImage(name, image, results))];
   const found = `the database ${name} gets another image, and ${image} names no major version`;
   const risk = 'Another one can refuse the data, or convert it so that no rollback helps';
   const present = imageOf(current);
   const remedy = present.includes('@')
     ? `To keep the present image, write\nimage: ${present}`
     : 'Name the version that runs now in the tag';
-  return { warnings: [`${found}. ${risk}. ${remedy}`] };
+  return [asWarning(`${found}. ${risk}. ${remedy}`)];
 };

@@ -4,26 +4,28 @@ import type { ObjectSpec } from '../../docker/service-spec.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import type { SwarmFacts } from '../../swarm/answers.ts';
-import type { ServiceRule } from '../rule.ts';
+import type { ServiceCheck } from '../rule.ts';
 
 /**
  * Refuses a new service whose name another service has, and a change of a service's mode, such as from `replicated` to
  * `global`. Docker's validation of a spec misses both, so the deployment would otherwise fail halfway.
  */
-export const checkIdentity: ServiceRule = ({ name, spec, current }, { stack, known }) => {
+export const checkIdentity: ServiceCheck = ({ name, spec, current }, { stack, known }) => {
   const full = `${stack}_${name}`;
   if (current === undefined) {
     const other = known.services.find((one) => one.name.toLowerCase() === full.toLowerCase());
     // A service of the same name in the same stack is no conflict, because another person may have deployed this stack
     // a moment ago.
-    if (other === undefined || (other.name === full && other.labels[STACK_LABEL] === stack)) return {};
+    if (other === undefined || (other.name === full && other.labels[STACK_LABEL] === stack)) return [];
     const found = `gets the name ${other.name}, which another service of the Swarm has`;
-    return { problems: [{ path: [], found, remedy: 'another name, or remove that service first' }] };
+    return [
+      { kind: 'cannotStart', problem: { path: [], found, remedy: 'another name, or remove that service first' } },
+    ];
   }
-  if (serviceModeOf(current) === serviceModeOf(spec)) return {};
+  if (serviceModeOf(current) === serviceModeOf(spec)) return [];
   const found = `becomes ${serviceModeOf(spec)}, but Swarm can't change the mode of a ${serviceModeOf(current)} service`;
   const remedy = 'another name for the service, and deploy with `--prune`';
-  return { problems: [{ path: ['deploy', 'mode'], found, remedy }] };
+  return [{ kind: 'cannotStart', problem: { path: ['deploy', 'mode'], found, remedy } }];
 };
 
 /** Maps the engine's error messages to the Compose fields that they are about. The first match decides. */

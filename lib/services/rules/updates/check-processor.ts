@@ -6,8 +6,9 @@ import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { PlanFindings } from '../findings.ts';
 import { listEligibleGroups, listEligibleNodes } from '../places.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 
 /** Maps the names that engines and EC2 have for processors to the names that images have. */
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
@@ -47,24 +48,24 @@ export function listEligiblePlatforms(
 }
 
 /** Refuses a new image that Swarm could place on no machine, because it was built for other processors. */
-export function checkProcessor(service: PlannedService, { nodes, cluster }: RuleContext): RuleResult {
+export function checkProcessor(service: PlannedService, { nodes, cluster }: RuleContext): PlanFindings {
   const { spec } = service;
   const imagePlatforms = (spec.TaskTemplate?.Placement?.Platforms ?? [])
     .map((one) => formatPlatform(one.Architecture ?? '', one.OS || 'linux'))
     // A registry lists attestations like images, with the platform `unknown/unknown`.
     .filter((platform) => !platform.includes('unknown'));
   // For a 32-bit ARM image, Docker records an empty architecture (`linux/`), and Swarm then takes any node.
-  if (!hasNewImage(service) || imagePlatforms.length === 0 || imagePlatforms.includes('linux/')) return {};
+  if (!hasNewImage(service) || imagePlatforms.length === 0 || imagePlatforms.includes('linux/')) return [];
   const machinePlatforms = listEligiblePlatforms(spec, nodes, cluster.spec);
   if (machinePlatforms.length === 0 || imagePlatforms.some((platform) => machinePlatforms.includes(platform)))
-    return {};
+    return [];
   const groups = listEligibleGroups(spec, cluster.spec);
   const machines = groups.length === 0 ? 'its machines' : `the machines of ${groups.map(([name]) => name).join(', ')}`;
   const found = `is built for ${describePlatforms(imagePlatforms)}, but ${machines} are ${describePlatforms(machinePlatforms)}`;
   const remedy =
     `an image from \`docker buildx build --platform ${printableLine(machinePlatforms.join(','))}\`, ` +
     'or a group with another `instanceType` (`everswarm docs images`)';
-  return { problems: [{ path: ['image'], value: withoutDigest(imageOf(spec)), found, remedy }] };
+  return [{ kind: 'cannotStart', problem: { path: ['image'], value: withoutDigest(imageOf(spec)), found, remedy } }];
 }
 
 /** Describes platforms for users, as in `ARM (linux/arm64)`. */

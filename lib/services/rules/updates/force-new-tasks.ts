@@ -6,7 +6,8 @@ import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { scalingOf } from '../../swarm/specs/scaling-of.ts';
 import { changesSpecPart } from '../defaults.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { asLine } from '../findings.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 
 const REASONS = {
   paused: 'because Swarm paused its last update',
@@ -26,24 +27,32 @@ const forceUpdateOf = (spec: ServiceSpec | undefined): number => spec?.TaskTempl
  */
 export function forceNewTasks(service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec, current } = service;
-  const { approved, reruns } = context.intent;
+  const { reruns } = context.intent;
   if (current === undefined || isScheduled(spec)) return {};
   const forced = withValue(spec, FORCE_UPDATE, forceUpdateOf(current) + 1);
-  if (approved !== undefined) {
-    // When an approved release is planned again, new tasks are forced only if the approved plan forced them. Tasks come
-    // and go during a deployment, and that must not change what the user has approved.
-    const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
-    return forceUpdateOf(change?.spec) > forceUpdateOf(current) ? { spec: forced } : {};
-  }
+
   const reason = reruns.get(name);
-  if (reason !== undefined) return { spec: forced, lines: [reason] };
+  if (reason !== undefined) return { spec: forced, findings: [asLine(reason)] };
   if (changesSingleRun(service, context)) return { spec: forced };
   if (changesTasks(service, context)) return {};
   const stuck = explainWhyStuck(service, context);
-  if (stuck !== undefined) return { spec: forced, lines: [stuck] };
+  if (stuck !== undefined) return { spec: forced, findings: [asLine(stuck)] };
   const cause = findRestartedDependency(name, context);
-  return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
+  return cause === undefined
+    ? {}
+    : { spec: forced, findings: [asLine(`because ${cause.name} gets new tasks (restart: true)`)] };
 }
+
+/**
+ * Forces new tasks only where the approved plan has forced them. Tasks come and go during a deployment, and that must
+ * not change what the user has approved.
+ */
+export const forceApprovedTasks: ServiceRule = ({ name, spec, current }, { intent }) => {
+  if (current === undefined || isScheduled(spec)) return {};
+  const change = intent.approved?.changes.find((one) => one.kind === 'service' && one.name === name);
+  const isDue = forceUpdateOf(change?.spec) > forceUpdateOf(current);
+  return isDue ? { spec: withValue(spec, FORCE_UPDATE, forceUpdateOf(current) + 1) } : {};
+};
 
 function changesTasks(service: PlannedService, context: RuleContext): boolean {
   return service.current !== undefined && changesSpecPart('template', service, context);

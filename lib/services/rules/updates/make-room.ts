@@ -5,6 +5,7 @@ import { replicasOf } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { scalingOf, withReplicasInBounds } from '../../swarm/specs/scaling-of.ts';
 import { changesSpecPart } from '../defaults.ts';
+import { asLine } from '../findings.ts';
 import { hasRoomForAnother, isTiedToDiskMachine, listEligibleGroups, listEligibleNodes } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
@@ -30,7 +31,7 @@ export function makeRoomForUpdate(
   const bounds = { min: scaling.min, max: Math.max(scaling.min, fitting), shrinksFirst: true };
   if ((pending.length === 0 && !lacksSpare) || bounds.max >= number) return {};
   const line = 'has fewer replicas until the update has ended, because the machines are full';
-  return { spec: withReplicasInBounds(spec, number, bounds), bounds, lines: [line] };
+  return { spec: withReplicasInBounds(spec, number, bounds), bounds, findings: [asLine(line)] };
 }
 
 function mayGetMachine(spec: ServiceSpec, nodes: readonly NodeFacts[], cluster: ClusterSpec): boolean {

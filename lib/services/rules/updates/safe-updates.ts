@@ -1,4 +1,4 @@
-import { remark, splitLines } from '../../../base/text/remarks.ts';
+import { remark } from '../../../base/text/remarks.ts';
 import { listSitePorts } from '../../../cluster/addresses/sites.ts';
 import { findAwaitedRunOnceServices } from '../../compose/order/start-order.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
@@ -10,6 +10,7 @@ import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import { asLine, asNote } from '../findings.ts';
 import { hasRoomForAnother } from '../places.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
@@ -57,7 +58,7 @@ function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResu
   const { spec } = service;
   if (!staysUp(spec)) return {};
   const notes = hasAddress(spec) && !hasCheck(spec) ? [describeMissingHealthcheck(service.name)] : [];
-  if (findUnsafeMount(spec) !== undefined) return { notes };
+  if (findUnsafeMount(spec) !== undefined) return { findings: notes.map(asNote) };
   const order = chooseUpdateOrder(service, context);
   const withOrder = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
   const withFailureAction = withDefaults(withOrder, getsRollback(service, context) ? [[ON_FAILURE, 'rollback']] : []);
@@ -69,10 +70,9 @@ function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResu
   ]);
   const lines = [
     ...(order.startsFirst ? [remark('startsNewTaskFirst', 'an update starts the new task first')] : []),
-    ...(order.lines ?? []),
     ...(withFailureAction === withOrder ? [] : [remark('rollsBackOnFailure', 'a failed update rolls back')]),
   ];
-  return { spec: safe, ...splitLines(lines), notes: [...(order.notes ?? []), ...notes] };
+  return { spec: safe, findings: [...(order.findings ?? []), ...lines.map(asLine), ...notes.map(asNote)] };
 }
 
 /** Whether a service gets `failure_action: rollback` as a default with its next change. */
@@ -94,7 +94,7 @@ function withDefaults(spec: ServiceSpec, settings: readonly Setting[]): ServiceS
 }
 
 /** Whether a service gets `order: start-first` as a default, and what the plan says about that. */
-type OrderChoice = Pick<RuleResult, 'lines' | 'notes'> & { readonly startsFirst?: true };
+type OrderChoice = Pick<RuleResult, 'findings'> & { readonly startsFirst?: true };
 
 function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }: RuleContext): OrderChoice {
   const { name, spec, current } = service;
@@ -110,13 +110,13 @@ function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }:
   // A volume with the label `shared`, or a cluster that serves its sites with its own proxy, asks for `order:
   // start-first`. So even a running service gets that order.
   const isAskedFor = isSharing(spec) || listSitePorts(cluster.spec).length > 0;
-  if (!isNew && !isAskedFor) return { notes: hasRoom ? [suggestStartFirst(name)] : [] };
+  if (!isNew && !isAskedFor) return { findings: hasRoom ? [asNote(suggestStartFirst(name))] : [] };
   if (hasRoom) return { startsFirst: true };
   return chooseStopFirst(`${isSharing(spec) ? "the disk's machine has no" : 'no machine has'} room for another one`);
 }
 
 function chooseStopFirst(reason: string): OrderChoice {
-  return { lines: [`an update stops the old task first, because ${reason}`] };
+  return { findings: [asLine(`an update stops the old task first, because ${reason}`)] };
 }
 
 function keepStartingFirst({ name, spec, current = {} }: PlannedService, hasRoom: boolean): OrderChoice {
@@ -124,7 +124,7 @@ function keepStartingFirst({ name, spec, current = {} }: PlannedService, hasRoom
     `no machine has room for another task of ${name}, so its update will wait; add a machine, or add to deploy: ` +
     'update_config: { order: stop-first }';
   const shrinks = (replicasOf(spec) ?? 0) < (replicasOf(current) ?? 0);
-  return { startsFirst: true, notes: hasRoom || shrinks ? [] : [note] };
+  return { startsFirst: true, findings: hasRoom || shrinks ? [] : [asNote(note)] };
 }
 
 function suggestStartFirst(name: string): string {

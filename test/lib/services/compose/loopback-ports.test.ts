@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { parsePortEntry, splitAddress } from '../../../../lib/services/compose/ports.ts';
 import { textTree } from '../../../../lib/services/compose/values/tree.ts';
-import { applyRules } from '../../../../lib/services/rules/rule.ts';
 import { keepPublishedPorts } from '../../../../lib/services/rules/settings/keep-ports.ts';
-import { contextWith } from '../plan-input.ts';
+import { applyRules } from '../../../../lib/services/rules/steps.ts';
+import { contextWith, messagesOf } from '../plan-input.ts';
 import { bundleOf } from '../samples.ts';
 import { configOf, problemsOf, webOf } from './reading.ts';
 
@@ -70,9 +70,12 @@ describe('a port for the loopback', () => {
     const port = (TargetPort: number, PublishedPort: number) => ({ Protocol: 'tcp', TargetPort, PublishedPort });
     const current = { EndpointSpec: { Ports: [port(5432, 5432), port(80, 8080)] } };
     const planned = [{ name: 'web', entry: undefined, current, spec: { EndpointSpec: { Ports: [port(80, 8080)] } } }];
-    const [web] = applyRules([keepPublishedPorts], contextWith({ results, planned }));
+    const [web] = applyRules([{ adjust: keepPublishedPorts }], contextWith({ results, planned }));
     assert.deepEqual(web?.spec, current);
-    assert.match(web?.warnings.join() ?? '', /^web: port 5432 is meant for 127.0.0.1, but is published already/);
+    assert.match(
+      messagesOf(web?.findings).warnings.join(),
+      /^web: port 5432 is meant for 127.0.0.1, but is published already/,
+    );
   });
 });
 

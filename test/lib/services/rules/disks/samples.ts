@@ -7,13 +7,14 @@ import { CONSTRAINTS, MOUNTS, type Mount, type ServiceSpec } from '../../../../.
 import type { DiskFound, VolumeFacts } from '../../../../../lib/services/model/volume-facts.ts';
 import { keepDisks } from '../../../../../lib/services/rules/data/keep-disks.ts';
 import { adjustVolumes } from '../../../../../lib/services/rules/disks/adjust-disks.ts';
-import { applyRules } from '../../../../../lib/services/rules/rule.ts';
+import { copyAgainAfterRestore, mountFilesWithoutDisk } from '../../../../../lib/services/rules/disks/copy-steps.ts';
+import { applyRules } from '../../../../../lib/services/rules/steps.ts';
 import { keepUnnamed } from '../../../../../lib/services/rules/unnamed/keep-unnamed.ts';
 import { KNOWN } from '../../../../../lib/services/swarm/answers.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
 import { diskBackupOf } from '../../../../../lib/spec/settings/disks.ts';
 import { at, listAt, numberAt, textAt, type Values, withAny } from '../../json-paths.ts';
-import { contextWith } from '../../plan-input.ts';
+import { contextWith, messagesOf } from '../../plan-input.ts';
 import { NOTHING_KNOWN } from '../../samples.ts';
 
 export const [FIRST, SECOND, THIRD] = ['10.42.0.10', '10.42.1.10', '10.42.2.10'];
@@ -136,15 +137,25 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
     }),
   };
   const context = contextWith(given, { command: isReturn ? 'rollback' : 'deploy', prune, volumes: facts });
-  const adjusted = applyRules([keepUnnamed, adjustVolumes, keepDisks], context);
+  const adjusted = applyRules(
+    [
+      { adjustAll: keepUnnamed },
+      { adjustAll: adjustVolumes },
+      { adjust: copyAgainAfterRestore },
+      ...(isReturn ? [] : [{ adjust: mountFilesWithoutDisk }]),
+      { check: keepDisks },
+    ],
+    context,
+  );
+  const { lines, notes, warnings, problems } = messagesOf(adjusted.flatMap(({ findings }) => findings));
   const text = (all: readonly string[]): string => [...new Set(all)].join('\n');
   return {
     specs: adjusted.map(({ spec }) => spec),
     /** The wish of each service for a volume. */
     wishes: (volume = 'shop_data') => adjusted.map(({ spec }) => textAt(spec, 'Labels', `everswarm.disk.${volume}`)),
-    lines: text(adjusted.flatMap(({ lines }) => lines)),
-    notes: text(adjusted.flatMap(({ notes }) => notes)),
-    warnings: text(adjusted.flatMap(({ warnings }) => warnings)),
-    problems: text(adjusted.flatMap(({ problems }) => problems.map(({ found, remedy }) => `${found}. Use ${remedy}`))),
+    lines: text(lines),
+    notes: text(notes),
+    warnings: text(warnings),
+    problems: text(problems.map(({ found, remedy }) => `${found}. Use ${remedy}`)),
   };
 }

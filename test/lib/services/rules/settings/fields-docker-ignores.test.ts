@@ -6,7 +6,7 @@ import type { ServiceRule } from '../../../../../lib/services/rules/rule.ts';
 import { addFieldsDockerIgnores } from '../../../../../lib/services/rules/settings/fields-docker-ignores.ts';
 import { recordEnvReading } from '../../../../../lib/services/rules/settings/record-env-reading.ts';
 import { at, type Values } from '../../json-paths.ts';
-import { contextWith } from '../../plan-input.ts';
+import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, NOTHING_KNOWN } from '../../samples.ts';
 
 const STACK = { 'com.docker.stack.namespace': 'shop' };
@@ -27,7 +27,8 @@ async function adjusted(
   const services = current === undefined ? [] : [{ name: 'shop_web', labels, mounts: [], constraints: [] }];
   const engine = { version, hasMirrors: false, drivers: [], networks: [] };
   const known = { ...NOTHING_KNOWN, services };
-  return adjust(service, contextWith({ tree, results, planned: [service], known, engine }));
+  const result = adjust(service, contextWith({ tree, results, planned: [service], known, engine }));
+  return { spec: result.spec, ...messagesOf(result.findings) };
 }
 
 describe('the fields that Docker ignores', () => {
@@ -85,7 +86,7 @@ describe('the fields that Docker ignores', () => {
     const changed = await isolated(specOf({}, ALONE), specOf({ User: 'old' }, undefined, MARK));
     assert.deepEqual([changed.spec, changed.lines], [alone, ['now follows `network_mode: none`']]);
     assert.deepEqual((await isolated(alone, open)).spec, alone);
-    assert.deepEqual(await isolated(specOf({}, ALONE), alone), { spec: alone, notes: [], warnings: [] });
+    assert.deepEqual(await isolated(specOf({}, ALONE), alone), { spec: alone, ...messagesOf() });
   });
 
   it('are left out with a note if the engine would drop them', async () => {

@@ -10,7 +10,7 @@ import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../li
 import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { keepVariableValues } from '../../../../../lib/services/rules/settings/keep-variable-values.ts';
 import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
-import { contextWith } from '../../plan-input.ts';
+import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, type StackFolder } from '../../samples.ts';
 
 interface Files extends StackFolder {
@@ -46,7 +46,8 @@ async function deploy({ web, top = '', isBuilt, ...folder }: Files, current?: Se
   const service = { name: 'web', spec: { TaskTemplate: { ContainerSpec } }, current, entry };
   const results = { ...bundle.results, built: new Set(isBuilt === false ? [] : bundle.results.builds?.keys()) };
   const around = contextWith({ tree, results, planned: [service] });
-  const { spec = {}, problems: refused = [], warnings = [] } = keepVariableValues(service, around);
+  const { spec = {}, findings } = keepVariableValues(service, around);
+  const { problems: refused, warnings } = messagesOf(findings);
   return {
     spec,
     warnings,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
 import { checkDatabaseVersions } from '../../../../../lib/services/rules/updates/check-database-versions.ts';
-import { contextWith } from '../../plan-input.ts';
+import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
 import { mount, specOf } from '../disks/samples.ts';
@@ -13,7 +13,7 @@ async function judged(fields: string, [image = 'a', present]: readonly string[] 
   const { tree, results } = await bundleOf(`services: { db: { ${fields} } }\nvolumes: { data: }`, { files });
   const current = present === undefined ? undefined : serviceSpec('db', { image: present });
   const service = { name: 'db', spec: serviceSpec('db', { image }), current, entry: fieldAt(tree, 'services', 'db') };
-  return checkDatabaseVersions(service, contextWith({ tree, results, planned: [service] }));
+  return messagesOf(checkDatabaseVersions(service, contextWith({ tree, results, planned: [service] })));
 }
 
 const POSTGRES = 'image: postgres, volumes: ["data:/var/lib/postgresql"]';
@@ -42,15 +42,15 @@ describe('a database without a major version in its tag', () => {
       'image: shop, environment: { POSTGRES_PASSWORD: a }, volumes: ["data:/data"]',
       'image: redis',
     ]) {
-      assert.deepEqual(await judged(fields), {}, fields);
+      assert.deepEqual(await judged(fields), messagesOf(), fields);
     }
   });
 
   it('gets a warning before another image, with the line that keeps the present one', async () => {
     const [old, fresh] = ['postgres:latest@sha256:1', 'postgres:latest@sha256:2'] as const;
     assert.match((await judged(POSTGRES, [fresh, old])).warnings?.join() ?? '', /\nimage: postgres:latest@sha256:1$/);
-    assert.deepEqual(await judged(POSTGRES, [old, old]), {});
-    assert.deepEqual(await judged(POSTGRES, ['postgres:latest', old]), {});
+    assert.deepEqual(await judged(POSTGRES, [old, old]), messagesOf());
+    assert.deepEqual(await judged(POSTGRES, ['postgres:latest', old]), messagesOf());
   });
 });
 

@@ -11,27 +11,25 @@ import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import { listWrittenServiceChanges, type StackChange } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
+import { buildSpecWithoutNewRanges, writeAccess } from '../release/address-closer.ts';
+import type { ReleasedChange } from '../release/release.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { admittedTo, findNewRanges } from '../swarm/specs/private-host.ts';
-import { buildSpecWithoutNewRanges, writeAccess } from './address-closer.ts';
-import type { ReleasedChange } from './release.ts';
+import { judgeRelease } from './judge-stack.ts';
 
 const MAX_ATTEMPTS = 5;
 const RETRY_MS = SECOND;
 
 /**
- * Waits for the result of a release (`judge`). If the release has succeeded and admits new IP ranges to a private host,
+ * Waits for the result of a release. If the release has succeeded and admits new IP ranges to a private host,
  * this adds the ranges, and checks the URLs again.
  */
-export async function admitRangesOnSuccess(
-  deployment: DeployContext,
-  { plan, limit }: Pick<ReleasedChange, 'plan' | 'limit'>,
-  judge: () => Promise<DeployOutcome>,
-): Promise<DeployOutcome> {
+export async function judgeAndAdmitRanges(deployment: DeployContext, released: ReleasedChange): Promise<DeployOutcome> {
+  const { plan, limit } = released;
   const withNewRanges = listWrittenServiceChanges(plan).filter(
     ({ rangesUntilSuccess }) => rangesUntilSuccess !== undefined,
   );
-  let outcome = await judge();
+  let outcome = await judgeRelease(deployment, released);
   // Nothing is left to add if no service gets new IP ranges, or with `--no-wait` (a time limit of 0). In that case, the
   // services got all their ranges with their update.
   if (withNewRanges.length === 0 || limit === 0) return outcome;
@@ -42,7 +40,7 @@ export async function admitRangesOnSuccess(
       plan.stack,
       withNewRanges.map(({ spec = {} }) => spec),
     );
-    outcome = await judge();
+    outcome = await judgeRelease(deployment, released);
     if (outcome.kind === 'running') return outcome;
     await writeAccessLabels(deployment, plan.stack, withNewRanges.map(buildSpecWithoutNewRanges));
   }

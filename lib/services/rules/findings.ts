@@ -1,0 +1,90 @@
+/**
+ * What a rule can find out about a plan. A finding doesn't say what happens to the command, because the table in
+ * `effects.ts` decides that.
+ */
+
+import type { Note } from '../../base/text/remarks.ts';
+import type { ServiceProblem } from '../model/stack-plan.ts';
+
+export type PlanFinding = PlanMessage | Objection;
+export type PlanFindings = readonly PlanFinding[];
+
+interface FindingOrigin {
+  /** The service's name without the stack's prefix, which the planner fills in. @default the whole stack */
+  readonly service?: string;
+  /** The finding comes from inspecting running tasks, so it may only show after a first start. @default false */
+  readonly isFromTasks?: boolean;
+}
+
+export type PlanMessageKind = 'line' | 'note' | 'warning' | 'dataNotYetAtRisk' | 'unknownVersion';
+
+/** A finding that stops no command. */
+export interface PlanMessage extends FindingOrigin {
+  readonly kind: PlanMessageKind;
+  readonly text: Note;
+}
+
+export type ObjectionKind =
+  | 'mistakeInFiles'
+  | 'cannotStart'
+  | 'mayNotStart'
+  | 'lacksCredentials'
+  | 'leavesData'
+  | 'leavesFolder'
+  | 'cannotOpenData'
+  | 'losesTaskData'
+  | 'secondWriter'
+  | 'sharedDatabase'
+  | 'opensHost';
+
+/** A finding that can stop a command. */
+export interface Objection extends FindingOrigin {
+  readonly kind: ObjectionKind;
+  readonly problem: ServiceProblem;
+  /** What the plan says if the command continues. @default the service's name, and what is wrong */
+  readonly warning?: string;
+  /** @default `--skip` doesn't overrule the objection */
+  readonly consent?: SkipConsent;
+}
+
+/** How a person overrules an objection with `--skip VOLUME`. */
+export interface SkipConsent {
+  readonly volume: string;
+  /** The words that precede ", add `--skip VOLUME`". @default "To continue without that data" */
+  readonly when?: string | undefined;
+  /** What the plan says once the person has agreed. @default nothing */
+  readonly warning?: string | undefined;
+}
+
+/** A line that the plan shows below a service, if it adds or changes that service. */
+export const asLine = (text: Note): PlanFinding => ({ kind: 'line', text });
+export const asNote = (text: Note): PlanFinding => ({ kind: 'note', text });
+export const asWarning = (text: string): PlanFinding => ({ kind: 'warning', text });
+
+export function attributeFindings(service: string, findings: PlanFindings): PlanFindings {
+  return findings.map((finding) => ({ ...finding, service }));
+}
+
+export function markAsFromTasks(findings: PlanFindings): PlanFindings {
+  return findings.map((finding) => ({ ...finding, isFromTasks: true }));
+}
+
+/** Objects to a change that takes a volume's data away from a service. The data stays in the volume. */
+export function objectToLeftData(
+  volume: string,
+  { consent: when, ...problem }: ServiceProblem & { readonly consent?: string },
+  warning?: string,
+): Objection {
+  return { kind: 'leavesData', problem, ...(warning && { warning }), consent: { volume, when, warning } };
+}
+
+/**
+ * A warning about possible data loss, as `deploy` and `doctor` print it: what is wrong, and what to do. Neither part
+ * ends with a full stop.
+ */
+export interface DataAdvice {
+  readonly what: string;
+  readonly remedy: string;
+}
+
+export const formatDataAdvice = ({ what, remedy }: DataAdvice): string => `${what}. ${remedy}`;
