@@ -12,7 +12,7 @@ import {
   listHoldSymptoms,
   listServiceSymptoms,
 } from './facts.ts';
-import { askToRun, leaveToController, SYMPTOM } from './finding.ts';
+import { askToRun, type FindingStep, leaveToController, SYMPTOM } from './finding.ts';
 import {
   type DeclaredMachine,
   describeMissingVotes,
@@ -186,6 +186,22 @@ export const findLostQuorum: FindingSource = (facts) => {
   return [{ ...common, kind: 'quorum-lost', cause, nextStep: leaveToController(work) }];
 };
 
+/**
+ * Nothing takes over from an only manager, and every way to examine it needs the silent agent. So its advice has a
+ * command that goes to EC2 alone.
+ */
+function adviseOnSilence(managers: ReturnType<typeof listManagers>): FindingStep {
+  const only = managers.length === 1 ? managers[0]?.instance : undefined;
+  return askToRun('everswarm docs managers-silent', (manual) => {
+    if (only === undefined) return `${SILENCE_ADVICE}, as ${manual} describes.`;
+    const reboot = `aws ec2 reboot-instances --region ${only.zone.replace(/(?<=\d)\D.*/, '')} --instance-ids ${only.id}`;
+    return (
+      `${SILENCE_ADVICE}. It may also have run out of memory. ` +
+      `If it stays silent, reboot it, which pauses its services and keeps their disks: \`${reboot}\`.`
+    );
+  });
+}
+
 /** Reports managers that don't answer. Missing answers prove no outage, so the report claims none (Safety 42). */
 export const findSilentManagers: FindingSource = (facts) => {
   const { cluster } = facts;
@@ -205,7 +221,7 @@ export const findSilentManagers: FindingSource = (facts) => {
       severity: 'error',
       cause: `${who} answered${duration}, so the state of the Swarm is unknown.`,
       effect: 'Your services may well be running, but the controller cannot check or repair them.',
-      nextStep: askToRun('everswarm docs managers-silent', (command) => `${SILENCE_ADVICE}, as ${command} describes.`),
+      nextStep: adviseOnSilence(managers),
       symptoms: [
         SYMPTOM.quorum,
         SYMPTOM.alarm('managers-silent'),

@@ -19,3 +19,13 @@ it('one late answer does not bring back the alarm about silent managers', async 
   };
   assert.deepEqual([await breachesDuringSilence(4), await breachesDuringSilence(1.5)], [true, false]);
 });
+
+it('the mail about a silent only manager names memory, and a reboot that needs no agent', async () => {
+  const team = await startTeam(specOf(1, 0));
+  const [{ id } = assert.fail()] = team.world.truth.live();
+  team.world.fleet.faults.agentOffline(id);
+  await team.world.clock.advance(5 * MINUTE);
+  const mail = await team.raiseAlarm('managers-silent');
+  assert.match(mail, /run out of memory/);
+  assert.match(mail, new RegExp(`aws ec2 reboot-instances --region us-east-1 --instance-ids ${id}`));
+});
