@@ -49,11 +49,12 @@ export interface ServiceNews {
 /**
  * The kinds of `Service Warning`:
  * - `machine-memory`: the service has used up the memory of a machine.
+ * - `outside-memory`: programs outside the services have used up the memory, and the service has lost a process.
  * - `memory-limit`: the kernel kills the service's processes at the service's own limit.
  * - `disk-space`: the service fills the disk of a machine.
  * - `logs`: the service's logs cost much, or lose lines.
  */
-export const WARNING_KINDS = ['machine-memory', 'memory-limit', 'disk-space', 'logs'] as const;
+export const WARNING_KINDS = ['machine-memory', 'outside-memory', 'memory-limit', 'disk-space', 'logs'] as const;
 
 export type WarningKind = (typeof WARNING_KINDS)[number];
 

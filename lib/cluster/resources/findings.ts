@@ -35,6 +35,8 @@ export const MEMORY_KILLS = z.object({
     services: z.array(SERVICE_MEMORY).max(10).readonly(),
     /** The bytes of memory that the system and all services outside the list `services` used. */
     rest: amount,
+    /** The most bytes that programs outside all services used, including the system. Version 0.3.0 doesn't report it. */
+    outside: amount.optional(),
   }),
 });
 

@@ -2,10 +2,12 @@
 import { bytesInWords, MIB } from '../../base/text/bytes.ts';
 import { shortList } from '../../base/text/few.ts';
 import { spellNumber } from '../../base/text/words.ts';
+import type { WarningKind } from '../swarm-events.ts';
 import type { MemoryKills, ServiceMemory } from './findings.ts';
 
 export interface MemoryAdvice {
-  /** The service to change. */
+  readonly kind: Extract<WarningKind, 'machine-memory' | 'outside-memory' | 'memory-limit'>;
+  /** The service to change, or the newest victim if no service is to blame. */
   readonly service: string;
   /** A clause that says what has happened. */
   readonly why: string;
@@ -47,6 +49,18 @@ function findCulprit({ services }: MachineMemory): ServiceMemory | undefined {
   return largestFirst.find(({ isDatabase, bytes }) => !isDatabase && bytes >= used / 4) ?? largestFirst[0];
 }
 
+/**
+ * Returns the bytes that programs outside the services used, if those programs are to blame. Docker and the system alone
+ * often use more than each of many small services, so it also takes a third of the machine.
+ */
+function findOutsideUse({ total, services, rest, outside = rest }: MachineMemory): number | undefined {
+  return outside > total / 3 && services.every(({ bytes }) => outside > bytes) ? outside : undefined;
+}
+
+const OUTSIDE_REMEDY =
+  "Look for a person's command, a container from `docker run`, or a flavor's software: in `everswarm machine shell`, " +
+  '`ps aux --sort -rss` lists the largest processes first. If they need that memory, use larger machines.';
+
 function formatProcessCount(count: number): string {
   return `${spellNumber(count)} ${count === 1 ? 'process' : 'processes'}`;
 }
@@ -65,7 +79,7 @@ export function adviseOnOwnLimit({ service, limit, count, survived, memory }: Me
     higher > current
       ? `Raise the limit of ${service} to ${limitLine(higher)}, and deploy. If the service keeps growing, look for a leak.`
       : `The machine has no room for a higher ${LIMIT_FIELD}. Let ${service} use less memory, or use larger machines.`;
-  return { service, why, remedy };
+  return { kind: 'memory-limit', service, why, remedy };
 }
 
 function adviseOnCulprit({ service, isDatabase }: ServiceMemory, memory: MachineMemory): string {
@@ -79,8 +93,8 @@ function adviseOnCulprit({ service, isDatabase }: ServiceMemory, memory: Machine
 }
 
 /**
- * Explains that the kernel has killed processes because a whole machine ran out of memory, and names the service to
- * blame. That is often not the service whose processes were killed.
+ * Explains that the kernel has killed processes because a whole machine ran out of memory, and says what has used
+ * the memory. That is often not the service whose processes were killed.
  * @param kills the killed processes on one machine, by service
  * @returns `undefined` if nothing was killed, or it is unknown which services used the memory
  */
@@ -90,10 +104,16 @@ export function adviseOnFullMachine(kills: readonly MemoryKills[], machine: stri
   if (newest === undefined || culprit === undefined) return undefined;
   const count = kills.reduce((sum, serviceKills) => sum + serviceKills.count, 0);
   const victims = shortList(kills.map(({ service }) => service));
-  const share = `${bytesInWords(culprit.bytes)} of its ${bytesInWords(newest.memory.total)}`;
+  const killed = `the kernel has killed ${formatProcessCount(count)} of ${victims} in the last 10 min`;
+  const describeUse = (who: string, bytes: number) =>
+    `${machine} ran out of memory while ${who} used ${bytesInWords(bytes)} of its ${bytesInWords(newest.memory.total)}`;
+
+  const outside = findOutsideUse(newest.memory);
+  if (outside !== undefined) {
+    const why = `${describeUse('programs outside the services', outside)}; ${killed}`;
+    return { kind: 'outside-memory', service: newest.service, why, remedy: OUTSIDE_REMEDY };
+  }
   const limit = culprit.limit === null ? 'has no limit' : `may use ${bytesInWords(culprit.limit)} for each task`;
-  const why =
-    `${machine} ran out of memory while ${culprit.service}, which ${limit}, used ${share}; ` +
-    `the kernel has killed ${formatProcessCount(count)} of ${victims} in the last 10 min`;
-  return { service: culprit.service, why, remedy: adviseOnCulprit(culprit, newest.memory) };
+  const why = `${describeUse(`${culprit.service}, which ${limit},`, culprit.bytes)}; ${killed}`;
+  return { kind: 'machine-memory', service: culprit.service, why, remedy: adviseOnCulprit(culprit, newest.memory) };
 }

@@ -16,7 +16,7 @@ import { adviseOnFullMachine, adviseOnOwnLimit } from './memory-advice.ts';
 export type ServiceWarning = Stored<typeof SERVICE_WARNING>;
 export const SERVICE_WARNING = z.object({
   kind: z.enum(WARNING_KINDS),
-  /** The service that a person should change. */
+  /** The service that a person should change. For `outside-memory`, it is the newest victim. */
   service: z.string(),
   /** The services whose processes the kernel has killed. */
   victims: z.array(z.string()),
@@ -76,10 +76,10 @@ const MAX_PER_MACHINE = 5;
 
 /** Keeps only the services that a manager lists, because a machine could put any name into its report on memory. */
 function withKnownServices(kills: MemoryKills, isKnown: (service: string) => boolean): MemoryKills {
-  const { services, rest } = kills.memory;
+  const { services, rest, outside = rest } = kills.memory;
   const unknownBytes = services.reduce((sum, { service, bytes }) => (isKnown(service) ? sum : sum + bytes), 0);
   const knownServices = services.filter(({ service }) => isKnown(service));
-  return { ...kills, memory: { ...kills.memory, services: knownServices, rest: rest + unknownBytes } };
+  return { ...kills, memory: { ...kills.memory, services: knownServices, rest: rest + unknownBytes, outside } };
 }
 
 function findMemoryWarnings(kills: readonly MemoryKills[], machine: string): readonly FoundWarning[] {
@@ -90,13 +90,12 @@ function findMemoryWarnings(kills: readonly MemoryKills[], machine: string): rea
     .filter(({ isAtOwnLimit }) => isAtOwnLimit)
     .map((serviceKills): FoundWarning => {
       return {
-        kind: 'memory-limit',
         ...adviseOnOwnLimit(serviceKills),
         victims: [serviceKills.service],
         isQuiet: serviceKills.survived === 0,
       };
     });
-  return advice === undefined ? atOwnLimit : [{ kind: 'machine-memory', ...advice, victims }, ...atOwnLimit];
+  return advice === undefined ? atOwnLimit : [{ ...advice, victims }, ...atOwnLimit];
 }
 
 const SPACE_IN_WORDS: Readonly<Record<Extract<DiskUser, { service: unknown }>['kind'], string>> = {
@@ -159,10 +158,11 @@ function findMachineWarnings(machine: MachineFindings, check: WarningsCheck): re
 
 /**
  * The key that identifies a warning. It leaves out the machine, so that a service with tasks on several machines gets
- * only one warning of each kind.
+ * only one warning of each kind. One program outside the services can have a new victim each minute, and still gets
+ * only one warning.
  */
 function buildWarningKey({ kind, service }: FoundWarning): string {
-  return `${kind} ${service}`;
+  return kind === 'outside-memory' ? kind : `${kind} ${service}`;
 }
 
 /**

@@ -180,6 +180,7 @@ function createServiceMessage(
 
 const WARNING_TITLES: Readonly<Record<WarningKind, string>> = {
   'machine-memory': 'uses up the memory of a machine',
+  'outside-memory': 'loses processes, because other programs use up the memory',
   'memory-limit': 'loses processes at its memory limit',
   'disk-space': 'fills the disk of a machine',
   logs: 'writes costly logs, or loses log lines',

@@ -9,14 +9,19 @@ import contextlib
 import glob
 import math
 
+from everswarm.resources.agent_processes import find_foreign_commands
 from everswarm.resources.containers import read_text
 from everswarm.resources.running_tasks import Kernel, RunningTask
 
 OTHER_SERVICE = 1000
+FOREIGN_COMMAND = 1000
 DATABASE = 0
-# Not -1000: commands inherit the agent's value, and the kernel must be able to kill one that takes all the memory.
+# Each of our documents gives itself this value, and its processes inherit it: partials/own-program.sh.hbs
+OWN_DOCUMENT = -899
+# Not -1000, because a command has the agent's value in its first moment, and the kernel must be able to kill it.
 SYSTEM = -900
-SYSTEM_UNITS = ("docker.service", "containerd.service", "*amazon-ssm-agent.service")
+ENGINE_UNITS = ("docker.service", "containerd.service")
+AGENT_UNITS = ("*amazon-ssm-agent.service",)
 
 
 def adjustment_above_databases(tasks: list[RunningTask], total_memory: int) -> int:
@@ -54,15 +59,31 @@ def rank_tasks(kernel: Kernel, tasks: list[RunningTask], total_memory: int) -> N
                 write_adjustment(kernel, process, wanted)
 
 
-def system_processes(kernel: Kernel) -> list[str]:
+def find_process_lists(kernel: Kernel, units: tuple[str, ...]) -> list[str]:
     """With version 1 of cgroups, systemd has a hierarchy of its own."""
     slices = (f"{kernel.cgroups}/system.slice", f"{kernel.cgroups}/systemd/system.slice")
-    files = [path for one in slices for unit in SYSTEM_UNITS for path in glob.glob(f"{one}/{unit}/cgroup.procs")]
-    return [process for path in files for process in read_text(path).split()]
+    return [path for one in slices for unit in units for path in glob.glob(f"{one}/{unit}/cgroup.procs")]
+
+
+def read_processes(process_lists: list[str]) -> list[str]:
+    return [process for path in process_lists for process in read_text(path).split()]
+
+
+def rank_agent_processes(kernel: Kernel, processes: list[str]) -> None:
+    """A person's command inherits the agent's value, and would otherwise outlive the databases."""
+    values = {process: read_adjustment(kernel, process) for process in processes}
+    documents = {process for process, value in values.items() if value == OWN_DOCUMENT}
+    foreign = find_foreign_commands(kernel, processes, documents)
+    for process, value in values.items():
+        wanted = FOREIGN_COMMAND if process in foreign else min(value, SYSTEM)
+        # The value is read again, because a document that has just started may have set it meanwhile.
+        if value != wanted and read_adjustment(kernel, process) != OWN_DOCUMENT:
+            write_adjustment(kernel, process, wanted)
 
 
 def protect_system(kernel: Kernel) -> None:
     """The controller needs Docker and the SSM agent to repair the machine. Containers don't inherit their value."""
-    for process in system_processes(kernel):
+    for process in read_processes(find_process_lists(kernel, ENGINE_UNITS)):
         if read_adjustment(kernel, process) > SYSTEM:
             write_adjustment(kernel, process, SYSTEM)
+    rank_agent_processes(kernel, read_processes(find_process_lists(kernel, AGENT_UNITS)))

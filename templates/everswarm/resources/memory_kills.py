@@ -6,7 +6,7 @@ Only the kernel's log tells a kill at a container's own limit from one on a mach
 
 import re
 import subprocess
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 from everswarm.resources.containers import inspect_container, load_json, read_counters, save_json, service_of
 from everswarm.resources.kill_summary import KILLS_FILE, RECENT_SECONDS
@@ -23,7 +23,7 @@ SURVIVAL_SECONDS = 5
 # Source: `dump_oom_victim` and `__oom_kill_process` in mm/oom_kill.c
 KILL = re.compile(
     r"^\[ *(?P<uptime>[\d.]+)\].*? oom-kill:\S*?(?:,oom_memcg=(?P<limited>[^,]*))?"
-    r",task_memcg=[^,]*?(?P<container>[0-9a-f]{64})"
+    r",task_memcg=(?:[^,]*?(?P<container>[0-9a-f]{64}))?"
     r".*(?:\n.*Killed process .* anon-rss:(?P<anonymous>\d+)kB.* shmem-rss:(?P<shared>\d+)kB)?",
     re.MULTILINE,
 )
@@ -31,6 +31,7 @@ KILL = re.compile(
 
 class LoggedKill(NamedTuple):
     uptime: float
+    # Empty if the process ran in no container.
     container_id: str
     is_at_own_limit: bool
     process_memory: int
@@ -47,8 +48,8 @@ def parse_kills(log: str) -> list[LoggedKill]:
     return [
         LoggedKill(
             uptime=float(match["uptime"]),
-            container_id=match["container"],
-            is_at_own_limit=match["container"] in (match["limited"] or ""),
+            container_id=match["container"] or "",
+            is_at_own_limit=bool(match["limited"]) and (match["container"] or "") in match["limited"],
             process_memory=1024 * (int(match["anonymous"] or 0) + int(match["shared"] or 0)),
         )
         for match in KILL.finditer(log)
@@ -78,20 +79,34 @@ def use_by_service(tasks: list[RunningTask]) -> dict[str, Json]:
     return services
 
 
-def describe_memory(samples: list[Sample], victim: Json) -> Json:
-    """Says who used the memory. The victim's size is from the log, because it may have grown after the last sample."""
+def describe_memory(samples: list[Sample], victim: Json, killed_outside: int) -> Json:
+    """Says who used the memory.
+
+    The sizes of the victim and of a killed process outside the services are from the kernel's log, because both may
+    have grown after the last sample.
+    """
     peaks = {victim["service"]: victim}
     for sample in samples:
         for service, use in use_by_service(sample.tasks).items():
             peaks[service] = {**use, "bytes": max(use["bytes"], peaks.get(service, use)["bytes"])}
     largest = sorted(peaks.values(), key=lambda use: -int(use["bytes"]))
+    total = samples[-1].total
     outside_tasks = sorted(one.total - one.available - sum(task.memory for task in one.tasks) for one in samples)
+    # The median, because a sample can't read all of its numbers at the same moment.
+    usual = max(0, outside_tasks[len(samples) // 2])
+    # A task that is just ending looks like a peak outside the tasks, so a peak counts only as far as they left room.
+    peak = min(max(outside_tasks[-1], usual + killed_outside), total - sum(use["bytes"] for use in largest))
     return {
-        "total": samples[-1].total,
+        "total": total,
         "services": largest[:MAX_NAMED_SERVICES],
-        # The median, because a sample can't read all of its numbers at the same moment.
-        "rest": max(0, outside_tasks[len(samples) // 2]) + sum(use["bytes"] for use in largest[MAX_NAMED_SERVICES:]),
+        "rest": usual + sum(use["bytes"] for use in largest[MAX_NAMED_SERVICES:]),
+        "outside": max(usual, peak),
     }
+
+
+def is_outside_services(kill: LoggedKill, container: Optional[Json]) -> bool:
+    """A container that the engine no longer has may have been a task."""
+    return not service_of(container) if container else not kill.container_id
 
 
 def is_remedied(kill: Json, tasks: list[RunningTask]) -> bool:
@@ -118,7 +133,7 @@ class KillRecorder:
         """Raises OSError if the engine doesn't answer. The next call then records the same kills."""
         self.samples = [one for one in self.samples if sample.at - one.at < PEAK_SECONDS] + [sample]
         count = self.count_kills()
-        new = [] if count == self.counts[0] else self.read_new_kills(sample.at)
+        new = [] if count == self.counts[0] else self.read_new_kills()
         self.counts = [self.counts[1], count]
         recent = [kill for kill in self.kills + new if sample.at - kill["at"] < RECENT_SECONDS]
         kills = [with_outcome(kill, sample) for kill in recent[-MAX_KILLS:] if not is_remedied(kill, sample.tasks)]
@@ -126,21 +141,23 @@ class KillRecorder:
             self.kills = kills
             save_json(self.path, kills)
 
-    def read_new_kills(self, now: float) -> list[Json]:
+    def read_new_kills(self) -> list[Json]:
         logged = [kill for kill in read_kills() if kill.uptime > self.last_uptime]
-        containers = [inspect_container(kill.container_id) for kill in logged]
+        containers = [inspect_container(kill.container_id) if kill.container_id else None for kill in logged]
         self.last_uptime = max((kill.uptime for kill in logged), default=self.last_uptime)
-        return [self.describe(kill, one, now) for kill, one in zip(logged, containers) if one and service_of(one)]
+        outside = [kill for kill, one in zip(logged, containers) if is_outside_services(kill, one)]
+        largest = max((kill.process_memory for kill in outside if not kill.is_at_own_limit), default=0)
+        return [self.describe(kill, one, largest) for kill, one in zip(logged, containers) if one and service_of(one)]
 
-    def describe(self, kill: LoggedKill, container: Json, now: float) -> Json:
+    def describe(self, kill: LoggedKill, container: Json, killed_outside: int) -> Json:
         service: Json = {"service": service_of(container), "limit": limit_of(container)}
         victim = {**service, "bytes": kill.process_memory, "tasks": 1, "isDatabase": False}
         return {
             **service,
-            "at": now,
+            "at": self.samples[-1].at,
             "container": kill.container_id,
             "isAtOwnLimit": kill.is_at_own_limit,
-            "memory": describe_memory(self.samples, victim),
+            "memory": describe_memory(self.samples, victim, killed_outside),
         }
 
 

@@ -1,7 +1,7 @@
 """Runs on each machine with tasks, as the unit everswarm-monitor. The document `monitor` installs it.
 
-It ranks the tasks for the kernel's OOM killer, records the kills, measures the logs, and starts the cleanup when the
-disk fills up.
+It ranks the processes for the kernel's OOM killer, asks for a kill when the machine stalls, records the kills, measures
+the logs, and starts the cleanup when the disk fills up.
 
 Usage: monitor.py <socket of the engine> <run directory> <state directory> <the engine's data>
 """
@@ -14,17 +14,23 @@ import shutil
 import socket
 import subprocess
 import sys
+import threading
 import time
 from typing import Optional
 
 from everswarm.engine import connect_engine, read_engine, with_query
 from everswarm.resources.containers import ENGINE_TIMEOUT, read_text
-from everswarm.resources.kill_order import protect_system, rank_tasks
+from everswarm.resources.early_kill import EarlyKill
+from everswarm.resources.kill_order import (
+    AGENT_UNITS, find_process_lists, protect_system, rank_agent_processes, rank_tasks, read_processes,
+)
 from everswarm.resources.log_meter import LogMeter
 from everswarm.resources.memory_kills import KillRecorder, take_sample
 from everswarm.resources.running_tasks import Kernel, TaskReader
 
 MEMORY_CHECK_SECONDS = 2
+# A command can fill the memory within a second, and has the agent's protection until the monitor sees it.
+COMMAND_CHECKS_PER_SECOND = 10
 DISK_CHECK_SECONDS = 20
 FULL_SHARE = 0.8
 
@@ -92,14 +98,38 @@ class DiskWatch:
             self.cleanup = subprocess.Popen(["nice", sys.executable, "-IS", program, "resources.cleanup", *arguments])
 
 
+def watch_pressure(kernel: Kernel) -> None:
+    early_kill = EarlyKill(kernel)
+    while True:
+        early_kill.check(time.monotonic())
+        time.sleep(1)
+
+
+def watch_commands(kernel: Kernel) -> None:
+    known: list[str] = []
+    while True:
+        protect_system(kernel)
+        process_lists = find_process_lists(kernel, AGENT_UNITS)
+        for _ in range(MEMORY_CHECK_SECONDS * COMMAND_CHECKS_PER_SECOND):
+            time.sleep(1 / COMMAND_CHECKS_PER_SECOND)
+            processes = read_processes(process_lists)
+            if processes != known:
+                rank_agent_processes(kernel, processes)
+            known = processes
+
+
 def main() -> None:
     run_directory, _, docker_directory = sys.argv[2:5]
     kernel = Kernel()
     reader, recorder = TaskReader(kernel), KillRecorder(kernel, run_directory)
     starts, disk = ContainerStarts(), DiskWatch(run_directory, docker_directory)
     log_meter = LogMeter(run_directory, docker_directory)
-    while True:
-        protect_system(kernel)
+    # These must not wait for the engine, which stalls together with the machine.
+    threads = [threading.Thread(target=work, args=[kernel], daemon=True) for work in (watch_pressure, watch_commands)]
+    for thread in threads:
+        thread.start()
+    # If a thread has failed, the monitor ends, and systemd starts it again.
+    while all(thread.is_alive() for thread in threads):
         if not is_engine_running(kernel):
             time.sleep(MEMORY_CHECK_SECONDS)
             continue

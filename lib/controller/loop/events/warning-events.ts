@@ -5,6 +5,7 @@ import { SWARM_EVENT, type WarningKind } from '../../../cluster/swarm-events.ts'
 
 const NEXT_COMMAND: Readonly<Record<WarningKind, string>> = {
   'machine-memory': 'everswarm top',
+  'outside-memory': 'everswarm top',
   'memory-limit': 'everswarm top',
   'disk-space': 'everswarm doctor',
   logs: 'everswarm doctor',

@@ -33,6 +33,17 @@ describe('warnings about services', () => {
     assert.deepEqual(check(501, [FULL_MACHINE]), { shown, sent: shown });
   });
 
+  it('blame no service for memory that went to other programs, and send one message for all victims', () => {
+    const check = watch();
+    const killWith = (victim: string, outsideMiB: number) => {
+      const kill = killOf(victim, [using('web', 140), using('db', 17)]);
+      return { ...kill, memory: { ...kill.memory, outside: outsideMiB * MIB } };
+    };
+    assert.deepEqual(check(0, [killWith('web', 1700)]).sent, ['outside-memory web']);
+    assert.deepEqual(check(1, [killWith('db', 1700)]), { shown: ['outside-memory db'], sent: [] });
+    assert.deepEqual(watch()(0, [killWith('db', 350)]).sent, ['machine-memory web'], "the system's usual share");
+  });
+
   it('outlast a missing answer, but not a machine that is gone', () => {
     const check = watch();
     check(0, [FULL_MACHINE]);

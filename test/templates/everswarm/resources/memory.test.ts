@@ -146,6 +146,15 @@ print(json.dumps(kill_summary.summarize_kills(kill_summary.recent_kills(root))))
     assert.deepEqual([kill?.survived, kill?.memory.services[0]?.bytes], [0, 1600 * MIB]);
   });
 
+  it('counts a killed program outside the services, as far as the services left room for it', async () => {
+    const outsideAfter = async (mib: number) => {
+      const command = logged(2, 7, 'machine', mib).replace(/docker-\d+\.scope/, 'amazon-ssm-agent.service');
+      const kills = await killsAfter(logged(1, 2, 'machine') + command);
+      return kills.map(({ memory }) => (memory.outside ?? 0) / MIB);
+    };
+    assert.deepEqual([await outsideAfter(200), await outsideAfter(1000)], [[500], [688]]);
+  });
+
   it('forgets a kill once the limit has been changed', async () => {
     assert.deepEqual(await killsAfter(logged(1, 2, 'machine'), '[tasks[0]._replace(limit=1 << 29), tasks[1]]'), []);
   });
