@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { readIfPresent } from '../lib/base/read-if-present.ts';
+import { findUnmetNeed, mayWriteSharedState, SHARED_STATE_DIRECTORY } from './machines/real/requirements.ts';
 
 /** What a running lab writes into its state file, so that other processes find it. */
 const LabState = z.object({
@@ -30,13 +31,12 @@ export const DEFAULT_LAB_NAME = 'lab';
  * namespaces are visible on the whole computer. Other users can run simulated labs only, which stay in the clone.
  */
 export function defaultStateDirectory(name: string): string {
-  const isRoot = process.getuid?.() === 0;
-  return isRoot ? `/var/lib/everswarm-lab/${name}` : fileURLToPath(new URL(`../.lab/${name}`, import.meta.url));
+  if (mayWriteSharedState()) return join(SHARED_STATE_DIRECTORY, name);
+  return fileURLToPath(new URL(`../.lab/${name}`, import.meta.url));
 }
 
-/** Whether this process can run real machines. They need namespaces, mounts and loop devices, and so Linux and root. */
 export function canRunRealMachines(): boolean {
-  return process.platform === 'linux' && process.getuid?.() === 0;
+  return findUnmetNeed() === undefined;
 }
 
 export async function writeState(directory: string, state: LabState): Promise<void> {

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import type { Progress } from '../demo/progress.ts';
 import { type Lab, type LabOptions, startLab } from '../lab.ts';
 import type { DockerRelease } from '../machines/image/recipe.ts';
+import { findUnmetNeed } from '../machines/real/requirements.ts';
 import { DEFAULT_PACE, PACES, type Pace } from '../region/paces.ts';
-import { canRunRealMachines, defaultStateDirectory } from '../state.ts';
+import { defaultStateDirectory } from '../state.ts';
 
 /**
  * Runs a benchmark in a new lab with real engines, and ends the process. An error or an interruption gives the exit code
@@ -21,7 +22,8 @@ export async function withLab(
   progress: Pick<Progress, 'say'>,
   benchmark: (directory: string, lab: Lab) => Promise<void>,
 ): Promise<never> {
-  if (!canRunRealMachines()) throw new Error('The benchmark needs real machines, which need Linux and root.');
+  const need = findUnmetNeed();
+  if (need !== undefined) throw new Error(`The benchmark needs real machines, which need ${need}.`);
   const directory = await mkdtemp(join(tmpdir(), 'everswarm-bench-'));
   const stateDirectory = defaultStateDirectory(name);
   const ended = interrupted();

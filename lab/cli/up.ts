@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DaemonMessage } from '../daemon.ts';
 import type { DockerRelease } from '../machines/image/recipe.ts';
+import { findUnmetNeed } from '../machines/real/requirements.ts';
 import type { Pace } from '../region/paces.ts';
 import { livenessOf } from '../running.ts';
 import { canRunRealMachines, defaultStateDirectory, readState } from '../state.ts';
@@ -47,8 +48,7 @@ export async function up(options: UpOptions, output: Output): Promise<void> {
 function firstLine({ simulated }: UpOptions): string {
   if (simulated) return 'Using simulated machines (--simulated): an in-memory Swarm replaces Docker.';
   if (canRunRealMachines()) return 'Using real machines: each runs its own systemd and Docker Engine.';
-  const why = process.platform === 'linux' ? 'real ones need root' : `real ones need Linux, not ${process.platform}`;
-  return `Using simulated machines, because ${why}: an in-memory Swarm replaces Docker.`;
+  return `Using simulated machines, because real ones need ${findUnmetNeed()}: an in-memory Swarm replaces Docker.`;
 }
 
 async function startDaemon(options: UpOptions, stateDirectory: string, output: Output): Promise<void> {

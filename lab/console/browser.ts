@@ -1,16 +1,15 @@
 import { existsSync } from 'node:fs';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { mayFallBack } from '../../scripts/setup/privileges.mjs';
 
 /** The paths that Debian and other distributions use. */
 const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 
 const found = PLACES.find((place) => existsSync(place));
 
-/**
- * Why no browser is available, or `false` if one is. The set-up installs one for root, so root never skips these tests.
- */
+/** Why the tests in a browser are skipped, or `false` if they run. */
 export const NO_BROWSER: string | false =
-  found === undefined && process.getuid?.() !== 0 ? `no browser at ${PLACES.join(' or ')}` : false;
+  found === undefined && mayFallBack() ? `no browser at ${PLACES.join(' or ')}` : false;
 
 /** @throws when no browser is installed */
 export function openBrowser(flags: readonly string[] = []): Promise<Browser> {

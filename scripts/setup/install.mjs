@@ -4,6 +4,12 @@ import { ensureMachinePython } from './machine-python.mjs';
 import { ensureNodePackages } from './node-packages.mjs';
 import { SetupError } from './setup-error.mjs';
 
+const PURPOSES = {
+  checks: ['checks'],
+  lab: ['lab', 'machines'],
+  tests: ['lab', 'machines', 'tests', 'checks'],
+};
+
 /**
  * Installs what is missing. Ends the program with 1 if that fails.
  * @param what `packages`: only the npm packages; `checks`: also the programs that check Python; `lab`: the npm
@@ -11,11 +17,11 @@ import { SetupError } from './setup-error.mjs';
  */
 export function install(what) {
   try {
-    if (what === 'host') return ensureHostPackages('tests');
+    if (what === 'host') return ensureHostPackages(PURPOSES.tests);
     ensureNodePackages();
     if (what === 'packages') return;
     if (what !== 'checks') ensureDynamoDbLocal();
-    ensureHostPackages(what);
+    ensureHostPackages(PURPOSES[what]);
     if (what === 'tests') ensureMachinePython();
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;

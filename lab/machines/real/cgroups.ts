@@ -57,7 +57,7 @@ export function innerMounts(layout: CgroupLayout): string {
 /** Creates a machine's cgroups. Returns their directories. */
 export async function createCgroups(layout: CgroupLayout, name: string, instanceId: string): Promise<string[]> {
   const paths: string[] = [];
-  for (const root of roots(layout)) {
+  for (const root of cgroupRoots(layout)) {
     const lab = join(root, cgroupName(name));
     await mkdir(lab, { recursive: true });
     if (layout.version === 2) await delegate(root, lab);
@@ -74,13 +74,13 @@ export async function createCgroups(layout: CgroupLayout, name: string, instance
  * @throws HostTimeoutError if processes still run in them
  */
 export async function removeCgroups(layout: CgroupLayout, name: string, instanceId?: string): Promise<void> {
-  for (const root of roots(layout)) {
+  for (const root of cgroupRoots(layout)) {
     const lab = join(root, cgroupName(name));
     await removeTree(instanceId === undefined ? lab : join(lab, instanceId));
   }
 }
 
-function roots(layout: CgroupLayout): readonly string[] {
+export function cgroupRoots(layout: CgroupLayout): readonly string[] {
   if (layout.version === 2) return [layout.path];
   const paths = layout.hierarchies.map(({ path }) => path);
   return layout.unified === undefined ? paths : [...paths, layout.unified];

@@ -34,6 +34,8 @@ cat /proc/sys/kernel/random/uuid >"$MACHINE/boot-id"
 mount --bind -o ro "$MACHINE/boot-id" "$root/proc/sys/kernel/random/boot_id"
 # The kernel also reports the host's memory. memory.ts writes this file from the machine's cgroup.
 if [[ -e $MACHINE/meminfo ]]; then mount --bind -o ro "$MACHINE/meminfo" "$root/proc/meminfo"; fi
+# A machine's monitor asks for a kill here, and the kernel would choose among all processes of the host.
+if [[ -e $root/proc/sysrq-trigger ]]; then mount --bind /dev/null "$root/proc/sysrq-trigger"; fi
 
 # sysfs takes no new files. So /sys is a tmpfs with sysfs's directories bound into it, and with /sys/hypervisor.
 mount -t tmpfs -o mode=755,size=1m sys "$root/sys"
@@ -41,6 +43,7 @@ mkdir "$root/sys/.kernel"
 mount -t sysfs -o nosuid,nodev,noexec sysfs "$root/sys/.kernel"
 for directory in "$root"/sys/.kernel/*/; do
   name=$(basename "$directory")
+  [[ $name != hypervisor ]] || continue
   mkdir -p "$root/sys/$name"
   mount --bind "$directory" "$root/sys/$name"
 done

@@ -6,6 +6,7 @@ import { ensureImage } from '../image/image.ts';
 import { DEFAULT_DOCKER, type DockerRelease } from '../image/recipe.ts';
 import { readLayout } from './cgroups.ts';
 import { Gateway } from './gateway.ts';
+import { loadModules } from './kernel-modules.ts';
 import { destroyLeftovers } from './leftovers.ts';
 import { isQuietDuring } from './loops.ts';
 import { type LabContext, Machine, MachineStateError } from './machine.ts';
@@ -16,7 +17,6 @@ import { run } from './run.ts';
 import { Volumes } from './volumes.ts';
 
 export { destroyLeftovers } from './leftovers.ts';
-export { HOST_PACKAGES } from './requirements.ts';
 
 /** Where labs keep the machine image. */
 export const DEFAULT_CACHE_DIRECTORY = '/var/cache/everswarm-lab';
@@ -36,8 +36,6 @@ export interface RealFleetOptions {
   readonly docker?: DockerRelease;
   /** How long a machine may take to shut down cleanly. Then its power is cut. @default 20 s */
   readonly cleanStopMilliseconds?: number;
-  /** Where to look for the host's commands. @default the usual directories of root */
-  readonly searchPath?: string;
 }
 
 /** A lab with this name runs or has left something on the host. */
@@ -103,11 +101,12 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     plug() {},
 
     async prepare(progress) {
-      await checkHost(options.searchPath ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin');
+      checkHost();
       const found = await namespacesOf(name);
       if (found.length > 0) throw new LeftoversError(name, found);
       await mkdir(stateDirectory, { recursive: true });
       const image = await ensureImage(cacheDirectory, options.docker ?? DEFAULT_DOCKER, progress);
+      await loadModules(progress);
       progress("creating the VPC's network namespace");
       await createVpc(name);
       await gateway.start(certificateOf(image.layer));

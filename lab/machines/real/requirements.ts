@@ -1,67 +1,72 @@
-import { access, constants } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+/** Decides whether this computer can run real machines. It asks only the computer, and never tries to start a machine. */
+import { constants, existsSync, readFileSync, statfsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describePackages, findMissingPackages } from '../../../scripts/setup/package-list.mjs';
+import { findMissingPrivilege, mayFallBack, NO_FALLBACK_VARIABLE } from '../../../scripts/setup/privileges.mjs';
+import { mayAccess } from '../../../scripts/setup/programs.mjs';
+import { cgroupRoots, parseLayout } from './cgroups.ts';
+import { findMissingModules } from './kernel-modules.ts';
 
-/** The Debian packages that real machines need on the host, and the commands that show whether each is installed. */
-const NEEDED: Readonly<Record<string, readonly string[]>> = {
-  mmdebstrap: ['mmdebstrap'],
-  iproute2: ['ip'],
-  'util-linux': ['unshare', 'nsenter', 'fsfreeze'],
-  mount: ['mount', 'losetup'],
-  e2fsprogs: ['mkfs.ext4'],
-  openssl: ['openssl'],
-  haproxy: ['haproxy'],
-  tar: ['tar'],
-};
+/** Has the disks of root's labs. */
+export const SHARED_STATE_DIRECTORY = '/var/lib/everswarm-lab';
+/** The type of an overlay in statfs(2). */
+const OVERLAY = 0x794c7630;
 
-/** Names for `apt-get install`. */
-export const HOST_PACKAGES: readonly string[] = Object.keys(NEEDED);
-
-/** Real machines can't run on this host. `missing` lists Debian packages. */
+/** Real machines can't run on this host. */
 export class HostUnfitError extends Error {
-  readonly code: 'NotLinux' | 'NotRoot' | 'PackagesMissing';
-  readonly missing: readonly string[];
-  constructor(code: HostUnfitError['code'], message: string, missing: readonly string[] = []) {
-    super(message);
+  readonly code = 'HostUnfit';
+  constructor(need: string, remedy: string) {
+    super(`real machines need ${need}. ${remedy}`);
     this.name = 'HostUnfitError';
-    this.code = code;
-    this.missing = missing;
   }
 }
 
-/** @throws HostUnfitError when not on Linux, not root, or when a package is missing */
-export async function checkHost(searchPath: string): Promise<void> {
-  if (process.platform !== 'linux')
-    throw new HostUnfitError(
-      'NotLinux',
-      `real machines need Linux, but this is ${process.platform}. Use simulated ones.`,
-    );
-  const uid = process.getuid?.();
-  if (uid !== 0)
-    throw new HostUnfitError(
-      'NotRoot',
-      `real machines need root, but this is uid ${uid}. Run this as root, or use simulated ones.`,
-    );
-  const missing: string[] = [];
-  for (const [name, commands] of Object.entries(NEEDED)) {
-    const there = await Promise.all(commands.map((command) => isCommand(command, searchPath)));
-    if (there.includes(false)) missing.push(name);
-  }
-  if (missing.length > 0)
-    throw new HostUnfitError(
-      'PackagesMissing',
-      `real machines need Debian packages that are missing. Run \`apt-get install ${missing.join(' ')}\`.`,
-      missing,
-    );
+function nearestExisting(path: string): string {
+  return existsSync(path) ? path : nearestExisting(dirname(path));
 }
 
-async function isCommand(command: string, searchPath: string): Promise<boolean> {
-  for (const directory of searchPath.split(delimiter)) {
-    try {
-      await access(join(directory, command), constants.X_OK);
-      return true;
-    } catch {
-      // Not in this directory. Try the next one.
-    }
+export function mayWriteSharedState(): boolean {
+  return process.getuid?.() === 0 && mayAccess(nearestExisting(SHARED_STATE_DIRECTORY), constants.W_OK);
+}
+
+function mayCreateCgroups(): boolean {
+  const layout = parseLayout(readFileSync('/proc/self/mountinfo', 'utf8'));
+  const roots = cgroupRoots(layout);
+  // A container's own tree is not the true root, and can't hand its controllers down while it has processes.
+  const isOccupied = (root: string) =>
+    layout.version === 2 &&
+    existsSync(join(root, 'cgroup.type')) &&
+    readFileSync(join(root, 'cgroup.procs')).length > 0;
+  return roots.length > 0 && roots.every((root) => mayAccess(root, constants.W_OK) && !isOccupied(root));
+}
+
+function examineHost(): string | undefined {
+  const privilege = findMissingPrivilege();
+  if (privilege !== undefined) return privilege;
+  if (!mayCreateCgroups()) return 'to create cgroups, which a container allows only with --cgroupns=host';
+  if (!mayWriteSharedState() || statfsSync(nearestExisting(SHARED_STATE_DIRECTORY)).type === OVERLAY) {
+    return `${SHARED_STATE_DIRECTORY} on a writable disk or volume that is no overlay`;
   }
-  return false;
+  const packages = findMissingPackages('machines');
+  if (packages.length > 0) return describePackages(packages);
+  const modules = findMissingModules();
+  return modules.length > 0 ? `a kernel with ${modules.join(', ')}` : undefined;
+}
+
+let examined: { readonly need: string | undefined } | undefined;
+
+/**
+ * Returns the end of the sentence "Real machines need …", or `undefined` if they can run.
+ * @throws HostUnfitError if they can't, and simulated machines must not take their place
+ */
+export function findUnmetNeed(): string | undefined {
+  examined ??= { need: examineHost() };
+  if (examined.need === undefined || mayFallBack()) return examined.need;
+  throw new HostUnfitError(examined.need, `${NO_FALLBACK_VARIABLE} is set, so simulated ones don't take their place.`);
+}
+
+/** @throws HostUnfitError */
+export function checkHost(): void {
+  const need = findUnmetNeed();
+  if (need !== undefined) throw new HostUnfitError(need, 'Provide that, or use simulated ones.');
 }

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { backingFilesBelow, closeLoops, openLoop } from '../../../../lab/machines/real/loops.ts';
+import { findMissingPrivilege } from '../../../../scripts/setup/privileges.mjs';
 
-const canLoop = process.getuid?.() === 0 && existsSync('/dev/loop-control');
+const canLoop = findMissingPrivilege() === undefined;
 
 describe('loop devices', { skip: !canLoop && 'needs root and loop devices' }, () => {
   it('can be listed while the kernel frees others', async () => {

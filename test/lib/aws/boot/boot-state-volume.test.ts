@@ -17,7 +17,9 @@ const PLACE = 5 * MIB;
 const VOLUME = 'vol-0123456789abcdef0';
 const ADDRESSED = { group: 'managers', logicalId: '10.42.0.10', volumeId: VOLUME };
 
-const canLoop = process.getuid?.() === 0 && existsSync('/dev/loop-control');
+import { findMissingPrivilege } from '../../../../scripts/setup/privileges.mjs';
+
+const canLoop = findMissingPrivilege() === undefined;
 
 describe('the boot script with a volume', { skip: !canLoop && 'needs root and loop devices' }, () => {
   /** A stub machine with a loop device as its volume. The script mounts it in its own mount namespace. */

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { CertificateProblem } from '../../../../lib/operate/addresses/certificate.ts';
 import type { PageAnswer, ServicePage } from '../../../../lib/services/model/page.ts';
+import { createCertificate } from '../../../support/certificate.ts';
 
 const run = promisify(execFile);
-const KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
 const WEB = new URL('../../../../lib/cli/system/web.ts', import.meta.url).href;
 
 /** A server on this machine that speaks HTTPS, with a certificate of its own for these names. */
@@ -27,16 +27,9 @@ export class TlsServer implements AsyncDisposable {
   /** @param days until its certificate ends, or negative */
   static async create(names: readonly string[], days: number, answer: RequestListener): Promise<TlsServer> {
     const directory = await mkdtemp(join(tmpdir(), 'tls-'));
-    const [key, request, certificate] = ['key', 'request', 'certificate'].map((name) => join(directory, name)) as [
-      string,
-      string,
-      string,
-    ];
-    const subject = ['-subj', '/CN=test', '-addext', `subjectAltName=${names.map((name) => `DNS:${name}`).join()}`];
-    await run('openssl', ['req', ...KEY, ...subject, '-keyout', key, '-out', request]);
-    const signed = ['-req', '-in', request, '-signkey', key, '-copy_extensions', 'copy', '-days', String(days)];
-    await run('openssl', ['x509', ...signed, '-out', certificate]);
-    const server = createServer({ key: await readFile(key), cert: await readFile(certificate) }, answer);
+    const pair = await createCertificate(names, days);
+    await writeFile(join(directory, 'certificate'), pair.cert);
+    const server = createServer(pair, answer);
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return new TlsServer(directory, server);
   }

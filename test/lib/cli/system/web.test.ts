@@ -4,6 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { findHost, requestPage } from '../../../../lib/cli/system/web.ts';
+import { withoutPrograms } from '../../../support/computer.ts';
 import { TlsServer } from './tls-server.ts';
 
 describe('a request to a load balancer', () => {
@@ -39,7 +40,7 @@ describe('a request to a load balancer', () => {
   });
 });
 
-describe('a request over HTTPS', () => {
+describe('a request over HTTPS', { skip: withoutPrograms('openssl') }, () => {
   const page = { host: 'shop.example.com', path: '/', isSecure: true };
   const serve = (days: number) =>
     TlsServer.create(['example.com', '*.example.com'], days, ({ headers, url }, response) => {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
+import { withoutPrograms } from '../../../../support/computer.ts';
 import { awsError } from '../../../../support/fake-aws.ts';
 import { until } from '../../../aws/ssm/session-manager/session-host.ts';
 import { TerminalMachine } from './terminal-machine.ts';
 
-describe('the connection to the terminal of a machine', () => {
+describe('the connection to the terminal of a machine', { skip: withoutPrograms('openssl') }, () => {
   it('carries frames that Session Manager can not read', async () => {
     await using machine = await TerminalMachine.create();
     const [terminal, program] = await Promise.all([machine.open(), machine.greet()]);

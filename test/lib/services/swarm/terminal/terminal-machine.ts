@@ -1,14 +1,11 @@
-import { execFile } from 'node:child_process';
 import { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
-import { promisify } from 'node:util';
 import type { ServiceInputTypes } from '@aws-sdk/client-ssm';
 import { encodeFrame, type Frame, readFrames } from '../../../../../lib/services/swarm/terminal/frames.ts';
 import { type MachineTerminal, openTerminal } from '../../../../../lib/services/swarm/terminal/open-terminal.ts';
+import { createCertificate } from '../../../../support/certificate.ts';
 import { emptyEc2In, fakeEc2, fakeLambda, fakeSsm } from '../../../../support/fake-aws.ts';
 import { SessionHost } from '../../../aws/ssm/session-manager/session-host.ts';
-
-const ARGUMENTS = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=test';
 
 /** A machine with a terminal, and the operator's connection to it. */
 export class TerminalMachine implements AsyncDisposable {
@@ -42,7 +39,7 @@ export class TerminalMachine implements AsyncDisposable {
 
   /** Greets as `templates/everswarm/terminal` does, and returns the machine's end of the encrypted connection. */
   async greet() {
-    const { stdout } = await promisify(execFile)('openssl', [...ARGUMENTS.split(' '), '-keyout', '-', '-out', '-']);
+    const pair = await createCertificate(['test'], 2);
     const inside = new Duplex({
       read() {},
       write: (chunk: Buffer, _encoding, done) => {
@@ -56,7 +53,7 @@ export class TerminalMachine implements AsyncDisposable {
       line = lines.pop() ?? '';
       for (const one of lines) inside.push(Buffer.from(one, 'base64'));
     };
-    const secure = new TLSSocket(inside, { isServer: true, key: stdout, cert: stdout });
+    const secure = new TLSSocket(inside, { isServer: true, ...pair });
     secure.on('error', () => {});
     this.host.say('Welcome!\r\n\neverswarm-terminal 1\n');
     const frames = readFrames(secure);

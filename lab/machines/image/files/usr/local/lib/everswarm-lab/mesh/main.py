@@ -11,8 +11,9 @@ import os
 import subprocess
 import sys
 
+from forwarding import keep_forwarding
 from gossip import Gossip
-from services import Engine, networks
+from services import NAMESPACES, Engine, networks
 
 PAUSE_SECONDS = 1
 # While tasks stop, others start to take their place.
@@ -132,6 +133,7 @@ def main():
                     replace_rules(engine, network, services)
                     applied[key] = services
         heard = gossip.listen(SHORT_PAUSE_SECONDS if heard else PAUSE_SECONDS)
+    keep_forwarding(NAMESPACES)
 
 
 if __name__ == "__main__":
