@@ -2,9 +2,11 @@
 // - `npm test`, `npm test -- --ci`, `npm test -- --all`: a tier of `tiers.ts`.
 // - `npm test -- <part of a path> [<part of a name>]`: the tests in matching files, including the long ones.
 //   With `--ci`, only what CI runs of them. `--no-variants` leaves out the cases of `support/variants.ts`.
+// - `npm run test:all -- --slice <name>`: a slice of `slices.ts`.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { findUnmetNeed } from '../lab/machines/real/requirements.ts';
 import { cachedCommandLine } from '../lib/infra/bundles/command-line.ts';
 import { cachedBundles } from '../lib/infra/bundles/functions.ts';
 import { batches } from './runner/batches.ts';
@@ -13,6 +15,7 @@ import { PassedFiles } from './runner/passed-files.ts';
 import { runInQueues } from './runner/queues.ts';
 import { describeFailure, Results, rerunCommand } from './runner/results.ts';
 import { runBatch } from './runner/run-batch.ts';
+import { chooseSlice, SLICES, sliceOf } from './slices.ts';
 import { useMachinePython } from './support/machine-python.ts';
 import { SAMPLE_VARIABLE } from './support/sample.ts';
 import { treeState } from './support/tree-state.ts';
@@ -29,15 +32,24 @@ const { values, positionals } = parseArgs({
   options: {
     ci: { type: 'boolean', default: false },
     all: { type: 'boolean', default: false },
+    slice: { type: 'string' },
     variants: { type: 'boolean', default: true },
   },
   allowNegative: true,
   allowPositionals: true,
 });
 const [path, name] = positionals;
-const byDefault = values.all || path !== undefined ? 'all' : 'quick';
+const slice = values.slice === undefined ? undefined : chooseSlice(values.slice, new Date());
+if (values.slice !== undefined && slice === undefined) {
+  console.error(`--slice is "${values.slice}". Use today, or one of: ${SLICES.join(', ')}`);
+  process.exit(1);
+}
+if (slice !== undefined) console.log(`Running the slice "${slice}".`);
+const byDefault = values.all || slice !== undefined || path !== undefined ? 'all' : 'quick';
 const tier: Tier = values.ci ? 'ci' : byDefault;
-const chosen = globSync('test/**/*.test.ts').filter((file) => file.includes(path ?? '') && runsIn(tier, file));
+const chosen = globSync('test/**/*.test.ts')
+  .filter((file) => file.includes(path ?? '') && runsIn(tier, file))
+  .filter((file) => slice === undefined || sliceOf(file) === slice);
 if (chosen.length === 0) {
   const which = values.ci ? 'test file of CI' : 'test file';
   console.error(
@@ -46,14 +58,15 @@ if (chosen.length === 0) {
   process.exit(1);
 }
 
+const unmetNeed = findUnmetNeed();
 const aboutPython = useMachinePython();
 if (tier !== 'all') process.env[SAMPLE_VARIABLE] = 'true';
 if (tier !== 'all' || !values.variants) process.env[NO_VARIANTS_VARIABLE] = 'true';
 
-// The state has all that decides what a file tests. Only root runs real machines.
+// The state has all that decides what a file tests.
 const passed =
   values.all && name === undefined
-    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), values, path, process.getuid?.()]))
+    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), values, path, unmetNeed]))
     : undefined;
 const open = chosen.filter((file) => !passed?.has(file));
 const files = (open.length > 0 ? open : chosen).toSorted();
@@ -98,13 +111,16 @@ const hasPassed = failures.length === 0 && !signal.aborted && (results.tests > 0
 const spending = results.spending(all, performance.now() / 1000);
 const tables = all.length > 1 ? [results.slowest(), results.costs(all)] : [results.slowest()];
 for (const lines of [...tables, results.totals(spending.seconds)]) console.log(['', ...lines].join('\n'));
-if (tier !== 'all' && path === undefined) {
+if (tier !== 'all' && path === undefined && slice === undefined) {
   const budget = readTable(BUDGET)[tier];
   if (budget !== undefined) console.log(compare(spending, budget).join('\n'));
   if (hasPassed) updateTable(LAST_RUNS, { [tier]: spending });
 }
 if (path === undefined) console.log(aboutPython);
-console.log();
+if (unmetNeed !== undefined && all.some(({ kind }) => kind === 'lab' || kind === 'large lab')) {
+  console.log(`No test ran on real machines, because they need ${unmetNeed}.`);
+}
+console.log([...results.skipped(), ''].join('\n'));
 // The report of a single batch has just listed its failed tests.
 for (const failure of failures) if (all.length > 1 || failure.name === undefined) console.log(describeFailure(failure));
 if (failures.length > 0) {

@@ -29,7 +29,7 @@ const ONLY_COMPUTES = [
 ];
 
 /** In the source of a file that starts real machines. */
-const HAS_MACHINES = /\b(unfitHost|canRunRealMachines|sharedCluster|sharedSwarm|deployedCluster)\(/;
+const HAS_MACHINES = /\b(unfitHost|unfitForGuests|canRunRealMachines|sharedCluster|sharedSwarm|deployedCluster)\(/;
 
 const LARGE = /^test\/e2e\/(addresses|full)\./;
 

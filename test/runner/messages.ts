@@ -5,6 +5,7 @@ import { inspect } from 'node:util';
 export type Message =
   | { readonly kind: 'began'; readonly name: string }
   | { readonly kind: 'ended'; readonly outcome: 'pass' | 'skipped' }
+  | { readonly kind: 'skipped'; readonly name: string; readonly reason: string }
   | { readonly kind: 'file ended' }
   | Failure
   | Cost;

@@ -30,7 +30,11 @@ async function* shown(source: AsyncIterable<TestEvent>): AsyncGenerator<TestEven
 
 function tellAbout({ type, data }: TestEvent): void {
   if (type === 'test:dequeue' && data.type === 'suite') tell({ kind: 'began', name: data.name });
-  if (type === 'test:pass' && data.details.type !== 'suite') {
+  if (type === 'test:pass' && data.skip) {
+    tell({ kind: 'skipped', name: data.name, reason: data.skip === true ? "they can't run here" : data.skip });
+  }
+  // A skipped suite counts as one skipped test, because its own tests are never defined.
+  if (type === 'test:pass' && (data.details.type !== 'suite' || data.skip)) {
     tell({ kind: 'ended', outcome: data.skip || data.todo ? 'skipped' : 'pass' });
   }
   if (type !== 'test:fail') return;

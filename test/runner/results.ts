@@ -14,15 +14,25 @@ export class Results {
   readonly failures: Failure[] = [];
   readonly counts = { pass: 0, skipped: 0 };
   readonly #costs: Cost[] = [];
+  readonly #skipped: Extract<Message, { kind: 'skipped' }>[] = [];
 
   add(message: Message): void {
     if (message.kind === 'ended') this.counts[message.outcome] += 1;
+    if (message.kind === 'skipped') this.#skipped.push(message);
     if (message.kind === 'failed') this.failures.push(message);
     if (message.kind === 'cost') this.#costs.push(message);
   }
 
   get tests(): number {
     return this.counts.pass + this.counts.skipped + this.failures.length;
+  }
+
+  /** What has not run, under each reason. */
+  skipped(): readonly string[] {
+    return [...Map.groupBy(this.#skipped, ({ reason }) => reason)].flatMap(([reason, tests]) => [
+      `Skipped (${reason}):`,
+      ...tests.map(({ name }) => `  ${name}`),
+    ]);
   }
 
   /** The files that took the most seconds, and those that took the most CPU seconds. */

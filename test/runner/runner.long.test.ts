@@ -71,6 +71,13 @@ describe('the test runner', { concurrency: true }, () => {
     assert.equal(results.slowest().filter((line) => /^[\d.]+ +[\d.]+ .*\.mjs$/.test(line)).length, 3);
   });
 
+  it('names each skipped test and suite under its reason', async () => {
+    const { results } = await run([
+      `describe('disks', { skip: 'needs root' }, () => it('a')); it('ports', { skip: 'needs root' }, () => {});`,
+    ]);
+    assert.deepEqual(results.skipped(), ['Skipped (needs root):', '  disks', '  ports']);
+  });
+
   it('runs only the tests with a name, and a hook `after` only after the last file', async () => {
     const { results, failed } = await run(
       [

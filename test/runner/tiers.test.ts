@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { chooseSlice, SLICES, sliceOf } from '../slices.ts';
 import { CI, means, runsIn } from '../tiers.ts';
 
 const tiersOf = (file: string) => (['quick', 'ci', 'all'] as const).filter((tier) => runsIn(tier, file));
@@ -17,5 +18,20 @@ describe('the tiers', () => {
     const files = globSync('test/**/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
     const lost = CI.filter((entry) => !files.some((file) => means(entry, file)));
     assert.deepEqual(lost, [], 'Correct these entries of test/tiers.ts.');
+  });
+});
+
+describe('the slices', () => {
+  it('run every file once in a week of nights, and something in each night', () => {
+    const files = globSync('test/**/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
+    const week = [1, 2, 3, 4, 5, 6, 7].map((day) => chooseSlice('today', new Date(Date.UTC(2027, 0, day, 2))));
+    const nights = week.map((slice) => files.filter((file) => sliceOf(file) === slice));
+    assert.deepEqual(nights.flat().sort(), files.sort());
+    assert.ok(nights.every(({ length }) => length > 0));
+  });
+
+  it('can be chosen by their names', () => {
+    const chosen = [...SLICES, 'other'].map((name) => chooseSlice(name, new Date()));
+    assert.deepEqual(chosen, [...SLICES, undefined]);
   });
 });

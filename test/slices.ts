@@ -1,0 +1,34 @@
+// Divides the third tier into one slice for each night of the week. A slice has one topic, so that it can also follow a
+// change of that topic, and should take about one CPU hour. A run prints the cost of its files.
+
+/** A file belongs to the first slice with a pattern for its path. */
+const PATTERNS = {
+  machines: [
+    /^test\/(guest|lab\/machines|lib\/aws|templates)\//,
+    /^test\/e2e\/(installed-software|mesh|monitor|network|simulated-reports|usage)\./,
+  ],
+  repairs: [
+    /^test\/e2e\/(ami-.*|bad-day|by-hand|docker-releases|ebs-key|ensembles|false-alarms|full|half-dead|heal|impact)\./,
+    /^test\/e2e\/(refresh.*|refused-launch|slow-manager|throttled|workers)\./,
+  ],
+  data: [
+    /^test\/(lab\/volumes|sim\/deploys)\//,
+    /^test\/e2e\/[\w-]*(data|disasters|disks|mounts|outlive|volume)[\w-]*\./,
+  ],
+  releases: [/^test\/e2e\/[\w-]*(apps|build|compose|deploy|everyday|images|order|releases|rollback|start|verdicts)\./],
+  services: [/^test\/e2e\//],
+  simulation: [/^test\/sim\//],
+  tools: [/^/],
+} as const;
+
+export const SLICES: readonly string[] = Object.keys(PATTERNS);
+
+export function sliceOf(file: string): string | undefined {
+  return Object.entries(PATTERNS).find(([, patterns]) => patterns.some((pattern) => pattern.test(file)))?.[0];
+}
+
+/** `today` gives each slice its turn. @returns `undefined` for an unknown name */
+export function chooseSlice(name: string, now: Date): string | undefined {
+  const day = Math.floor(now.getTime() / 86_400_000);
+  return name === 'today' ? SLICES[day % SLICES.length] : SLICES.find((slice) => slice === name);
+}
