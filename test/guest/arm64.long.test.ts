@@ -14,7 +14,7 @@ describe("an ARM machine with Debian's own kernel", { skip: await unfitForGuests
   after(() => guest[Symbol.asyncDispose]());
 
   const bootState = () => guest.until('grep -sE "^(done|failed)" /run/everswarm/boot');
-  const databaseDevice = () => guest.run('findmnt --task "$(pgrep -o postgres)" -no SOURCE --nofsroot /data');
+  const databaseDevice = () => guest.run('realpath "$(findmnt --task "$(pgrep -o postgres)" -no SOURCE /data)"');
 
   it('runs the boot script, and keeps the data of Docker on its state volume', async () => {
     assert.equal(await guest.run('uname -m; stat -fc %T /sys/fs/cgroup'), 'aarch64\ncgroup2fs');

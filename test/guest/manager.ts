@@ -59,7 +59,7 @@ export async function createServices(guest: Guest): Promise<void> {
   await createService(guest, 'web -p 8080:80 --stop-signal KILL', 'node -e "$(cat /opt/guest/web.cjs)"');
   const settings = `-u 900 -e PGDATA=/data/pg -e TZ=UTC -e PATH=/bin:${POSTGRES} --stop-signal INT`;
   const prepare = '[ -e /data/pg ] || { initdb -N -A trust; echo host all all all trust >> /data/pg/pg_hba.conf; }';
-  const serve = 'exec postgres -h 0.0.0.0 -k /tmp -c jit=off -c max_parallel_workers=0';
+  const serve = 'exec postgres -h 0.0.0.0 -k /tmp -c autovacuum=off -c jit=off -c max_parallel_workers=0';
   await createService(guest, `db -p 5432:5432 --mount src=data,dst=/data ${settings}`, `sh -c '${prepare}; ${serve}'`);
 }
 

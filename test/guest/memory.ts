@@ -83,6 +83,8 @@ export function describeMemory(guest: Guest): void {
         insert into large select repeat('x', 8000) from generate_series(1, 32000);`),
       );
       await guest.request(`8080/leak/${(await availableMiB()) - 170}/0`);
+      // web answers again when it has taken that memory.
+      await guest.request('8080');
       const reread = 'head -c 24M /dev/zero > /tmp/a; sync; while :; do cat /tmp/a /tmp/a > /dev/null; done';
       await createService(guest, 'limited --limit-memory 8M --stop-signal KILL', `sh -c '${reread}'`);
       await guest.until('pgrep -x cat');
@@ -97,7 +99,7 @@ export function describeMemory(guest: Guest): void {
 
     it('kills a service that leaks slowly once, answers every probe, and names the service', async (test) => {
       const previous = await database();
-      await guest.request(`8080/leak/${(await availableMiB()) - 45}/512`);
+      await guest.request(`8080/leak/${(await availableMiB()) - 60}/512`);
       const began = await uptime();
       for (const report of await probeUntilKill()) assert.match(report, /^nodes ok/m);
       test.diagnostic(`the leak began at second ${began}: ${await guest.run('dmesg | grep "Killed process"')}`);
@@ -108,12 +110,12 @@ export function describeMemory(guest: Guest): void {
     });
 
     it('keeps the order of kills when the database leaks, and names the database', async (test) => {
-      const leak = `do $$ declare half text := repeat('x', 500000); begin
-        for step in 1..4000 loop
-          perform set_config('leak.a' || step, half, false);
-          if substring(pg_read_file('/proc/meminfo') from 'MemAvailable: +(\\d+)')::int < 45000 then
-            perform pg_sleep(1);
-          end if;
+      // Takes 4 MB at a time until little is left, and then 500 KB a second.
+      const leak = `do $$ declare is_short bool := false; part text := repeat('x', 5000); kept text[] := '{}'; begin
+        for step in 1..1000 loop
+          kept[step] := repeat(part, case when is_short then 100 else 800 end);
+          is_short := is_short or substring(pg_read_file('/proc/meminfo') from 'MemAvailable: +(\\d+)')::int < 65000;
+          perform pg_sleep(is_short::int);
         end loop; end $$`;
       await guest.run(`{ ${psql(leak)}\n} &> /run/leak.log &`);
       await probeUntilKill();

@@ -35,7 +35,9 @@ def is_memory_exhausted(kernel: Kernel) -> bool:
     memory = read_counters(f"{kernel.proc}/meminfo")
     if "MemAvailable" not in memory:
         return False
-    return memory["MemAvailable"] < min(MAX_EXHAUSTED_KIB, max(MIN_EXHAUSTED_KIB, EXHAUSTED_SHARE * memory["MemTotal"]))
+    # Kernels for ARM set up to 64 MiB aside for devices. They count that as available, but can't use it themselves.
+    usable = memory["MemAvailable"] - memory.get("CmaFree", 0)
+    return usable < min(MAX_EXHAUSTED_KIB, max(MIN_EXHAUSTED_KIB, EXHAUSTED_SHARE * memory["MemTotal"]))
 
 
 def read_pressure(kernel: Kernel, now: float) -> Optional[PressureReading]:
