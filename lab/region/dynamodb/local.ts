@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { hasJava } from '../../../scripts/setup/programs.mjs';
 
 const DIRECTORY = fileURLToPath(new URL('../../../node_modules/.dynamodb-local/emulator/', import.meta.url));
 
@@ -40,6 +41,7 @@ export interface DynamoDbLocal {
  * @throws DynamoDbLocalError when Java is missing or the server doesn't answer within 30 s
  */
 export async function startDynamoDbLocal(): Promise<DynamoDbLocal> {
+  if (!hasJava()) throw new DynamoDbLocalError('this computer has no Java that is new enough');
   const port = await freePort();
   const child = spawn('sh', ['-c', TIED_TO_STDIN, 'java', ...javaArguments(port)], {
     cwd: DIRECTORY,

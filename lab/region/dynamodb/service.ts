@@ -99,7 +99,8 @@ export function createDynamoDbService(
       await local();
     },
     async stop() {
-      await (await starting)?.stop();
+      // `start` has reported a failure already. A second error during the clean-up would hide that one.
+      await (await starting?.catch(() => undefined))?.stop();
       starting = undefined;
     },
     async handle(request) {
