@@ -1,5 +1,7 @@
 import { isAwsError } from '../aws/errors.ts';
 import { OperateError } from '../operate/errors.ts';
+import { nameOf, type ServiceSpec, shortName } from './docker/service-spec.ts';
+import { withNamedNetworks } from './docker/spec-parts.ts';
 import { isRestoreDue } from './model/data-return.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
@@ -165,7 +167,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const addresses = target.services.some(({ spec }) => hasAddress(spec));
   const intent = createPlanIntent(choosePlanCommand(isUndo), { ...options, prune: true });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
-  const given = { input, restored, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
+  const given = { input, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
   const found = await planAroundMigrations(deployment, target, given);
   refuseDuringRestore(found.before, input.cluster.volumes, restored);
   // The plan gets the list of releases that was read when the rollback's target was chosen, instead of a later list. If
@@ -196,7 +198,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     migrations: [],
     replacedDisks: collectReplacedDiskIds(volumes),
     order: order ?? { needs: {}, unchecked: [] },
-    asked: lastGood.services.map(({ spec }) => spec),
+    asked: listSpecsToRecord(lastGood, plan),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
   });
   // The options with which a suggested command, such as `rollback --restore`, returns to the same release as this
@@ -248,6 +250,18 @@ function chooseUndoTarget(failedRelease: RollbackTarget['holder'], lastGood: Rol
   return { holder: failedRelease, release: failedRelease === lastGood.holder ? lastGood.release : undefined };
 }
 
+/** A service that rightly keeps its newer version is recorded with that version, for later rollbacks to this release. */
+function listSpecsToRecord(
+  { stack, services }: RollbackTarget,
+  { before, leftAlone }: ReturnPlan,
+): readonly ServiceSpec[] {
+  const kept = before.services.filter((one) => leftAlone.get(shortName(nameOf(one), stack))?.isMissed === false);
+  return services.map(({ spec }) => {
+    const present = kept.find(({ Spec }) => Spec.Name === spec.Name);
+    return present === undefined ? spec : withNamedNetworks(present.Spec, before.networks);
+  });
+}
+
 const choosePlanCommand = (isUndo: boolean): PlanCommand => (isUndo ? 'undo' : 'rollback');
 
 const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
@@ -259,6 +273,7 @@ const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earl
 async function planAroundMigrations(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
   const { spared, running, warnings } = await readSparedServices(deployment, target, given);
   const plan = await planReturn(deployment.session, target, { ...given, spared });
+  for (const [name, { reason }] of plan.leftAlone) spared.set(name, reason);
   return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
 }
 
@@ -286,7 +301,7 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   const currentPlan = isCurrent
     ? planned.plan
     : await withAnyManager(deployment, () => planAroundMigrations(deployment, target, given));
-  const { stack, spared, running, held, changes, warnings } = currentPlan;
+  const { spared, running, held, leftAlone, changes, warnings } = currentPlan;
   if (changes.length !== planned.plan.changes.length || warnings.some((one) => !planned.plan.warnings.includes(one))) {
     person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: currentPlan, stops: undefined });
   }
@@ -301,17 +316,31 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
     const first = new Set(data === undefined ? [] : listTargetServicesWithDisks(target, plan));
     const former = { command: 'rollback', plan, planRest, first, order, ingress: given.input.cluster.ingress } as const;
     const released = await releaseWithoutFiles(deployment, former, times);
-    const except = [...plan.untouched, ...held];
+    // A database that keeps its newer version is judged, because the earlier release needs it.
+    const unjudged = [...leftAlone].filter(([name, { isMissed }]) => isMissed || !isInTarget(name, target));
+    const except = [...plan.untouched, ...held, ...unjudged.map(([name]) => name)];
     return await judgeAndAdmitRanges(deployment, { ...released, except });
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
+  return addHeldServices(outcome, currentPlan, target);
+}
+
+function isInTarget(name: string, { stack, services }: RollbackTarget): boolean {
+  return services.some(({ spec }) => spec.Name === `${stack}_${name}`);
+}
+
+/**
+ * Names the services that a rollback has not changed. It is incomplete if a service of the earlier release can't start,
+ * or must wait for a migration or a first start.
+ */
+function addHeldServices(outcome: DeployOutcome, plan: ReturnPlan, target: RollbackTarget): DeployOutcome {
+  const held = [...plan.held, ...plan.leftAlone.keys()];
   if (outcome.kind === 'stopped' || held.length === 0) return outcome;
-  // `held` names the services that the rollback could not change yet, such as a running migration and the services that
-  // it needs. The rollback counts as incomplete only if one of these services exists in the release to return to.
-  const isTargetIncomplete = target.services.some(({ spec }) => held.some((name) => spec.Name === `${stack}_${name}`));
-  if (!isTargetIncomplete) return { ...outcome, held };
-  const remedy = 'The warning above says why. Wait until that work has ended.';
-  const error = new OperateError('StackUnfinished', `${stack} is rolled back, except for ${held.join(', ')}`, remedy);
+  const mustWait = plan.held.some((name) => isInTarget(name, target));
+  if (!mustWait && ![...plan.leftAlone.values()].some(({ isMissed }) => isMissed)) return { ...outcome, held };
+  const advice = mustWait ? 'Wait until that work has ended' : 'Fix that, or deploy Compose files that work';
+  const found = `${plan.stack} is rolled back, except for ${held.join(', ')}`;
+  const error = new OperateError('StackUnfinished', found, `The warning above says why. ${advice}.`);
   const judged = outcome.kind === 'running' ? outcome : { ...outcome, addresses: undefined, notes: [] };
   return { ...judged, kind: 'stopped', held, error, hasOutage: false, down: [], isStopping: false };
 }

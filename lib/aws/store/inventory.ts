@@ -26,11 +26,10 @@ const DISK_USE = z.object({
   /** The paths inside the disk that are hidden by other mounts, or by `VOLUME`s of the image. @default none */
   covered: z.array(text).optional(),
   /**
-   * The names of services that may be this service under a new name, because they were added without this disk while
-   * this service still ran. A rename can take two deployments: one adds the new service, and the next removes the old
-   * one. @default none
+   * True if a plan has found that the service has left the Compose files, or a rollback has left the disk behind, and
+   * that no service takes the data over. No later plan asks about this data. @default Everswarm 0.3.0 wrote the record
    */
-  successors: z.array(text).optional(),
+  isDropped: z.boolean().optional(),
 });
 
 /** The files of a database server on a disk. */

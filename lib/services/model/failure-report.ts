@@ -52,8 +52,8 @@ export interface UndoReport {
          */
         readonly hasIdleService: boolean;
         /**
-         * The services that the rollback has left at their new version, because they are still running a migration, or
-         * still setting up a new disk.
+         * The services that the rollback has left at their new version, such as a running migration, or a database
+         * that has converted its data.
          */
         readonly held: readonly string[];
       };

@@ -39,6 +39,8 @@ export interface PlanIntent {
   readonly prune: boolean;
   /** The volumes that `--skip` names: the person agrees to do without their data. */
   readonly skip: readonly string[];
+  /** The volumes whose data returns to a snapshot, as `rollback --restore` names them. */
+  readonly restored: readonly string[];
   /**
    * The services whose migration or `everswarm.release` command runs again although the service doesn't change, each
    * with the reason.
@@ -128,15 +130,16 @@ export interface AccessOptions {
 interface IntentOptions extends AccessOptions {
   readonly prune: boolean;
   readonly skip?: readonly string[] | undefined;
+  readonly restore?: readonly string[] | undefined;
 }
 
 /** Collects a command's options, such as `--prune` and `--skip`, as the input for its first plan. */
 export function createPlanIntent(
   command: PlanCommand,
-  { prune, skip = [], canAsk = false, publicHosts = [] }: IntentOptions,
+  { prune, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
 ): PlanIntent {
   const consent = { canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
-  return { command, ...consent, prune, reruns: new Map(), isBeforeBuild: false, approved: undefined };
+  return { command, ...consent, prune, restored, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 
 /** Returns the input for planning the same command again, with some of its options (`intent`) changed. */

@@ -135,6 +135,8 @@ export interface PlanSource {
   readonly stack: string;
   /** The Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly tree: TreeFields | undefined;
+  /** For a rollback: the services that the files of the earlier release had. @default none is known */
+  readonly formerlyDeclared?: readonly string[];
   readonly notes: readonly string[];
   readonly warnings?: readonly string[];
   /**
@@ -187,6 +189,11 @@ export interface ServiceProblem {
 export function hasServed({ services, tasks = [] }: StackNow, name: string): boolean {
   const { ID } = services.find(({ Spec }) => Spec.Name === name) ?? {};
   return tasks.some(({ service, state, desired }) => service === ID && state === 'running' && desired === 'running');
+}
+
+/** Whether a service runs its present spec without failing. @param name the name without the stack's prefix */
+export function isServiceHealthy(now: StackNow, name: string): boolean {
+  return now.conditions.get(name) === 'fine' && hasServed(now, `${now.stack}_${name}`);
 }
 
 const EVERYDAY_DIFFERENCES: ReadonlySet<DifferenceKind> = new Set(['image', 'tasks', 'replicas', 'variable']);

@@ -1,6 +1,6 @@
 import { isRemark } from '../../base/text/remarks.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
-import { nameOf, ONE_COMMAND_LABEL, shortName } from '../docker/service-spec.ts';
+import { nameOf, ONE_COMMAND_LABEL, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } from '../model/stack-plan.ts';
 import { findOpenedHosts } from '../rules/access/check-access.ts';
@@ -29,6 +29,9 @@ import { selectServiceWrites, toPlannedServices } from './plan-answer.ts';
 
 export interface JudgedPlan {
   readonly plan: StackPlan;
+  /** The final specs of all planned services, also of the unchanged ones. */
+  readonly specs: readonly ServiceSpec[];
+  readonly rulings: readonly Ruling[];
   /** The reasons why the plan is sure to fail. Their paths begin at the top of the Compose files. */
   readonly problems: readonly ServiceProblem[];
   /**
@@ -84,13 +87,15 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ...(openedHosts.length > 0 && { openedHosts }),
     evidence: facts.evidence,
     inventory: facts.inventory,
-    nextRecord: createInventoryAfterPlan(state),
+    nextRecord: createInventoryAfterPlan(state, source.formerlyDeclared),
     before: context.before,
     rolledBack: findRolledBackServices(services, context.before),
     managers: managers.map(({ hostname }) => hostname),
   };
   return {
     plan,
+    specs: services.map(({ spec }) => spec),
+    rulings,
     problems: listRuledProblems(rulings),
     lacksIpAddresses: listRuledProblems(ruleOnFindings(networkUse, intent)).length > 0,
   };

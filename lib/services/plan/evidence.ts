@@ -5,13 +5,13 @@ import { containerOf, imageOf, nameOf, type ServiceSpec, shortName, variableOf }
 import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
-import { listNewPathsInsideDisks } from '../rules/data/keep-disks.ts';
 import { copiedFolderOf, listDroppedProjectFiles } from '../rules/disks/copy-steps.ts';
 import { findRunningScratchMount } from '../rules/disks/mounted-folders.ts';
 import { findDatabaseFolder } from '../rules/inventory/database-folder.ts';
 import { isTiedToDiskMachine, listEligibleNodes } from '../rules/places.ts';
 import type { PlannedService } from '../rules/rule.ts';
 import { listVolumesToSearchForDatabases } from '../rules/shared/judge-sharing.ts';
+import { listNewPathsInsideDisks } from '../rules/storage/covered-data.ts';
 import { listAnonymousDiskPaths } from '../rules/unnamed/mounts.ts';
 import { getsImage } from '../rules/updates/check-processor.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';

@@ -20,6 +20,7 @@ import { reportAndRemoveField } from './docker-refusals.ts';
 import { type GatheredFacts, gatherPlanFacts } from './gather-facts.ts';
 import { withoutKnownFiles } from './known-files.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from './plan-answer.ts';
+import { nameRollbackIfEarlier } from './rollback/earlier-files.ts';
 
 /** The most errors that are collected from Docker. Docker reports one at a time, but a person fixes several at once. */
 const MAX_PROBLEMS = 10;
@@ -39,10 +40,10 @@ export async function planStack(session: ManagerSession, bundle: Bundle, input: 
  * @throws SpecError with all problems of the files
  */
 export async function planOrRefuse(bundle: Bundle, answer: PlanAnswer, input: StackPlanInput): Promise<StackPlan> {
-  const { plan, problems } = await planFromWrites(bundle, answer, input);
-  for (const problem of problems) reportProblem(bundle, problem);
+  const judged = await planFromWrites(bundle, answer, input);
+  for (const problem of await nameRollbackIfEarlier(judged, input.lookups)) reportProblem(bundle, problem);
   assertNoProblems(bundle.problems);
-  return plan;
+  return judged.plan;
 }
 
 /**

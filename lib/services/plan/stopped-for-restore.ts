@@ -27,7 +27,7 @@ const UNFINISHED_UPDATE_STATES: ReadonlySet<string> = new Set([
  * @param running the full names of the migrations that have not ended
  */
 export function listServicesToStop(
-  { stack, before, changes, untouched }: ReturnPlan,
+  { stack, before, changes, untouched, leftAlone }: ReturnPlan,
   target: Pick<RollbackTarget, 'services'>,
   running: readonly string[] = [],
 ): StoppedServices {
@@ -37,6 +37,8 @@ export function listServicesToStop(
   const removed: string[] = [];
   for (const { Spec, UpdateStatus } of before.services) {
     const name = nameOf({ Spec });
+    // Only a database whose own data is not restored is left alone, and nothing would start it again.
+    if (leftAlone.has(shortName(name, stack))) continue;
     if (untouched.includes(shortName(name, stack))) {
       if (running.includes(name) || compareSpecs(Spec, kept.get(name) ?? {}, before.networks).length > 0)
         removed.push(name);

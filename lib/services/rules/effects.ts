@@ -1,71 +1,104 @@
-/** The one table that says what each finding of a rule does to each command. */
+/**
+ * The one table that says what each finding of a rule does to each command. Its principle is that a return to an earlier
+ * release is refused only if it would destroy data or admit strangers (docs/decisions/0073).
+ */
 
 import { type Note, noteText } from '../../base/text/remarks.ts';
-import type { PlanCommand, PlanIntent } from '../model/plan-input.ts';
+import type { PlanIntent } from '../model/plan-input.ts';
 import type { ServiceProblem } from '../model/stack-plan.ts';
 import type { Objection, ObjectionKind, PlanFinding, PlanFindings, PlanMessageKind } from './findings.ts';
 
 /** How a finding is shown if the command continues. */
 type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
-type ObjectionEffect = MessageEffect | 'refuse';
 
-type Row<Effect> = readonly [deploy: Effect, rollback: Effect, undo: Effect, restart: Effect, scale: Effect];
-const COLUMNS = { deploy: 0, rollback: 1, undo: 2, restart: 3, scale: 4 } as const;
+/**
+ * - `refuse`: the command changes nothing, unless `--skip` overrules the objection.
+ * - `ask`: the command continues only if a person will see the warning, and answer a question.
+ * - `leave`: the service stays as it is, and the command continues with the others.
+ * - `keep`: as `leave`, unless `--skip` overrules the objection.
+ */
+type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'leave' | 'keep';
+
+/** `restore` is `rollback --restore`. It can't leave newer code alone, which would run on the older data (Safety 35). */
+const COLUMNS = { deploy: 0, rollback: 1, undo: 2, restore: 3, restart: 4, scale: 5 } as const;
+type Row<Effect> = readonly [Effect, Effect, Effect, Effect, Effect, Effect];
 
 // biome-ignore format: the columns are aligned
 const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKind, Row<ObjectionEffect>> = {
-  //                 deploy    rollback  undo      restart   scale
-  line:             ['line',   'line',   'line',   'line',   'line'],
-  note:             ['note',   'note',   'note',   'note',   'note'],
-  warning:          ['warn',   'warn',   'warn',   'warn',   'warn'],
-  dataNotYetAtRisk: ['warn',   'omit',   'omit',   'warn',   'warn'],
-  unknownVersion:   ['warn',   'omit',   'omit',   'omit',   'omit'],
-  mistakeInFiles:   ['refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
-  cannotStart:      ['refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
-  mayNotStart:      ['refuse', 'warn',   'warn',   'refuse', 'refuse'],
-  lacksCredentials: ['refuse', 'warn',   'warn',   'warn',   'warn'],
-  leavesData:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
-  leavesFolder:     ['refuse', 'warn',   'warn',   'refuse', 'refuse'],
-  cannotOpenData:   ['refuse', 'warn',   'warn',   'refuse', 'refuse'],
-  losesTaskData:    ['refuse', 'warn',   'warn',   'refuse', 'refuse'],
-  secondWriter:     ['refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
-  sharedDatabase:   ['refuse', 'warn',   'warn',   'refuse', 'refuse'],
-  opensHost:        ['refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
+  //                   deploy    rollback  undo      restore   restart   scale
+  line:               ['line',   'line',   'line',   'line',   'line',   'line'],
+  note:               ['note',   'note',   'note',   'note',   'note',   'note'],
+  warning:            ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  dataNotYetAtRisk:   ['warn',   'omit',   'omit',   'omit',   'warn',   'warn'],
+  unknownVersion:     ['warn',   'omit',   'omit',   'omit',   'omit',   'omit'],
+  closesHost:         ['note',   'warn',   'warn',   'warn',   'note',   'note'],
+  mistakeInFiles:     ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  cannotStart:        ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
+  mayNotStart:        ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  lacksCredentials:   ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],
+  leavesData:         ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  databaseLeavesData: ['refuse', 'keep',   'keep',   'keep',   'refuse', 'refuse'],
+  cannotOpenData:     ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
+  losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  secondWriter:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
+  sharedDatabase:     ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  opensHost:          ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
+  opensPath:          ['ask',    'leave',  'leave',  'ask',    'refuse', 'refuse'],
 };
 
 /** A finding, and what it does to the command that is being planned. */
 export type Ruling = { readonly finding: PlanFinding } & (
   | { readonly effect: MessageEffect; readonly text: Note }
   | { readonly effect: 'refuse'; readonly problem: ServiceProblem }
+  | { readonly effect: 'leave'; readonly service: string; readonly reason: string }
 );
 
-type Request = Pick<PlanIntent, 'command' | 'skip'>;
+type Request = Pick<PlanIntent, 'command' | 'skip' | 'restored' | 'canAsk'>;
+
+const columnOf = ({ command, restored }: Request) => COLUMNS[restored.length > 0 ? 'restore' : command];
 
 export function ruleOnFindings(findings: PlanFindings, request: Request): readonly Ruling[] {
   return findings.map((finding) =>
     'problem' in finding
       ? ruleOnObjection(finding, request)
-      : { finding, effect: EFFECTS[finding.kind][COLUMNS[request.command]], text: finding.text },
+      : { finding, effect: EFFECTS[finding.kind][columnOf(request)], text: finding.text },
   );
 }
 
-function ruleOnObjection(finding: Objection, { command, skip }: Request): Ruling {
+function ruleOnObjection(finding: Objection, request: Request): Ruling {
   const { kind, service, problem, consent, warning = `${service} ${problem.found}` } = finding;
-  const effect = EFFECTS[kind][COLUMNS[command]];
-  if (effect !== 'refuse') return { finding, effect, text: warning };
-  if (consent !== undefined && skip.includes(consent.volume)) {
-    return { finding, effect: consent.warning === undefined ? 'omit' : 'warn', text: consent.warning ?? warning };
+  const effect = EFFECTS[kind][columnOf(request)];
+  const isOverruled = consent !== undefined && request.skip.includes(consent.volume);
+  const overruled: Ruling = { finding, effect: consent?.warning ? 'warn' : 'omit', text: consent?.warning ?? warning };
+  switch (effect) {
+    case 'refuse':
+      return isOverruled ? overruled : refuse(finding);
+    case 'ask':
+      return request.canAsk ? { finding, effect: 'warn', text: warning } : refuse(finding);
+    case 'leave':
+      return leaveAlone(finding, '');
+    case 'keep':
+      return isOverruled
+        ? overruled
+        : leaveAlone(finding, `. To do without that data, roll back with \`--skip ${consent?.volume}\``);
+    default:
+      return { finding, effect, text: warning };
   }
-  const path = service === undefined ? problem.path : ['services', service, ...problem.path];
-  return { finding, effect, problem: { ...withSkipHint(finding, command), path } };
 }
 
-function withSkipHint({ problem, consent }: Objection, command: PlanCommand): ServiceProblem {
-  if (consent === undefined) return problem;
-  const hint = `${consent.when ?? 'To continue without that data'}, add \`--skip ${consent.volume}\` to the command`;
-  // A remedy is an edit of the Compose files, so a command without those files may print only what it has found.
-  const field = command === 'deploy' ? 'remedy' : 'found';
-  return { ...problem, [field]: `${problem[field]}. ${hint}` };
+function refuse(finding: Objection): Ruling {
+  const { service, problem, consent } = finding;
+  const path = service === undefined ? problem.path : ['services', service, ...problem.path];
+  const when = consent?.when ?? 'To continue without that data';
+  const hint = consent === undefined ? '' : `. ${when}, add \`--skip ${consent.volume}\` to the command`;
+  return { finding, effect: 'refuse', problem: { ...problem, path, remedy: `${problem.remedy}${hint}` } };
+}
+
+function leaveAlone(finding: Objection, hint: string): Ruling {
+  const { service, problem } = finding;
+  if (service === undefined) return refuse(finding);
+  const reason = finding.reason ?? `its former version can't start: ${problem.value ?? service} ${problem.found}`;
+  return { finding, effect: 'leave', service, reason: `${reason}${hint}` };
 }
 
 export function listRuledTexts(rulings: readonly Ruling[], effect: MessageEffect): readonly string[] {

@@ -16,7 +16,7 @@ interface FindingOrigin {
   readonly isFromTasks?: boolean;
 }
 
-export type PlanMessageKind = 'line' | 'note' | 'warning' | 'dataNotYetAtRisk' | 'unknownVersion';
+export type PlanMessageKind = 'line' | 'note' | 'warning' | 'dataNotYetAtRisk' | 'unknownVersion' | 'closesHost';
 
 /** A finding that stops no command. */
 export interface PlanMessage extends FindingOrigin {
@@ -25,17 +25,24 @@ export interface PlanMessage extends FindingOrigin {
 }
 
 export type ObjectionKind =
+  /** The Compose files probably don't say what their author means. */
   | 'mistakeInFiles'
   | 'cannotStart'
   | 'mayNotStart'
   | 'lacksCredentials'
+  /** A service would no longer see its data, which stays in its volume. */
   | 'leavesData'
-  | 'leavesFolder'
+  /** As `leavesData`, for a healthy database server. */
+  | 'databaseLeavesData'
+  /** The version of a database's image can't open the data. */
   | 'cannotOpenData'
+  /** Data without a disk would end with its task. */
   | 'losesTaskData'
   | 'secondWriter'
   | 'sharedDatabase'
-  | 'opensHost';
+  | 'opensHost'
+  /** Another service would get the requests of a private path, and admit more visitors. */
+  | 'opensPath';
 
 /** A finding that can stop a command. */
 export interface Objection extends FindingOrigin {
@@ -43,6 +50,8 @@ export interface Objection extends FindingOrigin {
   readonly problem: ServiceProblem;
   /** What the plan says if the command continues. @default the service's name, and what is wrong */
   readonly warning?: string;
+  /** Why a rollback leaves the service alone, as a clause after "because". @default what is wrong */
+  readonly reason?: string;
   /** @default `--skip` doesn't overrule the objection */
   readonly consent?: SkipConsent;
 }
@@ -67,15 +76,6 @@ export function attributeFindings(service: string, findings: PlanFindings): Plan
 
 export function markAsFromTasks(findings: PlanFindings): PlanFindings {
   return findings.map((finding) => ({ ...finding, isFromTasks: true }));
-}
-
-/** Objects to a change that takes a volume's data away from a service. The data stays in the volume. */
-export function objectToLeftData(
-  volume: string,
-  { consent: when, ...problem }: ServiceProblem & { readonly consent?: string },
-  warning?: string,
-): Objection {
-  return { kind: 'leavesData', problem, ...(warning && { warning }), consent: { volume, when, warning } };
 }
 
 /**

@@ -17,7 +17,6 @@ import { checkAccessSpelling, checkOpenedHosts } from './access/check-access.ts'
 import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
-import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { refuseSecondWriter } from './data/one-writer.ts';
 import { pathLabels } from './data/path-labels.ts';
@@ -31,7 +30,6 @@ import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
 import { checkDatabase } from './result/check-database.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
-import { checkStorage } from './result/check-storage.ts';
 import { checkVariables } from './result/check-variables.ts';
 import { warnOfIgnoredDatabaseVariables } from './settings/changed-database-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
@@ -50,6 +48,7 @@ import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
 import { ownNameInHealthCheck } from './start/own-host-name.ts';
 import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
+import { checkStorage } from './storage/check-storage.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { avoidFullMachines, forgetFullMachines } from './updates/avoid-full-machines.ts';
 import { checkDatabaseVersions } from './updates/check-database-versions.ts';
@@ -61,8 +60,6 @@ import { safeUpdates } from './updates/safe-updates.ts';
 
 const DEPLOY: readonly PlanCommand[] = ['deploy'];
 const RETURNS: readonly PlanCommand[] = ['rollback', 'undo'];
-const BY_HAND: readonly PlanCommand[] = ['restart', 'scale'];
-
 /** The plan that a person has approved has passed these steps, so its remaining changes need not pass them again. */
 const UNTIL_APPROVED: readonly PlanStage[] = ['beforeBuild', 'shown'];
 
@@ -153,10 +150,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
-  { check: keepDisks, stages: UNTIL_APPROVED }, // Safety 28
-  { check: checkStorage(['itself', 'gone', 'orphan']), commands: DEPLOY, stages: UNTIL_APPROVED },
-  { check: checkStorage(['itself', 'gone']), commands: ['rollback', ...BY_HAND], stages: UNTIL_APPROVED },
-  { check: checkStorage(['itself']), commands: ['undo'], stages: UNTIL_APPROVED },
+  { check: checkStorage, stages: UNTIL_APPROVED }, // Safety 28: does each service keep its data?
   { check: checkDatabase, stages: ['shown'] },
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { check: checkOpenedHosts, stages: UNTIL_APPROVED }, // A private host admits no new visitor unasked

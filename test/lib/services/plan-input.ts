@@ -79,7 +79,7 @@ export function contextWith(
 
 /** What a command makes of the findings of a rule. */
 export function messagesOf(findings: PlanFindings = [], command: PlanCommand = 'deploy') {
-  const rulings = ruleOnFindings(findings, { command, skip: [] });
+  const rulings = ruleOnFindings(findings, createPlanIntent(command, { prune: false }));
   return {
     lines: listRuledTexts(rulings, 'line'),
     notes: listRuledTexts(rulings, 'note'),

@@ -76,10 +76,7 @@ function describeResult({ result }: UndoReport): readonly string[] {
     result.hasIdleService
       ? 'The services are as they were before this command.'
       : 'The previous deployment runs again.',
-    ...describeIfAny(
-      result.held,
-      (names) => `The rollback left ${names} alone, so as not to interrupt work on the data.`,
-    ),
+    ...describeIfAny(result.held, (names) => `The rollback left ${names} alone. The warning above says why.`),
   ];
 }
 

@@ -1,12 +1,8 @@
 import { remark, splitNotes } from '../../../base/text/remarks.ts';
-import { OperateError } from '../../../operate/errors.ts';
 import {
-  containerOf,
-  hostPortsOf,
   imageOf,
   mountsOf,
   nameOf,
-  networksOf,
   portsOf,
   type ServiceSpec,
   shortName,
@@ -17,22 +13,26 @@ import type { StackPlanInput } from '../../model/plan-input.ts';
 import { hasServed, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
 import { findUnsafeMount } from '../../rules/updates/safe-updates.ts';
-import { type DockerWrite, networkNames, type PlanAnswer } from '../../swarm/answers.ts';
+import { type DockerWrite, networkNames } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { classifyServices, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
-import { listFixedPublishedPorts } from '../order-changes.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from '../plan-answer.ts';
-import { planFromWrites } from '../plan-stack.ts';
-import { withCurrentObjectIds } from '../record/content.ts';
+import { unpackAskedSpecs, withCurrentObjectIds } from '../record/content.ts';
+import {
+  createNoWayBackError,
+  describeLeftAlone,
+  type LeftAlone,
+  planWhatCanReturn,
+  serviceOfWrite,
+} from './left-alone.ts';
 import type { RollbackTarget } from './target.ts';
 import type { ReplacedSpecs } from './undo-scope.ts';
 
 export interface ReturnOptions {
   readonly input: StackPlanInput;
-  /** The volumes whose data is restored as well. @default none */
-  readonly restored?: readonly string[];
+
   /** The services that must stay as they are, each with its reason as a clause. @default none */
   readonly spared?: ReadonlyMap<string, string>;
   /**
@@ -48,6 +48,8 @@ export interface ReturnPlan extends StackPlan {
   readonly untouched: readonly string[];
   /** The names of the services that would have been rolled back, but must stay as they are (`ReturnOptions.spared`). */
   readonly held: readonly string[];
+  /** The services that a rule keeps as they are, by their names. */
+  readonly leftAlone: ReadonlyMap<string, LeftAlone>;
 }
 
 /**
@@ -62,6 +64,7 @@ export async function planReturn(
   options: ReturnOptions,
 ): Promise<ReturnPlan> {
   const { stack } = target;
+  const { restored } = options.input.intent;
   const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
   const services = Object.fromEntries(target.services.map(({ spec }) => [short(spec), { image: imageOf(spec) }]));
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
@@ -92,7 +95,7 @@ export async function planReturn(
     ];
   });
   const { spared = new Map<string, string>(), replaced } = options;
-  const readServiceName = ({ current, body }: DockerWrite): string => short(current?.Spec ?? body ?? {});
+  const readServiceName = (write: DockerWrite): string => serviceOfWrite(write, stack);
   const differs = ({ current }: DockerWrite, spec: ServiceSpec | null | undefined): boolean =>
     compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
   const writesInScope = wantedWrites.filter((write) => {
@@ -108,23 +111,14 @@ export async function planReturn(
   const untouched = oneOffServices.map(({ spec }) => short(spec));
   // With `--restore` there is no note that one-off services stay as they are, because the restore removes some of these
   // services, and says so.
-  const notes = (options.restored?.length ? [] : untouched).map((name) =>
+  const notes = (restored.length > 0 ? [] : untouched).map((name) =>
     remark('serviceLeftAlone', `${name} runs only once, so it stays as it is`),
   );
-  const { plan, problems } = await planFromWrites(
-    { stack, tree: undefined, ...splitNotes(notes) },
-    { ...answer, writes },
-    options.input,
-  );
-  const written = plan.changes.flatMap(({ verb, spec }) => (verb === 'remove' || spec === undefined ? [] : [spec]));
-  const reasons = [
-    ...problems.map(({ path: [, name], value, found }) => `${name}${value === undefined ? '' : `: ${value}`} ${found}`),
-    ...written.flatMap((spec) => listMissingNeeds(spec, target, answer).map((lack) => `${short(spec)} needs ${lack}`)),
-  ];
-  if (reasons.length > 0) throw createNoWayBackError(stack, reasons);
+  const formerlyDeclared = unpackAskedSpecs(target.release).map(short);
+  const source = { stack, tree: undefined, formerlyDeclared, ...splitNotes(notes) };
+  const { plan, leftAlone } = await planWhatCanReturn(source, { ...answer, writes }, { target, input: options.input });
   const keepsData = (spec: ServiceSpec): boolean =>
-    findUnsafeMount(spec) !== undefined &&
-    !mountsOf(spec).some(({ Source }) => options.restored?.includes(Source ?? ''));
+    findUnsafeMount(spec) !== undefined && !mountsOf(spec).some(({ Source }) => restored.includes(Source ?? ''));
   const changesToOlderImages = plan.changes.filter(
     ({ spec = {}, differences }) => keepsData(spec) && differences.some(({ kind }) => kind === 'image'),
   );
@@ -140,8 +134,10 @@ export async function planReturn(
       ...warnings,
       ...warnOfStoppedServices(plan),
       ...held.map((name) => `${name} stays as it is, because ${spared.get(name)}`),
+      ...[...leftAlone].map(describeLeftAlone),
     ],
     held,
+    leftAlone,
     isReturn: true,
     untouched,
   };
@@ -163,30 +159,3 @@ function withFormerBuild(change: StackChange): StackChange {
 }
 
 const FORMER_BUILD = 'the build that ran then';
-
-function createNoWayBackError(stack: string, reasons: readonly string[]): OperateError {
-  const found = `${stack} can't return to that deployment: ${reasons.join('; ')}`;
-  return new OperateError('NoWayBack', found, 'Nothing has changed. Fix that, or deploy Compose files that work.');
-}
-
-/** Lists the secrets, configs, networks and ports that a stored spec needs, and that it can no longer get. */
-function listMissingNeeds(spec: ServiceSpec, { stack }: RollbackTarget, { known }: PlanAnswer): readonly string[] {
-  const { Secrets, Configs } = containerOf(spec);
-  const objects = [
-    ...(Secrets ?? []).flatMap(({ SecretID, SecretName }) => (SecretID ? [] : `the secret ${SecretName}`)),
-    ...(Configs ?? []).flatMap(({ ConfigID, ConfigName }) => (ConfigID ? [] : `the config ${ConfigName}`)),
-  ];
-  const present = new Set(known.networks.map(({ name }) => name));
-  const networks = networksOf(spec)
-    .map((one) => one.Target ?? '')
-    .flatMap((name) => (present.has(name) ? [] : [`the network ${name}`]));
-  const wantedPorts = listFixedPublishedPorts(spec);
-  const ports = known.ports
-    .filter(
-      ({ service, published, protocol }) =>
-        !service.startsWith(`${stack}_`) && wantedPorts.has(`${published}/${protocol}`),
-    )
-    .filter(({ mode, published }) => mode !== 'host' || !hostPortsOf(spec).includes(published))
-    .map(({ service, published }) => `port ${published}, which ${service} has now`);
-  return [...[...objects, ...networks].map((what) => `${what}, which is gone`), ...ports];
-}

@@ -14,11 +14,11 @@ import {
   type DataAdvice,
   formatDataAdvice,
   markAsFromTasks,
-  objectToLeftData,
   type PlanFindings,
 } from '../findings.ts';
 import type { RuleContext, ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
+import { objectToLeftData } from '../storage/left-data.ts';
 import type { TaskChange } from '../task-change.ts';
 import { predictTaskChange } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
@@ -70,7 +70,7 @@ function checkDataBeforeTaskEnds(service: ServiceBeforeEnd, change: TaskChange, 
     change.endsTasks && driverWarning ? [asWarning(formatDataAdvice(driverWarning))] : [],
     change.endsTasks && isListIncomplete ? [asWarning(oldClusterWarning)] : [],
     judgeRisks(service, change, context),
-    judgeHostName(service, change),
+    judgeHostName(service, change, context),
     change.endsTasks && silentMachines.length > 0 ? [asWarning(noAnswerWarning)] : [],
   ].flat();
 }
@@ -184,6 +184,7 @@ export function describeHostNameRisk(name: string, { hostname, path }: { hostnam
 export function judgeHostName(
   { name, current, spec }: ServiceBeforeEnd,
   change: Pick<TaskChange, 'tasks' | 'endsTasks'>,
+  context: RuleContext,
 ): PlanFindings {
   if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return [];
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
@@ -208,5 +209,5 @@ export function judgeHostName(
     found: `would change, but ${name} stores its data in ${hostNameInUse.path} under the host name ${hostNameInUse.hostname}`,
     remedy: `\`hostname: "${hostNameInUse.hostname}"\``,
   };
-  return [objectToLeftData(volume, problem, warning)];
+  return [objectToLeftData({ ...problem, volume, warning }, { name, spec, current }, context)];
 }

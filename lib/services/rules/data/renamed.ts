@@ -11,6 +11,6 @@ export const keepHostNameAfterRename: ServiceCheck = ({ spec, current }, context
   return replaced.flatMap((former) => {
     const name = shortName(nameOf({ Spec: former }), context.stack);
     const change = { tasks: context.evidence.tasks.get(name) ?? [], endsTasks: true };
-    return judgeHostName({ name, current: former, spec }, change);
+    return judgeHostName({ name, current: former, spec }, change, context);
   });
 };

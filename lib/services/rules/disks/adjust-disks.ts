@@ -17,7 +17,7 @@ import { type DiskMount, findDiskRefusals, listDiskMountsOfService } from './ref
 import { collectSwarmServices, findServicesMounting, isOfStack, type WrittenService } from './services.ts';
 import { findStayingDisks } from './staying.ts';
 import { describeRestartCondition, withDisks, withRunningSizes } from './with-disks.ts';
-import { describeBackupCost, describeTotalDiskCost, formatDiskCost } from './words.ts';
+import { describeBackupCost, describeReplacedDisk, describeTotalDiskCost, formatDiskCost } from './words.ts';
 
 /** Gives the named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
 export const adjustVolumes: StackRule = (context) => {
@@ -210,5 +210,12 @@ function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
 /** Notes the disks whose last mount the deployment removes. */
 function noteUnusedDisks({ services, facts }: VolumeDecisions): readonly string[] {
   const before = services.running.filter((one) => isOfStack(one, services.stack));
-  return findStayingDisks(before, [...services.written, ...services.others], facts).map(({ words }) => words);
+  const isReplaced = (volume: string): boolean =>
+    services.written.some(
+      ({ before: was, mounts }) =>
+        was && volumeMountOf(was, volume) && mounts.some((one) => !volumeMountOf(was, one.volume)),
+    );
+  return findStayingDisks(before, [...services.written, ...services.others], facts).map(({ volume, sizeGiB, words }) =>
+    isReplaced(volume) ? describeReplacedDisk(volume, sizeGiB, facts) : words,
+  );
 }

@@ -32,10 +32,19 @@ export function describeTotalDiskCost(sizesGiB: readonly number[], { backup, pri
 
 /** One sentence about a disk that loses its last service. */
 export function describeStayingDisk(volume: string, sizeGiB: number, facts: Prices): string {
+  return `${describeKeptDisk(volume, sizeGiB, facts)}; to delete it: \`everswarm volumes delete ${volume}\``;
+}
+
+/** One sentence about a disk whose service gets another volume. It offers no deletion, because the data has not moved. */
+export function describeReplacedDisk(volume: string, sizeGiB: number, facts: Prices): string {
+  return `${describeKeptDisk(volume, sizeGiB, facts)}; keep it until the other volume has all the data that you need`;
+}
+
+function describeKeptDisk(volume: string, sizeGiB: number, facts: Prices): string {
   const { month } = diskPrice({ sizeGiB }, facts.backup, facts.prices);
   const price =
     facts.backup === undefined
       ? `${formatDollars(month)} a month`
       : `about ${formatDollars(month)} a month with backups`;
-  return `${volume} keeps its disk of ${sizeGiB} GiB, for ${price}; to delete it: \`everswarm volumes delete ${volume}\``;
+  return `${volume} keeps its disk of ${sizeGiB} GiB, for ${price}`;
 }

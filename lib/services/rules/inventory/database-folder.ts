@@ -4,8 +4,15 @@ import { posix } from 'node:path';
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { findServerExecutable, keepsDataIn, startsServer } from '../../docker/programs.ts';
+import {
+  findServerExecutable,
+  joinDatabasePatterns,
+  keepsDataIn,
+  startsDatabase,
+  startsServer,
+} from '../../docker/programs.ts';
 import { containerOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { readDatabaseImageVersion } from '../updates/database-change.ts';
 
 /** A service's Docker spec, and the result of inspecting its image on a machine, if one has done that. */
@@ -42,12 +49,51 @@ export function describeDataFolderSetting(server: string, path: string): string 
   return `\`${option} ${path}\` in its command`;
 }
 
+/** Reads a service's command without the script that prepares the start. It is empty if the image's command counts. */
+export function readProgramCommand(spec: ServiceSpec): string {
+  const { Command, Args } = containerOf(spec);
+  return withoutEntrypoint([...(Command ?? []), ...(Args ?? [])]);
+}
+
+const withoutEntrypoint = (words: readonly string[]): string => words.join(' ').replace(/^\S*entrypoint\S* /, '');
+
+/** Finds the part of a command that starts a database server, also in a script such as `sh -c "exec redis-server"`. */
+function findServerCommand(command: string): string | undefined {
+  if (command === '' || startsServer(command)) return command;
+  const script = /^\S*sh -\w*c (.*)/s.exec(command)?.[1] ?? '';
+  const steps = script.split(/;|&&|(?<!\\)\n/).map((step) => withoutEntrypoint([step.trim().replace(/^exec /, '')]));
+  return steps.find((step) => !step.startsWith('-') && startsServer(step));
+}
+
+/**
+ * Lists the places in named volumes where a service runs a database server. A backup job or a client has no such place,
+ * even if it uses the server's image, or an image that is built on it.
+ */
+export function listServerDataPlaces(service: ServiceWithImage): readonly { volume: string; folder: string }[] {
+  const { spec, image } = service;
+  const command = readProgramCommand(spec);
+  if (findServerCommand(command) === undefined) return [];
+  const isNamedAsServer = startsDatabase(imageOf(spec));
+  const hasOtherCommand = command === '' && !startsServer(withoutEntrypoint(image?.command ?? ['-']));
+  if (hasOtherCommand && !isNamedAsServer) return [];
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
+  const knownFolder = knownImage && findServerExecutable(knownImage) ? knownImage.folder : undefined;
+  const path = findDatabaseFolder(service)?.path ?? knownFolder;
+  const writable = outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly);
+  const guessed = isNamedAsServer ? writable.map(({ target }) => target).filter((one) => DATA_FOLDER.test(one)) : [];
+  return (path === undefined ? guessed : [path]).flatMap((one) => {
+    const { volume, folder } = locateInVolume(normalizeMountPath(one), service);
+    return volume !== undefined && writable.some((mount) => mount.volume === volume) ? [{ volume, folder }] : [];
+  });
+}
+
+const DATA_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)|[/_-]data/?$`);
+
 /** @returns `undefined` if the service runs no database server that we know, or if its folder is unknown */
 export function findDatabaseFolder(service: ServiceWithImage): DatabaseFolder | undefined {
-  const { Command, Args } = containerOf(service.spec);
-  const command = [...(Command ?? []), ...(Args ?? [])].join(' ').replace(/^\S*entrypoint\S* /, '');
-  const server = command === '' || startsServer(command) ? findServer(service) : undefined;
-  if (server === undefined) return undefined;
+  const command = findServerCommand(readProgramCommand(service.spec));
+  const server = findServer(service);
+  if (command === undefined || server === undefined) return undefined;
   const chosen = findChosenFolder(server, command, service.spec);
   const path = chosen?.path ?? findDefaultFolder(server, service);
   if (path === undefined) return undefined;

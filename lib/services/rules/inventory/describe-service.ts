@@ -80,7 +80,7 @@ export function describeUse(service: InventoryService, mount: VolumeMount, previ
     image: imageNameOf(spec),
     program,
     covered: [...new Set(others.filter((other) => pathBelow(path, other)))].sort(),
-    successors: previous?.successors,
+    isDropped: previous?.isDropped ?? false,
   };
 }
 

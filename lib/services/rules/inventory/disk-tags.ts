@@ -24,12 +24,13 @@ type TagFields = Readonly<Record<string, string | readonly string[] | undefined>
  * image=postgres server=postgres folder=/ version=17`.
  */
 export function writeDiskTag(stack: string, disk: RememberedDisk, record: InventoryRecord): string {
-  const [use] = disk.uses;
+  const use = disk.uses.find(({ isDropped }) => !isDropped) ?? disk.uses[0];
   const [database] = disk.databases ?? [];
   const { server, folder, version, isAbandoned } = database ?? {};
-  const { service, path, subpath, image, program, successors, covered } = use ?? {};
+  const { service, path, subpath, image, program, isDropped, covered } = use ?? {};
   const required = {
-    ...{ stack, env: record.envReading, service, path, subpath, image, program, successors, covered },
+    ...{ stack, env: record.envReading, service, path, subpath, image, program, covered },
+    dropped: isDropped ? 'true' : undefined,
     ...{ server, folder, version, abandoned: isAbandoned ? 'true' : undefined },
   };
   const optional = { services: record.services.map(({ name }) => name) };
@@ -71,7 +72,7 @@ export function readDiskTag(stack: string, volume: string, tag: string): Invento
   const [owner, env, service, path, subpath, image, program, server, folder, version] =
     'stack env service path subpath image program server folder version'.split(' ').map((name) => list(name)?.[0]);
   if (owner !== stack || (service === undefined) !== (path === undefined)) return undefined;
-  const details = { subpath, image, program, successors: list('successors'), covered: list('covered') };
+  const details = { subpath, image, program, isDropped: fields.has('dropped'), covered: list('covered') };
   const isAbandoned = fields.has('abandoned') || undefined;
   const disk = {
     volume,

@@ -4,11 +4,19 @@ import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/stor
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { readingOfServices } from '../../compose/variables/env-reading.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import { findExpectedData } from '../result/expected-data.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import { decideEnvReadingAfterPlan } from '../settings/record-env-reading.ts';
+import type { UsedVolume } from '../storage/expected-data.ts';
 import { hashProgram, type InventoryService } from './describe-service.ts';
-import { addUses, type DeployedStack, describeRunning, findRestoredDisk, mountsVolume } from './owned-disks.ts';
+import {
+  addUses,
+  type DeployedStack,
+  describeRunning,
+  findRestoredDisk,
+  hasLeftFiles,
+  listRecordedDisks,
+  mountsVolume,
+} from './owned-disks.ts';
 
 /**
  * The most disks in one record. A cluster has at most 100, so this leaves room for deleted disks, and keeps the record
@@ -24,7 +32,7 @@ export function createInventoryAtRemoval(
   previous: InventoryRecord | undefined,
 ): InventoryRecord {
   const services = describeRunning(running, previous);
-  const disks = addUses(new Map(previous?.disks.map((disk) => [disk.volume, disk])), services, undefined);
+  const disks = addUses(new Map(listRecordedDisks(previous).map((disk) => [disk.volume, disk])), services, undefined);
   return {
     services: listServices(services),
     disks: [...disks.values()].slice(-MAX_DISKS),
@@ -35,8 +43,12 @@ export function createInventoryAtRemoval(
 /**
  * Creates the record of a stack's services and of how they use their disks, as a plan would leave them. If the release
  * fails, the next plan corrects the record from the services that still run.
+ * @param formerlyDeclared for a rollback: the services that the files of the earlier release had
  */
-export function createInventoryAfterPlan(state: PlannedState): InventoryRecord {
+export function createInventoryAfterPlan(
+  state: PlannedState,
+  formerlyDeclared: readonly string[] = [],
+): InventoryRecord {
   const { stack, before, evidence, inventory, cluster, owned } = state;
   const planned = describePlanned(state);
   const replaced = new Set([...state.planned.map(({ spec }) => spec.Name), ...state.pruned.map(({ Name }) => Name)]);
@@ -49,12 +61,14 @@ export function createInventoryAfterPlan(state: PlannedState): InventoryRecord {
   const withData = cluster.volumes === undefined ? undefined : owned.withData;
   const disks = addUses(new Map(recordedDisks.map((disk) => [disk.volume, disk])), services, withData);
 
-  const listSuccessors = createSuccessorLookup(state);
   return {
     services: listServices(services),
     disks: [...disks.values()].slice(-MAX_DISKS).map((disk) => ({
       ...disk,
-      uses: disk.uses.map((use) => ({ ...use, successors: listSuccessors(disk.volume, use) })),
+      uses: disk.uses.map((use) => ({
+        ...use,
+        isDropped: isDroppedAfterPlan({ volume: disk.volume, use }, state, formerlyDeclared),
+      })),
       restoredDisk: findRestoredDisk(disk.volume, cluster.volumes) ?? disk.restoredDisk,
     })),
     envReading: decideEnvReadingAfterPlan(state),
@@ -82,12 +96,13 @@ function describePlanned({ planned, changes, results, evidence, inventory, tree 
 
 /**
  * Updates the stored record of a disk by removing the services that the plan takes the disk away from. The user has
- * agreed to that loss, for example with `--skip`, because the plan would otherwise have been refused.
+ * agreed to that loss, for example with `--skip`, because the plan would otherwise have been refused. A rollback
+ * needs no such agreement, so it gives nothing up by itself.
  */
-function withoutGivenUpUses(disk: RememberedDisk, { intent, planned }: PlannedState): RememberedDisk {
+function withoutGivenUpUses(disk: RememberedDisk, { intent, planned, tree }: PlannedState): RememberedDisk {
   const isGivenUp = (use: DiskUse): boolean => {
     const service = planned.find(({ name }) => name === use.service);
-    if (service === undefined || mountsVolume(service.spec, disk.volume)) return false;
+    if (tree === undefined || service === undefined || mountsVolume(service.spec, disk.volume)) return false;
     const replacement = outlineOf(service.spec).mounts.find(({ target }) => normalizeMountPath(target) === use.path);
     const isReplacedNow = replacement !== undefined && !mountsVolume(service.current, replacement.volume);
     return isReplacedNow || mountsVolume(service.current, disk.volume);
@@ -97,20 +112,19 @@ function withoutGivenUpUses(disk: RememberedDisk, { intent, planned }: PlannedSt
 }
 
 /**
- * Returns a function that lists the new names that a disk's service may have been given. A service counts as renamed if
- * it has left the Compose files but still runs, and a planned service seems to take its place.
+ * Records the one decision about a rename. A plan in which a similar service starts empty is refused, so a service that
+ * has left the files of an accepted plan has no successor.
  */
-function createSuccessorLookup(state: PlannedState) {
-  const { intent, planned } = state;
-  const possibleRenames = planned.flatMap((service) =>
-    findExpectedData(service, state)
-      .filter(({ owner, volume }) => owner === 'orphan' && state.tree !== undefined && !intent.skip.includes(volume))
-      .map(({ volume, use }) => ({ volume, previous: use.service, successor: service.name })),
-  );
-  return (volume: string, use: DiskUse): readonly string[] | undefined => {
-    const isInFiles = state.tree !== undefined && planned.some(({ name }) => name === use.service);
-    const added = possibleRenames.filter((one) => one.volume === volume && one.previous === use.service);
-    const names = new Set([...(use.successors ?? []), ...added.map(({ successor }) => successor)]);
-    return isInFiles || names.size === 0 ? undefined : [...names];
-  };
+function isDroppedAfterPlan(
+  { volume, use }: UsedVolume,
+  state: PlannedState,
+  formerlyDeclared: readonly string[],
+): boolean {
+  if (hasLeftFiles(use.service, state)) return true;
+  const planned = state.planned.find(({ name }) => name === use.service);
+  const current = state.before.services.find(({ Spec }) => Spec.Name === `${state.stack}_${use.service}`)?.Spec;
+  const hadDisk = mountsVolume(current, volume);
+  if (!mountsVolume(planned?.spec ?? current, volume)) return hadDisk || use.isDropped === true;
+  const isInFiles = state.tree !== undefined || formerlyDeclared.includes(use.service);
+  return hadDisk && !isInFiles && use.isDropped === true;
 }

@@ -51,11 +51,20 @@ export function listOwnedDisks(context: RuleContext): OwnedDisks {
   const { stack, inventory, cluster, before, evidence } = context;
   const withData = listVolumesWithData(context);
   const running = { stack, specs: before.services.map(({ Spec }) => Spec), tasks: evidence.tasks };
-  const stored = (inventory.record?.disks ?? []).map((disk) => forgetReplacedDatabases(disk, cluster.volumes));
+  const stored = listRecordedDisks(inventory.record).map((disk) => forgetReplacedDatabases(disk, cluster.volumes));
   const services = describeRunning(running, inventory.record);
   const remembered = addUses(new Map(stored.map((disk) => [disk.volume, disk])), services, withData);
   const unrecorded = [...withData].filter((volume) => volume.startsWith(`${stack}_`) && !remembered.has(volume));
   return { withData, remembered, unrecorded };
+}
+
+/** Everswarm 0.3.0 didn't mark dropped disks, but its record lacks the services that an earlier plan has removed. */
+export function listRecordedDisks(record: InventoryRecord | undefined): readonly RememberedDisk[] {
+  const isGone = (service: string): boolean => !record?.services.some(({ name }) => name === service);
+  return (record?.disks ?? []).map((disk) => ({
+    ...disk,
+    uses: disk.uses.map((use) => ({ ...use, isDropped: use.isDropped ?? isGone(use.service) })),
+  }));
 }
 
 /** Lists the volumes with a disk or a backup. A disk that a restore has replaced doesn't count. */
@@ -171,4 +180,9 @@ function mergeUses({ volume, uses }: RememberedDisk, users: readonly InventorySe
 
 export function mountsVolume(spec: ServiceSpec | undefined, volume: string): boolean {
   return volumesOf([outlineOf(spec ?? {})]).includes(volume);
+}
+
+/** Whether the Compose files lack a service. A service of a profile that the command has not chosen is still in them. */
+export function hasLeftFiles(service: string, { tree, planned, results }: RuleContext): boolean {
+  return tree !== undefined && !planned.some(({ name }) => name === service) && !results.inactive?.includes(service);
 }

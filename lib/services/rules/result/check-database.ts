@@ -9,8 +9,7 @@ import { normalizeMountPath, pathBelow, shortHash } from '../../compose/mounts/p
 import { imageOf } from '../../docker/service-spec.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import type { VolumeMount } from '../../swarm/specs/mounts.ts';
-import { describeEditThatKeepsVolume } from '../data/keep-disks.ts';
-import { asWarning, objectToLeftData, type PlanFinding, type PlanFindings } from '../findings.ts';
+import { asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
 import {
   type DatabaseFolder,
   describeDataFolderSetting,
@@ -20,6 +19,8 @@ import {
 import { listDataDiskMounts, readVersionFiles, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedService } from '../rule.ts';
+import { objectToLeftData } from '../storage/left-data.ts';
+import { describeEditThatKeepsVolume } from '../storage/remedies.ts';
 import { judgeVersionChange } from '../updates/check-database-versions.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import { findDataFormat, readDatabaseImageVersion } from '../updates/database-change.ts';
@@ -121,7 +122,7 @@ function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: Plan
     found: `would make ${name} look for its database in ${looksAt.path}, but its data is ${place}`,
     remedy: describeHowToReachData(server, data, state),
   };
-  return [{ ...objectToLeftData(mount.volume, problem, warning), kind: 'leavesFolder' }];
+  return [objectToLeftData({ ...problem, volume: mount.volume, warning }, service, state)];
 }
 
 /**

@@ -5,10 +5,10 @@ import type { Bundle } from '../../../../../lib/services/compose/bundle.ts';
 import { fieldsTree } from '../../../../../lib/services/compose/values/tree.ts';
 import { CONSTRAINTS, MOUNTS, type Mount, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { DiskFound, VolumeFacts } from '../../../../../lib/services/model/volume-facts.ts';
-import { keepDisks } from '../../../../../lib/services/rules/data/keep-disks.ts';
 import { adjustVolumes } from '../../../../../lib/services/rules/disks/adjust-disks.ts';
 import { copyAgainAfterRestore, mountFilesWithoutDisk } from '../../../../../lib/services/rules/disks/copy-steps.ts';
 import { applyRules } from '../../../../../lib/services/rules/steps.ts';
+import { checkStorage } from '../../../../../lib/services/rules/storage/check-storage.ts';
 import { keepUnnamed } from '../../../../../lib/services/rules/unnamed/keep-unnamed.ts';
 import { KNOWN } from '../../../../../lib/services/swarm/answers.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
@@ -143,7 +143,14 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
       { adjustAll: adjustVolumes },
       { adjust: copyAgainAfterRestore },
       ...(isReturn ? [] : [{ adjust: mountFilesWithoutDisk }]),
-      { check: keepDisks },
+      {
+        check: (service, now) =>
+          checkStorage(service, {
+            ...now,
+            changes: [],
+            owned: { withData: new Set(), remembered: new Map(), unrecorded: [] },
+          }),
+      },
     ],
     context,
   );

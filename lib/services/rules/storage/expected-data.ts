@@ -1,20 +1,21 @@
 /** Decides which of a stack's data belongs to a service, also if the service has no mount for that data. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { DiskUse } from '../../../aws/store/inventory.ts';
 import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { isKeyOf, recoverPathFromVolumeKey } from '../../compose/mounts/unnamed/names.ts';
-import { shortName } from '../../docker/service-spec.ts';
+import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { disksByPath, isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { copiedFolderOf } from '../disks/copy-steps.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
-import { hashProgram, imageNameOf, listDataDiskMounts } from '../inventory/describe-service.ts';
-import { mountsVolume } from '../inventory/owned-disks.ts';
-import type { PlannedService } from '../rule.ts';
-import type { PlannedState } from './planned-state.ts';
+import { hashProgram, imageNameOf, listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
+import { hasLeftFiles, mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 
 /**
  * A volume with data, and the service and path at which it was last mounted. The path is empty if there is no record,
@@ -31,10 +32,33 @@ export interface ExpectedData extends UsedVolume {
    * an `orphan`, which has left the Compose files but still runs.
    */
   readonly owner: 'itself' | 'gone' | 'orphan';
+  /** The service's present mount of the volume. @default only the record connects the two */
+  readonly running?: VolumeMount;
 }
 
-/** Finds the data that belongs to a service, except for the volumes that it mounts now (see `keep-disks.ts`). */
 export function findExpectedData(service: PlannedService, state: PlannedState): readonly ExpectedData[] {
+  return [...listMountedData(service, state), ...findRecordedData(service, state)];
+}
+
+function listMountedData({ name, current = {} }: PlannedService, state: PlannedState): readonly ExpectedData[] {
+  const outline = outlineOf(current);
+  return outline.mounts
+    .filter((mount) => hasData(mount, state) && (mount.kind === 'disk' || !isDisposableMount(outline, mount)))
+    .map((running) => {
+      const place = { path: normalizeMountPath(running.target), subpath: subpathOf(current, running) };
+      const use = { service: name, image: imageNameOf(current), ...place };
+      return { volume: running.volume, use, owner: 'itself', running };
+    });
+}
+
+/** Whether a mounted volume may hold data. A disk that the controller has not created yet holds none. */
+function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
+  const record = volumes?.records.get(volume);
+  const isNotCreatedYet = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
+  return kind === 'local' || (kind === 'disk' && !isNotCreatedYet);
+}
+
+function findRecordedData(service: PlannedService, state: PlannedState): readonly ExpectedData[] {
   if (copiedFolderOf(service.spec) !== undefined) return [];
   return listUsedVolumes(service, state).flatMap((used): readonly ExpectedData[] => {
     if (mountsVolume(service.current, used.volume)) return [];
@@ -72,9 +96,8 @@ function readUseFromName(volume: string, service: PlannedService, state: Planned
  * @returns `undefined` if that service is still a part of the stack
  */
 function findStateOfOwner({ service: owner }: DiskUse, state: PlannedState): 'gone' | 'orphan' | undefined {
-  const { stack, planned, pruned, before, results } = state;
-
-  if (planned.some(({ name }) => name === owner) || results.inactive?.includes(owner)) return undefined;
+  const { stack, pruned, before } = state;
+  if (!hasLeftFiles(owner, state)) return undefined;
   const name = `${stack}_${owner}`;
   const staysUp = before.services.some(({ Spec }) => Spec.Name === name) && !pruned.some(({ Name }) => Name === name);
   return staysUp ? 'orphan' : 'gone';
@@ -99,7 +122,7 @@ function mayReplace(used: UsedVolume, service: PlannedService, state: PlannedSta
 
 function resemblesOwner({ volume, use }: UsedVolume, service: PlannedService, state: PlannedState): boolean {
   const { name, spec } = service;
-  if (use.successors?.includes(name)) return true;
+
   if (!hasMatchingImage({ volume, use }, service, state)) return false;
   if (listDataDiskMounts(spec).some((mount) => mount.volume === volume)) return true;
 
@@ -182,4 +205,26 @@ function listStoragePaths({ name, spec }: PlannedService, { results }: PlannedSt
 
 function overlaps(one: string, other: string): boolean {
   return one !== '' && other !== '' && (pathBelow(one, other) !== undefined || pathBelow(other, one) !== undefined);
+}
+
+export function isOwnKeptFolder({ volume, use, owner }: ExpectedData, { stack }: PlannedState): boolean {
+  return owner === 'itself' && isKeyOf(use.service, shortName(volume, stack));
+}
+
+/**
+ * Whether the plan gives a service back the disks that it had before a restore of the Swarm. That needs no `--skip`,
+ * because a person has agreed to those disks before.
+ * @param isLikely the answer to use if an earlier version of Everswarm has not recorded those disks
+ */
+export function undoesRestore(
+  { name, spec, current = {} }: PlannedService,
+  context: RuleContext,
+  isLikely: boolean,
+): boolean {
+  const { setback, volumes } = context.cluster;
+  if (setback?.mounts === undefined) return setback !== undefined && isLikely;
+  const hasRecordedDisks = (serviceSpec: ServiceSpec): boolean =>
+    isDeepStrictEqual(disksByPath(serviceSpec), setback.mounts?.[name]);
+  const exist = Object.values(disksByPath(spec)).every((volume) => volumes?.records.get(volume)?.state === 'used');
+  return exist && hasRecordedDisks(spec) && !hasRecordedDisks(current);
 }

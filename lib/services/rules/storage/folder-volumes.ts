@@ -6,9 +6,9 @@ import { volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { isHashed } from '../../compose/mounts/unnamed/names.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
-import type { PlannedState } from './planned-state.ts';
 
 /**
  * A volume that an earlier `deploy` may have created for a bind mount of a project folder, such as `./data:/data`, with
