@@ -1,17 +1,22 @@
 import { counted } from '../base/text/words.ts';
 import { OperateError } from '../operate/errors.ts';
 import { logDecision, type Operator } from '../operate/operator.ts';
+import { loadSpecAndRecords } from '../operate/situation.ts';
 import { findDataLostAtRemoval } from './commands/check-data.ts';
 import { deleteLocalVolumes, listDisposableVolumes } from './commands/disposable-volumes.ts';
 import { isRunUnderWay, removeWithRuns, runsOfStack } from './commands/jobs/runs.ts';
 import { readStayingDisks, readVolumeFacts } from './disks/read-facts.ts';
+import { containerOf } from './docker/service-spec.ts';
 import type { ClusterAccess, CommandTools } from './model/tools.ts';
 import { readStartsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
 import { describeInterruptedMigration, readRunningMigrations } from './plan/record/migrations.ts';
 import { rememberServices } from './release/remember-stack.ts';
 import { listPrivateMarksBeforeRemoval } from './rules/access/private-marks.ts';
+import { findFirstStartImage } from './rules/database/first-start-variables.ts';
+import { planLoginMarks } from './rules/database/logins.ts';
 import { isOfStack } from './rules/disks/services.ts';
 import { findDeployLeftovers, removeLocalNetworks } from './swarm/leftovers.ts';
+import { readSwarmInventory } from './swarm/manager.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
 import { describeRunProgress, readServices, unknownStack } from './swarm/stack-state.ts';
 import { readVolumeUsers, type VolumeUser } from './swarm/volume-users.ts';
@@ -64,17 +69,25 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
   person.tell({ kind: 'warnings', warnings: starts.warnings });
   const users = await readVolumeUsers(session);
   const deletedVolumes = await askAboutData(removal, users);
-  await rememberServices(
-    removal,
-    stack,
-    users.filter((user) => isOfStack(user, stack)),
-  );
-  await writeMarks(
-    session,
-    new Map([...starts.marks, ...listPrivateMarksBeforeRemoval(found.services, found.read.addressed)]),
-  );
+  const own = users.filter((user) => isOfStack(user, stack));
+  await rememberServices(removal, stack, own);
+  const privateMarks = listPrivateMarksBeforeRemoval(found.services, found.read.addressed);
+  await writeMarks(session, new Map([...starts.marks, ...privateMarks, ...(await readLoginMarks(removal, own))]));
   const runs = await removeAll(removal, found);
   return { services: found.services.map(({ name }) => name), runs, disks, deletedVolumes };
+}
+
+/** Finds the marks by which a later deployment notices that a database returns with another password. */
+async function readLoginMarks(
+  { operator, session }: Removal,
+  services: readonly VolumeUser[],
+): Promise<ReadonlyMap<string, boolean>> {
+  const ending = services
+    .map(({ service }) => service.Spec)
+    .filter((spec) => containerOf(spec).Env?.length && findFirstStartImage(spec));
+  if (ending.length === 0) return new Map();
+  const [{ configs }, { records }] = await Promise.all([readSwarmInventory(session), loadSpecAndRecords(operator)]);
+  return planLoginMarks({ ending, coming: [] }, { configs, records: records.disks });
 }
 
 /** Reads what belongs to the stack, and tells the person what the removal will stop. */

@@ -24,6 +24,8 @@ import { holdRelease } from './release/ending/end-command.ts';
 import { adviseAfterRestartOrScale } from './release/ending/next-steps.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
+import { rememberPlan } from './release/remember-stack.ts';
+import { servesDisk } from './rules/start/disk-defaults.ts';
 import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { type DockerWrite, networkNames } from './swarm/answers.ts';
@@ -92,6 +94,9 @@ async function carryOut(
     ingress: input.cluster.ingress,
     reason,
   };
+  // Only a running database shows the version of its data, so that is recorded before the database stops.
+  if (approved.changes.some(({ spec = {} }) => replicasOf(spec) === 0 && servesDisk(spec)))
+    await rememberPlan(deployment, approved);
   const released = await releaseWithoutFiles(deployment, steps, change);
   const affected = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
   const except = [...approved.before.conditions.keys()].filter((name) => !affected.has(name));

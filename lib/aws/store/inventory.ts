@@ -46,6 +46,8 @@ const DATABASE_ON_DISK = z.object({
    * instead. @default false
    */
   isAbandoned: z.boolean().optional(),
+  /** True if a command has seen a healthy server on these files. @default a plan only expected the files */
+  hasServed: z.boolean().optional(),
   /** A hash of the Docker image whose database server has opened these files last. @default it is unknown */
   image: z.string().optional(),
 });

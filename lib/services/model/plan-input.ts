@@ -109,6 +109,12 @@ export interface PlannedIngress {
 /** The controller's records of disks, by the name of the volume. */
 export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;
 
+/** Returns the ID of a volume's disk, unless the disk has never been used and so has no data. */
+export function findUsedDiskId(records: DiskRecords, volume: string): string | undefined {
+  const record = records?.get(volume);
+  return record?.state === 'used' ? record.diskId : undefined;
+}
+
 /** Whether one of these machines has an image; `undefined` if that is not certain. */
 export type FindImage = (image: string, instanceIds: readonly string[]) => Promise<boolean | undefined>;
 

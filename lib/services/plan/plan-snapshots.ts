@@ -1,6 +1,7 @@
 import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { ClusterFacts, DiskRecords } from '../model/plan-input.ts';
+import type { ClusterFacts } from '../model/plan-input.ts';
+import { findUsedDiskId } from '../model/plan-input.ts';
 import {
   listWrittenServiceChanges,
   type PlannedSnapshots,
@@ -40,10 +41,4 @@ export function planSnapshots(
   if (days === undefined || before === undefined || volumes.length === 0) return undefined;
   const required = listUsedDisks(written.map(({ spec }) => spec).filter((spec) => listDeletedFiles(spec).length > 0));
   return { volumes: volumes.toSorted(), before, days, ...(required.length > 0 && { required }) };
-}
-
-/** Returns the ID of a volume's disk, unless the disk has never been used and so has no data. */
-export function findUsedDiskId(records: DiskRecords, volume: string): string | undefined {
-  const record = records?.get(volume);
-  return record?.state === 'used' ? record.diskId : undefined;
 }

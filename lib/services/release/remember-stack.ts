@@ -48,7 +48,9 @@ export async function rememberServices(recorder: Recorder, stack: string, servic
     return disks.length === 0 ? [] : [[shortName(name, stack), { tasks, disks }] as const];
   });
   const tasks = await inspectTasks(createEngineAsker(operator), new Map(inspections));
-  const running = { stack, specs: services.map(({ service }) => service.Spec), tasks };
+  const isHealthy = (name: string): boolean =>
+    services.some((one) => one.name === `${stack}_${name}` && one.tasks[0]?.state === 'running');
+  const running = { stack, specs: services.map(({ service }) => service.Spec), tasks, isHealthy };
   await runSideWork(recorder, describeLoss(stack), async () => {
     const record = createInventoryAtRemoval(running, await operator.store.inventory(stack));
     await operator.store.putInventory(stack, record);

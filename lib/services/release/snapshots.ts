@@ -5,9 +5,9 @@ import { askForPolicy, type PolicyPlace } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { flushDisks } from '../disks/flush.ts';
+import { findUsedDiskId } from '../model/plan-input.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
-import { findUsedDiskId } from '../plan/plan-snapshots.ts';
 
 /**
  * Takes the planned snapshots, and returns as soon as their point in time is fixed. If AWS refuses a snapshot that is

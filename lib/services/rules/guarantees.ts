@@ -23,15 +23,14 @@ import { pathLabels } from './data/path-labels.ts';
 import { keepHostNameAfterRename } from './data/renamed.ts';
 import { checkSameProject } from './data/same-project.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
+import { checkDatabase } from './database/check-database.ts';
 import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyAgainAfterRestore, copyCommand, mountFilesWithoutDisk } from './disks/copy-steps.ts';
 import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
-import { checkDatabase } from './result/check-database.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
-import { warnOfIgnoredDatabaseVariables } from './settings/changed-database-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
 import { addFieldsDockerIgnores } from './settings/fields-docker-ignores.ts';
 import { checkFormerSecrets } from './settings/former-secrets.ts';
@@ -51,7 +50,6 @@ import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
 import { checkStorage } from './storage/check-storage.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { avoidFullMachines, forgetFullMachines } from './updates/avoid-full-machines.ts';
-import { checkDatabaseVersions } from './updates/check-database-versions.ts';
 import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-processor.ts';
 import { forceApprovedTasks, forceNewTasks } from './updates/force-new-tasks.ts';
@@ -113,8 +111,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { check: refuseSecondWriter, stages: UNTIL_APPROVED }, // Safety 29
   { adjust: judgeNewDisks, stages: UNTIL_APPROVED }, // Safety 32: a new disk starts as the plan says
   { adjust: addFieldsDockerIgnores },
-  { check: checkDatabaseVersions },
-  { check: warnOfIgnoredDatabaseVariables },
+
   { check: checkFormerSecrets, commands: RETURNS },
   { check: checkJobs },
   { check: checkRoleMachines, stages: UNTIL_APPROVED },
@@ -151,7 +148,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
   { check: checkStorage, stages: UNTIL_APPROVED }, // Safety 28: does each service keep its data?
-  { check: checkDatabase, stages: ['shown'] },
+  { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { check: checkOpenedHosts, stages: UNTIL_APPROVED }, // A private host admits no new visitor unasked
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },

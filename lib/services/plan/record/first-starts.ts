@@ -11,6 +11,7 @@ import { loadSpecAndRecords } from '../../../operate/situation.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import { pickTaskReplacingFields, replicasOf } from '../../docker/spec-parts.ts';
 import type { DiskRecords } from '../../model/plan-input.ts';
+import { findUsedDiskId } from '../../model/plan-input.ts';
 import { listWrittenServiceChanges, type StackNow, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { FirstStart } from '../../swarm/about.ts';
@@ -21,7 +22,6 @@ import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { readServices, type ServiceState, type TaskState } from '../../swarm/stack-state.ts';
 import { readExitCode } from '../../swarm/task-exit.ts';
 import { hasOpenPort } from '../../swarm/terminal/examine.ts';
-import { findUsedDiskId } from '../plan-snapshots.ts';
 import { releaseStepOf } from '../release-steps.ts';
 
 export interface SeenStart extends FirstStart {

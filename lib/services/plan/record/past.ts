@@ -2,11 +2,14 @@
  * Finds out what became of a stack's earlier releases before a new release begins. `readPast` returns the findings, and
  * its field `forRelease` has those that are stored in the new release's history entry for later commands.
  */
+
+import { nameOf } from '../../docker/service-spec.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
-import { isReturnCommand } from '../../model/plan-input.ts';
+import { type DiskRecords, isReturnCommand } from '../../model/plan-input.ts';
 import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { planPrivateMarks } from '../../rules/access/private-marks.ts';
+import { planLoginMarks } from '../../rules/database/logins.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import {
   describeIncompleteDisk,
@@ -49,7 +52,7 @@ export async function readPast(
 
   const cut = starts.flatMap((start) => (start.stage === 'cut' ? start.volumes : []));
   const incomplete = planIncompleteMarks({ volumes, cut }, before, { records, skip: intent.skip });
-  const marks = new Map([...planPrivateMarks(plan), ...incomplete.marks]);
+  const marks = new Map([...planPrivateMarks(plan), ...listLoginMarks(plan, records), ...incomplete.marks]);
   const warnings = [...warnOfInterruptedStarts(plan, starts), ...incomplete.warnings];
   const firstStarts = listNextFirstStarts(plan, starts);
   const recordedStarts = before.kept
@@ -79,4 +82,12 @@ function planIncompleteMarks(
     if (isIncomplete) warnings.push(describeIncompleteDisk(volume));
   }
   return { marks, warnings };
+}
+
+function listLoginMarks(plan: StackPlan, records: DiskRecords): ReadonlyMap<string, boolean> {
+  const { stack, before, changes } = plan;
+  const changed = changes.flatMap(({ kind, name }) => (kind === 'service' ? `${stack}_${name}` : []));
+  const ending = before.services.flatMap((one) => (changed.includes(nameOf(one)) ? one.Spec : []));
+  const coming = listWrittenServiceChanges(plan).flatMap(({ spec }) => spec ?? []);
+  return planLoginMarks({ ending, coming }, { configs: before.configs, records });
 }

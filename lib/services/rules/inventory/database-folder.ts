@@ -1,7 +1,6 @@
 /** Finds the folder in which a database server really looks for its data, and the volume that has this folder. */
 
 import { posix } from 'node:path';
-import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import {
@@ -13,13 +12,7 @@ import {
 } from '../../docker/programs.ts';
 import { containerOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import { readDatabaseImageVersion } from '../updates/database-change.ts';
-
-/** A service's Docker spec, and the result of inspecting its image on a machine, if one has done that. */
-export interface ServiceWithImage {
-  readonly spec: ServiceSpec;
-  readonly image: InspectedImage | undefined;
-}
+import { readDatabaseImageVersion, type ServiceWithImage } from './image-version.ts';
 
 export interface DatabaseFolder {
   /** The server's executable, such as `postgres`. */
@@ -65,6 +58,11 @@ function findServerCommand(command: string): string | undefined {
   return steps.find((step) => !step.startsWith('-') && startsServer(step));
 }
 
+/** Whether a service keeps its image's command, or has a command that starts a database server. */
+export function mayStartServer(spec: ServiceSpec): boolean {
+  return findServerCommand(readProgramCommand(spec)) !== undefined;
+}
+
 /**
  * Lists the places in named volumes where a service runs a database server. A backup job or a client has no such place,
  * even if it uses the server's image, or an image that is built on it.
@@ -72,7 +70,7 @@ function findServerCommand(command: string): string | undefined {
 export function listServerDataPlaces(service: ServiceWithImage): readonly { volume: string; folder: string }[] {
   const { spec, image } = service;
   const command = readProgramCommand(spec);
-  if (findServerCommand(command) === undefined) return [];
+  if (!mayStartServer(spec)) return [];
   const isNamedAsServer = startsDatabase(imageOf(spec));
   const hasOtherCommand = command === '' && !startsServer(withoutEntrypoint(image?.command ?? ['-']));
   if (hasOtherCommand && !isNamedAsServer) return [];

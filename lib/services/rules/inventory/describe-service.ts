@@ -10,8 +10,8 @@ import { isBuiltFor } from '../../docker/stand-in.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { copiedFolderOf } from '../disks/copy-steps.ts';
-import { readDatabaseImageVersion } from '../updates/database-change.ts';
-import { findDatabaseFolder, type ServiceWithImage } from './database-folder.ts';
+import { findDatabaseFolder } from './database-folder.ts';
+import { readDatabaseImageVersion, type ServiceWithImage } from './image-version.ts';
 
 /** A service as it runs, or as a plan would leave it. */
 export interface InventoryService extends ServiceWithImage {
@@ -21,6 +21,8 @@ export interface InventoryService extends ServiceWithImage {
   readonly program: string | undefined;
   /** The tasks that run with this spec. */
   readonly tasks: readonly TaskSeen[];
+  /** A task runs this spec, and has passed its health check. */
+  readonly isHealthy: boolean;
 }
 
 /**
@@ -99,12 +101,18 @@ export function describeDatabase(
   const previous = known?.find((one) => one.server === server && one.folder === folder);
   // The image's version is recorded as the version of the data only if the server has run with this spec, or if the
   // database is new. A server that has not started yet says nothing about the data that is already on its disk.
-  const hasOpenedIt = service.tasks.length > 0 || (known !== undefined && previous === undefined);
+  const hasOpenedIt = service.isHealthy || (known !== undefined && previous === undefined);
   if (!hasOpenedIt) return { ...previous, server, folder, isAbandoned: undefined };
   const image = shortHash(imageOf(service.spec));
   const remembered = previous?.image === image ? previous.version : undefined;
   const inData = readVersionFiles(service.tasks)?.[`${path}/PG_VERSION`];
-  return { server, folder, image, version: inData ?? readDatabaseImageVersion(service) ?? remembered };
+  return {
+    server,
+    folder,
+    image,
+    hasServed: service.isHealthy || undefined,
+    version: inData ?? readDatabaseImageVersion(service) ?? remembered,
+  };
 }
 
 /** The files that name the version of a database's data, by their paths. `undefined` if no machine has listed them. */

@@ -3,6 +3,7 @@
 import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/store/inventory.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { readingOfServices } from '../../compose/variables/env-reading.ts';
+import { isServiceHealthy } from '../../model/stack-plan.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import { decideEnvReadingAfterPlan } from '../settings/record-env-reading.ts';
@@ -11,6 +12,7 @@ import { hashProgram, type InventoryService } from './describe-service.ts';
 import {
   addUses,
   type DeployedStack,
+  describeDeployedStack,
   describeRunning,
   findRestoredDisk,
   hasLeftFiles,
@@ -49,11 +51,14 @@ export function createInventoryAfterPlan(
   state: PlannedState,
   formerlyDeclared: readonly string[] = [],
 ): InventoryRecord {
-  const { stack, before, evidence, inventory, cluster, owned } = state;
+  const { before, inventory, cluster, owned } = state;
   const planned = describePlanned(state);
   const replaced = new Set([...state.planned.map(({ spec }) => spec.Name), ...state.pruned.map(({ Name }) => Name)]);
   const staying = before.services.map(({ Spec }) => Spec).filter(({ Name }) => !replaced.has(Name));
-  const services = [...planned, ...describeRunning({ stack, specs: staying, tasks: evidence.tasks }, inventory.record)];
+  const services = [
+    ...planned,
+    ...describeRunning({ ...describeDeployedStack(state), specs: staying }, inventory.record),
+  ];
 
   const givenUp = state.intent.skip.filter((volume) => owned.withData.has(volume) && !owned.remembered.has(volume));
   const rememberedDisks = [...owned.remembered.values()].map((disk) => withoutGivenUpUses(disk, state));
@@ -79,7 +84,15 @@ function listServices(services: readonly InventoryService[]): InventoryRecord['s
   return services.map(({ name, program }) => ({ name, program })).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function describePlanned({ planned, changes, results, evidence, inventory, tree }: PlannedState): InventoryService[] {
+function describePlanned({
+  planned,
+  changes,
+  results,
+  evidence,
+  inventory,
+  tree,
+  before,
+}: PlannedState): InventoryService[] {
   const changed = new Set(changes.filter(({ kind }) => kind === 'service').map(({ name }) => name));
   const programs = new Map(inventory.record?.services.map(({ name, program }) => [name, program]));
   return planned.map(({ name, spec }) => {
@@ -89,6 +102,7 @@ function describePlanned({ planned, changes, results, evidence, inventory, tree 
       spec,
       image: evidence.images.get(name),
       program: (tree === undefined ? programs.get(name) : undefined) ?? hashProgram(spec, build),
+      isHealthy: !changed.has(name) && isServiceHealthy(before, name),
       tasks: changed.has(name) ? [] : (evidence.tasks.get(name) ?? []),
     };
   });

@@ -8,6 +8,7 @@ import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/stor
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackInventory } from '../../model/inventory.ts';
+import { isServiceHealthy } from '../../model/stack-plan.ts';
 import { collectVolumesWithData, type VolumeFacts } from '../../model/volume-facts.ts';
 import { type EngineEvidence, imageOfTasks } from '../../swarm/look.ts';
 import { isRun } from '../../swarm/specs/job-template.ts';
@@ -30,6 +31,13 @@ export interface DeployedStack {
   readonly stack: string;
   readonly specs: readonly ServiceSpec[];
   readonly tasks: EngineEvidence['tasks'];
+  /** @param name the service's name without the stack's prefix */
+  isHealthy(name: string): boolean;
+}
+
+export function describeDeployedStack({ stack, before, evidence }: RuleContext): DeployedStack {
+  const specs = before.services.map(({ Spec }) => Spec);
+  return { stack, specs, tasks: evidence.tasks, isHealthy: (name) => isServiceHealthy(before, name) };
 }
 
 export interface OwnedDisks {
@@ -48,9 +56,9 @@ export interface OwnedDisks {
 }
 
 export function listOwnedDisks(context: RuleContext): OwnedDisks {
-  const { stack, inventory, cluster, before, evidence } = context;
+  const { stack, inventory, cluster } = context;
   const withData = listVolumesWithData(context);
-  const running = { stack, specs: before.services.map(({ Spec }) => Spec), tasks: evidence.tasks };
+  const running = describeDeployedStack(context);
   const stored = listRecordedDisks(inventory.record).map((disk) => forgetReplacedDatabases(disk, cluster.volumes));
   const services = describeRunning(running, inventory.record);
   const remembered = addUses(new Map(stored.map((disk) => [disk.volume, disk])), services, withData);
@@ -112,6 +120,7 @@ export function describeRunning(
         name,
         spec,
         tasks,
+        isHealthy: running.isHealthy(name),
         image: imageOfTasks(tasks),
         program: programs.get(name) ?? hashProgram(spec, undefined),
       };

@@ -3,6 +3,7 @@ import type { EnvFileReading } from '../../compose/results.ts';
 import { chooseEnvFileReading, readingOfServices } from '../../compose/variables/env-reading.ts';
 import { withValue } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { findUntouchedServices, isOfStack } from '../disks/services.ts';
 import type { RuleContext, ServiceRule } from '../rule.ts';
 
 /** Labels the services of a stack whose `env_file`s are parsed as Compose parses them, and not literally. */
@@ -15,8 +16,12 @@ export const recordEnvReading: ServiceRule = ({ spec }, context) => {
  * Decides whether the stack's `env_file`s are parsed as Compose does, or literally, from this plan on. A command
  * without Compose files, such as a rollback, takes the answer from the labels of its service specs.
  */
-export function decideEnvReadingAfterPlan({ results, stack, known, inventory, planned }: RuleContext): EnvFileReading {
-  if (results.reading === undefined) return readingOfServices(planned.map(({ spec }) => outlineOf(spec)));
+export function decideEnvReadingAfterPlan(context: RuleContext): EnvFileReading {
+  const { results, stack, known, inventory, planned } = context;
+  if (results.reading === undefined) {
+    const untouched = findUntouchedServices(context).filter((one) => isOfStack(one, stack));
+    return readingOfServices(planned.length > 0 ? planned.map(({ spec }) => outlineOf(spec)) : untouched);
+  }
   const running = known.services.filter(({ labels }) => labels[STACK_LABEL] === stack);
   // `previous` says whether the stack's `env_file`s were last parsed literally or as Compose does. It has been looked
   // up only if the two ways give different values for some variables (`ambiguous`). In all other cases, the answer

@@ -1,10 +1,9 @@
-/** Warns of a new value that a database ignores, because its image reads the variable only at the first start. */
+/** The variables that a database's image reads only at its first start, such as the password. */
 
 import { posix } from 'node:path';
 import { keepsDataIn } from '../../docker/programs.ts';
 import { containerOf, fileOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
-import { asWarning } from '../findings.ts';
-import type { ServiceCheck } from '../rule.ts';
+import { listServerDataPlaces, readProgramCommand } from '../inventory/database-folder.ts';
 
 /**
  * The names of users, of the database and of the client program in the command that a warning suggests for changing a
@@ -19,7 +18,7 @@ interface CommandNames {
 }
 
 /** A database image that reads some of its variables only at its first start. */
-interface FirstStart {
+export interface FirstStartImage {
   readonly server: string;
   /**
    * The prefixes of the image's environment variables, such as `MARIADB_` and `MYSQL_`. If a setting is given with
@@ -37,7 +36,7 @@ const WITH_NEW_PASSWORD = "IDENTIFIED BY 'NEW_PASSWORD'";
  * The database images that read variables such as the password only at their first start. Source: the pages of these
  * images on Docker Hub.
  */
-const FIRST_STARTS: readonly FirstStart[] = [
+const FIRST_STARTS: readonly FirstStartImage[] = [
   {
     server: 'postgres',
     prefixes: ['POSTGRES_'],
@@ -92,41 +91,26 @@ const FIRST_STARTS: readonly FirstStart[] = [
 ];
 
 /**
- * Warns of a changed variable that a database reads only at its first start. The mounted data tells which service is
- * the database, because an app may get the same variables from an `env_file`.
+ * Finds the database of a service, and the volume with its data. The mounted data tells which service is the database,
+ * because an app may get the same variables from an `env_file`.
  */
-export const warnOfIgnoredDatabaseVariables: ServiceCheck = ({ name, spec, current }) => {
-  if (current === undefined) return [];
-  const keptVolumePaths = mountsOf(spec)
-    .filter(({ Source, ReadOnly }) => Source && !ReadOnly && mountsOf(current).some((one) => one.Source === Source))
-    .map(({ Target }) => Target ?? '');
-  const { Command, Args } = containerOf(spec);
-  const service = { image: imageOf(spec), command: [Command ?? [], Args ?? []].flat().join(' ') || undefined };
-  const database = FIRST_STARTS.find(({ server }) =>
-    keptVolumePaths.some((folder) => keepsDataIn(server, folder, service)),
-  );
-  if (database === undefined) return [];
-  const warnings = Object.entries(database.commands).flatMap(([suffix, formatCommand]) => {
-    const oldSetting = readSetting(current, database, suffix);
-    const newSetting = readSetting(spec, database, suffix);
-    if (newSetting === undefined || oldSetting?.value === newSetting.value) return [];
-    const [command, input] = formatCommand(chooseCommandNames(database, current, spec));
-    const effect = suffix.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
-    // If a variable changes between a plain value and a secret file (`_FILE`), the two can't be compared, so the
-    // warning says "may get".
-    const gets = oldSetting !== undefined && oldSetting.isFile !== newSetting.isFile ? 'may get' : 'gets';
-    const found = `${name} ${gets} another ${newSetting.variable}, but reads it only at its first start. So ${effect}`;
-    const there = input === undefined ? '' : `\nand there: ${input}`;
-    return [`${found}. To change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
+export function findFirstStartImage(
+  spec: ServiceSpec,
+): { readonly database: FirstStartImage; readonly volume: string } | undefined {
+  const service = { image: imageOf(spec), command: readProgramCommand(spec) || undefined };
+  const candidates = mountsOf(spec).flatMap(({ Source: volume, Target, ReadOnly }) => {
+    const database = FIRST_STARTS.find(({ server }) => keepsDataIn(server, Target ?? '', service));
+    return volume && database && !ReadOnly ? [{ database, volume }] : [];
   });
-  return warnings.map(asWarning);
-};
+  const [place] = listServerDataPlaces({ spec, image: undefined });
+  return candidates.find(({ volume }) => volume === place?.volume) ?? candidates[0];
+}
 
 /**
  * Reads a database's variable from a spec. For `NAME_FILE`, the value is the name of the secret, which changes with its
  * content.
  */
-function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, suffix: string) {
+export function readFirstStartVariable(spec: ServiceSpec, { prefixes }: FirstStartImage, suffix: string) {
   for (const variable of prefixes.map((prefix) => `${prefix}${suffix}`)) {
     const value = variableOf(spec, variable);
     const file = variableOf(spec, `${variable}_FILE`);
@@ -137,9 +121,9 @@ function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, suffix: string
   return undefined;
 }
 
-function chooseCommandNames(database: FirstStart, current: ServiceSpec, spec: ServiceSpec): CommandNames {
+export function chooseCommandNames(database: FirstStartImage, current: ServiceSpec, spec: ServiceSpec): CommandNames {
   const readSafeName = (serviceSpec: ServiceSpec, ...suffixes: readonly [string, string]): string | undefined => {
-    const setting = suffixes.map((suffix) => readSetting(serviceSpec, database, suffix)).find(Boolean);
+    const setting = suffixes.map((suffix) => readFirstStartVariable(serviceSpec, database, suffix)).find(Boolean);
     // A name with special characters gets a placeholder, because a shell or SQL could interpret those characters.
     return setting && (!setting.isFile && /^\w[\w.-]*$/.test(setting.value) ? setting.value : suffixes[0]);
   };

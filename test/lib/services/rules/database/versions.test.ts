@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
-import { checkDatabaseVersions } from '../../../../../lib/services/rules/updates/check-database-versions.ts';
+import { checkDatabaseVersions } from '../../../../../lib/services/rules/database/versions.ts';
+import { listOwnedDisks } from '../../../../../lib/services/rules/inventory/owned-disks.ts';
 import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
@@ -13,7 +14,8 @@ async function judged(fields: string, [image = 'a', present]: readonly string[] 
   const { tree, results } = await bundleOf(`services: { db: { ${fields} } }\nvolumes: { data: }`, { files });
   const current = present === undefined ? undefined : serviceSpec('db', { image: present });
   const service = { name: 'db', spec: serviceSpec('db', { image }), current, entry: fieldAt(tree, 'services', 'db') };
-  return messagesOf(checkDatabaseVersions(service, contextWith({ tree, results, planned: [service] })));
+  const context = contextWith({ tree, results, planned: [service] });
+  return messagesOf(checkDatabaseVersions(service, { ...context, changes: [], owned: listOwnedDisks(context) }));
 }
 
 const POSTGRES = 'image: postgres, volumes: ["data:/var/lib/postgresql"]';

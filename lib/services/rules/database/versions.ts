@@ -2,29 +2,27 @@ import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '
 import type { DataFormat } from '../../docker/data-formats.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import { asNote, asWarning, type PlanFindings } from '../findings.ts';
-import type { RuleContext, ServiceCheck } from '../rule.ts';
-import { getsImage } from './check-processor.ts';
+import { mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
+import type { PlannedService, RuleContext, ServiceCheck } from '../rule.ts';
+import { getsImage } from '../updates/check-processor.ts';
 import { type DatabaseChange, findDatabaseChange } from './database-change.ts';
 
 const MANUAL = '"Upgrade a database" in `everswarm docs volumes`';
 const RESTORE_COMMAND = '`everswarm rollback --restore`';
 
-/** Refuses to stop a database for an image whose version can't open the database's data. */
-export const checkDatabaseVersions: ServiceCheck = (service, context) => {
-  const tagResult = checkMovingTag(service, context);
-  const change = getsImage(service) ? findDatabaseChange(service, context.evidence) : undefined;
-  if (change === undefined) return tagResult;
-  const verdict = judgeVersionChange(service.name, change, context);
-  // If the database's old or new version is unknown, and its image tag names no major version (as with `latest`), only
-  // the warning about that tag (`tagResult`) is shown, because both warnings would say the same.
-  const tagNotes = tagResult.filter(({ kind }) => kind === 'note');
-  return hasKnownVersions(change) || tagNotes.length === tagResult.length ? [...tagNotes, ...verdict] : tagResult;
-};
-
-export function judgeVersionChange(name: string, change: DatabaseChange, context: RuleContext): PlanFindings {
-  if (hasKnownVersions(change)) return checkKnownVersionChange(name, change, context);
+/** Checks that the version of a database's image can open the database's data. */
+export function checkDatabaseVersions(service: PlannedService, state: PlannedState): PlanFindings {
+  const aboutTag = checkMovingTag(service, state);
+  const change = findDatabaseChange(service, state);
+  if (change === undefined) return aboutTag;
+  const tagNotes = aboutTag.filter(({ kind }) => kind === 'note');
+  if (hasKnownVersions(change)) return [...tagNotes, ...checkKnownVersionChange(service.name, change, state)];
   const keepsVersion = change.to !== undefined && change.to === change.from;
-  return keepsVersion ? [] : [asWarning(describeUnknownVersion(name, change))];
+  // A warning about a tag such as `latest` already says that the version is unknown.
+  if (keepsVersion || aboutTag.length > tagNotes.length) return aboutTag;
+  const kind = mountsVolume(service.current, change.volume) ? 'warning' : 'unknownVersion';
+  return [...tagNotes, { kind, text: describeUnknownVersion(service.name, change) }];
 }
 
 function hasKnownVersions(change: DatabaseChange): change is KnownChange {
@@ -58,7 +56,7 @@ function checkKnownVersionChange(name: string, change: KnownChange, context: Rul
     {
       kind: 'cannotOpenData',
       problem,
-      warning: `${name} returns to ${found}. It starts only if \`--restore\` returns the data, too`,
+      reason: `its former image has ${found}`,
       consent: { volume, when: 'If the image upgrades the data by itself', warning },
     },
   ];

@@ -1,15 +1,16 @@
 /**
- * Checks that each database server of a plan would look for its data in the folder where its disk has that data, and
- * that the server's version can open the data.
+ * Can each database open its data, with this version, in this folder, and with this password? The answer is the same
+ * whether the database runs, is stopped, was removed, or has a new name.
  */
 
 import { posix } from 'node:path';
 import type { DatabaseOnDisk } from '../../../aws/store/inventory.ts';
-import { normalizeMountPath, pathBelow, shortHash } from '../../compose/mounts/paths.ts';
-import { imageOf } from '../../docker/service-spec.ts';
+import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import type { VolumeMount } from '../../swarm/specs/mounts.ts';
-import { asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { asWarning, type PlanFindings } from '../findings.ts';
 import {
   type DatabaseFolder,
   describeDataFolderSetting,
@@ -18,13 +19,14 @@ import {
 } from '../inventory/database-folder.ts';
 import { listDataDiskMounts, readVersionFiles, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
 import { describeEditThatKeepsVolume } from '../storage/remedies.ts';
-import { judgeVersionChange } from '../updates/check-database-versions.ts';
 import { getsImage } from '../updates/check-processor.ts';
-import { findDataFormat, readDatabaseImageVersion } from '../updates/database-change.ts';
-import type { PlannedState } from './planned-state.ts';
+import { findRecordedDatabase, isSameDataFolder } from './database-change.ts';
+import { checkFirstStartVariables } from './logins.ts';
+import { checkDatabaseVersions } from './versions.ts';
 
 /** A database server, and one of its disks that has data. */
 interface ServerOnDisk {
@@ -35,33 +37,42 @@ interface ServerOnDisk {
 }
 
 export function checkDatabase(service: PlannedService, state: PlannedState): PlanFindings {
-  const { evidence, owned } = state;
-  const mounts = listDataDiskMounts(service.spec).filter(({ volume }) => owned.withData.has(volume));
-  if (mounts.length === 0) return [];
-  const looksAt = findDatabaseFolder({ spec: service.spec, image: evidence.images.get(service.name) });
-  if (looksAt === undefined) return [];
-  const onePerVolume = [...new Map(mounts.map((mount) => [mount.volume, mount])).values()];
-  return onePerVolume.flatMap((mount) => checkDatabaseOnDisk({ service, looksAt, mount }, state));
+  const looksAt = findDatabaseFolder({ spec: service.spec, image: state.evidence.images.get(service.name) });
+  const ofVersion = checkDatabaseVersions(service, state);
+  // If the version can't open the data, no other folder would help.
+  const checksFolder = looksAt !== undefined && !ofVersion.some(({ kind }) => kind === 'cannotOpenData');
+  const ofFolder = checksFolder ? checkFolder(service, looksAt, state) : [];
+  return [...ofVersion, ...ofFolder, ...checkFirstStartVariables(service, state)];
 }
 
-function checkDatabaseOnDisk(server: ServerOnDisk, state: PlannedState): PlanFindings {
-  const { service, looksAt, mount } = server;
-  const recordedDatabases = (state.owned.remembered.get(mount.volume)?.databases ?? []).filter(
-    (one) => one.server === looksAt.server,
-  );
-  const isItsDisk = looksAt.volume === mount.volume;
-  const databaseInFolder = recordedDatabases.find(({ folder }) => isItsDisk && folder === looksAt.folder);
-  const data = databaseInFolder ?? recordedDatabases[0];
-  // If the service keeps its disk, the version is checked against the running task (`check-database-versions.ts`).
-  const keepsDisk = mountsVolume(service.current, mount.volume);
-  if (data === undefined) return isItsDisk && !keepsDisk ? judgeUnknownData(server, state) : [];
-  if (databaseInFolder === undefined && data.isAbandoned) return [];
-  if (databaseInFolder === undefined && hasDatabaseThere(server, state)) return warnOfSecondDatabase(server, state);
+function checkFolder(service: PlannedService, looksAt: DatabaseFolder, state: PlannedState): PlanFindings {
+  const data = findRecordedDatabase(service, looksAt, state);
+  const mount = listDataDiskMounts(service.spec).find(({ volume }) => volume === data?.volume);
+  if (data === undefined || mount === undefined) {
+    return [...checkPostgresMount(service, looksAt, state), ...warnOfUnknownFolder(service, looksAt, state)];
+  }
+  if (isSameDataFolder(data, looksAt)) return [];
+  const server = { service, looksAt, mount };
+  return hasDatabaseThere(server, state) ? warnOfSecondDatabase(server, state) : judgeHiddenData(server, data, state);
+}
 
-  const version = readDatabaseImageVersion({ spec: service.spec, image: state.evidence.images.get(service.name) });
-  const isOtherVersion = data.version !== undefined && version !== undefined && version !== data.version;
-  if (databaseInFolder === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
-  return keepsDisk ? [] : checkDataVersion(server, data, state);
+const POSTGRES_HOME = '/var/lib/postgresql';
+
+/**
+ * From version 18 on, PostgreSQL's image creates no database while something is mounted at the former path.
+ * Source: `docker_error_old_databases` in github.com/docker-library/postgres
+ */
+function checkPostgresMount(service: PlannedService, looksAt: DatabaseFolder, state: PlannedState): PlanFindings {
+  const [, version] = new RegExp(`^${POSTGRES_HOME}/(\\d+)/docker$`).exec(looksAt.path) ?? [];
+  const findFormerMount = (spec: ServiceSpec = {}) =>
+    outlineOf(spec).mounts.find(({ target }) => normalizeMountPath(target) === `${POSTGRES_HOME}/data`);
+  const mount = findFormerMount(service.spec);
+  const isUnchanged = !getsImage(service) && findFormerMount(service.current) !== undefined;
+  const hasDatabase = state.owned.withData.has(looksAt.volume ?? '');
+  if (!(Number(version) >= 18) || mount === undefined || isUnchanged || hasDatabase) return [];
+  const found = `is mounted at ${mount.target}, but PostgreSQL ${version} keeps its data in ${looksAt.path}, and doesn't start with that mount`;
+  const remedy = `the path ${POSTGRES_HOME} for this volume`;
+  return [{ kind: 'cannotStart', problem: { path: ['volumes', mount.index], value: mount.volume, found, remedy } }];
 }
 
 /**
@@ -73,7 +84,7 @@ function hasDatabaseThere({ service, looksAt, mount }: ServerOnDisk, { evidence 
   const running = { spec: service.current ?? {}, image: undefined };
   return Object.keys(readVersionFiles(evidence.tasks.get(service.name) ?? []) ?? {})
     .map((file) => locateInVolume(posix.dirname(file), running))
-    .some(({ volume, folder }) => volume === looksAt.volume && folder === looksAt.folder);
+    .some((place) => isSameDataFolder(place, looksAt));
 }
 
 /**
@@ -91,24 +102,17 @@ function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): PlanFi
   ];
 }
 
-function checkDataVersion({ service, mount }: ServerOnDisk, data: DatabaseOnDisk | undefined, state: PlannedState) {
-  const { name, spec } = service;
-  if (data?.image === shortHash(imageOf(spec))) return [];
-  const side = { spec, image: state.evidence.images.get(name) };
-  const versions = { data: data?.version, from: data?.version, to: readDatabaseImageVersion(side) };
-  const isKnown = versions.data !== undefined && versions.to !== undefined;
-  const change = { format: findDataFormat(side), volume: mount.volume, isServer: true, ...versions };
-  return judgeVersionChange(name, change, state).map(
-    (finding): PlanFinding => (isKnown || 'problem' in finding ? finding : { ...finding, kind: 'unknownVersion' }),
-  );
-}
-
-function judgeUnknownData(server: ServerOnDisk, state: PlannedState): PlanFindings {
-  const { service, looksAt, mount } = server;
+function warnOfUnknownFolder(
+  { name, current }: PlannedService,
+  { volume = '', path, setting }: DatabaseFolder,
+  { owned }: PlannedState,
+): PlanFindings {
+  const isUnknown = owned.withData.has(volume) && !owned.remembered.get(volume)?.databases?.length;
+  if (setting === undefined || !isUnknown || mountsVolume(current, volume)) return [];
   const warning =
-    `${service.name} looks for its data in ${looksAt.path} because of ${looksAt.setting}, and the cluster has no ` +
-    `record of the folder in which ${mount.volume} has it. If that setting is new, ${service.name} starts empty`;
-  return [checkDataVersion(server, undefined, state), looksAt.setting ? [asWarning(warning)] : []].flat();
+    `${name} looks for its data in ${path} because of ${setting}, and the cluster has no record of the folder in ` +
+    `which ${volume} has it. If that setting is new, ${name} starts empty`;
+  return [asWarning(warning)];
 }
 
 function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): PlanFindings {
@@ -127,7 +131,7 @@ function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: Plan
 
 /**
  * Whether a running database server gets another folder, although its current folder may have data. Changes to its
- * mounts are checked in `keep-disks.ts`.
+ * mounts are checked in `check-storage.ts`.
  */
 function leavesRunningData({ service, looksAt }: ServerOnDisk, { evidence }: PlannedState): boolean {
   const tasks = evidence.tasks.get(service.name) ?? [];

@@ -1,0 +1,134 @@
+/**
+ * Notices that a database gets another password, user or name than its data knows. A service's spec tells which values it
+ * has. When that spec changes or ends, a mark keeps short hashes of the values. A mark is the name of a Docker config,
+ * so only those who may read the services' variables can see it (docs/decisions/0075).
+ */
+
+import { shortHash } from '../../compose/mounts/paths.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
+import { type DiskRecords, findUsedDiskId } from '../../model/plan-input.ts';
+import { asNote, asWarning, type PlanFindings } from '../findings.ts';
+import { mayStartServer } from '../inventory/database-folder.ts';
+import { mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
+import type { PlannedService } from '../rule.ts';
+import {
+  chooseCommandNames,
+  type FirstStartImage,
+  findFirstStartImage,
+  readFirstStartVariable,
+} from './first-start-variables.ts';
+
+/** `first` has the earliest values that are known for a disk, and `last` those with which its server has left it. */
+type MarkAge = 'first' | 'last';
+
+/** One short hash for each variable of a database. Its first letter tells a value (`v`) from a file (`f`) or none (`n`). */
+type Fingerprints = readonly string[];
+
+interface MarkFacts {
+  readonly configs: readonly string[] | undefined;
+  readonly records: DiskRecords;
+}
+
+export function checkFirstStartVariables({ name, spec, current }: PlannedService, state: PlannedState): PlanFindings {
+  const { database, volume = '' } = findFirstStartImage(spec) ?? {};
+  if (database === undefined || state.intent.restored.includes(volume)) return [];
+  const facts = { configs: state.before.configs, records: state.cluster.diskRecords };
+  const running = mountsVolume(current, volume) ? current : state.pruned.find((one) => isServerOf(volume, one));
+  if (running === undefined && !mayStartServer(spec)) return [];
+  const last =
+    running === undefined ? readMark(volume, 'last', facts) : takeFingerprints(running, { database, volume });
+  if (last === undefined) return [];
+  const first = readMark(volume, 'first', facts);
+  const planned = takeFingerprints(spec, { database, volume });
+  return Object.entries(database.commands).flatMap(([suffix, formatCommand], index) => {
+    const setting = readFirstStartVariable(spec, database, suffix);
+    if (setting === undefined || planned[index] === last[index]) return [];
+    if (planned[index] === first?.[index]) {
+      return asNote(
+        `${name} gets its earlier ${setting.variable} back. If you have changed that in the database since, change it back there`,
+      );
+    }
+    // A plain value can't be compared with the file of a secret.
+    const gets = last[index]?.startsWith(setting.isFile ? 'v' : 'f') ? 'may get' : 'gets';
+    const found = `${name} ${gets} another ${setting.variable}, but reads it only at its first start`;
+    const command = formatCommand(chooseCommandNames(database, running ?? spec, spec));
+    return asWarning(`${found}. ${adviseChangeByHand(spec, suffix, command)}`);
+  });
+}
+
+function adviseChangeByHand(
+  { Name }: ServiceSpec,
+  suffix: string,
+  [command, input]: readonly [string, string?],
+): string {
+  const effect = suffix.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
+  const there = input === undefined ? '' : `\nand there: ${input}`;
+  return `So ${effect}. To change it in the database:\neverswarm exec ${Name} ${command}${there}`;
+}
+
+/**
+ * Decides which marks a command must create (`true`) or remove (`false`) before it replaces or removes these specs.
+ * @param specs `ending` are the running specs that change or go, and `coming` the specs that the command writes
+ */
+export function planLoginMarks(
+  specs: { readonly ending: readonly ServiceSpec[]; readonly coming: readonly ServiceSpec[] },
+  facts: MarkFacts,
+): ReadonlyMap<string, boolean> {
+  return new Map(specs.ending.filter(mayStartServer).flatMap((spec) => planMarksOfServer(spec, specs.coming, facts)));
+}
+
+function planMarksOfServer(
+  spec: ServiceSpec,
+  coming: readonly ServiceSpec[],
+  facts: MarkFacts,
+): readonly (readonly [string, boolean])[] {
+  const server = findFirstStartImage(spec);
+  if (server === undefined) return [];
+  const values = takeFingerprints(spec, server);
+  const next = coming.find((one) => isServerOf(server.volume, one));
+  const isKept = next !== undefined && `${takeFingerprints(next, server)}` === `${values}`;
+  if (isKept || values.every((one) => one === NO_VALUE)) return [];
+  const ages: readonly MarkAge[] = next === undefined ? ['first', 'last'] : ['first'];
+  return ages.flatMap((age) => {
+    const prefix = nameMarkPrefix(server.volume, age, facts);
+    if (prefix === undefined) return [];
+    const existing = facts.configs?.filter((name) => name.startsWith(prefix)) ?? [];
+    if (age === 'first' && existing.length > 0) return [];
+    // The new mark comes last, so that it wins if it has the name of an existing one.
+    return [...existing.map((name) => [name, false] as const), [`${prefix}${values.join('-')}`, true] as const];
+  });
+}
+
+const isServerOf = (volume: string, spec: ServiceSpec) =>
+  mayStartServer(spec) && findFirstStartImage(spec)?.volume === volume;
+
+const NO_VALUE = 'n';
+/** One in a million values has the same hash. That is enough for a warning, and too little to find a good password. */
+const HASH_DIGITS = 5;
+
+function takeFingerprints(
+  spec: ServiceSpec,
+  { database, volume }: { readonly database: FirstStartImage; readonly volume: string },
+): Fingerprints {
+  return Object.keys(database.commands).map((suffix) => {
+    const setting = readFirstStartVariable(spec, database, suffix);
+    if (setting === undefined) return NO_VALUE;
+    return `${setting.isFile ? 'f' : 'v'}${shortHash(`${volume} ${setting.value}`).slice(0, HASH_DIGITS)}`;
+  });
+}
+
+/** A mark belongs to one EBS volume, because a restored or a new disk of the same name can have other passwords. */
+function nameMarkPrefix(volume: string, age: MarkAge, { records }: MarkFacts): string | undefined {
+  const disk = findUsedDiskId(records, volume);
+  return disk && `everswarm-login-${shortHash(disk)}-${age}-`;
+}
+
+function readMark(volume: string, age: MarkAge, facts: MarkFacts): Fingerprints | undefined {
+  const prefix = nameMarkPrefix(volume, age, facts);
+  if (prefix === undefined) return undefined;
+  return facts.configs
+    ?.find((name) => name.startsWith(prefix))
+    ?.slice(prefix.length)
+    .split('-');
+}
