@@ -18,7 +18,6 @@ import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges }
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
-import { refuseSecondWriter } from './data/one-writer.ts';
 import { pathLabels } from './data/path-labels.ts';
 import { keepHostNameAfterRename } from './data/renamed.ts';
 import { checkSameProject } from './data/same-project.ts';
@@ -31,6 +30,7 @@ import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
+import { checkWriters } from './result/check-writers.ts';
 import { checkJobs } from './settings/check-jobs.ts';
 import { addFieldsDockerIgnores } from './settings/fields-docker-ignores.ts';
 import { checkFormerSecrets } from './settings/former-secrets.ts';
@@ -108,7 +108,6 @@ export const RULE_STEPS: readonly RuleStep[] = [
   ...TRANSLATING_STEPS,
   ...TASK_DEFAULTS.map(({ setting }) => ({ adjust: keepDefault(setting) })),
   { check: keepHostNameAfterRename, commands: DEPLOY, stages: UNTIL_APPROVED }, // Safety 34
-  { check: refuseSecondWriter, stages: UNTIL_APPROVED }, // Safety 29
   { adjust: judgeNewDisks, stages: UNTIL_APPROVED }, // Safety 32: a new disk starts as the plan says
   { adjust: addFieldsDockerIgnores },
 
@@ -149,6 +148,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
   { check: checkStorage, stages: UNTIL_APPROVED }, // Safety 28: does each service keep its data?
   { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?
+  { check: checkWriters, stages: UNTIL_APPROVED }, // Safety 29: who writes to each disk?
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { check: checkOpenedHosts, stages: UNTIL_APPROVED }, // A private host admits no new visitor unasked
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },

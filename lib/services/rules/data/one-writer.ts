@@ -1,17 +1,9 @@
 import { SHARED_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
-import {
-  isDisposableMount,
-  isTemplate,
-  knownOutline,
-  outlineOf,
-  type ServiceOutline,
-  type VolumeMount,
-} from '../../swarm/specs/mounts.ts';
-import { asWarning, type DataAdvice, formatDataAdvice, type PlanFindings } from '../findings.ts';
-import type { ServiceCheck } from '../rule.ts';
+import { isDisposableMount, isTemplate, type ServiceOutline, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import type { DataAdvice } from '../findings.ts';
 
-const SHARED = `the label \`${SHARED_LABEL.key}: ${SHARED_LABEL.value}\` under \`deploy.labels\``;
+export const SHARING_LABEL_ADVICE = `the label \`${SHARED_LABEL.key}: ${SHARED_LABEL.value}\` under \`deploy.labels\``;
 
 /** A service of another stack that writes to a service's volume, although no Compose file asks to share it. */
 export interface RivalWriter {
@@ -73,29 +65,6 @@ export function describeRivalWriter(name: string, { mount: { volume, kind }, oth
     what: `${name} and ${other} both write to ${place}, and two servers destroy each other's data`,
     remedy:
       'Export the data, remove one of the two stacks, and deploy that one with a volume of its own. ' +
-      `If they mean to share, give one of them ${SHARED}`,
+      `If they mean to share, give one of them ${SHARING_LABEL_ADVICE}`,
   };
 }
-
-/** Safety 29: two stacks don't write to one disk by accident. */
-export const refuseSecondWriter: ServiceCheck = ({ name, spec, current }, { known, stack }) => {
-  const before = outlineOf(current ?? {}).mounts;
-  const isNew = ({ volume, target }: VolumeMount): boolean =>
-    !before.some(
-      (one) =>
-        one.volume === volume && normalizeMountPath(one.target) === normalizeMountPath(target) && !one.isReadOnly,
-    );
-  return findRivalWriters(outlineOf(spec), known.services.map(knownOutline), isNew).flatMap((rival): PlanFindings => {
-    const { volume, index, kind, isExternal } = rival.mount;
-    if (kind === 'local' || !isNew(rival.mount)) return [asWarning(formatDataAdvice(describeRivalWriter(name, rival)))];
-    const found = `has the data of ${rival.other}, and ${name} would write beside it`;
-    // The error advises removing the volume's `name:`, so that Docker names the volume STACK_KEY. If the shared
-    // volume's name already begins with this stack's name, that could give the same volume again, so the advice also
-    // asks for another key under `volumes`.
-    const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
-    const external = isExternal ? '`external` and ' : '';
-    const separateVolume = `a volume ${key}without ${external}\`name\`, which gives each stack its own`;
-    const remedy = `${separateVolume}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
-    return [{ kind: 'secondWriter', problem: { path: ['volumes', index], value: volume, found, remedy } }];
-  });
-};

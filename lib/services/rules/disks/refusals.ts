@@ -1,14 +1,12 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { diskLabel, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
-import { STEP_LABEL } from '../../compose/mounts/labels.ts';
-import { shortName } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import { type VolumeMount, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
 import { describeCrowdedHome, formatKeepVolumeCommand, type VolumeTrouble } from './kinds.ts';
 import { findLocalVolumeLeftBehind, type VolumeDecisions, type VolumePlacement } from './place.ts';
-import { isOfStack, type WrittenService } from './services.ts';
+import type { WrittenService } from './services.ts';
 
 /** A service's mount of a volume that has a disk or gets one. */
 export type DiskMount = VolumeMount & { readonly placed: Extract<VolumePlacement, { home: string }> };
@@ -23,7 +21,7 @@ export function listDiskMountsOfService(
   });
 }
 
-/** Finds the mounts with which a service would start without its data, never start, or write beside another service. */
+/** Finds the mounts with which a service would start without its data, or never start. */
 export function findDiskRefusals(service: WrittenService, decided: VolumeDecisions): readonly ServiceProblem[] {
   const disks = listDiskMountsOfService(service, decided);
   const findTrouble = (mount: VolumeMount): VolumeTrouble | undefined => {
@@ -31,11 +29,7 @@ export function findDiskRefusals(service: WrittenService, decided: VolumeDecisio
     if (placed?.kind === 'refused') return placed;
     const disk = disks.find(({ index }) => index === mount.index);
     if (disk === undefined) return undefined;
-    return (
-      checkDiskSettings(service, disk) ??
-      checkDiskMachine(service, disk, decided) ??
-      checkOrphanedWriter(service, disk, decided)
-    );
+    return checkDiskSettings(service, disk) ?? checkDiskMachine(service, disk, decided);
   };
   return service.mounts.flatMap((mount) => {
     const trouble = findTrouble(mount);
@@ -96,25 +90,4 @@ function checkDiskMachine(
   if (unmet === undefined) return undefined;
   const found = `has its disk at ${placed.home}, which doesn't meet the constraint ${unmet} of ${short}`;
   return { found, remedy: `constraints that its group in swarm.yaml meets, or ${move}` };
-}
-
-/**
- * Refuses a renamed service that would start while the old service still writes to the disk. With `--prune`,
- * `applyPlan` waits for the old service to end.
- */
-function checkOrphanedWriter(
-  { short, before, labels, shares }: WrittenService,
-  disk: DiskMount,
-  { services }: VolumeDecisions,
-): VolumeTrouble | undefined {
-  if (before !== undefined || shares || disk.isReadOnly || labels[STEP_LABEL] !== undefined) return undefined;
-  const { stack, others } = services;
-  const orphan = others.find((one) => {
-    const mount = volumeMountOf(one, disk.volume);
-    return isOfStack(one, stack) && mount?.target === disk.target && !mount.isReadOnly;
-  });
-  if (orphan === undefined) return undefined;
-  const old = shortName(orphan.name, stack);
-  const found = `is in use by ${old}, which is not in the files, and ${short} would write beside it`;
-  return { found, remedy: `\`--prune\`, which checks the data of ${old}, and ends it before ${short} starts` };
 }

@@ -7,6 +7,7 @@ import { CONSTRAINTS, MOUNTS, type Mount, type ServiceSpec } from '../../../../.
 import type { DiskFound, VolumeFacts } from '../../../../../lib/services/model/volume-facts.ts';
 import { adjustVolumes } from '../../../../../lib/services/rules/disks/adjust-disks.ts';
 import { copyAgainAfterRestore, mountFilesWithoutDisk } from '../../../../../lib/services/rules/disks/copy-steps.ts';
+import { checkWriters } from '../../../../../lib/services/rules/result/check-writers.ts';
 import { applyRules } from '../../../../../lib/services/rules/steps.ts';
 import { checkStorage } from '../../../../../lib/services/rules/storage/check-storage.ts';
 import { keepUnnamed } from '../../../../../lib/services/rules/unnamed/keep-unnamed.ts';
@@ -144,12 +145,14 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
       { adjust: copyAgainAfterRestore },
       ...(isReturn ? [] : [{ adjust: mountFilesWithoutDisk }]),
       {
-        check: (service, now) =>
-          checkStorage(service, {
+        check(service, now) {
+          const state = {
             ...now,
             changes: [],
-            owned: { withData: new Set(), remembered: new Map(), unrecorded: [] },
-          }),
+            owned: { withData: new Set<string>(), remembered: new Map(), unrecorded: [] },
+          };
+          return [...checkStorage(service, state), ...checkWriters(service, state)];
+        },
       },
     ],
     context,
