@@ -7,21 +7,25 @@ import { deleteLocalVolumes, listDisposableVolumes } from './commands/disposable
 import { isRunUnderWay, removeWithRuns, runsOfStack } from './commands/jobs/runs.ts';
 import { readStayingDisks, readVolumeFacts } from './disks/read-facts.ts';
 import { containerOf } from './docker/service-spec.ts';
+import type { AccessOptions } from './model/plan-input.ts';
 import type { ClusterAccess, CommandTools } from './model/tools.ts';
 import { readStartsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
 import { describeInterruptedMigration, readRunningMigrations } from './plan/record/migrations.ts';
 import { rememberServices } from './release/remember-stack.ts';
+import { formatMakePublicFlags, isMadePublic } from './rules/access/check-access.ts';
 import { listPrivateMarksBeforeRemoval } from './rules/access/private-marks.ts';
+import { findUnguardedPlaces } from './rules/access/routes.ts';
 import { findFirstStartImage } from './rules/database/first-start-variables.ts';
 import { planLoginMarks } from './rules/database/logins.ts';
 import { isOfStack } from './rules/disks/services.ts';
 import { findDeployLeftovers, removeLocalNetworks } from './swarm/leftovers.ts';
 import { readSwarmInventory } from './swarm/manager.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
+import { hasPrivateHost } from './swarm/specs/private-host.ts';
 import { describeRunProgress, readServices, unknownStack } from './swarm/stack-state.ts';
 import { readVolumeUsers, type VolumeUser } from './swarm/volume-users.ts';
 
-export interface RemoveOptions {
+export interface RemoveOptions extends AccessOptions {
   readonly stack: string;
   /** Also deletes the stack's local `disposable` volumes, unless another stack mounts them. */
   readonly deleteDisposable: boolean;
@@ -68,6 +72,7 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
   const starts = await readStartsBeforeRemoval(removal, stack);
   person.tell({ kind: 'warnings', warnings: starts.warnings });
   const users = await readVolumeUsers(session);
+  checkGuardedPaths(removal, users);
   const deletedVolumes = await askAboutData(removal, users);
   const own = users.filter((user) => isOfStack(user, stack));
   await rememberServices(removal, stack, own);
@@ -75,6 +80,21 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
   await writeMarks(session, new Map([...starts.marks, ...privateMarks, ...(await readLoginMarks(removal, own))]));
   const runs = await removeAll(removal, found);
   return { services: found.services.map(({ name }) => name), runs, disks, deletedVolumes };
+}
+
+/** Safety 44: the stack may guard a path of a host that another stack serves to everybody. */
+function checkGuardedPaths({ person, stack, canAsk, publicHosts = [] }: Removal, users: readonly VolumeUser[]): void {
+  const before = users.map(({ service }) => service.Spec);
+  const after = users.flatMap((user) => (isOfStack(user, stack) ? [] : user.service.Spec));
+  const named = publicHosts.map((host) => host.toLowerCase());
+  for (const { place, heir } of findUnguardedPlaces({ before, after }).filter((one) => !hasPrivateHost(one.heir))) {
+    const found = `removing ${stack} opens ${place} to everybody, because the public service ${heir.Name} gets its requests`;
+    if (!canAsk && !isMadePublic(place, named)) {
+      const remedy = `Nothing has changed. If that path should be public, add ${formatMakePublicFlags([place])}.`;
+      throw new OperateError('StackRefused', found, remedy);
+    }
+    person.tell({ kind: 'warnings', warnings: [found] });
+  }
 }
 
 /** Finds the marks by which a later deployment notices that a database returns with another password. */

@@ -75,6 +75,8 @@ export const INVENTORY_RECORD = z.object({
    */
   services: z.array(z.object({ name: text, program: z.string().optional() })),
   disks: z.array(REMEMBERED_DISK),
+  /** The paths that were private when they were last served, such as `shop.example.com/admin`. @default none */
+  privatePaths: z.array(text).optional(),
   /** Whether the stack's `env_file`s were read literally, or as `docker compose` parses them. @default it is unknown */
   envReading: z.enum(['literal', 'compose']).optional(),
 });

@@ -77,7 +77,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
   const written = new Set(writes.map(({ current, body }) => (current?.Spec ?? body)?.Name));
   const changed = new Set(changes.map(({ name }) => name));
   const managers = context.nodes.filter(({ role, isReady }) => role === 'manager' && isReady);
-  const openedHosts = findOpenedHosts(services, context);
+  const openedHosts = findOpenedHosts(state);
   const plan: StackPlan = {
     stack,
     changes,

@@ -41,7 +41,7 @@ export type ObjectionKind =
   | 'secondWriter'
   | 'sharedDatabase'
   | 'opensHost'
-  /** Another service would get the requests of a private path, and admit more visitors. */
+  /** A public service would get the requests of a private path. */
   | 'opensPath';
 
 /** A finding that can stop a command. */

@@ -13,7 +13,7 @@
  */
 
 import type { PlanCommand } from '../model/plan-input.ts';
-import { checkAccessSpelling, checkOpenedHosts } from './access/check-access.ts';
+import { checkAccessSpelling, checkVisitors } from './access/check-access.ts';
 import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
@@ -150,7 +150,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?
   { check: checkWriters, stages: UNTIL_APPROVED }, // Safety 29: who writes to each disk?
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
-  { check: checkOpenedHosts, stages: UNTIL_APPROVED }, // A private host admits no new visitor unasked
+  { checkAll: checkVisitors, stages: UNTIL_APPROVED }, // Who can reach each host and path?
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: warnOfFailedLookups, stages: UNTIL_APPROVED },
 ];

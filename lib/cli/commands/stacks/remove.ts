@@ -9,9 +9,14 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { chooseStackToChange } from '../services/project.ts';
+import { MAKE_PUBLIC_OPTION } from './compose-files.ts';
 import { createCommandTools } from './dialogue.ts';
 
-const OPTIONS = z.object({ deleteDisposable: z.boolean().default(false), ifRunning: z.boolean().default(false) });
+const OPTIONS = z.object({
+  deleteDisposable: z.boolean().default(false),
+  ifRunning: z.boolean().default(false),
+  makePublic: z.array(z.string()).default([]),
+});
 
 export const remove: CommandDefinition = {
   detail: [
@@ -27,6 +32,7 @@ export const remove: CommandDefinition = {
       destroys: true,
     },
     { flags: '--if-running', what: 'do nothing if the controller is paused and no machine runs' },
+    MAKE_PUBLIC_OPTION,
   ],
   changes: true,
   examples: [{ line: 'remove guestbook', what: 'stop all services of this stack' }],
@@ -39,12 +45,14 @@ export const remove: CommandDefinition = {
       );
     }
     const stack = args.operands[0] ?? (await chooseStackToChange(context));
-    const { ifRunning, deleteDisposable } = parseOptions(args, OPTIONS);
+    const { ifRunning, deleteDisposable, makePublic } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (ifRunning && (await isSwarmHalted(operator))) return reportHalted(context, stack);
     const { services, runs, disks, deletedVolumes } = await removeStack(createCommandTools(context), {
       stack,
       deleteDisposable,
+      canAsk: !context.yes,
+      publicHosts: makePublic,
     }).catch(async (error: unknown) => {
       throw await explainPausedRemoval(error, operator, stack);
     });

@@ -2,17 +2,82 @@
 
 import { PRIVATE_LABELS } from '../../../base/names.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
+import type { PrivateAccess } from '../../../cluster/addresses/service-address.ts';
 import { findUnknownLabels } from '../../compose/checks/unknown-labels.ts';
-import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
-import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
-import { asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
+import { admittedTo, findNewRanges, hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
+import { asWarning, attributeFindings, type PlanFinding, type PlanFindings } from '../findings.ts';
+import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
 import { findOpenedPlaces, hostOfPlace } from './last-access.ts';
+import {
+  describeRouteChange,
+  findServingPlace,
+  findUnguardedPlaces,
+  isPublicPlace,
+  type RouteChange,
+  type UnguardedPlace,
+} from './routes.ts';
 
-/** Finds the hosts that the plan would make public, so that the confirmation before the release can name them. */
-export function findOpenedHosts(services: readonly PlannedService[], context: RuleContext): readonly string[] {
-  return [...new Set(services.flatMap(({ spec }) => findOpenedPlaces(spec, context)).map(hostOfPlace))];
+/**
+ * Who can reach each host and path, before and after the plan? What was private when it last ran becomes public only if
+ * a person asks for that (Safety 44).
+ */
+export function checkVisitors(state: PlannedState): PlanFindings {
+  const routes = describeRouteChange(state);
+  const unguarded = findUnguardedPlaces(routes, state.inventory.record?.privatePaths);
+  return [
+    ...state.planned.flatMap((service) => attributeFindings(service.name, checkOpening(service, state))),
+    ...unguarded.flatMap((one) => judgeUnguardedPlace(one, state)),
+    ...state.planned.flatMap((service) => describeClosing(service, routes)),
+  ];
+}
+
+/** Finds the hosts and paths that the plan would make public, so that the question before the release names them. */
+export function findOpenedHosts(state: PlannedState): readonly string[] {
+  const hosts = state.planned.flatMap(({ spec }) => findOpenedPlaces(spec, state)).map(hostOfPlace);
+  const paths = findUnguardedPlaces(describeRouteChange(state), state.inventory.record?.privatePaths)
+    .filter(({ place, heir }) => !hasPrivateHost(heir) && !hosts.includes(hostOfPlace(place)))
+    .map(({ place }) => place);
+  return [...new Set([...hosts, ...paths])];
+}
+
+/** Whether `--make-public` names a path, or its host. */
+export function isMadePublic(place: string, publicHosts: readonly string[]): boolean {
+  return publicHosts.includes(place) || publicHosts.includes(hostOfPlace(place));
+}
+
+function judgeUnguardedPlace({ place, guard, heir }: UnguardedPlace, { stack, intent }: PlannedState): PlanFindings {
+  const heirName = shortName(nameOf({ Spec: heir }), stack);
+  const service = shortName(nameOf({ Spec: guard ?? heir }), stack);
+  if (hasPrivateHost(heir)) {
+    const isWider = guard !== undefined && guard.Name !== heir.Name && admitsMore(admittedTo(heir), admittedTo(guard));
+    return isWider ? [asWarning(`${heirName} gets ${place} from ${service}, and admits other visitors there`)] : [];
+  }
+  const past = guard === undefined ? 'It was private when it last ran' : 'It is private now';
+  const opening = `${place} to everybody, because the public service ${heirName} gets its requests. ${past}`;
+  const warning = `this opens ${opening}`;
+  if (isMadePublic(place, intent.publicHosts)) return [asWarning(warning)];
+  const flag = formatMakePublicFlags([place]);
+  const remedy = `Compose files that have the private service for ${place}, with a \`-f\` for each file. If it should be public, add ${flag} to the command`;
+  const reason = `${place} would otherwise be open to everybody. If you want that, roll back with ${flag}`;
+  return [
+    { kind: 'opensPath', service, problem: { path: [], found: `would open ${opening}`, remedy }, warning, reason },
+  ];
+}
+
+function admitsMore(next: PrivateAccess, present: PrivateAccess): boolean {
+  return (next.key !== undefined && next.key !== present.key) || findNewRanges(next.ranges, present.ranges).length > 0;
+}
+
+function describeClosing({ name, spec }: PlannedService, { before }: RouteChange): PlanFindings {
+  const hadOwnHost = (place: string) =>
+    hostOfPlace(findServingPlace(place, before)?.place ?? '') === hostOfPlace(place);
+  const closed = listHostsAndPaths(spec).filter((place) => isPublicPlace(place, before) && hadOwnHost(place));
+  if (!hasPrivateHost(spec) || closed.length === 0) return [];
+  const text = `${name}: this makes ${closed.join(', ')} private. It is public now, and visitors without a key or an allowed IP address will get 404`;
+  return [{ kind: 'closesHost', text }];
 }
 
 /**
@@ -21,15 +86,14 @@ export function findOpenedHosts(services: readonly PlannedService[], context: Ru
  */
 export function findUnapprovedPlaces(spec: ServiceSpec, context: RuleContext): readonly string[] {
   const { canAsk, publicHosts } = context.intent;
-  return canAsk ? [] : findOpenedPlaces(spec, context).filter((place) => !publicHosts.includes(hostOfPlace(place)));
+  return canAsk ? [] : findOpenedPlaces(spec, context).filter((place) => !isMadePublic(place, publicHosts));
 }
 
 export function formatMakePublicFlags(places: readonly string[]): string {
   return `\`${places.map((place) => `--make-public ${shellWord(hostOfPlace(place))}`).join(' ')}\``;
 }
 
-/** Safety 44: a host that was private when it last ran becomes public only if a person asks for that. */
-export function checkOpenedHosts({ name, spec, current }: PlannedService, context: RuleContext): PlanFindings {
+function checkOpening({ name, spec, current }: PlannedService, context: RuleContext): PlanFindings {
   const opened = findOpenedPlaces(spec, context);
   if (opened.length === 0) return [];
   const past = hasPrivateHost(current) ? 'It is private now' : 'It was private when it last ran';

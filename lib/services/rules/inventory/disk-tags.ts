@@ -103,6 +103,7 @@ export function withDiskTags(inventory: StackInventory, stack: string, facts: Vo
   const names = new Set(tagged.flatMap(({ services }) => services.map(({ name }) => name)));
   const readings = [...new Set(tagged.map(({ envReading }) => envReading))];
   const merged = {
+    ...record,
     services: record?.services ?? [...names].map((name) => ({ name })),
     disks: [...(record?.disks ?? []), ...disks],
     // If the disks' tags disagree on how `env_file`s were parsed (`envReading`), the tags are from different times, so

@@ -1,10 +1,12 @@
 /** Decides what the DynamoDB table stores about a stack's services and disks after a command. */
 
 import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/store/inventory.ts';
+import { MAX_BALANCER_RULES } from '../../../cluster/addresses/addresses.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { readingOfServices } from '../../compose/variables/env-reading.ts';
 import { isServiceHealthy } from '../../model/stack-plan.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { describeRouteChange, isPublicPlace, listPrivatePaths } from '../access/routes.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import { decideEnvReadingAfterPlan } from '../settings/record-env-reading.ts';
 import type { UsedVolume } from '../storage/expected-data.ts';
@@ -38,6 +40,7 @@ export function createInventoryAtRemoval(
   return {
     services: listServices(services),
     disks: [...disks.values()].slice(-MAX_DISKS),
+    ...toPathsField(listPrivatePaths(running.specs, previous?.privatePaths)),
     envReading: readingOfServices(running.specs.map(outlineOf)),
   };
 }
@@ -76,9 +79,19 @@ export function createInventoryAfterPlan(
       })),
       restoredDisk: findRestoredDisk(disk.volume, cluster.volumes) ?? disk.restoredDisk,
     })),
+    ...toPathsField(listPrivatePathsAfterPlan(state)),
     envReading: decideEnvReadingAfterPlan(state),
   };
 }
+
+function listPrivatePathsAfterPlan(state: PlannedState): string[] {
+  const specs = [...state.before.services.map(({ Spec }) => Spec), ...state.planned.map(({ spec }) => spec)];
+  const { after } = describeRouteChange(state);
+  return listPrivatePaths(specs, state.inventory.record?.privatePaths).filter((path) => !isPublicPlace(path, after));
+}
+
+const toPathsField = (paths: string[]) =>
+  paths.length === 0 ? {} : { privatePaths: paths.slice(-MAX_BALANCER_RULES) };
 
 function listServices(services: readonly InventoryService[]): InventoryRecord['services'] {
   return services.map(({ name, program }) => ({ name, program })).toSorted((a, b) => (a.name < b.name ? -1 : 1));
