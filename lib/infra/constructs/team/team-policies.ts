@@ -1,4 +1,4 @@
-import { Names, Stack } from 'aws-cdk-lib';
+import { Names, Stack, Token } from 'aws-cdk-lib';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
 import { policyName } from '../../../base/team-policies.ts';
@@ -40,6 +40,8 @@ export class TeamPolicies extends Construct {
    */
   private readonly policies = new Map<string, Managed>();
 
+  private readonly hasRoomForDiskTag: boolean;
+
   constructor(scope: Construct, id: string, props: OperatePolicyProps & ViewPolicyProps) {
     super(scope, id);
     const { spec } = props;
@@ -51,6 +53,7 @@ export class TeamPolicies extends Construct {
       DeleteVolumes: deleteDisksStatements(this, spec.cluster),
     };
     const stack = Stack.of(this);
+    this.hasRoomForDiskTag = countNameCharacters(stack, spec.cluster) <= ROOM_FOR_NAMES;
     const place = { cluster: spec.cluster, region: stack.region };
     const createNamedPolicy = (rights: Rights, name: string) => this.managedIn(stack, rights, name).policy;
     this.view = createNamedPolicy('View', policyName('view', place));
@@ -92,10 +95,8 @@ export class TeamPolicies extends Construct {
     const document = new iam.PolicyDocument({ minimize: true });
     // The policy has no description, because CloudFormation would replace the policy to change a description.
     const policy = new iam.ManagedPolicy(scope, id, { document, ...(name && { managedPolicyName: name }) });
-    // The policy `operate` leaves out the optional permission to tag a disk with where it is used, because of IAM's
-    // size limit. The policy `deploy` has that permission.
-    const requiredOperateStatements = this.statements.Operate.filter(({ sid }) => sid !== NOTE_LAST_USE);
-    const statements = rights === 'Operate' ? packStatements(requiredOperateStatements) : this.statements[rights];
+    const fitting = this.statements.Operate.filter(({ sid }) => sid !== NOTE_LAST_USE || this.hasRoomForDiskTag);
+    const statements = rights === 'Operate' ? packStatements(fitting) : this.statements[rights];
     const wildcardResources = new Set(
       statements.flatMap(({ resources }) => resources).filter((resourceArn) => resourceArn.includes('*')),
     );
@@ -108,6 +109,18 @@ export class TeamPolicies extends Construct {
     this.policies.set(key, managed);
     return managed;
   }
+}
+
+/**
+ * With names that take more characters, the right to tag a disk could push the policy `operate` over IAM's size limit.
+ * The test of the policies checks the limit with this number, all features and GovCloud's longer ARNs.
+ */
+const ROOM_FOR_NAMES = 770;
+const MAX_STACK_NAME = 128;
+
+/** The policy `operate` has the CloudFormation stack's name twice, and the cluster's name up to 23 times. */
+function countNameCharacters({ stackName }: Stack, cluster: string): number {
+  return 2 * (Token.isUnresolved(stackName) ? MAX_STACK_NAME : stackName.length) + 23 * cluster.length;
 }
 
 /** Recognises a user by its fields, because imported users and groups share no class with created ones. */

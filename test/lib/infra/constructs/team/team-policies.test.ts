@@ -61,3 +61,16 @@ test('the policies fit IAM with the longest names, also for users and groups, an
     assert.ok(size <= IAM_QUOTAS.managedCharacters, `${name} has ${size} characters in GovCloud`);
   }
 });
+
+test('the policy operate may tag disks, and fits IAM with the longest cluster name and its usual stack name', async () => {
+  const name = `everswarm-${CLUSTER}`;
+  const stack = new Stack(testApp(), name);
+  new SelfHealingSwarm(stack, 'Swarm', { spec });
+  const all = Object.entries(iamPart(Template.fromStack(stack).toJSON(), name, REGION));
+  const Resources = Object.fromEntries(all.filter(([id]) => id.startsWith('SwarmPoliciesOperate')));
+  const { resources } = await provision(createStage().options({ Resources }, { stackName: name }));
+  const document = JSON.stringify(Object(resources[0]?.properties).PolicyDocument);
+  assert.match(document, /everswarm:last-use/);
+  const size = policySize(document.replaceAll('arn:aws:', 'arn:aws-us-gov:'));
+  assert.ok(size <= IAM_QUOTAS.managedCharacters, `${size} characters`);
+});
