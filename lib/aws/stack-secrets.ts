@@ -66,7 +66,7 @@ export function createSecretsClientFactory(awsOptions: AwsOptions): SecretStoreP
  * Only one writer can get each number, because `PutSecretValue`, which takes no condition, never changes an existing
  * version.
  */
-const formatVersionId = (version: number): string => `everswarm-version-${String(version).padStart(14, '0')}`;
+export const formatVersionId = (version: number): string => `everswarm-version-${String(version).padStart(14, '0')}`;
 
 export function createSecretStore(parts: SecretStoreParts): SecretStore {
   const { cluster, table, dynamo } = parts;
@@ -144,3 +144,9 @@ function createSecretVersions({ cluster, client }: SecretStoreParts, region?: st
     },
   };
 }
+
+/**
+ * Whether an error says that the secret is deleted. Secrets Manager keeps a deleted secret for some days, and refuses
+ * to read it.
+ */
+export const isSecretDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';

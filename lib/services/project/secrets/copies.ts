@@ -4,6 +4,7 @@
  */
 
 import { errorMessage, isUnauthorized } from '../../../aws/errors.ts';
+import { isSecretDeleted } from '../../../aws/stack-secrets.ts';
 import { EverswarmError } from '../../../base/errors.ts';
 import { stackSecretName } from '../../../base/names.ts';
 import { HOUR } from '../../../base/time.ts';
@@ -15,7 +16,7 @@ import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { resultOrError, SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { ClusterAccess } from '../../model/tools.ts';
-import { isSecretDeleted, readSecretsRecord, readStoredSecrets, type StackStore } from './store.ts';
+import { readSecretsRecord, readStoredSecrets, type StackStore } from './store.ts';
 import { unpackSecretsVersion } from './stored-files.ts';
 
 export type SecretsAccess = Pick<ClusterAccess, 'operator' | 'secrets' | 'region'>;

@@ -110,9 +110,9 @@ async function rethrowUnlessStored(
 
 async function findStore({ connect, person }: DeployTools, stack: string) {
   if (!STACK_NAME.test(stack)) return undefined;
-  const { operator, secrets } = await connect();
+  const { operator, secrets, region } = await connect();
   const store = secrets && { stack, operator, secrets };
-  return store && { store, record: await findSecretsRecord(store, person) };
+  return store && { store, record: await findSecretsRecord({ ...store, region }, person) };
 }
 
 /**

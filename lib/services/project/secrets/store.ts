@@ -1,13 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage, isAwsError, isUnauthorized } from '../../../aws/errors.ts';
 import type { SecretStore, SecretsRecord } from '../../../aws/stack-secrets.ts';
+import { isSecretDeleted } from '../../../aws/stack-secrets.ts';
 import { stackSecretName } from '../../../base/names.ts';
 import { readStackEvents } from '../../../operate/backups/setbacks.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import type { Dialogue } from '../../model/dialogue.ts';
+import type { ClusterAccess } from '../../model/tools.ts';
 import { changesBetween, describeSecretChanges, type SecretFileChange, secretChangesOverlap } from './differences.ts';
+import { refuseIfOnlyCopied, type SecretAbsence } from './only-copy.ts';
 import { packSecretsVersion, type SecretsVersion, type StoredFiles, unpackSecretsVersion } from './stored-files.ts';
 
 /** The stored secrets of one stack. */
@@ -37,12 +40,17 @@ export function readSecretsRecord({ stack, operator, secrets }: StackStore): Pro
  * so it is asked directly if the table knows no deployment of the stack.
  * @throws OperateError `SecretsUnread`, `NoTable`; AWS's errors
  */
-export async function findSecretsRecord(store: StackStore, person: Dialogue): Promise<SecretsRecord | undefined> {
+export async function findSecretsRecord(
+  store: StackStore & Pick<ClusterAccess, 'region'>,
+  person: Dialogue,
+): Promise<SecretsRecord | undefined> {
   const { stack, secrets } = store;
   const record = await readSecretsRecord(store);
   if (record !== undefined || (await isKnownToTable(store))) return record;
+  let absence: SecretAbsence | undefined = 'missing';
   const text = await secrets.read(stack).catch((error: unknown) => {
-    if (isSecretDeleted(error)) return undefined;
+    absence = isSecretDeleted(error) ? 'deleted' : undefined;
+    if (absence !== undefined) return undefined;
     if (!isUnauthorized(error)) throw explainReadError(store, error);
     // If IAM denies reading Secrets Manager, the user only gets a warning, and the stack gets the local files. That
     // way, a custom IAM role without that permission can still deploy a stack that has no stored secrets.
@@ -50,6 +58,7 @@ export async function findSecretsRecord(store: StackStore, person: Dialogue): Pr
     person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs team\``] });
     return undefined;
   });
+  if (text === undefined && absence !== undefined) await refuseIfOnlyCopied({ ...store, absence }, person);
   const newest = parseVersion(text, store);
   return newest && { isUsed: !newest.hasLeft, version: newest.version };
 }
@@ -84,12 +93,6 @@ export async function readVersion(store: StackStore, version?: number): Promise<
   });
   return parseVersion(text, store);
 }
-
-/**
- * Whether an error says that the secret is deleted. Secrets Manager keeps a deleted secret for some days, and refuses
- * to read it.
- */
-export const isSecretDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';
 
 const secretNameOf = ({ operator, stack }: StackStore): string => stackSecretName(operator.cluster, stack);
 

@@ -62,6 +62,11 @@ export class Account {
     };
   }
 
+  /** Leaves only the copies of the stored secrets in the second Region. */
+  loseSecrets(): void {
+    this.#secrets = new Map();
+  }
+
   readonly ec2In = () => fakeEc2(() => ({ $metadata: {}, Snapshots: this.#copies }));
 
   /** Ends the cluster with its Swarm and its table, and creates one with the same name. */
