@@ -8,6 +8,8 @@ import { SIGNS } from '../../../lib/services/compose/mounts/evidence/signs.ts';
 import { risksOf } from '../../../lib/services/rules/data/at-risk.ts';
 import { LOOK } from '../../../lib/services/swarm/answers.ts';
 import { guardedIn } from '../../../lib/services/swarm/specs/guarded.ts';
+import { newStore, write } from '../../sim/deploys/model/container.ts';
+import { lookInto } from '../../sim/deploys/model/look.ts';
 
 const DRIVER = `
 import json, sys
@@ -22,8 +24,30 @@ const CORE = '\x7fELF............\x04\0';
 /** The path of a volume without a name, a file in it, and its content. */
 type Row = readonly [string, string, string?];
 
+type How = 'mount' | 'VOLUME' | 'scratch';
+
+function specFor(how: How, path: string) {
+  const Mounts = how !== 'VOLUME' ? [{ Type: 'volume', Target: path }] : [];
+  const Labels = how === 'scratch' ? { [`everswarm.mount.${path}`]: 'scratch ./folder' } : {};
+  return { Name: 'shop_web', Labels, TaskTemplate: { ContainerSpec: { Image: 'app:1', Mounts } } };
+}
+
+/** Asks the machine of the simulation about a row. */
+function isGuardedInModel(how: How, [target, file]: Row): boolean {
+  const spec = specFor(how, target);
+  const image = { volumes: how === 'VOLUME' ? [target] : [], command: 'app', data: [], scratch: [] };
+  const mounts = [
+    { target, store: newStore('unnamed'), isReadOnly: false },
+    { target: '', store: newStore('own'), isReadOnly: false },
+  ];
+  const container = { id: 'c', machine: 'm', hostname: 'web', image, mounts };
+  write(container, `${target}/${file}`, 1);
+  const task = { machine: 'm', container: lookInto(container, { paths: [], ...guardedIn(spec) }), ...guardedIn(spec) };
+  return risksOf(spec, [task]).some(({ isGuarded }) => isGuarded);
+}
+
 /** Lets one task write each file. @returns the rows whose tasks must not end */
-async function guardedOf(how: 'mount' | 'VOLUME' | 'scratch', rows: readonly Row[]): Promise<readonly Row[]> {
+async function guardedOf(how: How, rows: readonly Row[]): Promise<readonly Row[]> {
   await using top = await mkdtempDisposable(join(tmpdir(), 'everswarm-data-'));
   const layer = join(top.path, 'layer');
   await mkdir(layer);
@@ -34,9 +58,7 @@ async function guardedOf(how: 'mount' | 'VOLUME' | 'scratch', rows: readonly Row
       const Source = join(top.path, `${at}`);
       await mkdir(dirname(join(Source, file)), { recursive: true });
       await writeFile(join(Source, file), text);
-      const Mounts = how !== 'VOLUME' ? [{ Type: 'volume', Target: path }] : [];
-      const Labels = how === 'scratch' ? { [`everswarm.mount.${path}`]: 'scratch ./folder' } : {};
-      const spec = { Name: 'shop_web', Labels, TaskTemplate: { ContainerSpec: { Image: 'app:1', Mounts } } };
+      const spec = specFor(how, path);
       const engine = {
         '/containers/c/json': {
           ...{ Image: 'i', Created: began, State: { StartedAt: began }, Config: { Hostname: 'web' } },
@@ -94,6 +116,16 @@ describe('a machine and the plan together', () => {
   for (const how of ['mount', 'VOLUME'] as const) {
     it(`tell data from caches, code and crash dumps in a ${how}`, async () => {
       assert.deepEqual(await guardedOf(how, [...DATA, ...NO_DATA]), DATA);
+    });
+
+    it(`agree with the simulation's machine in a ${how}, except where only a file's content tells`, () => {
+      const differing = [...DATA, ...NO_DATA].filter((row) => isGuardedInModel(how, row) !== DATA.includes(row));
+      // The simulation's files have no content.
+      assert.deepEqual(differing, [
+        ['/app', 'sessions/bot.session', SQLITE],
+        ['/app', 'dist/orders', SQLITE],
+        ['/data', 'core', CORE],
+      ]);
     });
   }
 

@@ -28,14 +28,21 @@ export function look(swarm: Swarm, machine: string, request: unknown) {
   }
   for (const { id, paths, roots, skipped } of asked.containers) {
     const found = swarm.containerOn(machine, id);
-    if (found === undefined) continue;
-    const volumes = Object.keys(containerSeen(found, []).unnamed).filter((path) => !path.match(SIGNS.packages));
-    const mounted = Object.fromEntries(
-      [...roots, ...volumes].map((root) => [root, writtenBelow(root, found, skipped)]),
-    );
-    containers[id] = { ...containerSeen(found, paths), mounted };
+    if (found !== undefined) containers[id] = lookInto(found, { paths, roots, skipped });
   }
   return { images, containers };
+}
+
+/** What a machine says about one container. `what-is-data.test.ts` compares this with the machines' Python. */
+export function lookInto(
+  container: Container,
+  { paths, roots, skipped }: Record<'paths' | 'roots' | 'skipped', readonly string[]>,
+): ContainerSeen {
+  const volumes = Object.keys(containerSeen(container, []).unnamed).filter((path) => !path.match(SIGNS.packages));
+  const mounted = Object.fromEntries(
+    [...roots, ...volumes].map((root) => [root, writtenBelow(root, container, skipped)]),
+  );
+  return { ...containerSeen(container, paths), mounted };
 }
 
 /** A machine copies folders of a container to local volumes: now, and again when the container ends. */
@@ -99,12 +106,23 @@ function writtenIn(mount: Mounted): WrittenFile[] {
   return [...found.values()];
 }
 
+const isCrashDump = (file: string): boolean => file.match(SIGNS.dump) !== null && !file.match(SIGNS.uploads);
+
+/** Whether a file is an upload or a database, which no folder's name excuses. */
+function hasEvidence(root: string, file: string): boolean {
+  return (
+    !file.slice(root.length).match(SIGNS.unsearched) &&
+    Boolean(file.match(SIGNS.uploaded) ?? file.match(SIGNS.database))
+  );
+}
+
 /** The images of the model have no files in the folders below a mount. */
 function writtenBelow(root: string, container: Container, skipped: readonly string[]): MountedFile[] {
   const mount = container.mounts.find(({ target }) => target === root || target === '');
   const excused = `${root}/`.match(SIGNS.folder) ? SIGNS.litter : SIGNS.excused;
   return (mount === undefined ? [] : pathsIn(mount))
-    .filter((file) => isInside(root, file) && !file.slice(root.length).match(excused))
+    .filter((file) => isInside(root, file) && !isCrashDump(file))
+    .filter((file) => !file.slice(root.length).match(excused) || hasEvidence(root, file))
     .map((file) => {
       const fresh = foldersOf(file).find((one) => one.length > root.length);
       const part = skipped.find((one) => isInside(one, file)) ?? fresh ?? file;
