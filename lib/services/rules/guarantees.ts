@@ -85,7 +85,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: recordEnvReading, commands: DEPLOY },
   { adjust: giveRole },
   { check: checkRoleInFiles, commands: DEPLOY },
-  { adjust: keepVariableValues },
+  { adjust: keepVariableValues, commands: DEPLOY },
   { adjust: checkSameProject, commands: DEPLOY }, // Safety 29: a folder's name doesn't replace another project
 ];
 

@@ -1,3 +1,4 @@
+import { STACK_LABEL } from '../../../base/names.ts';
 import { assignServiceAddresses } from '../../../cluster/addresses/addresses.ts';
 import { findSiteProblems } from '../../../cluster/addresses/labels.ts';
 import { findRedirectedHosts } from '../../../cluster/addresses/redirected.ts';
@@ -8,10 +9,13 @@ import { NO_BALANCER } from '../../../operate/addresses/ingress-overview.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import { addressLabelsOf, wantsAddress } from '../../compose/checks/address-labels.ts';
 import { parsePortEntry } from '../../compose/ports.ts';
+import { stackLine } from '../../compose/read/stack-name.ts';
 import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/values/tree.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { addressLabels, toAddressedService } from '../../swarm/addressed-service.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
+import { listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 import { findPrivateHostProblems } from './check-private.ts';
 
 /** A stand-in for a published port that Swarm has yet to choose. Swarm chooses ports from 30000 on. */
@@ -21,7 +25,7 @@ const NOT_CREATED = Number.MAX_SAFE_INTEGER / 2;
 
 /** Reports the labels that can't give a service its URL, for example because another service has that URL. */
 export function checkAddresses(
-  { tree, stack, problems }: Pick<Bundle, 'tree' | 'stack' | 'problems'>,
+  { tree, stack, problems, results }: Pick<Bundle, 'tree' | 'stack' | 'problems' | 'results'>,
   known: Pick<SwarmInventory, 'addressed'>,
   { intent, cluster }: StackPlanInput,
 ): void {
@@ -57,7 +61,14 @@ export function checkAddresses(
     : [...assignment.problems, ...findRedirectedHosts(assignment.addresses, redirects)];
   const balancerProblems = balancer === undefined && !hasSites ? [NO_BALANCER] : [];
   for (const one of servicesWithUrl) {
-    const mistakes = found.filter((problem) => problem.service === one.name);
+    const namesakes = results.origin?.isNamedByFolder
+      ? known.addressed
+          .map(({ Spec }) => Spec)
+          .filter(({ Name, Labels }) => Name !== one.name && Name === `${Labels?.[STACK_LABEL]}_${one.key}`)
+      : [];
+    const mistakes = found
+      .filter((problem) => problem.service === one.name)
+      .map((problem) => withStackAdvice(problem, namesakes));
     const obstacles = findPrivateHostProblems(one.service, cluster);
     const reported = obstacles.length > 0 ? obstacles : [...balancerProblems, ...mistakes];
     for (const problem of reported) reportAtLabel(problems, one, withCoverAdvice(problem, secureHosts));
@@ -65,6 +76,17 @@ export function checkAddresses(
 }
 
 type LabelProblem = Record<'place' | 'value' | 'found' | 'remedy', string>;
+
+/**
+ * A clone in another folder gets another stack name, and so meets its own service as the owner of its URL.
+ * @param namesakes the services of other stacks that have the same name in their files
+ */
+function withStackAdvice(problem: LabelProblem, namesakes: readonly ServiceSpec[]): LabelProblem {
+  const stack = namesakes.find((spec) => listHostsAndPaths(spec).includes(problem.value))?.Labels?.[STACK_LABEL];
+  if (stack === undefined) return problem;
+  const same = `\`everswarm deploy ${stack}\` if this is the same project, or write \`${stackLine(stack)}\` in the file`;
+  return { ...problem, remedy: `${same}. For a second stack with its own data, use ${problem.remedy}` };
+}
 
 /** If no certificate covers a host, adds the lines for swarm.yaml that would cover it. */
 function withCoverAdvice(problem: LabelProblem, secureHosts: readonly string[] = []): LabelProblem {

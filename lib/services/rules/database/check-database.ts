@@ -90,7 +90,7 @@ function hasDatabaseThere({ service, looksAt, mount }: ServerOnDisk, { evidence 
 /**
  * Warns if a server is pointed at another folder of its disk that has a second database, which lacks the latest writes.
  * There is no warning if the image changes too, because a manual upgrade leaves the old folder behind on purpose, and
- * `check-database-versions.ts` checks that case.
+ * `versions.ts` checks that case.
  */
 function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): PlanFindings {
   const { service, looksAt } = server;

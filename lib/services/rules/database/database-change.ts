@@ -9,6 +9,7 @@ import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import {
   type DatabaseFolder,
   findDatabaseFolder,
+  listServerDataPlaces,
   locateInVolume,
   mayStartServer,
 } from '../inventory/database-folder.ts';
@@ -51,15 +52,23 @@ export interface RecordedDatabase extends DatabaseOnDisk {
 export function findRecordedDatabase(
   { name, spec, current }: PlannedService,
   looksAt: DatabaseFolder,
-  { owned, before, intent }: PlannedState,
+  state: PlannedState,
 ): RecordedDatabase | undefined {
+  const { owned, before, intent, evidence } = state;
+  const listPlaces = (one: Pick<PlannedService, 'name' | 'spec'>) =>
+    listServerDataPlaces({ spec: one.spec, image: evidence.images.get(one.name) });
+  const own = [spec, current ?? {}].flatMap((one) => listPlaces({ name, spec: one }));
+  const ofOthers = state.planned
+    .flatMap(listPlaces)
+    .filter((place) => !own.some((one) => isSameDataFolder(one, place)));
   const isFailing = ['failed', 'paused'].includes(before.conditions.get(name) ?? '');
   // A server that fails, and has never been seen working, may not have written anything.
   const isDoubtful = (one: DatabaseOnDisk) => isFailing && !one.hasServed && one.image === shortHash(imageOf(current));
   const all = listDataDiskMounts(spec)
     .filter(({ volume }) => owned.withData.has(volume) && !intent.restored.includes(volume))
     .flatMap(({ volume }) => (owned.remembered.get(volume)?.databases ?? []).map((one) => ({ ...one, volume })))
-    .filter((one) => one.server === looksAt.server && !isDoubtful(one));
+    .filter((one) => one.server === looksAt.server && !isDoubtful(one))
+    .filter((one) => !ofOthers.some((place) => isSameDataFolder(one, place)));
   return all.find((one) => isSameDataFolder(one, looksAt)) ?? all.find(({ isAbandoned }) => !isAbandoned);
 }
 
@@ -102,10 +111,13 @@ function findDataWithoutFiles(service: PlannedService, state: PlannedState) {
   if (looksAt === undefined && !(mayStartServer(spec) && startsDatabase(imageOf(spec)))) return undefined;
   const recorded = looksAt && findRecordedDatabase(service, looksAt, state);
   if (recorded !== undefined) return recorded.image === shortHash(imageOf(spec)) ? undefined : recorded;
+  const hasUnknownData = (volume: string): boolean =>
+    state.owned.withData.has(volume) &&
+    !state.owned.remembered.get(volume)?.databases?.some(({ server }) => server === looksAt?.server);
   const hasItsData = ({ volume }: VolumeMount): boolean =>
     looksAt?.volume === undefined
       ? mountsVolume(current, volume)
-      : volume === looksAt.volume && (mountsVolume(current, volume) || state.owned.withData.has(volume));
+      : volume === looksAt.volume && (mountsVolume(current, volume) || hasUnknownData(volume));
   return { volume: listWritableMounts(spec).find(hasItsData)?.volume, version: undefined };
 }
 
