@@ -46,7 +46,8 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   27: { rules: ['replicas-stay-in-range', 'updates-are-left-alone', 'shrinks-after-five-minutes'] },
   28: {
     tests: [
-      'only if the command names the disk, also in a rollback',
+      'only if the command names the disk, or in a rollback',
+      'keeps its present disk while it is healthy',
       'stays on its disk, which no second stack',
       'gives no way around a moved mount',
     ],

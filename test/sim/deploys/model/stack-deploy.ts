@@ -37,6 +37,7 @@ const FILE = z.strictObject({
     z.strictObject({
       image: z.string(),
       hostname: z.string().optional(),
+      command: z.array(z.string()).optional(),
       environment: PAIRS,
       healthcheck: z.strictObject({ test: z.array(z.string()) }).optional(),
       ports: z.tuple([z.literal('80')]).optional(),
@@ -81,7 +82,7 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
     return { ...mount, Source: volume?.name ?? `${stack}_${source}`, VolumeOptions: { Labels } };
   };
   return Object.entries(file.services).map(
-    ([name, { image, hostname, healthcheck, environment, volumes, deploy, ports, stop_grace_period }]) => ({
+    ([name, { image, command, hostname, healthcheck, environment, volumes, deploy, ports, stop_grace_period }]) => ({
       Name: `${stack}_${name}`,
       Labels: { ...deploy.labels, 'com.docker.stack.image': image, [NAMESPACE]: stack },
       TaskTemplate: {
@@ -90,6 +91,7 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
           Labels: { [NAMESPACE]: stack },
           Env: Object.entries(environment).map((pair) => pair.join('=')),
           Mounts: volumes.map(mountOf),
+          ...(command && { Args: command }),
           ...(hostname !== undefined && { Hostname: hostname }),
           ...(stop_grace_period && { StopGracePeriod: 600e9 }),
           ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),

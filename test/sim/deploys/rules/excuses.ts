@@ -71,5 +71,8 @@ function whyOnlyWarned({ path, container }: Write, now: Service | undefined, exc
   }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
   if (store.kind === 'local') return 'the volume has no disk';
-  return isRollingBack(command) && store.kind !== 'disk' ? 'a rollback' : undefined;
+  if (!isRollingBack(command)) return undefined;
+  if (store.kind !== 'disk') return 'a rollback';
+  const isDatabase = ['postgres', 'rabbitmq-server'].includes(container.image.command);
+  return isDatabase ? undefined : 'a rollback leaves the disk of an app behind';
 }

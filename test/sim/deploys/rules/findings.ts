@@ -20,6 +20,7 @@ export const RULES = {
   ends: 'each command ends, and never with a bug',
   // `undo-rules.ts`
   'undoes-its-own': '`deploy --rollback` gives each service that it wrote the replaced spec, and touches no other',
+  'undo-serves': 'a site that worked before a release works after its undo, unless a migration has done damage',
   'true-ending': 'the last lines of a failed command name the services that it wrote, and what to run',
   // `target-rules.ts`
   'right-target': 'a rollback leads to the newest version that has served, or says that it knows none',

@@ -1,5 +1,7 @@
-import { mountsOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { imageOf, mountsOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { withoutDigest } from '../../../../lib/services/docker/spec-parts.ts';
 import { type Command, hasMetFault, outputOf } from '../command.ts';
+import { answerTo } from '../model/network.ts';
 import type { World } from '../world.ts';
 import { appOf, shapeOf } from './serving.ts';
 
@@ -24,8 +26,15 @@ export class UndoRules {
   /** The commands that have begun a release, in that order. */
   readonly #begun: Command[] = [];
 
+  /** The commands that have begun on a working site. */
+  readonly #foundWorking = new Set<Command>();
+
   constructor(world: World) {
     this.#world = world;
+    world.on(
+      'begin',
+      (command) => command.releases.length === 1 && this.#isSettledSite(command) && this.#foundWorking.add(command),
+    );
     world.on('begin', (command) => void (this.#begun.at(-1) === command || this.#begun.push(command)));
     world.on('end', (command) => this.#ended(command));
     world.swarm.on('write', ({ name, previous, spec }) => this.#wrote({ name, replaced: previous, spec }));
@@ -71,15 +80,43 @@ export class UndoRules {
     const blamesOthers = outputOf(command).includes('another person');
     this.#world.findings.check('true-ending', hasCompany || !blamesOthers, 'it blames a person who does not exist');
     const isInterrupted = hasMetFault(command) && command.fault?.kind === 'interrupted';
-    if (words.includes('--rollback') && !isInterrupted) this.#checkUndone(command);
+    if (!words.includes('--rollback') || isInterrupted) return;
+    this.#checkUndone(command);
+    if (!hasCompany) this.#checkSite(command);
+  }
+
+  #statusOf({ stack }: Command) {
+    return answerTo(this.#world.swarm, `${stack}.example.com`).status;
+  }
+
+  /** Whether the site works with the version that its service asks for, and not only with an earlier task. */
+  #isSettledSite(command: Command): boolean {
+    const { swarm } = this.#world;
+    const name = `${command.stack}_web`;
+    const asked = withoutDigest(imageOf(swarm.services.get(name)?.spec));
+    return this.#statusOf(command) === 200 && swarm.serving(name).every((image) => image === asked);
+  }
+
+  /** A migration that damages the data is beyond an undo, and so is a Swarm in which no task makes progress. */
+  #checkSite(command: Command): void {
+    const { findings } = this.#world;
+    const isDamaging = appOf(command.checkout?.project)?.endsWith('-migration-damages');
+    const isStalled = hasMetFault(command);
+    if (!this.#foundWorking.has(command) || isDamaging || isStalled) return;
+    const isStarting = this.#world.swarm.services
+      .get(`${command.stack}_web`)
+      ?.tasks.some(({ phase, spec }) => phase === 'starting' && imageOf(spec).includes('-slow'));
+    // A person's own `--timeout` can be shorter than the start of the previous version.
+    if (isStarting && command.words.includes('--timeout')) return;
+    findings.check('undo-serves', this.#statusOf(command) === 200, `visitors get ${this.#statusOf(command)}`);
+    findings.count('sites checked after an undo');
   }
 
   #checkUndone(command: Command): void {
     const { swarm, findings } = this.#world;
     const own = this.#writes.filter((one) => one.command === command && STATELESS.test(one.name));
     if (command.releases.length === 1) {
-      const isSilent = command.exit === 1 && own.length > 0 && !outputOf(command).includes('has not succeeded');
-      findings.check('undoes-its-own', !isSilent, 'it neither undoes its release, nor says why');
+      findings.check('undoes-its-own', command.exit !== 1 || own.length === 0, 'it does not undo its release');
       return;
     }
     for (const name of new Set(own.map((one) => one.name))) {

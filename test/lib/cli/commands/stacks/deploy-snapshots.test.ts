@@ -60,7 +60,10 @@ describe('the snapshots before a release', () => {
   for (const [change, before] of [
     [NEW_DB, 'db starts its new image'],
     [write('migrate', specOf('migrate', [])), 'migrate runs'],
-    [write('web', specOf('web', [], { 'Labels.everswarm.release': './migrate' })), 'web runs its release step'],
+    [
+      write('web', withImage(specOf('web', [], { 'Labels.everswarm.release': './migrate' }), 'shop')),
+      'web runs its release step',
+    ],
   ] as const) {
     it(`are taken before ${before}`, async () => {
       const { asked, out, notes } = await (await deployed(change))();

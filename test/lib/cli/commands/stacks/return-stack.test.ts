@@ -129,7 +129,7 @@ describe('everswarm rollback with the name of a stack', () => {
     assert.equal(exit, 1);
     assert.match(
       notes.join(' ').replace(/\s+/g, ' '),
-      /secret key_0, which is gone; .* network back, .* 80, which blog_web/,
+      /secret key_0, which is gone, .* network back, .* 80, which blog_web/,
     );
     assert.ok(!it.actions().includes('apply'));
   });

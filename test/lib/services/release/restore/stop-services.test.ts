@@ -5,7 +5,8 @@ import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/dock
 import type { ReturnPlan } from '../../../../../lib/services/plan/rollback/plan-return.ts';
 import { listServicesToStop, refuseDuringRestore } from '../../../../../lib/services/plan/stopped-for-restore.ts';
 import { stoppedSpec, stopServices } from '../../../../../lib/services/release/restore/stop-services.ts';
-import { type ManagerSession, SessionError } from '../../../../../lib/services/swarm/session.ts';
+import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
+import { SessionError } from '../../../../../lib/services/swarm/session-steps.ts';
 import { task } from '../../../cli/services-world.ts';
 import { service, serviceSpec } from '../../samples.ts';
 
@@ -54,10 +55,18 @@ function swarmOf(given: readonly ReturnType<typeof service>[], running: readonly
 describe('the stop of newer code before its data returns', () => {
   it('takes what the rollback changes, what Swarm may still roll back, and newer migrations', () => {
     const watched = service('api', { more: { UpdateStatus: { State: 'updating' } } });
-    const services = [service('web'), watched, service('cache'), service('seed'), service('migrate', { image: 'new' })];
+    const services = [
+      service('web'),
+      watched,
+      service('db', { more: { UpdateStatus: { State: 'updating' } } }),
+      service('cache'),
+      service('seed'),
+      service('migrate', { image: 'new' }),
+    ];
     const plan = {
       ...{ stack: 'shop', untouched: ['seed', 'migrate'], changes: [{ kind: 'service', name: 'web' }] },
       before: { services, networks: new Map() },
+      leftAlone: new Map([['db', {}]]),
     } as unknown as ReturnPlan;
     const kept = ['seed', 'migrate'].map((name) => ({ spec: serviceSpec(name), isFinished: true }));
     assert.deepEqual(listServicesToStop(plan, { services: kept }), {

@@ -81,6 +81,6 @@ describe('a new service with an empty disk', () => {
     const volumes = factsWith({ records: recordsOf({ shop_old: FIRST, blog_data: FIRST }) });
     assert.match((await plan([DB], { volumes })).warnings, /no service in the files uses shop_old\. /);
     const running = await deployed([specOf('postgres', [mount('shop_old')])]);
-    assert.match((await plan([DB], { running })).warnings, /`name: shop_old` at \/data/);
+    assert.match((await plan([DB], { running })).problems, /without shop_old, where postgres has its data/);
   });
 });

@@ -68,13 +68,16 @@ describe('a volume with a disk', () => {
     [specOf('db', [mount('shop_data', {}, { DriverConfig: { Options: { type: 'tmpfs' } } })]), /no other driver/],
     [specOf('db', [DATA], { [PLACEMENT]: ['node.labels.zone==b'] }), /doesn't meet the constraint node.labels.zone==b/],
     [specOf('db', [DATA], { [PLACEMENT]: ['node.labels.everswarm.disk.shop_data != here'] }), /doesn't meet/],
-    [specOf('postgres', [DATA]), /in use by db, .* Use `--prune`/],
   ] as const;
   for (const [spec, problem] of refused) {
     it(`refuses: ${problem.source}`, () => {
       for (const isReturn of [false, true]) assert.match(deploy([spec], { ...WITH_DISK, isReturn }).problems, problem);
     });
   }
+
+  it('refuses a renamed service beside the old one', () => {
+    assert.match(deploy([specOf('postgres', [DATA])], WITH_DISK).problems, /in use by db, .* Use `--prune`/);
+  });
 
   it('refuses a service for two disks at two homes', () => {
     const facts = factsWith({ records: recordsOf({ shop_data: FIRST, shop_logs: SECOND }) });

@@ -14,11 +14,11 @@ describe('no service starts on empty storage beside its data', () => {
     await passes('deploy shop --prune', file({ db2: postgres(`unnamed.db.var.lib.postgresql.data:${PG_DATA}`) }));
   });
 
-  it('a rename in two steps gets a warning first, and is refused when the old service would end', async () => {
+  it('a rename is refused with and without --prune, and after `remove`', async () => {
     const { passes, isRefused, keepUploads } = await openStack();
     await passes('deploy shop', file({ web: WEB }));
     await keepUploads('shop_web');
-    assert.match(await passes('deploy shop', file({ web2: WEB })), /warning: web2 doesn't have the data that web has/);
+    assert.match(await isRefused('deploy shop', file({ web2: WEB })), /and `--prune` in the command/);
     assert.match(await isRefused('deploy shop --prune', file({ web2: WEB })), /--skip shop_unnamed.web.app.media/);
     await passes('remove shop');
     await isRefused('deploy shop', file({ web2: WEB }));
@@ -71,6 +71,26 @@ describe('a new cluster', () => {
     const moved = { db: { ...services.db, environment: { PGDATA: `${PG_DATA}/pgdata` } } };
     assert.match(await isRefused('deploy shop', file(moved), QUOTED), /Use `PGDATA: /);
     assert.doesNotMatch(await passes('deploy shop', file(services), QUOTED), /warning/);
+  });
+
+  it('sends no local secrets while only the second Region has the stored ones', async () => {
+    const { account, passes, isRefused } = await openStack();
+    await passes('deploy shop', file(services), 'POSTGRES_PASSWORD=Zq7x81Mw');
+    await passes('secrets import shop', file(services), 'POSTGRES_PASSWORD=Zq7x81Mw');
+    await account.replaceCluster('destroy');
+    account.loseSecrets();
+    const refusal = await isRefused('deploy shop', file(services), 'POSTGRES_PASSWORD=outdated');
+    assert.match(refusal, /without its stored secrets.*--client-request-token everswarm-version-0+1 /);
+    await account.secrets.write('shop', 1, (await account.secrets.copiesIn('').read('shop')) ?? '');
+    await passes('deploy shop', file(services), 'POSTGRES_PASSWORD=outdated');
+  });
+
+  it("learns from a disk's tag that its service was dropped", async () => {
+    const { account, passes } = await openStack();
+    await passes('deploy shop', file({ web: WEB, db: DB }));
+    await passes('deploy shop --prune', file({ web: WEB }));
+    await account.replaceCluster('destroy');
+    await passes('deploy shop', file({ web: WEB, wiki: postgres(`wiki:${PG_DATA}`) }));
   });
 
   it('asks if the disks have no such tag, as those of 0.2.0', async () => {

@@ -184,7 +184,7 @@ describe('rollback to a service with a role', () => {
 
   it('is refused if the role is gone', async () => {
     const { said, env } = await run({ ...returning, kept: withLabel('gone', former) });
-    assert.match(said, /can't return to that deployment: web: gone is no role of this cluster/);
+    assert.match(said, /can't return to that deployment: web .* gone is no role of this cluster/);
     assert.equal(env, undefined);
   });
 });

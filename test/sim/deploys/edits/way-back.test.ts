@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { openCluster } from './cluster.ts';
+import { PG } from './databases.ts';
+import { compose, server, site } from './files.ts';
+
+const UNDO = 'deploy shop --rollback';
+const BAD = 'app:2-answers-503';
+const UPLOADS = 'uploads:/app/uploads';
+const withMysql = (web: string, version: string) =>
+  compose({ web: site(web), db: server(`mysql:${version}`, 'data:/var/lib/mysql') });
+
+describe('a bad release that gives web its first volume', () => {
+  const good = compose({ web: site('app:1') });
+  const bad = (image: string) => compose({ web: site(image, { volumes: [UPLOADS] }) });
+
+  it('is undone, and the previous commit deploys again', async () => {
+    const { run, visit } = await openCluster();
+    await run(0, 'deploy shop', good);
+    assert.match((await run(1, UNDO, bad('app:2-crashes'))).warnings, /stays in shop_uploads/);
+    assert.equal(visit(), 200);
+    await run(0, 'remove shop');
+    assert.equal((await run(0, 'deploy shop', good)).warnings, '');
+  });
+
+  it('is rolled back as the refusal of the previous commit says, and its disk keeps the data', async () => {
+    const { run, visit, put, has } = await openCluster();
+    await run(0, 'deploy shop', good);
+    await run(1, 'deploy shop', bad(BAD));
+    put('web', '/app/uploads/a.pdf');
+    assert.match((await run(2, 'deploy shop', good)).said, /`everswarm rollback shop`/);
+    assert.doesNotMatch((await run(2, 'deploy shop', compose({ web: site('app:3') }))).said, /rollback/);
+    await run(0, 'rollback shop');
+    assert.equal(visit(), 200);
+    await run(0, 'deploy shop', bad('app:3'));
+    assert.ok(has('web', '/app/uploads/a.pdf'));
+  });
+});
+
+describe('a database in a return', () => {
+  for (const [from, to] of [
+    ['8.0', '8.4'],
+    ['5.7', '8.0'],
+  ] as const) {
+    it(`keeps MySQL ${to}, because ${from} can't open the data`, async () => {
+      const { run, visit, databaseOf, imageOf } = await openCluster();
+      await run(0, 'deploy shop', withMysql('app:1', from));
+      assert.match((await run(1, `${UNDO} --skip shop_data`, withMysql(BAD, to))).warnings, /db stays as it is/);
+      assert.deepEqual([visit(), databaseOf('db'), imageOf('db')], [200, 1, `mysql:${to}`]);
+    });
+  }
+
+  it('gets its former image together with its former data', async () => {
+    const { run, imageOf } = await openCluster();
+    await run(0, 'deploy shop', withMysql('app:1', '8.0'));
+    await run(0, 'deploy shop', withMysql('app:2', '8.4'));
+    await run(0, 'rollback shop');
+    assert.deepEqual([imageOf('web'), imageOf('db')], ['app:1', 'mysql:8.4']);
+    await run(0, 'rollback shop --restore shop_data');
+    assert.equal(imageOf('db'), 'mysql:8.0');
+  });
+
+  const old = compose({ web: site('app:1'), db: server('postgres:16', `data:${PG}`) });
+  const upgraded = (more = {}) =>
+    compose({ web: site('app:2'), db: server('postgres:18', 'pg18:/var/lib/postgresql', more) });
+
+  it('keeps its present disk while it is healthy, unless the command gives that disk up', async () => {
+    const { run, databaseOf, imageOf } = await openCluster();
+    await run(0, 'deploy shop', old);
+    assert.doesNotMatch((await run(0, 'deploy shop --skip shop_data', upgraded())).said, /volumes delete/);
+    assert.match((await run(0, 'rollback shop')).warnings, /db stays as it is.*--skip shop_pg18/);
+    assert.deepEqual([imageOf('web'), databaseOf('db')], ['app:1', 2]);
+    await run(0, 'rollback shop --skip shop_pg18');
+    assert.equal(databaseOf('db'), 1);
+  });
+
+  it('returns if its new version has never worked', async () => {
+    const { run, databaseOf } = await openCluster();
+    await run(0, 'deploy shop', old);
+    const inPlace = compose({ web: site('app:2'), db: server('postgres:17', `data:${PG}`) });
+    for (const file of [inPlace, upgraded({ environment: { MISCONFIGURED: '1' } })]) {
+      await run(1, `${UNDO} --skip shop_data`, file);
+      assert.equal(databaseOf('db'), 1);
+    }
+  });
+});
+
+describe("a service whose former version can't start", () => {
+  it('is named and left alone, while the others return', async () => {
+    const { run, visit, imageOf } = await openCluster();
+    await run(
+      0,
+      'deploy shop',
+      compose({ web: site('app:1'), worker: server('app:1', UPLOADS, { deploy: { replicas: 2 } }) }),
+    );
+    await run(0, 'deploy shop --prune', compose({ web: site('app:1') }));
+    await run(1, 'deploy shop', compose({ web: site(BAD), worker: server('app:2', UPLOADS) }));
+    const { said } = await run(3, 'rollback shop --to 1');
+    assert.match(said, /worker stays as it is, because its former version can't start.*except for worker/);
+    assert.deepEqual([visit(), imageOf('worker')], [200, 'app:2']);
+  });
+
+  it('is no pruned worker that shared the uploads of an untouched service', async () => {
+    const { run, imageOf } = await openCluster();
+    const files = server('app:1', UPLOADS);
+    await run(0, 'deploy shop', compose({ web: site('app:1'), files, worker: files }));
+    await run(1, `${UNDO} --prune`, compose({ web: site(BAD), files }));
+    assert.equal(imageOf('worker'), 'app:1');
+  });
+});
