@@ -4,6 +4,7 @@ import { isBuiltFor } from '../../docker/stand-in.ts';
 import type { PlanLookups } from '../../model/plan-input.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import { BUILT_IMAGE } from '../../rules/inventory/describe-service.ts';
+import { isTransientSessionError } from '../../swarm/session.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { hasPrivateHost, listHostsAndPaths } from '../../swarm/specs/private-host.ts';
 import type { JudgedPlan } from '../decide-plan.ts';
@@ -18,7 +19,10 @@ export async function nameRollbackIfEarlier(
 ): Promise<readonly ServiceProblem[]> {
   const { stack, before } = plan;
   if (problems.length === 0 || !before.kept.some(({ about }) => about?.hasSpecs ?? true)) return problems;
-  const versions = await readVersions(stack);
+  // The problems help the person more than an error about this hint would.
+  const versions = await readVersions(stack).catch((error: unknown) =>
+    isTransientSessionError(error) ? [] : Promise.reject(error),
+  );
   const running = before.services.map(({ Spec }) => Spec);
   const isEarlier = [describeLayout, describeCode].some((describe) => {
     const isIn = (version: readonly ServiceSpec[]) => (spec: ServiceSpec) =>

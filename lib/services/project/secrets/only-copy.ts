@@ -47,9 +47,12 @@ export async function refuseIfOnlyCopied(absent: AbsentSecrets, person: Dialogue
 function formatRecovery({ stack, operator, region, absence }: AbsentSecrets, copyTo: string, version: number): string {
   const name = stackSecretName(operator.cluster, stack);
   if (absence === 'deleted') return `aws secretsmanager restore-secret --region ${region} --secret-id ${name}`;
-  const read = `aws secretsmanager get-secret-value --region ${copyTo} --secret-id ${name} --query SecretString --output text`;
+  const read =
+    `aws secretsmanager get-secret-value --region ${copyTo} --secret-id ${name} ` +
+    `--query SecretString --output text`;
   return (
-    `aws secretsmanager create-secret --region ${region} --name ${name} --client-request-token ${formatVersionId(version)} ` +
+    `aws secretsmanager create-secret --region ${region} --name ${name} ` +
+    `--client-request-token ${formatVersionId(version)} ` +
     `--tags Key=${TAG.cluster},Value=${operator.cluster} --secret-string "$(${read})"`
   );
 }

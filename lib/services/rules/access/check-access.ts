@@ -60,7 +60,9 @@ function judgeUnguardedPlace({ place, guard, heir }: UnguardedPlace, { stack, in
   const warning = `this opens ${opening}`;
   if (isMadePublic(place, intent.publicHosts)) return [asWarning(warning)];
   const flag = formatMakePublicFlags([place]);
-  const remedy = `Compose files that have the private service for ${place}, with a \`-f\` for each file. If it should be public, add ${flag} to the command`;
+  const remedy =
+    `Compose files that have the private service for ${place}, with a \`-f\` for each file. ` +
+    `If it should be public, add ${flag} to the command`;
   const reason = `${place} would otherwise be open to everybody. If you want that, roll back with ${flag}`;
   return [
     { kind: 'opensPath', service, problem: { path: [], found: `would open ${opening}`, remedy }, warning, reason },
@@ -76,7 +78,9 @@ function describeClosing({ name, spec }: PlannedService, { before }: RouteChange
     hostOfPlace(findServingPlace(place, before)?.place ?? '') === hostOfPlace(place);
   const closed = listHostsAndPaths(spec).filter((place) => isPublicPlace(place, before) && hadOwnHost(place));
   if (!hasPrivateHost(spec) || closed.length === 0) return [];
-  const text = `${name}: this makes ${closed.join(', ')} private. It is public now, and visitors without a key or an allowed IP address will get 404`;
+  const text =
+    `${name}: this makes ${closed.join(', ')} private. It is public now, ` +
+    `and visitors without a key or an allowed IP address will get 404`;
   return [{ kind: 'closesHost', text }];
 }
 

@@ -58,7 +58,10 @@ export function findUnguardedPlaces(
   return [...new Set([...guarded.map(({ place }) => place), ...remembered])].flatMap((place) => {
     const guard = guarded.find((one) => one.place === place)?.spec;
     const heir = findServingPlace(place, after);
-    if (heir === undefined || heir.place === place || isPublicPlace(place, before)) return [];
+    if (heir === undefined || heir.place === place) return [];
+    const present = findServingPlace(place, before);
+    const isOnSameHost = hostOfPlace(present?.place ?? '') === hostOfPlace(heir.place);
+    if (isOnSameHost && !hasPrivateHost(present?.spec)) return [];
     // The wildcard of another stack runs another app, as when a preview ends, and so shows nothing that was private.
     const isSameStack = guard === undefined || heir.spec.Labels?.[STACK_LABEL] === guard.Labels?.[STACK_LABEL];
     return isSameStack || hostOfPlace(heir.place) === hostOfPlace(place) ? [{ place, guard, heir: heir.spec }] : [];

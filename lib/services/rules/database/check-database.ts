@@ -70,7 +70,9 @@ function checkPostgresMount(service: PlannedService, looksAt: DatabaseFolder, st
   const isUnchanged = !getsImage(service) && findFormerMount(service.current) !== undefined;
   const hasDatabase = state.owned.withData.has(looksAt.volume ?? '');
   if (!(Number(version) >= 18) || mount === undefined || isUnchanged || hasDatabase) return [];
-  const found = `is mounted at ${mount.target}, but PostgreSQL ${version} keeps its data in ${looksAt.path}, and doesn't start with that mount`;
+  const found =
+    `is mounted at ${mount.target}, but PostgreSQL ${version} ` +
+    `keeps its data in ${looksAt.path}, and doesn't start with that mount`;
   const remedy = `the path ${POSTGRES_HOME} for this volume`;
   return [{ kind: 'cannotStart', problem: { path: ['volumes', mount.index], value: mount.volume, found, remedy } }];
 }

@@ -22,7 +22,7 @@ import {
 /** `first` has the earliest values that are known for a disk, and `last` those with which its server has left it. */
 type MarkAge = 'first' | 'last';
 
-/** One short hash for each variable of a database. Its first letter tells a value (`v`) from a file (`f`) or none (`n`). */
+/** A short hash for each variable of a database, after `v` for a value or `f` for a file. `n` stands for none. */
 type Fingerprints = readonly string[];
 
 interface MarkFacts {
@@ -46,7 +46,8 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     if (setting === undefined || planned[index] === last[index]) return [];
     if (planned[index] === first?.[index]) {
       return asNote(
-        `${name} gets its earlier ${setting.variable} back. If you have changed that in the database since, change it back there`,
+        `${name} gets its earlier ${setting.variable} back. ` +
+          `If you have changed that in the database since, change it back there`,
       );
     }
     // A plain value can't be compared with the file of a secret.

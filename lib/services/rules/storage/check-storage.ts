@@ -8,12 +8,11 @@ import { normalizeMountPath, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
-import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import { hasServerPort, runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
 import { findUntouchedServices, isOfStack } from '../disks/services.ts';
 import { asNote, asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
-import { findDatabaseFolder } from '../inventory/database-folder.ts';
+import { findDatabaseFolder, readProgramCommand } from '../inventory/database-folder.ts';
 import { imageNameOf, listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
@@ -160,7 +159,9 @@ function describeRename({ use, owner }: ExpectedData, { name }: PlannedService, 
   const prune = owner === 'orphan' ? ', and `--prune` in the command' : '';
   return {
     whose: `where ${use.service} has`,
-    remedy: `${edit}${prune}, if you have renamed ${use.service}. To keep both services, put ${use.service} back into the files, or add the \`-f\` of its file`,
+    remedy:
+      `${edit}${prune}, if you have renamed ${use.service}. ` +
+      `To keep both services, put ${use.service} back into the files, or add the \`-f\` of its file`,
     consent: `To start ${name} without that data`,
   };
 }
@@ -186,6 +187,9 @@ function mustHaveData(data: ExpectedData, service: PlannedService, state: Planne
   return isOwnKeptFolder(data, state) ? mayHaveForgottenDisks(service, state) : service.current === undefined;
 }
 
+/** Matches the images that only pass on the files which an app behind them writes. */
+const WEB_SERVER = /nginx|caddy|httpd|openresty/;
+
 /**
  * Whether a helper, such as a worker or a backup job, only stops mounting a volume that its app keeps. The reverse is no
  * excuse, because the app or the database would write its next data into its container.
@@ -199,12 +203,16 @@ function staysWithItsApp(
     (other) => other !== service && listDataDiskMounts(other.spec).some((one) => one.volume === volume),
   );
   if (use.image === undefined) return keepers.length > 0;
-  const isServer = ({ name, spec }: PlannedService): boolean =>
-    hasServerPort(spec) ||
-    runsDatabaseServer(spec) ||
-    findDatabaseFolder({ spec, image: evidence.images.get(name) }) !== undefined;
-  const isSameApp = ({ spec }: PlannedService) => staysUp(spec) && imageNameOf(spec) === imageNameOf(service.spec);
-  return !isServer(service) && keepers.some((keeper) => isServer(keeper) || isSameApp(keeper));
+  const isDatabase = ({ name, spec }: PlannedService): boolean =>
+    runsDatabaseServer(spec) || findDatabaseFolder({ spec, image: evidence.images.get(name) }) !== undefined;
+  const isSite = ({ spec }: PlannedService): boolean => hasServerPort(spec) && !WEB_SERVER.test(imageNameOf(spec));
+  // Behind a proxy, the app has no port. It is the service that runs the command of their common image.
+  const runsImageAsItIs = ({ spec }: PlannedService): boolean =>
+    imageNameOf(spec) === imageNameOf(service.spec) &&
+    !readProgramCommand(spec) &&
+    readProgramCommand(service.spec) !== '';
+  if (isDatabase(service) || hasServerPort(service.spec)) return false;
+  return keepers.some((keeper) => isDatabase(keeper) || isSite(keeper) || runsImageAsItIs(keeper));
 }
 
 /** Whether a line in the Compose files allows the data to be lost, by naming its folder or its path. */

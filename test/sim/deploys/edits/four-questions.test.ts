@@ -67,6 +67,13 @@ describe('does each service keep its data?', () => {
     await run(2, DEPLOY, compose({ web, worker: { ...worker, volumes } }));
     await run(0, DEPLOY, compose({ web: { ...web, volumes }, worker }));
   });
+
+  it('an app behind nginx keeps the volume that nginx and its worker mount, too', async () => {
+    const volumes = ['uploads:/app/uploads'];
+    const others = { proxy: site('nginx:1', { volumes }), worker: server('app:1', volumes[0], { command: ['work'] }) };
+    const { run } = await deployed({ ...others, app: server('app:1', volumes[0]) });
+    await run(2, DEPLOY, compose({ ...others, app: server('app:1') }));
+  });
 });
 
 describe('can each database open its data?', () => {

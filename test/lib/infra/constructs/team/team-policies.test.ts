@@ -62,7 +62,7 @@ test('the policies fit IAM with the longest names, also for users and groups, an
   }
 });
 
-test('the policy operate may tag disks, and fits IAM with the longest cluster name and its usual stack name', async () => {
+test('the policy operate may tag disks, and fits IAM with the longest usual names', async () => {
   const name = `everswarm-${CLUSTER}`;
   const stack = new Stack(testApp(), name);
   new SelfHealingSwarm(stack, 'Swarm', { spec });
