@@ -5,7 +5,7 @@ import { NOTES } from './scripts/script.ts';
 import { deploy, story } from './scripts/stories.ts';
 
 /** A sample. `npm run sim -- --deploys` runs any number. */
-const SEEDS = 6;
+const SEEDS = 8;
 
 describe('the simulation of deploy', () => {
   it(`loses no write without a word: seeds 1 to ${SEEDS}`, async () => {
