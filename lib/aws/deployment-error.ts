@@ -23,6 +23,8 @@ export type DeploymentErrorCode =
   | 'UnknownInstanceType'
   /** EC2 refuses to launch machines, and only a person can change the reason. */
   | 'LaunchRefused'
+  /** EC2 launched no machines before the timeout, because AWS was still verifying a new account or Region. */
+  | 'PendingVerification'
   /** The cluster's machines were not all present and healthy before the timeout. */
   | 'NotWhole'
   /** Another run of the controller kept the cluster's lock (lease) for too long. */

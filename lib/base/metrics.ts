@@ -98,7 +98,7 @@ export interface Measurement {
   readonly value: number;
 }
 
-const SECONDS: ReadonlySet<MetricName> = new Set([METRIC.secondsNotWhole, METRIC.secondsToWhole]);
+const SECONDS: ReadonlySet<MetricName> = new Set([METRIC.secondsNotWhole, METRIC.secondsToWhole, METRIC.secondsSilent]);
 
 /**
  * The unit of a metric. Source: https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_MetricDatum.html

@@ -35,8 +35,24 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
   };
   if (await pollWithinLimit(checkWhole, { clock, interval: PAUSES }, limit)) return;
 
+  await throwIfUnverified(committed, tools);
   const why = await whyNotWhole(status, committed, store);
   throw new DeploymentError('NotWhole', `cluster "${cluster}" did not become whole in time: ${why}`);
+}
+
+/** AWS mostly verifies an account within minutes, so a deployment gives up for that reason only when its time is over. */
+async function throwIfUnverified({ committedAt }: CommittedSpec, { store }: DeploymentTools): Promise<void> {
+  const { records } = await store.load();
+  const isUnverified = [...records.launches.values()].some(
+    ({ intendedAt, state, lastError }) =>
+      intendedAt >= committedAt && state !== 'launched' && lastError?.startsWith('PendingVerification:'),
+  );
+  if (!isUnverified) return;
+  throw new DeploymentError(
+    'PendingVerification',
+    'EC2 launches no machines yet, because AWS is still checking your account for this Region. ' +
+      'Run `npx cdk deploy` again when AWS has mailed you the result, and ask AWS Support if that takes over four hours.',
+  );
 }
 
 /**

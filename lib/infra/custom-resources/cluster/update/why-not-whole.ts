@@ -32,7 +32,9 @@ export async function whyNotWhole(
     ...(lastTermination === undefined
       ? []
       : [`last terminated: ${lastTermination.subject}: ${lastTermination.reason}`]),
-    ...status.held.map(({ rule, subject, reason }) => `held: ${rule} ${subject}: ${reason}`),
+    ...[...Map.groupBy(status.held, ({ rule, reason }) => `${rule} ${reason}`).values()].map(
+      (alike) => `held: ${alike[0]?.rule} ${alike.map(({ subject }) => subject).join(', ')}: ${alike[0]?.reason}`,
+    ),
     ...status.waiting.map(({ what, subject }) => `waiting: ${what} ${subject}`),
     ...new Set(failures),
   ];

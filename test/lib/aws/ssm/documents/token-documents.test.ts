@@ -95,7 +95,7 @@ describe('seal-token', () => {
     const key = pairs[0]?.publicKey.toString('base64') ?? '';
     const of = (value: string) => Array.from({ length: 50 }, () => `${id}:${value}`).join();
     const sealed = `${'A'.repeat(342)}==`;
-    // A document with its parameters may have 64 KB, the output of a command 24,000 characters.
+    // A document may have 64 KB, the output of a command 24,000 characters.
     assert.ok(clusterDocument('demo', 'seal-token').content.length + of(key).length < 65_536);
     assert.ok(clusterDocument('demo', 'swarm-join').content.length + of(sealed).length < 65_536);
     assert.ok(of(sealed).length < 24_000);

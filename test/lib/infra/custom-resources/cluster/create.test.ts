@@ -125,6 +125,21 @@ test('Create ends after a minute if EC2 refuses every launch for good, and says 
   assert.ok(elapsed >= 60_000 && elapsed < 66_000, String(elapsed));
 });
 
+test('Create says once that AWS is still checking the account, and when to deploy again', async () => {
+  const world = createWorld();
+  const refused = (async () => {
+    await world.clock.sleep(10_000);
+    const acquisition = await world.store.acquire('launcher');
+    assert.ok(acquisition.acquired);
+    const failed = { state: 'failed', intendedAt: world.clock.now(), lastError: 'PendingVerification: wait' } as const;
+    await world.store.put(acquisition.lease, 'launches', launchRecord('10.42.0.10', failed));
+    await world.store.release(acquisition.lease, acquisition.wanted);
+  })();
+  const reason = reasonOf(await world.serve(request('Create')));
+  await refused;
+  assert.match(reason, /^PendingVerification: EC2 launches no machines yet[^.]*\. Run `npx cdk deploy` again[^.]*\.$/);
+});
+
 test('Create says if the reconciler never runs', async () => {
   assert.match(reasonOf(await createWorld().serve(request('Create'))), /has not completed a pass since/);
 });
