@@ -1,6 +1,7 @@
-import { execFile } from 'node:child_process';
 import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
+import { readCheckout } from '../../base/git/checkout.ts';
+import { listWithGit, runGit } from '../../base/git/run-git.ts';
 import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
 import { shortHash } from '../../services/compose/mounts/paths.ts';
 import { nameOfGitRemote, type OriginMarks } from '../../services/compose/read/origin.ts';
@@ -24,6 +25,7 @@ export async function askGit({ kind, realPath }: LocalEntry, project: string): P
   if (listed === undefined || (projectIgnoreMatch !== undefined && tracked.size === 0)) return undefined;
   return {
     tracked,
+    checkout: () => readCheckout(cwd, fileName),
     async ignored(paths) {
       const relativePaths = paths.map((path) => `./${path || fileName}`);
       const ignoredPaths = new Set(await listWithGit(cwd, ['check-ignore', '-z', '--stdin'], relativePaths));
@@ -64,27 +66,4 @@ export async function readProjectCommit(folder: string): Promise<string | undefi
     runGit(folder, ['check-ignore', './any-project']),
   ]);
   return commit === undefined || ignored !== undefined ? undefined : `${commit.trim()}${changed ? '+' : ''}`;
-}
-
-/** Runs Git with `-z`, and returns the items of its output. Returns `undefined` if Git fails silently or is missing. */
-async function listWithGit(
-  cwd: string,
-  words: readonly string[],
-  input: readonly string[] = [],
-): Promise<string[] | undefined> {
-  return (await runGit(cwd, words, input))?.split('\0').slice(0, -1);
-}
-
-function runGit(cwd: string, words: readonly string[], input: readonly string[] = []): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    // Git's setting `core.fsmonitor` is switched off, because a repository's own configuration could name any program
-    // there, and Git would run that program.
-    const args = ['-c', 'core.fsmonitor=false', ...words];
-    const child = execFile('git', args, { cwd, maxBuffer: 1 << 28 }, (error, output) =>
-      resolve(error !== null && output === '' ? undefined : output),
-    );
-    // Git may exit before it reads its input. The exit code reports that, so the pipe's error is ignored.
-    child.stdin?.on('error', () => {});
-    child.stdin?.end(input.map((item) => `${item}\0`).join(''));
-  });
 }

@@ -8,6 +8,7 @@ import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
 import { wakeReconciler } from '../../aws/wake.ts';
 import { findUnbuildableGroups } from '../../controller/act/machines/unbuildable.ts';
+import { warnOfKeptLineEnds, withDeployedLineEnds } from '../../spec/flavors/deployed-line-ends.ts';
 import { storedPart } from '../../spec/serialize.ts';
 import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
@@ -55,7 +56,13 @@ export async function proposeSpec(
     const message = `the file declares cluster "${spec.cluster}", but this is cluster "${operator.cluster}"`;
     throw new OperateError('OtherCluster', message, `Use --cluster ${spec.cluster} or another file.`);
   }
-  return proposeLaunchable(operator, situation, { spec: storedPart(spec), images: selectKeptAmiPins(spec, committed) });
+  const kept = withDeployedLineEnds(storedPart(spec), committed.spec);
+  const proposal = await proposeLaunchable(operator, situation, {
+    spec: kept,
+    images: selectKeptAmiPins(kept, committed),
+  });
+  const warnings = warnOfKeptLineEnds(spec, kept).map(({ what, remedy }) => `${what}. ${remedy}`);
+  return { ...proposal, warnings: [...(proposal.warnings ?? []), ...warnings] };
 }
 
 /**

@@ -5,7 +5,7 @@ import { checkPorts, type DeclaredPort, readDeclaredPorts } from './checks/check
 import { checkReferences } from './checks/check-references.ts';
 import { warnOfUnknownLabels } from './checks/unknown-labels.ts';
 import { withSendLines } from './leaks/leak.ts';
-import { type BundleFiles, packObjects } from './objects.ts';
+import { type BundleFiles, packObjects, type WindowsForm } from './objects.ts';
 import type { ComposeProblems } from './problems.ts';
 import type { ReadProject } from './read/project.ts';
 import type { ServiceBuilds, TranslationResults } from './results.ts';
@@ -37,6 +37,8 @@ export interface Bundle {
   readonly shown: TreeFields;
   /** The contents of the secrets and configs, by their file names on the manager. */
   readonly cargo: ReadonlyMap<string, Uint8Array>;
+  /** @default no secret or config comes from a text file that Git tracks */
+  readonly windowsForms?: readonly WindowsForm[];
   readonly ports: readonly DeclaredPort[];
   /** The mistakes in the Compose files that were found without asking the Swarm. */
   readonly problems: ComposeProblems;
@@ -67,12 +69,13 @@ export async function bundleProject(
   const ports = readDeclaredPorts(tree, problems);
   checkPorts(ports, problems);
   const cargo: BundleFiles = new Map();
-  const { sent, shown } = await packObjects(tree, stack, files, cargo);
+  const { sent, shown, windowsForms } = await packObjects(tree, stack, files, cargo);
   checkNames(sent, stack, problems);
   return {
     ...translated,
     results: {
       ...translated.results,
+      ...(windowsForms.length > 0 && { needsSwarm: true }),
       ...(inactive.length > 0 && { inactive }),
       ...(project.origin && { origin: project.origin }),
       ...(project.rivalStackName && { rivalStackName: project.rivalStackName }),
@@ -82,6 +85,7 @@ export async function bundleProject(
     tree: prepareForStackDeploy(sent),
     shown: withSendLines(prepareForPrinting(shown, translated.results.builds), translated.results.leaks),
     cargo,
+    windowsForms,
     ports,
     problems,
     notes: [...new Set(notes)],

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { CheckedOutFile } from '../../base/git/checkout.ts';
 import type { Json } from '../../base/json-value.ts';
 import type { Mask } from '../../base/text/mask.ts';
 import { decodeTextFile } from '../../spec/read/utf8-text.ts';
@@ -55,6 +56,13 @@ export interface LocalFiles {
    * `TranslationResults.forgoneVolumes`).
    */
   readonly keptVolumes?: readonly string[];
+  /** Collects the mounted files as they are sent, by their absolute paths. Their line ends may differ from `read`'s. */
+  readonly mountedContents?: Map<string, Uint8Array>;
+  /**
+   * Asks the Swarm which configs and secrets the stack's services use now, and returns each one's mode by its name.
+   * `configs` and `secrets` can't tell that, because they include the versions that are kept for rollbacks.
+   */
+  readUsedObjects?(): Promise<ReadonlyMap<string, number>>;
   /** Reads a file, or returns `undefined` if there is no such file. @throws Error with a `code` of Node.js */
   read(path: string): Promise<Uint8Array | undefined>;
   /** Describes what is at a path, following symbolic links. Returns `undefined` if nothing is there. */
@@ -148,6 +156,8 @@ export async function readReferencedText(
 /** What Git knows about a file or folder. Paths are relative to it, so the path of a single file is empty. */
 export interface GitFacts {
   readonly tracked: ReadonlyMap<string, 'plain' | 'executable'>;
+  /** Asks what the checkout has done to the tracked files. @default nothing */
+  checkout?(): Promise<ReadonlyMap<string, CheckedOutFile>>;
   /** Returns the given paths that Git ignores. */
   ignored(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }

@@ -2,6 +2,7 @@ import { createHash, scryptSync } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type LocalFiles, readReferencedFile } from './local-files.ts';
 import { FILE_LABEL, PART_BYTES, PART_LABEL } from './mounts/labels.ts';
+import { chooseSentForm, describeKeptLineEnds, lookUpCheckout } from './sent-form.ts';
 import {
   fieldsOf,
   fieldsTree,
@@ -45,6 +46,28 @@ export interface PackedObjects {
   readonly sent: TreeFields;
   /** The Compose files as `everswarm config` prints them, without the contents of secrets. */
   readonly shown: TreeFields;
+  readonly windowsForms: readonly WindowsForm[];
+}
+
+/** The `file` of a secret or config as Git checks it out on Windows, and as earlier versions have sent it. */
+export interface WindowsForm {
+  /** The entry's own `name`, if it has one. */
+  readonly name: string | undefined;
+  readonly cargoName: string;
+  readonly content: Uint8Array;
+}
+
+interface Packing {
+  readonly stack: string;
+  readonly files: LocalFiles;
+  readonly cargo: BundleFiles;
+  readonly windowsForms: WindowsForm[];
+}
+
+interface DeclaredObject {
+  readonly section: 'secrets' | 'configs';
+  readonly key: string;
+  readonly entry: TreeFields;
 }
 
 /**
@@ -60,14 +83,15 @@ export async function packObjects(
 ): Promise<PackedObjects> {
   let sent = tree;
   let shown = tree;
+  const windowsForms: WindowsForm[] = [];
   for (const section of ['secrets', 'configs'] as const) {
     const entries = tree.fields.get(section);
     if (entries?.kind !== 'fields') continue;
-    const { packed, named } = await packSection(section, entries, { stack, files, cargo });
+    const { packed, named } = await packSection(section, entries, { stack, files, cargo, windowsForms });
     sent = withFields(sent, { [section]: { ...entries, fields: packed } });
     shown = withFields(shown, { [section]: { ...entries, fields: named } });
   }
-  return { sent, shown };
+  return { sent, shown, windowsForms };
 }
 
 /**
@@ -75,16 +99,13 @@ export async function packObjects(
  * versioned name. Returns the entries twice: `packed` for the manager, and `named` for the output of `everswarm
  * config`.
  */
-async function packSection(
-  section: 'secrets' | 'configs',
-  entries: TreeFields,
-  { stack, files, cargo }: { readonly stack: string; readonly files: LocalFiles; readonly cargo: BundleFiles },
-) {
+async function packSection(section: 'secrets' | 'configs', entries: TreeFields, packing: Packing) {
+  const { stack, files, cargo } = packing;
   const packed = new Map(entries.fields);
   const named = new Map(entries.fields);
   for (const [key, entry] of entries.fields) {
     if (entry.kind !== 'fields') continue;
-    const content = await readContent(entry, [section, key], files);
+    const content = await readContent({ section, key, entry }, packing);
     if (content === undefined) continue;
     checkContent(content, { section, key, entry }, files);
     const cargoName = `${section}-${key}`;
@@ -104,15 +125,7 @@ async function packSection(
  * Checks the content of a secret or config. It reports an error if Swarm would refuse the content as empty or too
  * large, and adds a note if a secret is only an empty line, which is probably a mistake.
  */
-function checkContent(
-  content: Uint8Array,
-  {
-    section,
-    key,
-    entry,
-  }: { readonly section: 'secrets' | 'configs'; readonly key: string; readonly entry: TreeFields },
-  files: LocalFiles,
-): void {
+function checkContent(content: Uint8Array, { section, key, entry }: DeclaredObject, files: LocalFiles): void {
   const path = [section, key];
   if (content.length === 0) {
     files.problems.add(
@@ -146,24 +159,52 @@ function describeFile({ fields }: TreeFields): string {
 /**
  * Reads the content of a secret or config. Returns `undefined` if the entry is external, or after reporting a problem.
  */
-async function readContent(entry: TreeFields, path: TreePath, files: LocalFiles): Promise<Uint8Array | undefined> {
+async function readContent(declared: DeclaredObject, packing: Packing): Promise<Uint8Array | undefined> {
+  const { section, key, entry } = declared;
+  const { files } = packing;
+  const path = [section, key];
   const { fields, place } = entry;
   const source = findContentSource(entry, path, files);
   if (source === undefined) return undefined;
   const value = fields.get(source);
   const text = value?.kind === 'text' ? value.text : '';
-  if (source === 'file') {
-    const labels = fieldsOf(fields.get('labels'));
-    if (path[0] === 'secrets' && !labels.has(FILE_LABEL)) files.onSecrets?.(resolve(files.folder, text), 'secret');
-    const content = await readReferencedFile(files, text, value?.place ?? place, [...path, 'file']);
-    return content && selectPart(content, labels);
-  }
+  if (source === 'file') return await readObjectFile(declared, text, packing);
   if (source === 'content') return Buffer.from(text);
   const variableValue = Object.hasOwn(files.variables, text) ? files.variables[text] : undefined;
   if (variableValue !== undefined) return Buffer.from(variableValue);
   const remedy = `${text}=… before the command, or a line in .env`;
   files.problems.add(value?.place ?? place, [...path, source], text, 'is a variable without a value', remedy);
   return undefined;
+}
+
+async function readObjectFile(
+  { section, key, entry }: DeclaredObject,
+  file: string,
+  { stack, files, windowsForms }: Packing,
+): Promise<Uint8Array | undefined> {
+  const labels = fieldsOf(entry.fields.get('labels'));
+  const mounted = labels.has(FILE_LABEL) ? files.mountedContents?.get(file) : undefined;
+  if (mounted !== undefined) return selectPart(mounted, labels);
+
+  const path = resolve(files.folder, file);
+  if (section === 'secrets' && !labels.has(FILE_LABEL)) files.onSecrets?.(path, 'secret');
+  const working = await readReferencedFile(files, file, (entry.fields.get('file') ?? entry).place, [
+    section,
+    key,
+    'file',
+  ]);
+  if (working === undefined) return undefined;
+
+  const checkout = (await lookUpCheckout(files, path))('');
+  const isCarried = (objects: readonly string[], form: Uint8Array) =>
+    objects.length > 0 && objects.includes(versionedName(stack, key, section, form));
+  const { content, keepsWindowsForm } = await chooseSentForm({ content: working, checkout, isCarried }, files);
+  if (keepsWindowsForm) files.notes.push(describeKeptLineEnds([file]));
+  const windowsForm = checkout?.toWindowsForm(content);
+  if (windowsForm !== undefined && (content.length < working.length || !(await checkout?.wasCommitted(windowsForm)))) {
+    windowsForms.push({ name: textOf(entry.fields.get('name')), cargoName: `${section}-${key}`, content: windowsForm });
+  }
+  return selectPart(content, labels);
 }
 
 /** Finds the one field that gives a secret or config its content. It reports an entry with several, or with none. */

@@ -6,10 +6,11 @@ import { fieldAt, fieldsOf, textOf, textTree, withFields } from '../compose/valu
 import { isInTable } from '../model/inventory.ts';
 import type { PlanIntent, StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
+import { askWithDeployedLineEnds } from '../project/fixed-names.ts';
 import { withDiskTags } from '../rules/inventory/disk-tags.ts';
 import { isTiedToDiskMachine } from '../rules/places.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
-import { askForPlan, readSwarmInventory } from '../swarm/manager.ts';
+import { readSwarmInventory } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { maxReplicasOf } from '../swarm/specs/scaling-of.ts';
 import { checkAgainstSwarm } from './checks/check-swarm.ts';
@@ -105,7 +106,7 @@ export async function askForWrites(
   for (let attempt = 0; ; attempt++) {
     const versioned = version === undefined ? tree : withFields(tree, { version: textTree(version, tree.place) });
     const compose = printCompose(versioned);
-    const answer = await askForPlan(session, { ...bundle, cargo, compose, prune: input.intent.prune });
+    const answer = await askWithDeployedLineEnds(session, { ...bundle, cargo, compose, prune: input.intent.prune });
     if (attempt === 0) {
       checkAgainstSwarm(bundle, answer.known, input);
       reportChangedImmutableObjects(bundle, answer);

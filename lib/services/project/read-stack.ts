@@ -1,9 +1,11 @@
+import * as z from 'zod';
 import { STACK_LABEL } from '../../base/names.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Bundle, bundleProject } from '../compose/bundle.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { readProject } from '../compose/read/project.ts';
 import type { EnvFileReading } from '../compose/results.ts';
+import { containerOf, FILE_LISTS } from '../docker/service-spec.ts';
 import type { ComposeFiles } from '../model/options.ts';
 import { collectVolumesWithData, findNewestSnapshot, type VolumeFacts } from '../model/volume-facts.ts';
 import { readState, readStoredReleases, readSwarmInventory } from '../swarm/manager.ts';
@@ -58,7 +60,9 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
       const { services, configs, secrets } = await readSwarmInventory(session);
       const running = services.filter(({ labels }) => labels[STACK_LABEL] === bundle.stack);
       const previousReading = running.length === 0 ? await lookups.readPreviousReading(bundle) : undefined;
-      const known = { ...files, running, configs, secrets, previousReading };
+      let used: ReturnType<typeof listUsedObjects> | undefined;
+      const readUsedObjects = () => (used ??= listUsedObjects(session, bundle.stack));
+      const known = { ...files, running, configs, secrets, previousReading, readUsedObjects };
       latest = await bundleStack(known);
       // Safety 21: a mounted folder for logs normally gets no disk. But if it had one before its service was removed,
       // it keeps that disk.
@@ -83,6 +87,21 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
       }
     },
   };
+}
+
+const FILE_REFERENCE = z.object({
+  ConfigName: z.string().default(''),
+  SecretName: z.string().default(''),
+  File: z.object({ Mode: z.number().default(0) }),
+});
+
+async function listUsedObjects(session: ManagerSession, stack: string): Promise<ReadonlyMap<string, number>> {
+  const { services } = await readState(session, stack);
+  const references = services.flatMap(({ Spec }) =>
+    FILE_LISTS.flatMap((list): readonly unknown[] => containerOf(Spec)[list] ?? []),
+  );
+  const files = references.flatMap((reference) => FILE_REFERENCE.safeParse(reference).data ?? []);
+  return new Map(files.map(({ ConfigName, SecretName, File }) => [ConfigName || SecretName, File.Mode]));
 }
 
 /**

@@ -42,6 +42,16 @@ export function withSoftware(
   return { ...spec, groups: Object.fromEntries(groups) };
 }
 
+/** Hashes what all machines of a group get from its flavors. @throws FlavorTemplateError */
+export function hashSoftware(spec: ClusterSpec, name: string): string {
+  const shared = renderFlavors(
+    spec,
+    name,
+    spec.groups[name]?.allocation.kind === 'logicalIds' ? NO_MACHINE : undefined,
+  );
+  return createHash('sha256').update(JSON.stringify(shared)).digest('hex').slice(0, 12);
+}
+
 function checkAndHashSoftware(
   spec: ClusterSpec,
   name: string,
@@ -49,12 +59,11 @@ function checkAndHashSoftware(
   problems: SpecProblems,
 ): string {
   const path = ['groups', name, 'flavor'];
-  const { allocation, softwareHash } = spec.groups[name] as GroupSpec;
+  const { softwareHash } = spec.groups[name] as GroupSpec;
   try {
     const all = renderAllFlavors(spec, name);
     for (const software of all) checkSoftware(software, path, { loaded, problems });
-    const shared = allocation.kind === 'logicalIds' ? renderFlavors(spec, name, NO_MACHINE) : all[0];
-    return createHash('sha256').update(JSON.stringify(shared)).digest('hex').slice(0, 12);
+    return hashSoftware(spec, name);
   } catch (error) {
     if (!(error instanceof FlavorTemplateError)) throw error;
     problems.add(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import Handlebars from 'handlebars';
+import { undoCheckoutOfFile } from '../../base/git/checkout.ts';
 import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { decodeTextFile } from '../read/utf8-text.ts';
 import { createFileLocator, type LocatedTemplate } from './located-template.ts';
@@ -34,7 +35,9 @@ export async function readTemplate(
   const bytesOrProblem = /(^|\/)\.\.(\/|$)/.test(name)
     ? missing
     : await read().catch((error) => describeReadError(error, missing));
-  if (typeof bytesOrProblem !== 'string') return decodeTextFile(bytesOrProblem, join(path, name));
+  if (typeof bytesOrProblem !== 'string') {
+    return decodeTextFile(await undoCheckoutOfFile(join(path, name), bytesOrProblem), join(path, name));
+  }
   problems.add(place, name, bytesOrProblem, 'a file in the folder of the flavor');
   return undefined;
 }

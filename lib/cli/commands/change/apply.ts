@@ -24,6 +24,9 @@ export const apply: CommandDefinition = {
     const { ask, file, ...follow } = parseOptions(args, OPTIONS);
     const declared = await readProposedSpecFile(context, file);
     const connection = await context.connect();
-    return applyProposal(context, connection, await proposeSpec(connection.operator, declared, { ask }), follow);
+    const proposal = await proposeSpec(connection.operator, declared, { ask });
+    // A warning may say why an edited file changes nothing.
+    if (!proposal.changed) for (const warning of proposal.warnings ?? []) context.terminal.note(`warning: ${warning}`);
+    return applyProposal(context, connection, proposal, follow);
   },
 };

@@ -41,6 +41,7 @@ export const planCommand: CommandDefinition = {
         : await proposeSpec(operator, declared, { ask });
     const { before, preview, changed } = proposal;
     const { paint, terminal } = context;
+    for (const warning of proposal.warnings ?? []) terminal.note(`warning: ${warning}`);
     print(context, {
       data: { cluster: operator.cluster, version: before.version, changed, preview },
       lines: () => {

@@ -129,7 +129,7 @@ async function serve(
   if (dropped.ingress) await removeAddresses(tools, limit);
   else await awaitAddresses({ ...request, committed, isRollback: verified.isRollback }, tools, limit);
   const note = await onlyManagerNote(committed, tools.store);
-  const warnings = asksForWarnings(request) ? await collectWarnings(committed, tools) : {};
+  const warnings = asksForWarnings(request) ? await collectWarnings(committed, tools, declared.spec) : {};
   return {
     Cluster: tools.cluster,
     SpecVersion: String(committed.version),

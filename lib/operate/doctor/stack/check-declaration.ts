@@ -1,3 +1,4 @@
+import { withDeployedLineEnds } from '../../../spec/flavors/deployed-line-ends.ts';
 import { listSpecChanges } from '../../preview/changes.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
@@ -12,7 +13,7 @@ export function checkDeclaration({ declared, cluster, overview }: DoctorFacts): 
     return { check: 'declaration', said, looked: false, findings: [] };
   }
   const { committed } = cluster;
-  const changes = listSpecChanges(committed, { ...committed, spec: declared });
+  const changes = listSpecChanges(committed, { ...committed, spec: withDeployedLineEnds(declared, committed.spec) });
   const differences = changes.map(
     ({ path, from, to }) => `${path.replace(/^groups\./, '')} is ${from}, but ${to} in the file`,
   );

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { versionedNamePrefix } from '../objects.ts';
+import { versionedName, versionedNamePrefix } from '../objects.ts';
 import { type FilePlace, fieldsTree, type Tree, type TreeFields, textTree } from '../values/tree.ts';
 import type { SurveyedFile } from './evidence/survey.ts';
 import { hasBarePassword, looksSecret } from './hints.ts';
@@ -15,6 +15,8 @@ export interface MountedLocalFile {
   readonly target: string;
   readonly mode: number;
   readonly content: Uint8Array;
+  /** Whether the content has Windows' line ends only because it is deployed with them. @default false */
+  readonly keepsWindowsForm?: boolean;
   readonly place: FilePlace;
   /**
    * Whether this file, with its current content, is already deployed as a Docker config. `key` is the config's name in
@@ -38,7 +40,8 @@ export interface FileCarrier {
  * Chooses the Unix permissions that an uploaded file gets in the container. They are those of the local file, but only
  * the owner may write, so that a colleague with another umask doesn't restart the service.
  * Windows has no such permissions, and WSL shows 777 for each file on a Windows drive. There, a file is executable if
- * Git's executable bit, its first bytes or the ending `.sh` say so.
+ * Git's executable bit, its first bytes or the ending `.sh` say so. For a file that Git tracks, `read-sent.ts` corrects
+ * that guess.
  */
 export function chooseFileMode(
   { mode, isScript }: SurveyedFile,
@@ -104,14 +107,35 @@ function createCarrierKey(name: string, identity = name): string {
 }
 
 /**
- * Whether some version of a mounted file is already deployed as a Docker config or secret. It only finds files that are
- * small enough to be sent in one piece.
+ * Whether some version of a mounted file is already deployed as a Docker config or secret. A file that is sent in parts
+ * is found only with its `target`.
  * @param objects the names of the Swarm's configs and secrets
- * @param name the file's name in the project, such as `./conf/site.conf`
  */
-export function hasCarrier(objects: readonly string[], stack: string, name: string): boolean {
-  const prefix = versionedNamePrefix(stack, createCarrierKey(name));
-  return objects.some((objectName) => objectName.startsWith(prefix));
+export function hasCarrier(
+  objects: readonly string[],
+  stack: string,
+  { name, target }: { readonly name: string; readonly target?: string },
+): boolean {
+  const identities = target === undefined ? [name] : [name, `${name} ${target}`];
+  const prefixes = identities.map((identity) => versionedNamePrefix(stack, createCarrierKey(name, identity)));
+  return objects.some((objectName) => prefixes.some((prefix) => objectName.startsWith(prefix)));
+}
+
+/** Whether these configs and secrets carry a mounted file with exactly this content. */
+export function carriesContent(
+  objects: readonly string[],
+  { stack, secrets }: { readonly stack: string; readonly secrets: readonly string[] },
+  { name, target, content }: Pick<MountedLocalFile, 'name' | 'target' | 'content'>,
+): boolean {
+  const has = (key: string, bytes: Uint8Array): boolean =>
+    objects.includes(versionedName(stack, key, 'configs', bytes)) ||
+    (mayBeSecret(key) && objects.includes(versionedName(stack, key, 'secrets', bytes)));
+  // The hash of a secret is slow, so it is computed only if the Swarm has the file as a secret.
+  const mayBeSecret = (key: string) => secrets.some((secret) => secret.startsWith(versionedNamePrefix(stack, key)));
+  if (content.length <= PART_BYTES) return has(createCarrierKey(name), content);
+  const key = createCarrierKey(name, `${name} ${target}`);
+  const parts = Array.from({ length: Math.ceil(content.length / PART_BYTES) }, (_, part) => part);
+  return parts.every((part) => has(`${key}-${part}`, content.subarray(part * PART_BYTES, (part + 1) * PART_BYTES)));
 }
 
 function formatPartPath(target: string, part: number): string {

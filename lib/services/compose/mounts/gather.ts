@@ -21,12 +21,13 @@ import type { MountFacts } from './facts.ts';
 import { type BindWithFate, decideMachineMount, decideMountFates, isInImage } from './fates.ts';
 import { findExceededFileLimit } from './limits.ts';
 import { createPathOrigin, type MountSource, normalizeMountPath, type PathOrigin, pathBelow } from './paths.ts';
+import { readSentMountFiles, type SentMountFile } from './read-sent.ts';
 
 export interface GatheredMounts extends MountFacts {
   /**
    * The contents of the files that are sent, by their absolute paths. The map is empty if the files exceed the limits.
    */
-  readonly contents: ReadonlyMap<string, Uint8Array>;
+  readonly contents: ReadonlyMap<string, SentMountFile>;
   /**
    * The database files inside mounted source code whose mount is left out because the image has it, by the mounted
    * folder's absolute path.
@@ -70,7 +71,8 @@ export async function gatherMounts(
   const facts = { ...baseFacts, surveys: listings, built, baked };
   const bindsWithFate = decideMountFates(facts);
   const databases = await findLeftOutDatabases(bindsWithFate, files);
-  const contents = await readSentFiles(bindsWithFate, files);
+  const isTooMuch = findExceededFileLimit([...listSentMountFiles(bindsWithFate).values()]) !== undefined;
+  const contents = await readSentMountFiles(isTooMuch ? [] : bindsWithFate, { stack, origin, files });
   const project = await findProjectTree(origin, files, [...listings.keys()]);
   return {
     ...facts,
@@ -129,20 +131,6 @@ async function findLeftOutDatabases(
   return databases;
 }
 
-async function readSentFiles(
-  bindsWithFate: readonly BindWithFate[],
-  files: LocalFiles,
-): Promise<GatheredMounts['contents']> {
-  const sent = listSentMountFiles(bindsWithFate);
-  const contents = new Map<string, Uint8Array>();
-  if (findExceededFileLimit([...sent.values()]) !== undefined) return contents;
-  for (const path of sent.keys()) {
-    const content = await files.read(path);
-    if (content !== undefined) contents.set(path, content);
-  }
-  return contents;
-}
-
 function createLineFinder(tree: TreeFields): MountFacts['hasLine'] {
   return (service, path, answer) =>
     [...tree.fields]
@@ -161,7 +149,7 @@ async function listMountSource(
   // Leaves out editor backups such as `x.conf~`, so that they aren't uploaded. A backup that is already deployed as a
   // Docker config or secret is still uploaded, because removing it would restart a service of an unchanged project.
   const deployedObjectNames = [...(files.configs ?? []), ...(files.secrets ?? [])];
-  return withoutLeftovers(listing, (file) => hasCarrier(deployedObjectNames, stack, `${name}/${file}`));
+  return withoutLeftovers(listing, (file) => hasCarrier(deployedObjectNames, stack, { name: `${name}/${file}` }));
 }
 
 export async function findPathOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<PathOrigin> {

@@ -14,18 +14,12 @@ import {
   withFields,
   withPath,
 } from '../values/tree.ts';
-import {
-  chooseFileMode,
-  createFileCarriers,
-  type FileCarrier,
-  type MountedLocalFile,
-  toMapping,
-} from './as-objects.ts';
+import { createFileCarriers, type FileCarrier, type MountedLocalFile, toMapping } from './as-objects.ts';
 import { parseMountEntry } from './binds.ts';
 import { type BindWithFate, isInImage } from './fates.ts';
 import type { GatheredMounts } from './gather.ts';
 import { isLasting, mountLabel } from './labels.ts';
-import { isOnWindows, normalizeMountPath, pathBelow, volumeKeyOf } from './paths.ts';
+import { normalizeMountPath, pathBelow, volumeKeyOf } from './paths.ts';
 
 /**
  * A service after its bind mounts of local paths were replaced by volumes, configs and secrets, together with the files
@@ -142,12 +136,12 @@ export function listMountedFiles(
   return ('sent' in outcome ? outcome.sent : []).flatMap((file) => {
     const path = posix.join(source.path, file.path);
     const containerPath = posix.join(target, file.path);
-    const content = facts.contents.get(path);
-    if (content === undefined || inner.some((other) => pathBelow(other, containerPath) !== undefined)) return [];
+    const sent = facts.contents.get(path);
+    if (sent === undefined || inner.some((other) => pathBelow(other, containerPath) !== undefined)) return [];
     const name = file.path === '' ? source.name : `${source.name}/${file.path}`;
-    const mode = chooseFileMode(file, { name, content }, isOnWindows(facts.origin));
+    const { content, mode, keepsWindowsForm } = sent;
     const isConfig = (key: string) => facts.configs.includes(versionedName(facts.stack, key, 'configs', content));
-    return [{ path, name, target: containerPath, mode, content, place: entry.place, isConfig }];
+    return [{ path, name, target: containerPath, mode, content, keepsWindowsForm, place: entry.place, isConfig }];
   });
 }
 

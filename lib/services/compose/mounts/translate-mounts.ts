@@ -13,6 +13,7 @@ import { isLasting } from './labels.ts';
 import { FILE_LIMITS, findExceededFileLimit, findExceededPackedLimit } from './limits.ts';
 import { describeMachineMounts } from './machine-paths.ts';
 import { pathBelow, volumeKeyOf } from './paths.ts';
+import { describeCheckoutDifferences } from './read-sent.ts';
 import { rewriteServiceMounts, withDeclarations } from './rewrite.ts';
 import {
   collectMountNotes,
@@ -59,6 +60,7 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ],
       notes: [
         ...collectMountNotes(rewritten),
+        ...describeCheckoutDifferences(facts.contents),
         ...describeScratchMounts(findNewScratchMounts(binds, facts)),
         ...describeSentIgnoredFiles(binds, facts),
         ...unusedAnswers.map(
@@ -178,7 +180,7 @@ function refuseOversizedMount(
     truncatedMount === undefined ? binds.toSorted((a, b) => measureMount(b) - measureMount(a)) : [];
   const exceededLimit =
     findExceededFileLimit(sent) ??
-    findExceededPackedLimit([...contents.values()]) ??
+    findExceededPackedLimit([...contents.values()].map(({ content }) => content)) ??
     (truncatedMount && 'too many files to list');
   if (largest === undefined || exceededLimit === undefined) return new Map();
   const found = `is too large to send: with it, the stack mounts ${exceededLimit}`;

@@ -59,7 +59,9 @@ export function collectMountNotes(all: ReadonlyMap<string, RewrittenService>): r
       : [remark('mountIsReadOnly', `containers can't change the files from ${shortList(names)}`)]),
     ...[...all].flatMap(([name, one]) => describeRootOnlyFiles(name, one)),
     ...[...all.values()].flatMap(({ files }) =>
-      files.flatMap(({ name, content }) => describeWindowsLineEnds(name, content)),
+      files.flatMap(({ name, content, keepsWindowsForm }) =>
+        keepsWindowsForm ? [] : describeWindowsLineEnds(name, content),
+      ),
     ),
   ];
 }

@@ -73,7 +73,12 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   const inspect = access.inspect ?? inspectByReading(access.read);
   const local = { ...access, inspect, folder, problems: createComposeProblems(), notes: [], variableFiles: new Map() };
   const variables = await readVariables(envFiles, environment, local);
-  const files: LocalFiles = { ...local, variables, isPiped: paths.includes(STANDARD_INPUT) };
+  const files: LocalFiles = {
+    ...local,
+    variables,
+    isPiped: paths.includes(STANDARD_INPUT),
+    mountedContents: new Map(),
+  };
   const stack = chosenStack ?? chooseStackName(parsed, files);
   const loaded = await loadFiles(parsed, stack, files);
   const { COMPOSE_PROFILES = '' } = variables;

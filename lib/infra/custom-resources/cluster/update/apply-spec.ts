@@ -7,6 +7,7 @@ import { storable } from '../../../../aws/store/items.ts';
 import { SpecConflictError, type Store } from '../../../../aws/store/store.ts';
 import { wakeReconciler } from '../../../../aws/wake.ts';
 import { filterUnreadable } from '../../../../cluster/unreadable.ts';
+import { withDeployedLineEnds } from '../../../../spec/flavors/deployed-line-ends.ts';
 import type { ClusterSpec, CommittedSpec } from '../../../../spec/spec.ts';
 import type { DeclaredCluster } from '../../cloudformation/request.ts';
 import { awaitLease, releaseDeploymentLease } from '../lease.ts';
@@ -71,7 +72,7 @@ export async function applySpec(
 }
 
 async function commit(
-  declared: DeclaredCluster,
+  requested: DeclaredCluster,
   context: ApplyContext,
   tools: DeploymentTools,
   limit: TimeLimit,
@@ -80,9 +81,11 @@ async function commit(
   for (let attempt = 0; attempt < COMMIT_ATTEMPTS; attempt++) {
     const stored = await loadStored(store);
     const newest = newestVersion(stored);
+    const earlier = context.isRollback ? await findEqualVersion(requested.spec, newest, store) : undefined;
+    const declared = { ...requested, spec: withDeployedLineEnds(requested.spec, (earlier ?? stored.committed)?.spec) };
     const running = await adoptExistingResources(declared, { stored, context, tools }, limit);
     await refuseDamagingChange(declared, stored, context, tools);
-    const images = await checkAndPinImages(declared, { stored, context, tools }, running);
+    const images = earlier?.images ?? (await checkAndPinImages(declared, { stored, context, tools }, running));
     const dropped = findDroppedParts(declared.spec, stored, context);
     const proposed = { ...declared, images };
 
@@ -137,10 +140,7 @@ async function checkAndPinImages(
 ): Promise<CommittedSpec['images']> {
   const { spec } = declared;
   const { isRollback } = context;
-  const rollbackImages = isRollback
-    ? await findImagesOfEqualVersion(spec, newestVersion(stored), tools.store)
-    : undefined;
-  if (rollbackImages === undefined) await refuseMissingTypes(stored.committed, declared, tools);
+  await refuseMissingTypes(stored.committed, declared, tools);
 
   const specs = listPreviousSpecs(stored, context);
   // If no `swarm.yaml` is stored but machines run, the cluster is not new: it has only lost its DynamoDB table.
@@ -148,7 +148,7 @@ async function checkAndPinImages(
   if (!isRollback && !hasLostSpec) await refuseDeniedCopyRegion(spec, specs, tools);
 
   const previousPins = stored.committed ?? (running && { spec, images: running.images });
-  return rollbackImages ?? (await pinImages(spec, previousPins, tools, tools.clock.now()));
+  return await pinImages(spec, previousPins, tools, tools.clock.now());
 }
 
 /**
@@ -223,15 +223,15 @@ async function refuseDamagingChange(
   await refuseOtherSubnets(before, declared, tools);
 }
 
-/** The AMIs of the newest stored version that equals this `swarm.yaml`, or `undefined` if there is no such version. */
-async function findImagesOfEqualVersion(
+/** The newest stored version that equals this `swarm.yaml`, or `undefined` if there is no such version. */
+async function findEqualVersion(
   spec: ClusterSpec,
   newest: number,
   store: Pick<Store, 'version'>,
-): Promise<CommittedSpec['images'] | undefined> {
+): Promise<CommittedSpec | undefined> {
   for (let version = newest; version > 0; version -= 1) {
     const earlier = await readableVersion(store, version);
-    if (isDeepStrictEqual(earlier?.spec, spec)) return earlier?.images;
+    if (isDeepStrictEqual(earlier?.spec, withDeployedLineEnds(spec, earlier?.spec))) return earlier;
   }
   return undefined;
 }

@@ -5,6 +5,7 @@ import { isAwsError } from '../../../../aws/errors.ts';
 import { TAG } from '../../../../base/names.ts';
 import { describeDeniedRegion, findTooManyCopies } from '../../../../cluster/disks/copy-risks.ts';
 import { describeUnrestored, findUnrestoredVolumes } from '../../../../cluster/disks/unrestored.ts';
+import { warnOfKeptLineEnds } from '../../../../spec/flavors/deployed-line-ends.ts';
 import { diskBackupOf } from '../../../../spec/settings/disks.ts';
 import type { ClusterSpec, CommittedSpec } from '../../../../spec/spec.ts';
 import type { DeploymentTools } from '../tools.ts';
@@ -28,6 +29,7 @@ const ARE_THEY_CURRENT = '`everswarm doctor` shows which of these warnings still
 export async function collectWarnings(
   committed: CommittedSpec,
   tools: DeploymentTools,
+  declared: ClusterSpec = committed.spec,
 ): Promise<Record<string, string>> {
   const { spec } = committed;
   const [backups, withDisks, copyRegionWarning, typeWarnings] = await Promise.all([
@@ -42,6 +44,7 @@ export async function collectWarnings(
     copyRegionWarning,
     findTooManyCopies(diskBackupOf(spec), await tools.ec2.config.region(), withDisks?.size ?? 0),
     ...typeWarnings,
+    ...warnOfKeptLineEnds(declared, spec),
   ].filter((warning) => warning !== undefined);
   return {
     Warnings: warnings.length === 0 ? 'none' : `${joinWarnings(warnings)} ${ARE_THEY_CURRENT}`,

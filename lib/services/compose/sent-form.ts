@@ -1,0 +1,44 @@
+/** Chooses the line ends with which a file is sent: docs/decisions/0084-a-checkout-is-undone.md */
+import { resolve } from 'node:path';
+import type { CheckedOutFile } from '../../base/git/checkout.ts';
+import { shortList } from '../../base/text/few.ts';
+import type { LocalFiles } from './local-files.ts';
+
+export interface WorkingFile {
+  readonly content: Uint8Array;
+  readonly checkout: CheckedOutFile | undefined;
+  /** Whether these configs and secrets carry the file with the given content. */
+  isCarried(objects: readonly string[], content: Uint8Array): boolean;
+}
+
+/** Asks Git about the tracked files at a local path, and returns a lookup by the path below it. */
+export async function lookUpCheckout(
+  files: LocalFiles,
+  top: string,
+): Promise<(path: string) => CheckedOutFile | undefined> {
+  const git = await (await files.inspect(top))?.git?.(files.folder);
+  const checkout = git?.tracked.size ? await git.checkout?.() : undefined;
+  return (path) => (files.stored?.paths.includes(resolve(top, path)) ? undefined : checkout?.get(path));
+}
+
+/** Returns the file as Linux checks it out, unless services already run with the same text as Windows checks it out. */
+export async function chooseSentForm(
+  { content: working, checkout, isCarried }: WorkingFile,
+  { configs = [], secrets = [], readUsedObjects }: LocalFiles,
+): Promise<{ readonly content: Uint8Array; readonly keepsWindowsForm: boolean }> {
+  const content = checkout?.undoCheckout(working) ?? working;
+  const other = content.length === working.length ? checkout?.toWindowsForm(content) : working;
+  const keepsWindowsForm =
+    other !== undefined &&
+    isCarried([...configs, ...secrets], other) &&
+    isCarried([...((await readUsedObjects?.())?.keys() ?? [])], other) &&
+    (other === working || !(await checkout?.wasCommitted(other)));
+  return { content: keepsWindowsForm ? other : content, keepsWindowsForm };
+}
+
+export function describeKeptLineEnds(names: readonly string[]): string {
+  return (
+    `the Swarm has ${shortList(names)} with Windows' line ends (CRLF), which stay so that nothing restarts. ` +
+    'To replace such a file, for example a broken script, change its text, as by adding a comment, and deploy'
+  );
+}
