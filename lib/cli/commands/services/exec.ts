@@ -27,15 +27,15 @@ export const exec: CommandDefinition = {
   examples: [
     { line: 'exec guestbook_web sh', what: 'open a shell' },
     { line: 'exec --task 2 guestbook_web cat /etc/hosts', what: 'choose a task' },
-    { line: 'exec guestbook_db pg_dump -U guestbook guestbook > guestbook.sql', what: 'save the output here' },
-    { line: 'exec guestbook_db psql -U guestbook guestbook < guestbook.sql', what: 'send a file' },
+    { line: 'exec --stdout guestbook.sql guestbook_db pg_dump -U guestbook', what: 'save the output here' },
+    { line: 'exec --stdin guestbook.sql guestbook_db psql -U guestbook', what: 'send a file' },
   ],
   failure: EXIT_CANNOT_RUN,
   async run(context, args) {
-    const { tty, ...command } = parseContainerCommand(args, context.world);
+    const command = parseContainerCommand(args, context.world);
     const { index, task = index } = parseOptions(args, OPTIONS);
     const { containers } = await context.connect();
     const service = await resolveServiceName(context, command.service);
-    return await withOwnStreams(context, tty, (streams) => containers.execute({ ...command, service, task }, streams));
+    return await withOwnStreams(context, args, (streams) => containers.execute({ ...command, service, task }, streams));
   },
 };

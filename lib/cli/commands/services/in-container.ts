@@ -6,6 +6,7 @@ import type { Operand, OptionDefinition, TypedArguments } from '../../command.ts
 import { parseOptions } from '../../command.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { withInputFile, withOutputFile } from '../../terminal/file-streams.ts';
 import { OutputClosedError } from '../../terminal/own-streams.ts';
 
 /**
@@ -33,6 +34,8 @@ export const CONTAINER_OPTIONS: readonly OptionDefinition[] = [
   { flags: '-e, --env <name=value>', what: 'set a variable; a name alone takes the value from here', repeatable: true },
   { flags: '-u, --user <user>', what: 'run the command as this user' },
   { flags: '-w, --workdir <path>', what: 'run the command in this directory' },
+  { flags: '--stdin <file>', what: 'give the command this local file as its input' },
+  { flags: '--stdout <file>', what: "save the command's output in this local file, if the command succeeds" },
   { flags: '-T, --no-tty', what: 'give the command no terminal, even if there is one' },
   { flags: '-i, --interactive', what: 'has no effect: the command always gets your input', isHabit: true },
   { flags: '-t, --tty', what: 'has no effect: the command gets a terminal if you have one', isHabit: true },
@@ -43,14 +46,16 @@ const OPTIONS = z.object({
   user: z.string().default(''),
   workdir: z.string().default(''),
   tty: z.boolean().default(true),
+  stdin: z.string().optional(),
+  stdout: z.string().optional(),
 });
 
 /** Reads the options and operands of `exec` and `run`. @throws CliError `usage` */
 export function parseContainerCommand(
   args: TypedArguments,
   { variables }: Pick<CliWorld, 'variables'>,
-): ContainerCommand & { readonly tty: boolean } {
-  const { env, user, workdir, tty } = parseOptions(args, OPTIONS);
+): ContainerCommand {
+  const { env, user, workdir } = parseOptions(args, OPTIONS);
   const [service = '', ...command] = args.operands;
   if (workdir !== '' && !workdir.startsWith('/')) {
     throw new CliError(EXIT.usage, `--workdir is ${workdir}`, 'Use a path in the container that begins with /.');
@@ -61,22 +66,23 @@ export function parseContainerCommand(
     env: env.flatMap((assignment) => resolveVariable(assignment, variables)),
     user,
     directory: workdir,
-    tty,
   };
 }
 
 /** The exit code that shells report for a program that wrote to a closed pipe. */
 const CLOSED_PIPE = 141;
 
-/** Connects a command in a container to this process's standard streams. @returns the command's exit code */
+/** Connects a command in a container to this process's standard streams, or to files. @returns the command's exit code */
 export async function withOwnStreams(
   { world }: CommandContext,
-  mayHaveTerminal: boolean,
+  args: TypedArguments,
   use: (streams: OperatorStreams) => Promise<number>,
 ): Promise<number> {
-  using streams = world.ownStreams(mayHaveTerminal);
+  const { tty, stdin, stdout } = parseOptions(args, OPTIONS);
+  // A terminal would change the bytes of a file, and mix errors into them.
+  using streams = world.ownStreams(tty && stdin === undefined && stdout === undefined);
   try {
-    return await use(streams);
+    return await withInputFile(stdin, streams, (withInput) => withOutputFile(stdout, withInput, use));
   } catch (error) {
     if (error instanceof OutputClosedError) return CLOSED_PIPE;
     throw error;

@@ -28,18 +28,18 @@ export const run: CommandDefinition = {
   examples: [
     { line: 'run guestbook_web ./migrate', what: 'change the database' },
     { line: 'run guestbook_web sh', what: 'try something without disturbing a running task' },
-    { line: 'run guestbook_db psql -h db -U guestbook < guestbook.sql', what: 'send a file' },
+    { line: 'run --stdin guestbook.sql guestbook_db psql -h db -U guestbook', what: 'send a file' },
     { line: 'run guestbook_report', what: 'try a job now' },
   ],
   failure: EXIT_CANNOT_RUN,
   async run(context, args) {
-    const { tty, ...containerCommand } = parseContainerCommand(args, context.world);
+    const containerCommand = parseContainerCommand(args, context.world);
     const typed = { ...containerCommand, service: await resolveServiceName(context, containerCommand.service) };
     const { containers, operator } = await context.connect();
     const command = typed.command.length > 0 ? typed : { ...typed, ...(await readJobCommand(operator, typed.service)) };
     const waiting = (reason: string): void => context.terminal.note(`waiting: ${reason}`);
     const start = (streams: OperatorStreams) => containers.runOnce(command, streams, waiting);
     const warn = (text: string): void => printWarnings(context, [text]);
-    return await withOwnStreams(context, tty, (streams) => withPipedInput(streams, start, warn));
+    return await withOwnStreams(context, args, (streams) => withPipedInput(streams, start, warn));
   },
 };

@@ -64,7 +64,7 @@ export function parseFolderOperands(
     const problem =
       `the disk of ${volume} was mounted at ${path} before, and is at ${target} now. ` +
       `A new copy would replace its data`;
-    const remedy = `To save the folder, run \`everswarm exec ${user.name} tar c ${path} > saved.tar\`.`;
+    const remedy = `To save the folder, run \`everswarm exec --stdout saved.tar ${user.name} tar c ${path}\`.`;
     throw new OperateError('UnfitDisk', problem, remedy);
   }
   const otherMount = user.mounts.find(({ target, volume }) => (volumes.get(target) ?? volume) !== volume);

@@ -149,7 +149,7 @@ export function chooseWayToKeepData(spec: ServiceSpec, risks: readonly DataRisk[
   const paths = risks.map(({ path }) => shellWord(path)).join(' ');
   const taskHint = describeSeveralTasks(spec) ? ' (`--task` chooses each task)' : '';
   return {
-    command: `\`everswarm exec ${spec.Name} tar c ${paths} > saved.tar\``,
+    command: `\`everswarm exec --stdout saved.tar ${spec.Name} tar c ${paths}\``,
     effect: `saves the data here${taskHint}. It can't have a disk, because ${obstacle}`,
   };
 }
