@@ -9,6 +9,7 @@ import { createDomainServices, type DomainServices } from './region/domains.ts';
 import { createDynamoDbService, type DynamoDbService } from './region/dynamodb/service.ts';
 import { createEcrService, type EcrService } from './region/ecr/service.ts';
 import { createEventsService, type EventsService } from './region/events/service.ts';
+import { createFreeTierService } from './region/free-tier/service.ts';
 import { createIamService, type IamService } from './region/iam/service.ts';
 import { createLambdaService, type LambdaService } from './region/lambda/service.ts';
 import { createLogsService, type LogsService } from './region/logs/service.ts';
@@ -144,7 +145,12 @@ export function registerServices(
     sqs,
   };
   const services = { ...own, ...names };
-  for (const service of [...Object.values(services), sts, createQuotasService(context, region.settings)])
+  for (const service of [
+    ...Object.values(services),
+    sts,
+    createQuotasService(context, region.settings),
+    createFreeTierService(context),
+  ])
     region.register(service);
   region.onEvent((event) => events.publish(event));
   region.linkInstanceProfiles({ find: iam.directory.findProfile });

@@ -1,21 +1,35 @@
 import { ACMClient } from '@aws-sdk/client-acm';
 import { DescribeAddressesCommand, paginateDescribeInstances } from '@aws-sdk/client-ec2';
+import { FreeTierClient, GetAccountPlanStateCommand } from '@aws-sdk/client-freetier';
 import { paginateListHostedZones, Route53Client } from '@aws-sdk/client-route-53';
 import { GetServiceQuotaCommand, ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
-import { CALL_LIMITS } from './calls/call-limits.ts';
 import { type AwsClients, type AwsOptions, clientOptions, createAwsClients } from './clients.ts';
 import type { DomainClients } from './domain-clients.ts';
 
 /** The clients that read an account before it has a cluster. All functions here throw AWS's errors. */
 export interface AccountClients extends DomainClients, Pick<AwsClients, 'ec2' | 'ssm'> {
   readonly quotas: ServiceQuotasClient;
+  /** @default the account's plan is not checked */
+  readonly freeTier?: FreeTierClient;
 }
 
 export function createAccountClients(awsOptions: AwsOptions): AccountClients {
-  const options = { ...CALL_LIMITS, ...clientOptions(awsOptions) };
+  const options = clientOptions(awsOptions);
   const { ec2, ssm } = createAwsClients(awsOptions);
   const quotas = new ServiceQuotasClient(options);
-  return { ec2, ssm, quotas, acm: new ACMClient(options), route53: new Route53Client(options) };
+  // Nothing depends on the plan, so `init` doesn't wait for retries where a firewall blocks this one host.
+  const freeTier = new FreeTierClient({ ...options, maxAttempts: 1 });
+  return { ec2, ssm, quotas, freeTier, acm: new ACMClient(options), route53: new Route53Client(options) };
+}
+
+/** Reads whether the account is on AWS's free plan, and the dollars that are left of a new account's credits. */
+export async function readAccountPlan(client: FreeTierClient) {
+  const plan = await client.send(new GetAccountPlanStateCommand({}));
+  return {
+    isFree: plan.accountPlanType === 'FREE',
+    credits: plan.accountPlanRemainingCredits?.amount,
+    endsAt: plan.accountPlanExpirationDate,
+  };
 }
 
 export async function readEc2Quota({ quotas }: AccountClients, QuotaCode: string): Promise<number> {

@@ -1,7 +1,8 @@
 import { CloudWatchClient, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import { alarmName } from '../base/names.ts';
 import type { Timestamp } from '../base/time.ts';
-import { type AwsOptions, clientOptions } from './clients.ts';
+import { SLOW_CALL_LIMITS } from './calls/call-limits.ts';
+import { type AwsOptions, createSdkClient } from './clients.ts';
 
 /** An alarm of a cluster that is in the state ALARM. */
 export interface FiringAlarm {
@@ -20,7 +21,7 @@ export interface FiringAlarm {
  */
 export function createAlarmReader(awsOptions: AwsOptions, cluster: string): () => Promise<readonly FiringAlarm[]> {
   return async () => {
-    const client = new CloudWatchClient({ maxAttempts: 3, ...clientOptions(awsOptions) });
+    const client = createSdkClient(CloudWatchClient, awsOptions, SLOW_CALL_LIMITS);
     const prefix = alarmName(cluster, '*').slice(0, -1);
     const firing: FiringAlarm[] = [];
     try {

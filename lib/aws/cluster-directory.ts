@@ -1,7 +1,8 @@
-import { GetParameterCommand, paginateGetParametersByPath, type SSMClient } from '@aws-sdk/client-ssm';
+import { GetParameterCommand, paginateGetParametersByPath, SSMClient } from '@aws-sdk/client-ssm';
 import * as z from 'zod';
 import { SelfExplainingError } from '../base/errors.ts';
 import { CLUSTERS_PATH, clusterParameterName, repositoryParameterName } from '../base/names.ts';
+import { type AwsOptions, clientOptions } from './clients.ts';
 import { isNotFound, isUnauthorized } from './errors.ts';
 import { readParameter } from './ssm/read-parameter.ts';
 
@@ -50,6 +51,12 @@ export async function readCluster(ssm: SSMClient, cluster: string): Promise<Clus
     if (isNotFound(error)) return undefined;
     throw error;
   }
+}
+
+/** Makes one attempt to read a cluster's entry over a new connection, to see whether AWS answers. @throws AWS's errors */
+export async function probeAws(options: AwsOptions, cluster: string): Promise<void> {
+  const ssm = new SSMClient({ ...clientOptions(options), maxAttempts: 1 });
+  await readCluster(ssm, cluster).finally(() => ssm.destroy());
 }
 
 /**

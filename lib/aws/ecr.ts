@@ -1,3 +1,6 @@
+import { get, type IncomingMessage } from 'node:http';
+import { get as getSecurely } from 'node:https';
+import { json } from 'node:stream/consumers';
 import {
   BatchGetImageCommand,
   CreateRepositoryCommand,
@@ -10,8 +13,8 @@ import {
 import * as z from 'zod';
 import { TAG } from '../base/names.ts';
 import { SECOND } from '../base/time.ts';
-import { CALL_LIMITS } from './calls/call-limits.ts';
-import { type AwsOptions, clientOptions } from './clients.ts';
+import { findClientAgent } from './calls/client-agent.ts';
+import { type AwsOptions, createSdkClient } from './clients.ts';
 import { errorCode } from './errors.ts';
 
 export interface RegistryLogin {
@@ -48,7 +51,7 @@ const DOWNLOAD_MS = 15 * SECOND;
 
 /** Creates an ECR client. It is not in `createAwsClients`, so that the Lambda functions don't bundle it. */
 export function createEcrClient(awsOptions: AwsOptions): ECRClient {
-  return new ECRClient({ ...CALL_LIMITS, ...clientOptions(awsOptions) });
+  return createSdkClient(ECRClient, awsOptions);
 }
 
 export function openImageRepository(client: ECRClient, uri: string, cluster: string): ImageRepository {
@@ -72,7 +75,9 @@ export function openImageRepository(client: ECRClient, uri: string, cluster: str
       return images.length === 0 || contents.includes(undefined) ? undefined : contents.sort().join('\n');
     }
     const request = new GetDownloadUrlForLayerCommand({ repositoryName, layerDigest: config.digest });
-    const configuration = CONFIGURATION.safeParse(await download((await client.send(request)).downloadUrl ?? ''));
+    const configuration = CONFIGURATION.safeParse(
+      await download(client, (await client.send(request)).downloadUrl ?? ''),
+    );
     return configuration.success ? JSON.stringify(configuration.data) : undefined;
   }
 
@@ -105,12 +110,18 @@ async function succeeds(call: Promise<unknown>, expectedCode: string): Promise<b
 }
 
 /** Downloads JSON from ECR's storage in S3. Returns `undefined` if that fails, as it may in a restricted network. */
-async function download(url: string): Promise<unknown> {
+async function download(client: ECRClient, url: string): Promise<unknown> {
+  const options = { agent: findClientAgent(client, url), signal: AbortSignal.timeout(DOWNLOAD_MS) };
   try {
-    const answer = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) });
-    return answer.ok ? await answer.json() : undefined;
-  } catch (error) {
-    if (error instanceof TypeError || error instanceof SyntaxError || error instanceof DOMException) return undefined;
-    throw error;
+    // A `data:` URL, as emulators of ECR return it, needs no connection.
+    if (url.startsWith('data:')) return await (await fetch(url)).json();
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      (url.startsWith('https:') ? getSecurely : get)(url, options, resolve).on('error', reject);
+    });
+    const content = await json(answer);
+    return answer.statusCode === 200 ? content : undefined;
+  } catch {
+    // Not all errors of proxies have a code, and each failure only means that the image's content is unknown.
+    return undefined;
   }
 }

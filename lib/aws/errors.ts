@@ -88,11 +88,14 @@ const BUSY: ReadonlySet<string> = new Set([
 
 /** Codes of Node's sockets and resolver. AWS may or may not have received the request. */
 const CONNECTION: ReadonlySet<string> = new Set([
+  'EADDRNOTAVAIL',
   'EAI_AGAIN',
   'ECONNABORTED',
   'ECONNREFUSED',
   'ECONNRESET',
+  'EHOSTDOWN',
   'EHOSTUNREACH',
+  'ENETDOWN',
   'ENETUNREACH',
   'ENOTFOUND',
   'EPIPE',
@@ -140,6 +143,29 @@ export function isTransient(error: unknown): boolean {
   return (
     TRANSIENT.has(code) || CONNECTION.has(code) || (status !== undefined && status >= 500 && !isCapacityCode(code))
   );
+}
+
+/** Whether no answer of AWS has arrived, because the connection failed, or because a proxy could not reach AWS. */
+export function isUnreachable(error: unknown): boolean {
+  const code = errorCode(error);
+  return CONNECTION.has(code) || code === 'TimeoutError' || /^HTTP 50[234]$/.test(code) || isBrokenTunnel(error);
+}
+
+/** The proxy agents report a broken connection without a code, so the SDK passes on a plain error without a status. */
+function isBrokenTunnel(error: unknown): boolean {
+  return isAwsError(error) && errorCode(error) === 'Error' && readProperty(error, 'code') === undefined;
+}
+
+/** Whether Node.js doesn't trust the issuer of a server's certificate, as behind a proxy that inspects TLS. */
+export function isUntrustedIssuer(error: unknown): boolean {
+  return /SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^CERT_UNTRUSTED/.test(
+    String(readProperty(error, 'code')),
+  );
+}
+
+/** Whether the SDK could not get or renew credentials. */
+export function isMissingCredentials(error: unknown): boolean {
+  return ['CredentialsProviderError', 'TokenProviderError'].includes(errorCode(error));
 }
 
 /** Whether AWS can't answer at the moment. Such an error says nothing about the resource that the call was about. */

@@ -6,7 +6,8 @@ import {
 } from '@aws-sdk/client-cloudwatch-logs';
 import { HOUR, type Timestamp } from '../base/time.ts';
 import { parseRunDueTime, runPrefix } from '../spec/jobs/run-name.ts';
-import { type AwsOptions, clientOptions } from './clients.ts';
+import { SLOW_CALL_LIMITS } from './calls/call-limits.ts';
+import { type AwsOptions, createSdkClient } from './clients.ts';
 
 export interface ServiceLogLine {
   readonly at: Timestamp;
@@ -50,7 +51,7 @@ const LAST_EVENT_LAG = HOUR;
 /** Creates a reader of services' logs. It is not in `createAwsClients`, so that Lambda bundles need no Logs client. */
 export function createServiceLogReader(awsOptions: AwsOptions): ServiceLogReader {
   return async (request) => {
-    const client = new CloudWatchLogsClient({ maxAttempts: 5, ...clientOptions(awsOptions) });
+    const client = createSdkClient(CloudWatchLogsClient, awsOptions, { ...SLOW_CALL_LIMITS, maxAttempts: 5 });
     try {
       return await readCloudWatchLogs(client, request);
     } finally {

@@ -2,8 +2,7 @@ import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { type DynamoDBDocumentClient, GetCommand, PutCommand, paginateQuery } from '@aws-sdk/lib-dynamodb';
 import * as z from 'zod';
 import { stackSecretName, TAG } from '../base/names.ts';
-import { CALL_LIMITS } from './calls/call-limits.ts';
-import { type AwsOptions, clientOptions } from './clients.ts';
+import { type AwsOptions, createSdkClient } from './clients.ts';
 import { errorCode, isNotFound } from './errors.ts';
 import { clusterKey, secretsKey } from './store/keys.ts';
 
@@ -55,7 +54,7 @@ export function createSecretsClientFactory(awsOptions: AwsOptions): SecretStoreP
   const clients = new Map<string | undefined, SecretsManagerClient>();
   return async (region = awsOptions.region) => {
     const { SecretsManagerClient: Client } = await sdk();
-    const client = clients.get(region) ?? new Client({ ...CALL_LIMITS, ...clientOptions({ ...awsOptions, region }) });
+    const client = clients.get(region) ?? createSdkClient(Client, { ...awsOptions, region });
     clients.set(region, client);
     return client;
   };

@@ -11,6 +11,8 @@ import type { OriginMarks } from '../services/compose/read/origin.ts';
 import type { LocalDocker } from '../services/model/local-docker.ts';
 import type { RequestPage } from '../services/model/page.ts';
 import type { ClusterAccess } from '../services/model/tools.ts';
+import type { RecordedLocation } from '../spec/settings/recorded-location.ts';
+import type { ConnectionFacts } from './explain.ts';
 import type { Account } from './init/account/account.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
 import type { MaskedTerminal } from './terminal/masked.ts';
@@ -23,6 +25,8 @@ export interface ClusterLocation {
   readonly cluster: string | undefined;
   readonly region: string | undefined;
   readonly profile: string | undefined;
+  /** What the project's `cdk.json` records for the cluster. @default every account is allowed */
+  readonly recorded?: RecordedLocation;
 }
 
 export interface ClusterConnection extends ClusterAccess {
@@ -42,6 +46,8 @@ export interface CliWorld {
   readonly version: string;
   /** The URL that replaces AWS's endpoints (AWS_ENDPOINT_URL), for example that of the lab's emulated AWS. */
   readonly endpoint: string | undefined;
+  /** What the sign-in has found so far, for the messages of errors. @default nothing is known */
+  readonly connection?: ConnectionFacts;
   /** Reads a file, or returns `undefined` if the file does not exist. See `lib/base/read-if-present.ts`. */
   readFile(path: string, folder?: string): Promise<Uint8Array | undefined>;
   /** Describes a file or a folder of a project. @default `lib/cli/system/inspect-local.ts` */
@@ -79,11 +85,15 @@ export interface CliWorld {
   /** Looks up the IP addresses of a host name in DNS. See `system/web.ts`. */
   findHost(host: string): Promise<readonly string[] | undefined>;
   /** Opens the AWS account for the checks of `init`. A string is the reason why the account can't be read. */
-  openAccount(place: Omit<ClusterLocation, 'cluster'>): Promise<Account | string>;
+  openAccount(place: Omit<ClusterLocation, 'cluster'>, terminal?: Terminal): Promise<Account | string>;
   /** Opens the AWS clients for a Region, for commands that work without a running cluster. @throws CliError */
-  openRegion(place: Omit<ClusterLocation, 'cluster'>): Promise<RegionAccess>;
-  /** Finds the cluster, and connects to it. @throws OperateError, AWS's errors */
-  connect(place: ClusterLocation, timeouts?: ManagerTimeouts): Promise<ClusterConnection>;
+  openRegion(place: Omit<ClusterLocation, 'cluster'>, terminal?: Terminal): Promise<RegionAccess>;
+  /**
+   * Finds the cluster, and connects to it.
+   * @param terminal where the sign-in warns, and asks for an MFA code @default the world's own terminal
+   * @throws OperateError, SignInError, AWS's errors
+   */
+  connect(place: ClusterLocation, timeouts?: ManagerTimeouts, terminal?: Terminal): Promise<ClusterConnection>;
 }
 
 /**

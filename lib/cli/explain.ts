@@ -4,9 +4,14 @@ import {
   errorMessage,
   isAwsError,
   isForbiddenByOrganisation,
+  isMissingCredentials,
   isTransient,
   isUnauthorized,
+  isUnreachable,
+  isUntrustedIssuer,
 } from '../aws/errors.ts';
+import type { SignInAdvice } from '../aws/sign-in/profile.ts';
+import { SignInError } from '../aws/sign-in/sign-in-error.ts';
 import { SelfExplainingError } from '../base/errors.ts';
 import { OperateError, type OperateErrorCode } from '../operate/errors.ts';
 import { SessionError } from '../services/swarm/session.ts';
@@ -34,20 +39,23 @@ const EXPIRED: ReadonlySet<string> = new Set(['ExpiredToken', 'ExpiredTokenExcep
 const UNKNOWN_KEYS: ReadonlySet<string> = new Set([
   'AuthFailure',
   'InvalidClientTokenId',
+  'InvalidSignatureException',
   'SignatureDoesNotMatch',
   'UnrecognizedClientException',
 ]);
-const NO_CREDENTIALS: ReadonlySet<string> = new Set(['CredentialsProviderError', 'TokenProviderError']);
-const UNREACHABLE: ReadonlySet<string> = new Set([
-  'EAI_AGAIN',
-  'ECONNREFUSED',
-  'ECONNRESET',
-  'EHOSTUNREACH',
-  'ENETUNREACH',
-  'ENOTFOUND',
-  'ETIMEDOUT',
-  'TimeoutError',
-]);
+
+/** Whether AWS has refused the credentials themselves, and not one permission. */
+export function isRejectedSignIn(error: unknown): boolean {
+  return EXPIRED.has(errorCode(error)) || UNKNOWN_KEYS.has(errorCode(error));
+}
+
+/** How a command has tried to reach AWS, as far as it got. */
+export interface ConnectionFacts {
+  /** The URL that replaces AWS's endpoints. */
+  readonly endpoint?: string | undefined;
+  proxy?: string | undefined;
+  signIn?: SignInAdvice;
+}
 
 /** The exit codes of the `OperateError`s that don't exit with `EXIT.failed`. */
 const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
@@ -64,16 +72,15 @@ const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
 
 /**
  * Explains an error that an operator can act on.
- * @param endpoint the URL that replaces AWS's endpoints, if any
  * @returns `undefined` for a bug of this program; the caller rethrows it
  */
 export function explainError(
   error: unknown,
   color: boolean,
-  endpoint: string | undefined,
+  facts: ConnectionFacts = {},
 ): ErrorExplanation | undefined {
   // A call that AWS denied gets the same explanation, whichever step of the command made the call.
-  if (error instanceof Error && isUnauthorized(error.cause)) return explainAws(error.cause, endpoint);
+  if (error instanceof Error && isUnauthorized(error.cause)) return explainAws(error.cause, facts);
   if (error instanceof CliError) return { exit: error.exit, message: error.message, remedy: error.remedy };
   if (error instanceof OperateError) {
     return { exit: EXITS[error.code] ?? EXIT.failed, message: error.message, remedy: error.remedy };
@@ -87,32 +94,55 @@ export function explainError(
     return { exit: EXIT.usage, message: formatSpecError(error, { color }).trimEnd(), remedy: undefined };
   }
   // The cause of an `ObservationError` is AWS's own error, which has the better remedy.
-  if (error instanceof ObservationError) return explainAws(error.cause, endpoint) ?? messageOnly(error);
-  return explainAws(error, endpoint) ?? (error instanceof SelfExplainingError ? messageOnly(error) : undefined);
+  if (error instanceof ObservationError) return explainAws(error.cause, facts) ?? messageOnly(error);
+  return explainAws(error, facts) ?? (error instanceof SelfExplainingError ? messageOnly(error) : undefined);
 }
 
-function explainAws(error: unknown, endpoint: string | undefined): ErrorExplanation | undefined {
+function explainCredentials(error: unknown, { signIn }: ConnectionFacts): ErrorExplanation | undefined {
   const code = errorCode(error);
-  if (NO_CREDENTIALS.has(code)) {
+  const origin = signIn === undefined ? '' : ` from ${signIn.source}`;
+  const remedy = signIn?.remedy ?? 'Log in again, e.g. with `aws sso login`.';
+  if (isMissingCredentials(error))
+    return awsExplanation(`can't find AWS credentials${origin}: ${errorMessage(error)}`, remedy);
+  if (EXPIRED.has(code)) return awsExplanation(`the AWS credentials${origin} have expired`, remedy);
+  if (!UNKNOWN_KEYS.has(code)) return undefined;
+  // Only the first sentence is quoted, because AWS may append the whole signed request with its session token.
+  const [reason] = errorMessage(error).split(/\.\s/);
+  return awsExplanation(
+    `AWS rejects these credentials${origin} (${code}): ${reason}`,
+    signIn?.remedy ?? 'Check that AWS_PROFILE, or the keys in the environment, belong to the account.',
+  );
+}
+
+function explainNetwork(error: unknown, { endpoint, proxy }: ConnectionFacts): ErrorExplanation | undefined {
+  const code = errorCode(error);
+  if (isUntrustedIssuer(error)) {
     return awsExplanation(
-      "can't find AWS credentials",
-      'Log in with `aws sso login` or `aws configure`. If you use a profile, check --profile or AWS_PROFILE.',
+      `this computer doesn't trust the certificate that it gets for AWS: ${errorMessage(error).split(';')[0]}`,
+      "If your company's proxy inspects HTTPS, set AWS_CA_BUNDLE to the file with its root certificate.",
     );
   }
-  if (EXPIRED.has(code)) {
-    return awsExplanation('the AWS credentials have expired', 'Log in again, e.g. with `aws sso login`.');
-  }
-  if (UNKNOWN_KEYS.has(code)) {
+  const isForeignAnswer = code.startsWith('HTTP ');
+  if (proxy !== undefined && (isUnreachable(error) || isForeignAnswer)) {
     return awsExplanation(
-      `AWS rejects these credentials (${code})`,
-      'Check that AWS_PROFILE, or the keys in the environment, belong to the account.',
+      `this computer can't reach AWS through the proxy ${proxy} (${code === 'Error' ? 'the connection failed' : code})`,
+      'Check the network, and the address and password in HTTPS_PROXY. To bypass the proxy, add .amazonaws.com to NO_PROXY.',
     );
   }
-  if (UNREACHABLE.has(code)) {
-    if (endpoint !== undefined)
-      return awsExplanation(`can't reach AWS_ENDPOINT_URL, ${endpoint} (${code})`, ENDPOINT_URL_REMEDY);
-    return awsExplanation(`can't reach AWS (${code})`, 'Check the network connection and the name of the Region.');
-  }
+  if (!isUnreachable(error) || isForeignAnswer || code === 'Error') return undefined;
+  if (endpoint !== undefined)
+    return awsExplanation(`can't reach AWS_ENDPOINT_URL, ${endpoint} (${code})`, ENDPOINT_URL_REMEDY);
+  return awsExplanation(
+    `this computer can't reach AWS (${code})`,
+    'Check the network connection and the name of the Region.',
+  );
+}
+
+function explainAws(error: unknown, facts: ConnectionFacts): ErrorExplanation | undefined {
+  if (error instanceof SignInError) return awsExplanation(error.message, error.remedy);
+  const code = errorCode(error);
+  const unconnected = explainCredentials(error, facts) ?? explainNetwork(error, facts);
+  if (unconnected !== undefined) return unconnected;
   if (isForbiddenByOrganisation(error)) {
     const remedy =
       'No role can allow it, because a policy of your AWS organisation forbids it. ' +

@@ -20,9 +20,9 @@ export function withLiveLine(world: CliWorld, live: LiveLine): CliWorld {
       build: (call, ...rest) =>
         call.show === undefined ? live.aside(() => docker.build(call, ...rest)) : docker.build(call, ...rest),
     },
-    connect: (...args) => live.connecting(() => world.connect(...args)),
-    openAccount: (place) => live.connecting(() => world.openAccount(place)),
-    openRegion: (place) => live.connecting(() => world.openRegion(place)),
+    connect: (place, timeouts) => live.connecting(() => world.connect(place, timeouts, live.terminal)),
+    openAccount: (place) => live.connecting(() => world.openAccount(place, live.terminal)),
+    openRegion: (place) => live.connecting(() => world.openRegion(place, live.terminal)),
   };
 }
 

@@ -14,7 +14,10 @@ export const GLOBAL_OPTIONS = [
     what: 'the cluster [EVERSWARM_CLUSTER, that of `init`, or the only one in the Region]',
   },
   { flags: '-o, --output <format>', what: 'the format of the result', choices: FORMATS },
-  { flags: '--region <region>', what: 'the AWS Region [AWS_REGION, AWS_DEFAULT_REGION, or that of the profile]' },
+  {
+    flags: '--region <region>',
+    what: 'the AWS Region [AWS_REGION, AWS_DEFAULT_REGION, that of `init`, or that of the profile]',
+  },
   { flags: '--profile <name>', what: 'the AWS CLI profile [AWS_PROFILE]' },
 ] as const;
 

@@ -9,7 +9,7 @@ import { type CommandDefinition, type CommandTitle, parseOptions, type TypedArgu
 import type { CliWorld, ClusterConnection, ClusterLocation, CommandContext } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explainError } from './explain.ts';
-import { readProjectClusterName } from './init/cdk-settings.ts';
+import { applyRecordedLocation, readProjectClusterName, readProjectLocation } from './init/cdk-settings.ts';
 import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
@@ -39,6 +39,7 @@ export async function runCommand(
   const mask = new Mask();
   const notifyWaiting = (reason: string) => note(world, mask.hide(`Waiting for the Swarm: ${reason}`));
   using timeouts = new ManagerTimeouts(world.clock, findTimeout(command, typed), notifyWaiting);
+  timeouts.network.onNotice = (text) => note(world, text);
   let place: PolicyPlace = {};
   const connect = async (location: ClusterLocation): Promise<ClusterConnection> => {
     const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
@@ -104,8 +105,12 @@ async function locateCluster(
   world: CliWorld,
   { cluster, region, profile }: Omit<z.output<typeof GLOBALS>, 'output' | 'yes' | 'verbose'>,
 ): Promise<ClusterLocation> {
-  const isNamed = cluster !== undefined || (world.variables['EVERSWARM_CLUSTER'] ?? '') !== '';
-  return { cluster: isNamed ? cluster : await readProjectClusterName(world.readFile), region, profile };
+  const named = cluster ?? (world.variables['EVERSWARM_CLUSTER'] || undefined);
+  const recorded = await readProjectLocation(world.readFile, named);
+  return {
+    cluster: named === undefined ? await readProjectClusterName(world.readFile) : cluster,
+    ...applyRecordedLocation({ region, profile }, recorded, world.variables),
+  };
 }
 
 /**
@@ -122,11 +127,11 @@ function withHiddenValues(error: unknown, { hide, isEmpty }: Mask): unknown {
 }
 
 function printError(
-  { terminal, endpoint }: CliWorld,
+  { terminal, endpoint, connection }: CliWorld,
   error: unknown,
   { hide, command, cluster, region }: Pick<Mask, 'hide'> & PolicyPlace & { readonly command: string },
 ): ExitCode {
-  const explanation = explainError(error, terminal.noteColor, endpoint);
+  const explanation = explainError(error, terminal.noteColor, { endpoint, ...connection });
   if (explanation === undefined) throw error;
   const paint = painter(terminal.noteColor);
   const { exit, isDenied } = explanation;

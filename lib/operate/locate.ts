@@ -6,9 +6,14 @@ import { OperateError } from './errors.ts';
 /**
  * Finds the cluster of that name, or the only one of the account and Region. With a name it makes one call, and lists the
  * other clusters only if it finds none.
+ * @param describeLocation names the account and the Region for an error
  * @throws OperateError `NoCluster`, `WhichCluster`; AWS's errors
  */
-export async function locateCluster(ssm: AwsClients['ssm'], name: string | undefined): Promise<ClusterEntry> {
+export async function locateCluster(
+  ssm: AwsClients['ssm'],
+  name: string | undefined,
+  describeLocation = async () => 'this account and Region',
+): Promise<ClusterEntry> {
   if (name !== undefined) {
     const entry = await readCluster(ssm, name);
     if (entry !== undefined) return entry;
@@ -17,8 +22,9 @@ export async function locateCluster(ssm: AwsClients['ssm'], name: string | undef
   const [only, ...others] = all;
   if (name === undefined && only !== undefined && others.length === 0) return only;
   const names = all.map(({ cluster }) => cluster);
+  const location = await describeLocation();
   if (only === undefined) {
-    const found = 'there is no cluster in this account and Region';
+    const found = `there is no cluster in ${location}`;
     throw new OperateError(
       'NoCluster',
       name === undefined ? found : `can't find "${name}": ${found}`,
@@ -26,11 +32,11 @@ export async function locateCluster(ssm: AwsClients['ssm'], name: string | undef
     );
   }
   if (name === undefined) {
-    const found = `there are ${all.length} clusters in this account and Region: ${names.join(', ')}`;
+    const found = `there are ${all.length} clusters in ${location}: ${names.join(', ')}`;
     throw new OperateError('WhichCluster', found, 'Choose one with --cluster or EVERSWARM_CLUSTER.');
   }
   const suggestion = suggest(name, names);
-  const found = `there is no cluster "${name}" in this account and Region, only ${names.join(', ')}`;
+  const found = `there is no cluster "${name}" in ${location}, only ${names.join(', ')}`;
   throw new OperateError(
     'NoCluster',
     found,
@@ -39,5 +45,6 @@ export async function locateCluster(ssm: AwsClients['ssm'], name: string | undef
 }
 
 const NOT_FOUND_ADVICE =
-  'Check AWS_PROFILE and AWS_REGION. If an earlier version of Everswarm deployed the cluster, run `npx cdk deploy`. ' +
+  'Check AWS_PROFILE and AWS_REGION, or --profile and --region. ' +
+  'If you have not created the cluster yet, see `everswarm docs getting-started`. ' +
   'If you have removed the cluster, `everswarm cluster leftovers` lists what still costs money.';

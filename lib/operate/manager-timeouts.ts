@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import { MINUTE, type Milliseconds, SECOND } from '../base/time.ts';
+import { NetworkWatch } from './network-watch.ts';
 
 /**
  * The longest time that a command waits for one answer from a Swarm manager. Systems Manager ends a session's script
@@ -11,6 +12,8 @@ const NOTICE_INTERVAL = 5 * MINUTE;
 
 /** How long one command waits for slow managers (docs/decisions/0054-a-command-waits-for-a-slow-manager.md). */
 export class ManagerTimeouts {
+  /** Waits for this computer's network, so that its loss is never taken for a slow manager. */
+  readonly network: NetworkWatch;
   readonly #notify: (reason: string) => void;
   readonly #clock: Clock;
   readonly #timeout: number | undefined;
@@ -25,6 +28,7 @@ export class ManagerTimeouts {
    * @param timeout the value of the command's `--timeout`, if it has that option
    */
   constructor(clock: Clock, timeout?: Milliseconds, tell: ManagerTimeouts['tell'] = () => {}) {
+    this.network = new NetworkWatch(clock);
     this.#notify = tell;
     this.#clock = clock;
     this.#timeout = timeout;
@@ -40,6 +44,7 @@ export class ManagerTimeouts {
 
   /** Ends all waiting, because a session in the background must not keep retrying after its command has ended. */
   [Symbol.dispose](): void {
+    this.network.stop();
     this.#began = -Infinity;
     this.#notifiedAt = Infinity;
   }

@@ -67,11 +67,13 @@ export function createOperator(options: {
   readonly by: string;
   readonly aws: AwsClients;
   readonly clock: Clock;
+  /** Measures how long machines take to answer. @default `clock` */
+  readonly commandClock?: Clock | undefined;
 }): Operator {
   const { entry, by, aws, clock } = options;
   const { cluster, table, reconcileFunction } = entry;
   const { ec2, ssm, dynamo } = aws;
-  const runner = createVersionTolerantRunner({ ssm, clock, cluster });
+  const runner = createVersionTolerantRunner({ ssm, clock: options.commandClock ?? clock, cluster });
   return {
     cluster,
     by,

@@ -5,9 +5,9 @@ import { S3Client } from '@aws-sdk/client-s3';
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { type AwsClients, createAwsClients } from '../../lib/aws/clients.ts';
+import { errorMessage } from '../../lib/aws/errors.ts';
 import { CliError } from '../../lib/cli/cli-error.ts';
 import { EXIT } from '../../lib/cli/exit-codes.ts';
-import { readRegion } from '../../lib/cli/system/connect.ts';
 import type { MachineType } from './announcement.ts';
 import { ZONES } from './cluster/spec.ts';
 
@@ -40,7 +40,9 @@ export interface Account {
 
 /** @throws CliError without a Region; AWS's errors */
 export async function readAccount({ sts }: Pick<Clients, 'sts'>): Promise<Account> {
-  const region = await readRegion(() => sts.config.region());
+  const region = await sts.config.region().catch((error: unknown) => {
+    throw new CliError(EXIT.aws, `can't find the AWS Region: ${errorMessage(error)}`, 'Set --region or AWS_REGION.');
+  });
   const { Account: id = '', Arn: caller = '' } = await sts.send(new GetCallerIdentityCommand());
   return { id, region, caller };
 }

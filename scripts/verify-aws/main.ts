@@ -42,7 +42,7 @@ const terminal = textOnly(world.terminal);
 try {
   process.exitCode = await main();
 } catch (error) {
-  const explanation = explainError(error, terminal.noteColor, world.endpoint);
+  const explanation = explainError(error, terminal.noteColor, world.connection);
   if (explanation === undefined) throw error;
   for (const line of [explanation.message, explanation.remedy ?? []].flat().join('\n').split('\n')) terminal.note(line);
   process.exitCode = explanation.exit;

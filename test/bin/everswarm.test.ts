@@ -76,7 +76,10 @@ describe('the program', () => {
   });
 
   it('continues to its end if its output is closed', async () => {
-    const child = spawn(process.execPath, [COMMAND, 'status'], { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(process.execPath, [COMMAND, 'status'], {
+      env: { HOME: directory, AWS_EC2_METADATA_DISABLED: 'true' },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     child.stdout.destroy();
     child.stderr.destroy();
     assert.deepEqual(await once(child, 'exit'), [4, null]);
@@ -111,7 +114,10 @@ describe('the program', () => {
     const status = (...words: string[]) => everswarm(['status', ...words], exportedVariables(lab.endpoint));
 
     it('finds its cluster, or lists the clusters of the account', async () => {
-      assert.match((await status()).notes, /^error: there is no cluster in this account and Region\n/);
+      assert.match(
+        (await status()).notes,
+        /^error: there is no cluster in the account \d{12} in us-east-1\n(?!.*cdk deploy)/,
+      );
       const entry = JSON.stringify({ table: 'gone', reconcileFunction: 'gone' });
       await enter('blue', entry);
       const gone = await status();
@@ -125,7 +131,7 @@ describe('the program', () => {
       assert.deepEqual([which.code, which.out], [1, '']);
       assert.match(
         which.notes,
-        /there are 2 clusters in this account and Region: blue, green\n {2}Choose one with --cluster/,
+        /there are 2 clusters in the account \d{12} in us-east-1: blue, green\n {2}Choose one with --cluster/,
       );
       assert.match((await status('-c', 'geen')).notes, /no cluster "geen".*\n {2}Did you mean --cluster green\?/);
       await enter('red', 'written by hand');

@@ -6,3 +6,9 @@ export const CALL_LIMITS = {
   maxAttempts: 3,
   requestHandler: { connectionTimeout: 2_000, requestTimeout: 5_000, throwOnRequestTimeout: true },
 } as const;
+
+/** Limits for the command line's calls that may take long, such as a search in logs or a sign-in. */
+export const SLOW_CALL_LIMITS = {
+  maxAttempts: 3,
+  requestHandler: { connectionTimeout: 5_000, requestTimeout: 60_000, throwOnRequestTimeout: true },
+} as const;

@@ -2,7 +2,8 @@ import { posix } from 'node:path';
 import type { IgnoreLines } from '../../services/commands/init/secret-lines.ts';
 import { createIgnoreMatcher } from '../../services/compose/mounts/evidence/ignore-file.ts';
 import { isObject } from '../../spec/read/is-object.ts';
-import { cdkSettings, readCdkSettings, withEbsKey, withLauncher } from './cdk-settings.ts';
+import type { RecordedLocation } from '../../spec/settings/recorded-location.ts';
+import { cdkSettings, readCdkSettings, withEbsKey, withLauncher, withLocation } from './cdk-settings.ts';
 import { InitError } from './init-error.ts';
 import { formatJsonLike, readJson } from './json-text.ts';
 import { APP_FLAG, launcher } from './launcher.ts';
@@ -102,7 +103,11 @@ export interface ProjectPackages {
 export function planCdkFiles(
   read: ReadText,
   { home }: ProjectLayout,
-  { ebsKey, ...packages }: ProjectPackages & { readonly ebsKey?: string | undefined },
+  {
+    ebsKey,
+    location,
+    ...packages
+  }: ProjectPackages & { readonly ebsKey?: string | undefined; readonly location?: RecordedLocation | undefined },
 ): readonly ProjectFileChange[] {
   const change = (path: string, edit: (before: string) => string): ProjectFileChange => {
     const before = read(path);
@@ -122,7 +127,9 @@ export function planCdkFiles(
   const withLauncherIfSupported = (text: string) =>
     launcherChange.after.includes(APP_FLAG) ? withLauncher(text) : text;
   return [
-    change('cdk.json', (text) => withLauncherIfSupported(withEbsKey(text || cdkSettings(home), ebsKey))),
+    change('cdk.json', (text) =>
+      withLauncherIfSupported(withLocation(withEbsKey(text || cdkSettings(home), ebsKey), location)),
+    ),
     launcherChange,
     ...Object.entries(manifests).map(([folder, versions]) => {
       const path = `${folder}package.json`;
@@ -137,7 +144,7 @@ export function planCdkFiles(
  * and out of images.
  */
 export function planIgnoreFiles(read: ReadText, secrets: IgnoreLines): readonly ProjectFileChange[] {
-  const inImages = ['node_modules', 'cdk.out', OWN_FOLDER.slice(0, -1)];
+  const inImages = ['node_modules', 'cdk.out', OWN_FOLDER.slice(0, -1), '**/.DS_Store'];
   const standardPaths = new Map([
     ['.gitignore', ['node_modules', 'cdk.out', ...listPackedFileException(read('.gitignore') ?? '')]],
     ['.dockerignore', inImages],
@@ -216,7 +223,8 @@ function listPackedFileException(gitignore: string): readonly string[] {
 }
 
 function withIgnoredPaths(text: string, paths: readonly string[]): string {
-  const existingPatterns = splitTextLines(text).map((line) => line.trim().replace(/^(\*\*)?\/|\/$/g, ''));
+  const lines = splitTextLines(text).map((line) => line.trim());
+  const existingPatterns = [...lines, ...lines.map((line) => line.replace(/^(\*\*)?\/|\/$/g, ''))];
   // Appends the paths that the ignore file doesn't list yet. A path is also skipped if the file explicitly includes it,
   // as with `!.env`, because the user has decided that.
   return withLines(

@@ -1,24 +1,17 @@
-import { CALL_LIMITS } from '../../aws/calls/call-limits.ts';
-import { clientOptions, createAwsClients } from '../../aws/clients.ts';
+import { clientOptions } from '../../aws/clients.ts';
 import { createRegionAccess, type RegionAccess } from '../../aws/leftovers/leftover.ts';
 import { systemClock } from '../../base/system-clock.ts';
-import type { ClusterLocation } from '../command-context.ts';
-import { checkEndpoint, readRegion } from './connect.ts';
+import type { SignedIn } from './sign-in.ts';
 
 /**
  * How often a call is tried. Some of AWS's lists allow only five requests a second, and the SDK backs off each time.
  */
 const ATTEMPTS = 6;
 
-/** Creates AWS clients for a Region, without looking for a cluster. @throws CliError */
-export async function openRegion(place: Omit<ClusterLocation, 'cluster'>): Promise<RegionAccess> {
-  checkEndpoint();
-  const { config } = createAwsClients(place).ssm;
-  const region = await readRegion(() => config.region());
-  // All clients share the credentials, so a profile signs in once.
-  const { credentials } = config;
+/** Creates AWS clients for a Region, without looking for a cluster. */
+export function openRegion(signedIn: SignedIn): RegionAccess {
   return createRegionAccess(
-    { ...CALL_LIMITS, ...clientOptions(place), region, credentials, maxAttempts: ATTEMPTS },
+    { ...clientOptions(signedIn), region: signedIn.region, maxAttempts: ATTEMPTS },
     systemClock,
   );
 }

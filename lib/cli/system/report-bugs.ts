@@ -22,7 +22,12 @@ export function reportBug(error: unknown): void {
 
 /** Keeps Node.js from printing stack traces. An unhandled rejection must not end a change halfway. */
 export function reportStrayErrors(): void {
-  process.on('unhandledRejection', reportBug);
+  process.on('unhandledRejection', (error) => {
+    // The SDK handles the failure of a role's source profile only after the user has typed the MFA code.
+    if (!(error instanceof Error && error.name === 'CredentialsProviderError')) reportBug(error);
+  });
+  // Without a listener, Node.js warns when the SDK does handle that failure.
+  process.on('rejectionHandled', () => {});
   process.on('uncaughtException', (error) => {
     reportBug(error);
     process.exit();

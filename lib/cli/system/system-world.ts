@@ -7,11 +7,13 @@ import type { WriteStream } from 'node:tty';
 import { readIfPresent } from '../../base/read-if-present.ts';
 import { systemClock } from '../../base/system-clock.ts';
 import { SECOND } from '../../base/time.ts';
-import type { CliWorld } from '../command-context.ts';
+import type { CliWorld, ClusterLocation } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
+import type { ConnectionFacts } from '../explain.ts';
 import { ownStreams } from '../terminal/own-streams.ts';
 import { terminalLine } from '../terminal/style.ts';
-import { CANCELLED, type Terminal } from '../terminal/terminal.ts';
+import { CANCELLED, type Terminal, textOnly } from '../terminal/terminal.ts';
+import type { SignedIn } from './sign-in.ts';
 
 /**
  * The real implementation of `CliWorld`: this process's streams and environment, Docker and AWS. Large modules are
@@ -19,11 +21,23 @@ import { CANCELLED, type Terminal } from '../terminal/terminal.ts';
  */
 export function systemWorld(version: string): CliWorld {
   const docker = async () => (await import('./system-docker.ts')).systemDocker(process.env);
+  const ownTerminal = systemTerminal();
+  const connection: ConnectionFacts = { endpoint: process.env['AWS_ENDPOINT_URL'] };
+  const signIns = new Map<string, Promise<SignedIn>>();
+  const signIn = (place: Omit<ClusterLocation, 'cluster'>, terminal = ownTerminal): Promise<SignedIn> => {
+    const key = JSON.stringify([place.region, place.profile, place.recorded]);
+    const signedIn =
+      signIns.get(key) ??
+      import('./sign-in.ts').then(({ signInToAws }) => signInToAws(place, textOnly(terminal), connection));
+    signIns.set(key, signedIn);
+    return signedIn;
+  };
   return {
-    terminal: systemTerminal(),
+    terminal: ownTerminal,
+    connection,
     clock: systemClock,
     version,
-    endpoint: process.env['AWS_ENDPOINT_URL'],
+    endpoint: connection.endpoint,
     readFile: readIfPresent,
     marksOf: async (folder) => (await import('./ask-git.ts')).readOriginMarks(folder),
     commitOf: async (folder) => (await import('./ask-git.ts')).readProjectCommit(folder),
@@ -51,9 +65,11 @@ export function systemWorld(version: string): CliWorld {
     },
     requestPage: async (servicePage) => (await import('./web.ts')).requestPage(servicePage),
     findHost: async (host) => (await import('./web.ts')).findHost(host),
-    openAccount: async (place) => (await import('./open-account.ts')).openAccount(place, process.env),
-    openRegion: async (place) => (await import('./open-region.ts')).openRegion(place),
-    connect: async (...args) => (await import('./connect.ts')).connectToCluster(...args),
+    openAccount: async (place, terminal) =>
+      (await import('./open-account.ts')).openAccount(place, () => signIn(place, terminal), connection),
+    openRegion: async (place, terminal) => (await import('./open-region.ts')).openRegion(await signIn(place, terminal)),
+    connect: async (place, timeouts, terminal) =>
+      (await import('./connect.ts')).connectToCluster(place.cluster, await signIn(place, terminal), timeouts),
   };
 }
 
@@ -92,8 +108,8 @@ async function page(lines: readonly string[]): Promise<boolean> {
   pager.stdin.on('error', () => {});
   pager.stdin.end(lines.map((line) => `${terminalLine(line, color)}\n`).join(''));
   const [code] = await once(pager, 'close');
-  // The shell exits with 127 if it can't find the program, which means that there is no pager.
-  return code !== 127;
+  // A shell that can't run the pager exits with 126 or 127. Windows' shell has no code of its own for that.
+  return process.platform === 'win32' ? code === 0 : code !== 126 && code !== 127;
 }
 
 function systemTerminal(): Terminal {

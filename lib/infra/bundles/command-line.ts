@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { bundle } from './bundle.ts';
 import { cachedBuild } from './cached-build.ts';
 
+/** Optional parts of the proxy agent and of `ws`, which need files of their own and so can't be in a bundle. */
+const LEFT_OUT = ['pac-proxy-agent', 'kerberos', 'bufferutil', 'utf-8-validate'];
+
 /**
  * Bundles the command line into `main.js`, which only `bin/run-bundle.ts` can run, and its launcher into `everswarm.js`.
  * They are not minified, so the stack trace of a bug names our functions.
@@ -21,6 +24,7 @@ export function bundleCommandLine(root: string, outdir: string): void {
       absWorkingDir: chunks,
       entryPoints: ['main.js'],
       outfile: join(outdir, 'main.js'),
+      external: LEFT_OUT,
       format: 'iife',
       globalName: 'program',
       target: 'node20',
@@ -40,7 +44,15 @@ export function bundleCommandLine(root: string, outdir: string): void {
  */
 export function splitCommandLine(root: string, outdir: string): void {
   const entryPoints = [join('bin', 'main.ts')];
-  bundle({ absWorkingDir: root, entryPoints, outdir, splitting: true, target: 'node20', banner: {} });
+  bundle({
+    absWorkingDir: root,
+    entryPoints,
+    outdir,
+    splitting: true,
+    target: 'node20',
+    banner: {},
+    external: LEFT_OUT,
+  });
 }
 
 /** Returns the directory with the command line's bundle. Builds it only when the sources have changed. */

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { App } from 'aws-cdk-lib';
 import * as z from 'zod';
 import { BootScriptError } from '../../aws/boot/boot.ts';
@@ -8,6 +8,12 @@ import { packageRoot } from '../../base/package-root.ts';
 import { KEY_ARN } from '../../cluster/launches/ebs-key.ts';
 import { formatSpecError, SpecError } from '../../spec/error.ts';
 import { readSpec } from '../../spec/flavors/read-spec.ts';
+import {
+  findCdkMismatch,
+  findRecordedLocation,
+  LOCATIONS_KEY,
+  parseRecordedLocations,
+} from '../../spec/settings/recorded-location.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import { SwarmStack } from './swarm-stack.ts';
 import { warnOfOwnRegion } from './warnings.ts';
@@ -36,6 +42,7 @@ const context = z.object({
  * - `volumeKey`: ARN of a customer managed key for all volumes (default: the account's default key).
  * - `ebsKeys`: ARNs of the account's own default keys for EBS, which the controller may then use.
  * - `reserveAddresses`: `true` keeps the IP addresses next to the machines' fixed ones (logical IDs) free for more.
+ * - `everswarm:locations`: the Region and the accounts of each spec file, as `everswarm init` has recorded them.
  *
  * @param extend adds your own resources to the stack
  * @param region where the CDK will deploy. It only adds warnings, and changes no template
@@ -54,6 +61,11 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown,
   const { spec: path, zones, volumeKey, ebsKeys, reserveAddresses } = settings.data;
   const spec = await readSpecOrPrintError(path);
   if (spec === undefined) return 1;
+  const refusal = checkLocation(app.node.tryGetContext(LOCATIONS_KEY), path);
+  if (refusal !== undefined) {
+    console.error(`error: ${refusal}`);
+    return 1;
+  }
   const stack = new SwarmStack(app, {
     spec,
     ebsKeys,
@@ -65,6 +77,16 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown,
   await extend?.(stack);
   app.synth();
   return 0;
+}
+
+/** Says why the CDK must not continue in its account and Region, or returns `undefined` if it may. */
+function checkLocation(setting: unknown, specFile: string): string | undefined {
+  const locations = parseRecordedLocations(setting);
+  if (typeof locations === 'string') return locations;
+  const recorded = findRecordedLocation(locations, relative('.', specFile));
+  // The environment is read here and not in `bin/`, because users' own apps call `synthesiseProject` directly.
+  const mismatch = recorded && findCdkMismatch(recorded, process.env);
+  return mismatch && `${mismatch.problem}\n  ${mismatch.remedy}`;
 }
 
 /** The CDK's feature flags in Everswarm's own `cdk.json`. They are the defaults, so a project's `cdk.json` needs none. */

@@ -130,7 +130,7 @@ async function runStep(
     const planned = { spec: stepSpec, stack, command: args, env: [], user: '', directory: '' };
     const entry = writes.begin({ kind: 'step', name: `${stack}_${service}` });
     exitCode = await sendLogged([entry], () => containers.runOnce(planned, streams, onWait)).catch((error: unknown) => {
-      if (!(error instanceof OperateError)) throw error;
+      if (!(error instanceof OperateError) || error.code === 'StackChanged') throw error;
       throw new OperateError(
         'StackFailed',
         `${service}: can't run ${line}: ${error.message}`,

@@ -94,6 +94,7 @@ export async function openFirstSession(
   const session = randomBytes(16).toString('hex');
   const send = async (id: string, step: StepParameters, seconds: number, signal?: AbortSignal) => {
     const minimumSeconds = timeouts?.secondsFor(id) ?? 0;
+    const offline = timeouts?.network.givenUp;
     const outcomes = await run({
       document: 'session',
       instanceIds: [id],
@@ -101,8 +102,10 @@ export async function openFirstSession(
       deliverySeconds: Math.max(minimumSeconds, SESSION_FACTS.deliverySeconds),
       waitSeconds: Math.max(minimumSeconds, seconds),
       isUrgent: step['step'] === 'run' || step['step'] === 'open',
-      signal,
+      signal: signal ?? offline,
     });
+    // Without a network, a missing answer says nothing about the manager.
+    if (outcomes.get(id)?.kind !== 'finished') timeouts?.network.givenUp.throwIfAborted();
     return readStepOutput(id, outcomes.get(id));
   };
   const slowerManagers = new AbortController();

@@ -3,7 +3,7 @@ import { SECOND } from '../../base/time.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { type ReleaseOpening, readStoredReleases, underLock } from './manager.ts';
-import { type ManagerSession, openSession } from './session.ts';
+import { type ManagerSession, openSession, withSession } from './session.ts';
 
 /** How often a release renews its stack's lock. A lock lasts 45 s, so a few renewals may fail. */
 const RENEW_MS = 10 * SECOND;
@@ -42,5 +42,15 @@ export function renewLock(
     }
   };
   void renew();
-  return { [Symbol.dispose]: () => ended.abort() };
+  // The lock can expire while this computer has no network. Managers check it with each request, but a migration or an
+  // order to the controller doesn't pass through such a request.
+  const guard = operator.timeouts?.network.guardChanges(() =>
+    withSession(operator, (other) => readStoredReleases(underLock(other, release), release.stack)),
+  );
+  return {
+    [Symbol.dispose]() {
+      ended.abort();
+      guard?.[Symbol.dispose]();
+    },
+  };
 }

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import type { Agent } from 'node:http';
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { WebSocket } from 'ws';
 import { SECOND } from '../../../base/time.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../errors.ts';
 import { answerHandshake } from './handshake.ts';
@@ -18,6 +20,8 @@ export interface ChannelTicket {
   readonly token: string;
   /** The signed HTTP headers that prove who connects. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** Connects through the user's proxy. @default a direct connection */
+  readonly agent?: Agent | undefined;
 }
 
 /** How long a channel waits, in milliseconds. */
@@ -32,6 +36,7 @@ export interface ChannelTimeouts {
 
 /** With these timeouts and the operator's keep-alive messages, a dead connection ends within a minute. */
 const DEFAULT_TIMEOUTS: ChannelTimeouts = { silent: 10 * SECOND, lost: 30 * SECOND, retry: SECOND };
+const HANDSHAKE_TIMEOUT = 10 * SECOND;
 /** The size of a message's payload, which is as much as the SSM agent reads at once. */
 const PAYLOAD_BYTES = 1024;
 const ENDED: ChannelTicket = { streamUrl: '', token: '' };
@@ -92,7 +97,14 @@ class DataChannel extends Duplex {
     this.#isOver = true;
     clearInterval(this.#watch);
     this.#stream.close();
-    this.#socket?.close();
+    this.#closeSocket();
+  }
+
+  #closeSocket(): void {
+    const socket = this.#socket;
+    socket?.close();
+    // A dead connection never confirms the close, and would keep the program running.
+    setTimeout(() => socket?.terminate(), SECOND).unref();
   }
 
   async #send(chunk: Buffer): Promise<void> {
@@ -124,7 +136,7 @@ class DataChannel extends Duplex {
       if (ticket === undefined) continue;
       if (ticket.token === '') throw new SessionEndedError('Session Manager ended the session');
       const reason = await this.#useConnection(ticket);
-      this.#socket?.close();
+      this.#closeSocket();
       this.#broken ??= { at: performance.now(), reason };
     }
   }
@@ -143,24 +155,27 @@ class DataChannel extends Duplex {
   }
 
   /** Uses one connection until it ends. @returns why it ended */
-  #useConnection({ streamUrl, token, headers = {} }: ChannelTicket): Promise<string> {
+  #useConnection({ streamUrl, token, headers = {}, agent }: ChannelTicket): Promise<string> {
     const { promise, resolve } = Promise.withResolvers<string>();
-    const socket = new WebSocket(streamUrl, { headers });
-    socket.binaryType = 'arraybuffer';
+    const socket = new WebSocket(streamUrl, {
+      headers,
+      agent,
+      perMessageDeflate: false,
+      handshakeTimeout: HANDSHAKE_TIMEOUT,
+    });
     this.#socket = socket;
     this.#abandonConnection = resolve;
     socket.addEventListener('open', () => {
       socket.send(buildOpeningMessage(token));
       this.#stream.repeat();
     });
-    socket.addEventListener('message', ({ data }) => {
+    socket.on('message', (data: Buffer) => {
       if (this.#socket !== socket || this.#isOver) return;
       this.#broken = undefined;
-      const message = this.#stream.receive(Buffer.from(data));
+      const message = this.#stream.receive(data);
       if (message?.type === MESSAGE.closed) this.#handleClosed(message.payload);
     });
     const { host } = new URL(streamUrl);
-    // If the connection is refused, Node.js 22 sends no `close`. Source: https://github.com/nodejs/undici/issues/3546
     socket.addEventListener('error', () => resolve(`the connection to ${host} failed`));
     socket.addEventListener('close', ({ code, reason }) => {
       resolve(`the connection to ${host} ended${reason === '' ? ` (${code})` : `: ${reason}`}`);

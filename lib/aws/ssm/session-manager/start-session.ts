@@ -5,6 +5,7 @@ import {
   type StartSessionResponse,
   TerminateSessionCommand,
 } from '@aws-sdk/client-ssm';
+import { findClientAgent } from '../../calls/client-agent.ts';
 import type { ChannelTicket } from './data-channel.ts';
 
 export interface StartedSession {
@@ -49,5 +50,5 @@ async function signTicket(
   const signer = await config.signer();
   const { headers } = await signer.sign(request, { signingService: 'ssmmessages' });
   const { host: _, ...others } = headers;
-  return { streamUrl: StreamUrl, token: TokenValue, headers: others };
+  return { streamUrl: StreamUrl, token: TokenValue, headers: others, agent: findClientAgent({ config }, StreamUrl) };
 }

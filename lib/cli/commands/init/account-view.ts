@@ -1,4 +1,4 @@
-import { type AccountFinding, BOOTSTRAP } from '../../init/account/finding.ts';
+import { type AccountFinding, BOOTSTRAP, FREE_PLAN_WARNING } from '../../init/account/finding.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint, TextTone } from '../../terminal/style.ts';
 
@@ -30,17 +30,22 @@ export function isBootstrapped(account: CheckedAccount): boolean {
 export function accountLines(
   { paint, columns }: { readonly paint: Paint; readonly columns: number | undefined },
   account: CheckedAccount,
+  cdkOptions: readonly string[] = [],
 ): readonly string[] {
   if (account === undefined) return [];
   if (typeof account === 'string') {
     const text = `Your AWS account is not checked, because ${account}. To check it later, run \`everswarm init\` again.`;
-    return [...wrapAfterLead('', text, columns), ''];
+    return [...wrapAfterLead('', text, columns), ...wrapAfterLead('', `${FREE_PLAN_WARNING}.`, columns), ''];
   }
   const { region, findings } = account;
+  const complete = (check: string, command: string) => [command, ...(check === BOOTSTRAP ? cdkOptions : [])].join(' ');
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const lines = findings.flatMap(({ state, check, text, command }) => [
+  const lines = findings.flatMap(({ state, check, text, command, records = [] }) => [
     ...wrapAfterLead(`  ${paint(...MARKS[state])} ${check.padEnd(width)}  `, text, columns),
-    ...(command === undefined ? [] : [`${' '.repeat(width + 6)}${paint('strong', command)}`]),
+    ...(command === undefined ? [] : [`${' '.repeat(width + 6)}${paint('strong', complete(check, command))}`]),
+    ...records.flatMap((record) =>
+      Object.entries(record).map(([field, value]) => `    ${field.padEnd(5)}  ${paint('strong', value)}`),
+    ),
   ]);
   const isReady = findings.every(({ state }) => state !== 'problem');
   return [`Your account in ${region}${isReady ? '' : ' is not ready. Fix each ✗ first'}:`, ...lines, ''];

@@ -54,9 +54,19 @@ export interface HttpsPrices {
   readonly caddy: string;
 }
 
+/** Looks for the domain's zone or certificate in the account, and says what the answer `later` leads to. */
+async function proposeProof(account: InterviewContext['account'], domain: string) {
+  const zoneInAccount = await account?.zoneOf(domain);
+  const later =
+    account === undefined || zoneInAccount !== undefined
+      ? 'HTTP only, until you write one of them into swarm.yaml'
+      : 'elsewhere, and it has no certificate yet: `init` offers one';
+  return { zoneInAccount, later, fallback: zoneInAccount ?? (await account?.findCertificate(domain)) ?? LATER };
+}
+
 export async function askZoneOrCertificate(
   ask: AskQuestion,
-  { options, zoneOf, whyNoCaddy }: Pick<InterviewContext, 'options' | 'zoneOf' | 'whyNoCaddy'>,
+  { options, account, whyNoCaddy }: Pick<InterviewContext, 'options' | 'account' | 'whyNoCaddy'>,
   { domain, prices }: { readonly domain: string | undefined; readonly prices: HttpsPrices },
 ): Promise<DomainProof | typeof CADDY | undefined> {
   const flag = options.certificate === undefined ? '--zone' : '--certificate';
@@ -69,7 +79,7 @@ export async function askZoneOrCertificate(
     if (typed === undefined) return undefined;
     throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain guestbook.example.com.');
   }
-  const zoneInAccount = typed === undefined ? await zoneOf(domain) : undefined;
+  const { zoneInAccount, fallback, later } = await proposeProof(typed === undefined ? account : undefined, domain);
   const caddyObstacle = (options.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
   const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy}`;
   return await ask<DomainProof | typeof CADDY | undefined>({
@@ -84,9 +94,9 @@ export async function askZoneOrCertificate(
         : { lead: zoneInAccount, text: 'in Route 53, in this zone of your account' },
       { lead: 'arn:aws:acm:…', text: 'elsewhere, and this is its certificate: everswarm docs addresses' },
       ...(caddyObstacle === undefined ? [{ lead: CADDY, text: caddy }] : []),
-      { lead: LATER, text: 'HTTP only, until you write one of them into swarm.yaml' },
+      { lead: LATER, text: later },
     ],
-    fallback: zoneInAccount ?? LATER,
+    fallback,
     read(answer) {
       const zone = INGRESS_FIELDS.zone.safeParse(answer).data;
       if (zone !== undefined) return { zone };

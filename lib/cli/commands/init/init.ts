@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import type { ServiceFacts } from '../../../services/commands/init/service-facts.ts';
+import { findRecordedLocation, type RecordedLocation } from '../../../spec/settings/recorded-location.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -7,6 +8,7 @@ import { EXIT } from '../../exit-codes.ts';
 import type { Account } from '../../init/account/account.ts';
 import type { AccountFinding } from '../../init/account/finding.ts';
 import { EXISTING_CLUSTER } from '../../init/account/finding.ts';
+import { applyRecordedLocation, readRecordedLocations } from '../../init/cdk-settings.ts';
 import { openProjectFolder, type ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
 import { type Installation, planInstallations } from '../../init/installations.ts';
@@ -32,7 +34,9 @@ import { confirmFileChanges } from './agree.ts';
 import { caddyFiles, findObstacleToCaddy } from './caddy-choice.ts';
 import { planComposeFileChanges } from './compose-change.ts';
 import { openProject } from './compose-project.ts';
-import { createInterviewer } from './interview.ts';
+import { planGitAttributes } from './git-attributes.ts';
+import { createInterviewer, createPersonAsker } from './interview.ts';
+import { chooseLocation } from './location.ts';
 import { INIT_OPTIONS, type InitOptions, OPTIONS, SPEC_OPTIONS } from './options.ts';
 import { askForExistingSpec, askForNewCluster, type InitAnswers } from './questions.ts';
 import { describeInitOutcome, type InitOutcome } from './result.ts';
@@ -40,8 +44,9 @@ import { describeInitOutcome, type InitOutcome } from './result.ts';
 export const init: CommandDefinition = {
   detail: [
     'It reads the Compose files as `deploy` does, asks a few questions, and writes swarm.yaml and what the CDK needs. ' +
-      'It creates nothing in AWS.',
-    'With credentials, it checks the account: the bootstrap, the quotas, the instance type and the domain.',
+      'It creates nothing in AWS, except a certificate if you agree to that at a terminal.',
+    'With credentials, it checks the account: its plan, the bootstrap, the quotas, the instance type and the domain.',
+    'It records the Region and the account in cdk.json. A project that exists gets that record only after a question.',
     'Each question has a default and an option. With --yes or without a terminal, it takes the defaults.',
     'It asks before it adds to a file that exists. It keeps what a swarm.yaml declares, so you can run it again.',
   ],
@@ -81,17 +86,18 @@ async function setUp(
   const { specFile, home } = layout;
   const compose = await openProject(context.world, folder, options);
   const prices = readCustomPrices(context.world);
-  const opened = await openAccountIfWanted(context, options);
+  const cdkJson = folder.read('cdk.json');
+  const recorded = readLocation(folder, specFile);
+  const opened = await openAccountIfWanted(context, options, recorded);
   const awsAccount = typeof opened === 'object' ? opened : undefined;
-  const zoneOf = async (domain: string) => await awsAccount?.zoneOf(domain);
-  const offeringsOf = async (types: readonly string[]) => await awsAccount?.offeringsOf(types);
+  const askPerson = createPersonAsker(context);
   const composeFolder = dirname(resolve(folder.path, compose.path));
   const paths = { folder, compose, specFile };
   const whyNoCaddy = findObstacleToCaddy(paths);
   const interview = {
     options,
-    zoneOf,
-    offeringsOf,
+    account: awsAccount,
+    askPerson,
     compose,
     folder: composeFolder,
     root: folder.path,
@@ -110,6 +116,14 @@ async function setUp(
   const ebsKey = findings.find((finding) => finding.ebsKey)?.ebsKey;
   const hasCluster = findings.some(({ check }) => check === EXISTING_CLUSTER);
   const isNewProject = existingSpec === undefined && layout.source === undefined && !hasCluster;
+  const { location, notes: locationNotes } = await chooseLocation(askPerson, {
+    specFile,
+    recorded,
+    findings,
+    isNew: cdkJson === undefined,
+    typedRegion: options.region,
+    account: awsAccount,
+  });
 
   const { source, copy } = await choosePackageSource(context, folder, layout, options);
   const labelled = await planComposeFileChanges(compose, folder, { ...answers, isNewProject });
@@ -117,8 +131,9 @@ async function setUp(
     { path: specFile, before: existingSpec, after: withSchemaLine(answers.text ?? existingSpec ?? '', home) },
     ...labelled.changes,
     ...(hasCaddy && address ? caddyFiles(paths, address) : []),
-    ...planCdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey }),
+    ...planCdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey, location }),
     ...planIgnoreFiles(folder.read, compose.secretLines),
+    ...(await planGitAttributes(folder, askPerson, cdkJson === undefined)),
   ].filter(({ before, after }) => before !== after);
 
   const agreed = await confirmFileChanges(context, proposedChanges);
@@ -142,7 +157,8 @@ async function setUp(
     ...{ spec, account, prices, skipped, folder: typedFolder },
     created: [...listAgreedPaths(true), ...(isCopyNew ? [copy.path] : [])],
     changed: listAgreedPaths(false),
-    notes: [...ignoredOptions, ...compose.notes, ...answers.notes, ...labelled.notes, ...dropped],
+    notes: [...ignoredOptions, ...compose.notes, ...answers.notes, ...labelled.notes, ...dropped, ...locationNotes],
+    ...readFinalLocation(context, { folder, specFile, options }),
     ...findPublicHost(answers, services, skipped.includes(compose.path)),
     composeOptions: compose.options,
     installs: installations.filter((installation) => !automatic.includes(installation)).map(({ command }) => command),
@@ -153,8 +169,38 @@ async function setUp(
  * Opens the AWS account for the checks of `init`. Returns `undefined` with `--no-check`, and the reason as a string if
  * the account can't be read.
  */
-async function openAccountIfWanted({ world }: CommandContext, { check, region, profile }: InitOptions) {
-  return check ? await world.openAccount({ region, profile }) : undefined;
+async function openAccountIfWanted(
+  { world }: CommandContext,
+  { check, region, profile }: InitOptions,
+  recorded: RecordedLocation | undefined,
+) {
+  return check
+    ? await world.openAccount(applyRecordedLocation({ region, profile }, recorded, world.variables))
+    : undefined;
+}
+
+function readLocation(folder: ProjectFolder, specFile: string): RecordedLocation | undefined {
+  return findRecordedLocation(readRecordedLocations(folder.read('cdk.json') ?? ''), specFile);
+}
+
+/** Reads what `cdk.json` records now, and chooses the options with which the next commands reach the checked account. */
+function readFinalLocation(
+  { world: { variables } }: CommandContext,
+  {
+    folder,
+    specFile,
+    options,
+  }: { readonly folder: ProjectFolder; readonly specFile: string; readonly options: InitOptions },
+): Pick<InitOutcome, 'location' | 'awsOptions'> {
+  const location = readLocation(folder, specFile);
+  const profile = options.profile === undefined ? [] : ['--profile', options.profile];
+  const named = variables['AWS_REGION'];
+  const region = options.region === undefined || options.region === named ? [] : ['--region', options.region];
+  const findsRegion = named === undefined && options.region === location?.region;
+  return {
+    location,
+    awsOptions: { cdk: [...profile, ...region], everswarm: findsRegion ? profile : [...profile, ...region] },
+  };
 }
 
 async function checkAccount(opened: Account | string | undefined, answers: InitAnswers): Promise<CheckedAccount> {

@@ -76,3 +76,16 @@ function readOptionOrDefault<T>({ flag, flagValue, fallback, read }: InitQuestio
   if (!(answer instanceof RefusedAnswer)) return answer;
   throw new CliError(EXIT.usage, `${flag} is "${flagValue ?? fallback}"`, `Use ${answer.remedy}.`);
 }
+
+/** Asks a question that only a person may answer. With `--yes` or without a terminal, the answer is no. */
+export type AskPerson = (explanation: string, question: string, usual?: 'yes' | 'no') => Promise<boolean>;
+
+export function createPersonAsker({ terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>): AskPerson {
+  return async (explanation, question, usual = 'no') => {
+    if (yes || terminal.mayAsk === false) return false;
+    for (const line of ['', ...wrapAfterLead('', explanation, terminal.noteColumns)]) terminal.note(line);
+    const answer = await terminal.ask(`${question} ${usual === 'yes' ? '[Y/n]' : '[y/N]'} `);
+    if (answer === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
+    return answer !== undefined && /^y(es)?$/i.test(answer.trim() || usual);
+  };
+}

@@ -53,7 +53,7 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     flags: '--processor <name>',
     what: `${Object.keys(PROCESSORS).join(' or ')} [that of this computer if it builds images, or arm64]`,
   },
-  { flags: '--machines <number>', what: 'one machine, or three or more [3]' },
+  { flags: '--machines <number>', what: 'one machine, or three or more [3; 1 if your quota of vCPUs is too low]' },
   { flags: '--stack <name>', what: "the stack's name, if the Compose file has none [as in `docker compose`]" },
   ...COMPOSE_OPTIONS,
   { flags: '--package <source>', what: 'install Everswarm from this packed file or Git address [a copy of this one]' },

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { counted } from '../../../base/text/words.ts';
 import { estimateCost } from '../../../spec/cost/estimate.ts';
 import { type OwnPrices, PRICE_LIST } from '../../../spec/cost/prices.ts';
 import { parseSpec } from '../../../spec/parse.ts';
@@ -9,14 +10,22 @@ import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import type { Account } from '../../init/account/account.ts';
+import type { QuotaRoom } from '../../init/account/quotas.ts';
 import { CADDY, FLAVOR } from '../../init/caddy.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
-import { askDomain, askPublicService, askZoneOrCertificate, declaredHosts } from './address-questions.ts';
+import {
+  askDomain,
+  askPublicService,
+  askZoneOrCertificate,
+  declaredHosts,
+  type HttpsPrices,
+} from './address-questions.ts';
 import { parseSpecWithCaddyFlavor } from './caddy-choice.ts';
+import { offerCertificate } from './certificate-offer.ts';
 import type { ComposeProject } from './compose-project.ts';
-import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
+import { type AskPerson, type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
 
 const OUTAGE_NOTE =
@@ -36,9 +45,9 @@ export interface InterviewContext {
    * `undefined` if Caddy can be added.
    */
   readonly whyNoCaddy: string | undefined;
-  /** Finds the domain's zone in Route 53. */
-  zoneOf(domain: string): Promise<string | undefined>;
-  readonly offeringsOf: Account['offeringsOf'];
+  /** The AWS account, unless it can't be read or the user has passed `--no-check`. */
+  readonly account: Account | undefined;
+  readonly askPerson: AskPerson;
 }
 
 export interface InitAnswers {
@@ -72,7 +81,7 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
     );
   const balancer = monthly(cost({ ingress: { apex: false } }).balancer.month);
   const domain = await askDomain(ask, options, services);
-  const https = await askZoneOrCertificate(ask, interview, {
+  const { https, notes: httpsNotes } = await askHttps(ask, interview, {
     domain,
     prices: { balancer, caddy: monthly(cost({}).month) },
   });
@@ -97,8 +106,9 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
     (architecture) => cost({ processor: architecture }).groups[0]?.month ?? 0,
   );
   const price = (machines: number) => cost({ ...ingress, processor, machines }).month;
-  const machines = hasCaddy ? 1 : await askMachines(ask, options, price);
-  const fallbackTypes = chooseFallbackTypes(processor, await interview.offeringsOf(CANDIDATES[processor]));
+  const room = await interview.account?.readRoom(name, PROCESSORS[processor]);
+  const machines = hasCaddy ? 1 : await askMachines(ask, options, { price, room });
+  const fallbackTypes = chooseFallbackTypes(processor, await interview.account?.offeringsOf(CANDIDATES[processor]));
   const front = hasCaddy ? { flavor: FLAVOR } : ingress;
   const text = specFile({ name, ...front, email, processor, fallbackTypes, machines }, prices);
   const lacksHttps = domain !== undefined && https === undefined;
@@ -106,7 +116,8 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
     ...(lacksHttps
       ? [`${domain} has no HTTPS yet. Write its zone into swarm.yaml: \`everswarm docs addresses\`.`]
       : []),
-    ...(machines === 1 ? [OUTAGE_NOTE] : []),
+    ...(machines === 1 ? [...noteLowQuota(room), OUTAGE_NOTE] : []),
+    ...httpsNotes,
   ];
   const stack = await askStack(
     ask,
@@ -135,21 +146,60 @@ export async function askForExistingSpec(
 ): Promise<InitAnswers> {
   const { options, compose } = interview;
   const stack = await askStack(ask, interview, spec.cluster);
-  const answers = { spec, text: undefined, address: undefined, stack, notes: [] };
+  const answers = {
+    spec,
+    text: undefined,
+    address: undefined,
+    stack,
+    notes: await offerLateCertificate(ask, interview, spec),
+  };
   if (spec.ingress === undefined) {
     const note =
       '--service has no effect, because a URL needs `ingress` in swarm.yaml. See `everswarm docs addresses`.';
-    return { ...answers, notes: (options.service ?? NONE) === NONE ? [] : [note] };
+    return { ...answers, notes: (options.service ?? NONE) === NONE ? answers.notes : [...answers.notes, note] };
   }
   const { domain, apex } = spec.ingress;
   const host = domain === undefined || apex === true ? domain : `${spec.cluster}.${domain}`;
   // If the Compose file already names its stack, a service without a URL may be private on purpose. So `init` then
   // gives a service a URL only if the user asks for that with `--service`.
   if (options.service === undefined && compose.name !== undefined) return answers;
-  return {
-    ...answers,
-    ...(await askPublicService(ask, interview, { domain, host, hint: undefined, hasIngress: true })),
-  };
+  const { address, notes } = await askPublicService(ask, interview, {
+    domain,
+    host,
+    hint: undefined,
+    hasIngress: true,
+  });
+  return { ...answers, address, notes: [...answers.notes, ...notes] };
+}
+
+async function askHttps(
+  ask: AskQuestion,
+  interview: InterviewContext,
+  wanted: { readonly domain: string | undefined; readonly prices: HttpsPrices },
+) {
+  const https = await askZoneOrCertificate(ask, interview, wanted);
+  const isAnswered = (https ?? interview.options.zone ?? interview.options.certificate) !== undefined;
+  if (isAnswered || wanted.domain === undefined) return { https, notes: [] };
+  const { certificate, notes } = await offerCertificate(interview, wanted.domain);
+  return { https: certificate === undefined ? undefined : { certificate }, notes };
+}
+
+/** Offers a certificate for `--domain` to a project whose `swarm.yaml`, which `init` never edits, has no domain yet. */
+async function offerLateCertificate(
+  ask: AskQuestion,
+  interview: InterviewContext,
+  spec: ClusterSpec,
+): Promise<readonly string[]> {
+  const { options, account } = interview;
+  if (options.domain === undefined || spec.ingress?.domain !== undefined || account === undefined) return [];
+  const domain = await askDomain(ask, options, []);
+  if (domain === undefined) return [];
+  const found = await account.findCertificate(domain);
+  const { certificate, notes } =
+    found === undefined ? await offerCertificate(interview, domain) : { certificate: found, notes: [] };
+  if (certificate === undefined) return notes;
+  const advice = 'Write this into swarm.yaml, and run `everswarm init` again to see the DNS record to add:';
+  return [`${advice}\ningress: { domain: ${domain}, certificate: "${certificate}" }`];
 }
 
 function askClusterName(ask: AskQuestion, { options, compose, folder }: InterviewContext): Promise<string> {
@@ -252,19 +302,38 @@ function askProcessor(
 /** The most machines that `init` sets up. For a larger cluster, somebody should check the network and the quotas. */
 const MAX_MACHINES = 100;
 
-function askMachines(ask: AskQuestion, options: InitOptions, price: (machines: number) => number): Promise<number> {
+function describeRoom({ machines }: QuotaRoom): string {
+  return `Your quota of vCPUs leaves room for ${counted(machines, 'machine')}.`;
+}
+
+/** Two machines are no choice, and without room for any machine the user must ask AWS for more anyway. */
+function fitsOnlyOne(room: QuotaRoom | undefined): room is QuotaRoom {
+  return room?.machines === 1 || room?.machines === 2;
+}
+
+function noteLowQuota(room: QuotaRoom | undefined): readonly string[] {
+  if (!fitsOnlyOne(room)) return [];
+  return [`${describeRoom(room)} One machine fits. For three, of which one may fail, ask for more:\n${room.command}`];
+}
+
+function askMachines(
+  ask: AskQuestion,
+  options: InitOptions,
+  { price, room }: { readonly price: (machines: number) => number; readonly room: QuotaRoom | undefined },
+): Promise<number> {
+  const quota = room === undefined || room.machines >= MAX_MACHINES ? '' : ` ${describeRoom(room)}`;
   return ask({
     flag: '--machines',
     flagValue: options.machines,
     label: 'Machines',
     text: 'How many machines?',
-    hint: `The prices are for the whole cluster, in ${PRICE_LIST.region}.`,
+    hint: `The prices are for the whole cluster, in ${PRICE_LIST.region}.${quota}`,
     choices: [
       { lead: '1', text: `${monthly(price(1))}; services are down while it is replaced` },
       { lead: '3', text: `${monthly(price(3))}; one machine or zone may fail` },
       { lead: '4 or more', text: `${monthly(price(4) - price(3))} more for each` },
     ],
-    fallback: '3',
+    fallback: fitsOnlyOne(room) ? '1' : '3',
     read(answer) {
       const count = /^\d+$/.test(answer) ? Number(answer) : 0;
       if (count === 1 || (count >= 3 && count <= MAX_MACHINES)) return count;

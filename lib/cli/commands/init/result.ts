@@ -6,17 +6,22 @@ import { estimateCost } from '../../../spec/cost/estimate.ts';
 import { type OwnPrices, UnknownPriceError } from '../../../spec/cost/prices.ts';
 import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import { secureIngress } from '../../../spec/settings/ingress.ts';
+import type { RecordedLocation } from '../../../spec/settings/recorded-location.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { CommandResult } from '../../terminal/output.ts';
 import { accountLines, type CheckedAccount, isBootstrapped } from './account-view.ts';
+import { describeRecordedLocation } from './location.ts';
 import { monthly } from './questions.ts';
 
 export interface InitOutcome {
   readonly spec: ClusterSpec;
   readonly account: CheckedAccount;
+  readonly location: RecordedLocation | undefined;
+  /** The `--profile` and `--region` that each program needs to reach the account that `init` has checked. */
+  readonly awsOptions: Readonly<Record<'cdk' | 'everswarm', readonly string[]>>;
   readonly prices: OwnPrices;
   readonly created: readonly string[];
   readonly changed: readonly string[];
@@ -51,7 +56,7 @@ const NO_CI = 'off. `github` in swarm.yaml lets a branch deploy (`everswarm docs
  * and the commands that the user should run next.
  */
 export function describeInitOutcome({ paint, terminal }: CommandContext, outcome: InitOutcome): CommandResult {
-  const { spec, account, created, changed, skipped, notes, address } = outcome;
+  const { spec, account, created, changed, skipped, notes, address, location } = outcome;
   const { columns } = terminal;
   const month = estimateMonthlyCost(outcome);
   const next = listNextSteps(outcome, month);
@@ -74,6 +79,9 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
     lines: () => [
       '',
       ...(files.length === 0 ? ['This folder is set up already. No file has changed.'] : files),
+      ...(location === undefined
+        ? []
+        : wrapAfterLead('AWS      ', `${describeRecordedLocation(location)}, as cdk.json records`, columns)),
       ...(address === undefined ? [] : wrapAfterLead('Public   ', describeAddress(address), columns)),
       ...(created.length > 0 ? wrapAfterLead('Backups  ', describeBackups(outcome), columns) : []),
       ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
@@ -82,7 +90,7 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
         return [...wrapAfterLead(paint('busy', 'note: '), text, columns), ...lines.map((line) => `      ${line}`)];
       }),
       '',
-      ...accountLines({ paint, columns }, account),
+      ...accountLines({ paint, columns }, account, outcome.awsOptions.cdk.map(quotePath)),
       typeof account === 'object' ? 'Next:' : 'Next, with your AWS credentials and Region:',
       ...wrapList(steps, columns),
     ],
@@ -114,14 +122,17 @@ function estimateMonthlyCost({ spec, prices }: InitOutcome): number | undefined 
 }
 
 function listNextSteps(outcome: InitOutcome, month: number | undefined): readonly { command: string; what: string }[] {
-  const { spec, folder, composeOptions, installs, host, hasCaddy } = outcome;
+  const { spec, folder, composeOptions, installs, host, hasCaddy, awsOptions } = outcome;
+  const cdk = (verb: string) => ['npx cdk', verb, ...awsOptions.cdk.map(quotePath)].join(' ');
   const machines = Object.values(spec.groups).reduce(
     (sum, { allocation }) => sum + (allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length),
     0,
   );
   const price = month === undefined ? '' : `, about ${monthly(month)}`;
   const scheme = hasCaddy || (spec.ingress !== undefined && secureIngress(spec.ingress)) ? 'https' : 'http';
-  const record = hasCaddy ? `. Then give ${host} an A record with its output PublicAddress` : '';
+  const alias =
+    spec.ingress?.certificate === undefined ? '' : `. Then point ${spec.ingress.domain} to its output LoadBalancerName`;
+  const record = hasCaddy ? `. Then give ${host} an A record with its output PublicAddress` : alias;
   const cluster = `the cluster ${spec.cluster}: ${counted(machines, 'machine')}${price}`;
   const address = host === EVERY_HOST ? ', and their address' : `, at ${scheme}://${host}/`;
   return [
@@ -129,10 +140,10 @@ function listNextSteps(outcome: InitOutcome, month: number | undefined): readonl
     ...installs.map((command) => ({ command, what: 'the packages that the next commands need' })),
     ...(isBootstrapped(outcome.account)
       ? []
-      : [{ command: 'npx cdk bootstrap', what: 'once for each account and Region' }]),
-    { command: 'npx cdk deploy', what: `${cluster}. It asks after a very long table of permissions${record}` },
+      : [{ command: cdk('bootstrap'), what: 'once for each account and Region' }]),
+    { command: cdk('deploy'), what: `${cluster}. It asks after a very long table of permissions${record}` },
     {
-      command: ['everswarm deploy', ...composeOptions.map(quotePath)].join(' '),
+      command: ['everswarm deploy', ...[...composeOptions, ...awsOptions.everswarm].map(quotePath)].join(' '),
       what: `your services${host === undefined ? '' : address}`,
     },
   ];

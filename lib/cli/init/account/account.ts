@@ -1,4 +1,5 @@
 import { readPublicZones } from '../../../aws/account.ts';
+import { findDomainCertificate, requestDomainCertificate } from '../../../aws/certificates.ts';
 import { readOfferings } from '../../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isForbiddenByOrganisation, isUnauthorized } from '../../../aws/errors.ts';
 import { readParameter } from '../../../aws/ssm/read-parameter.ts';
@@ -14,17 +15,26 @@ import {
   type AccountVerdict,
   BOOTSTRAP,
   EXISTING_CLUSTER,
+  FORBIDDEN_REGION,
 } from './finding.ts';
-import { checkElasticIps, checkVcpus } from './quotas.ts';
+import { checkNewAccount } from './new-account.ts';
+import { checkElasticIps, checkVcpus, type QuotaRoom, readQuotaRoom } from './quotas.ts';
 import { checkInstanceTypes } from './zones.ts';
 
-/** An AWS account in one Region. Its methods only read, and a failed call to AWS gives an unknown result. */
+/** An AWS account in one Region. All methods but one only read, and give an unknown result if a call fails. */
 export interface Account {
   readonly region: string;
+  /** The account's 12 digits, if AWS has told them. */
+  readonly id?: string | undefined;
   /** Finds the ID of the Route 53 zone that a domain belongs in. */
   zoneOf(domain: string): Promise<string | undefined>;
   /** Lists `<type> <zone>` for each zone that offers one of the instance types, or `undefined` if AWS doesn't say. */
   offeringsOf(types: readonly string[]): Promise<ReadonlySet<string> | undefined>;
+  /** Returns `undefined` if the cluster exists, because its own machines would count against it. */
+  readRoom(cluster: string, instanceType: string): Promise<QuotaRoom | undefined>;
+  findCertificate(domain: string): Promise<string | undefined>;
+  /** Creates a certificate in ACM, and returns its ARN. @throws AWS's errors */
+  requestCertificate(domain: string): Promise<string>;
   /**
    * Checks the account for anything that would make `cdk deploy` fail, such as a missing bootstrap or a low quota.
    * @param openDomain a domain that the user has chosen, but that is not in `swarm.yaml` yet, because it has no Route
@@ -39,6 +49,15 @@ export function createAccount(tools: AccountTools): Account {
     region: tools.region,
     zoneOf: (domain) => findZoneId(domain, tools).catch(ignoreAwsError),
     offeringsOf: (types) => readOfferings(tools.ec2, types).catch(ignoreAwsError),
+    async readRoom(cluster, type) {
+      const entry = await readParameter(tools.ssm, clusterParameterName(cluster)).catch(ignoreAwsError);
+      return entry === undefined ? await readQuotaRoom(tools, type).catch(ignoreAwsError) : undefined;
+    },
+    findCertificate: (domain) => findDomainCertificate(tools.acm, domain).catch(ignoreAwsError),
+    // The certificate is looked for again, so that a list that has failed before can't lead to a second certificate.
+    requestCertificate: async (domain) =>
+      (await findDomainCertificate(tools.acm, domain)) ??
+      (await requestDomainCertificate(tools.acm, domain, tools.clock)),
     check: (spec, domain) =>
       checkAccount(domain === undefined ? spec : { ...spec, ingress: { ...spec.ingress, domain } }, tools),
   };
@@ -98,15 +117,22 @@ async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<rea
   const entry = await readParameter(tools.ssm, clusterParameterName(spec.cluster)).catch(
     (error) => void recordFailure(error),
   );
-  // The note for a Region that has this cluster already. It replaces the checks of quotas, instance types and the
-  // domain, because an existing cluster already has its machines, IP addresses and DNS records.
+  // The note for a Region that has this cluster already. It replaces the checks of quotas, instance types and a
+  // DNS zone, because an existing cluster already has its machines, IP addresses and DNS records.
   const text = `${spec.cluster} exists in this Region, so \`npx cdk deploy\` updates it`;
   const others =
-    entry === undefined ? NEW_CLUSTER_CHECKS : { [EXISTING_CLUSTER]: async () => ({ state: 'note', text }) as const };
+    entry === undefined
+      ? NEW_CLUSTER_CHECKS
+      : {
+          [EXISTING_CLUSTER]: async () => ({ state: 'note', text }) as const,
+          ...(spec.ingress?.certificate !== undefined && { domain: checkDomain }),
+        };
   const checks = { [BOOTSTRAP]: checkBootstrap, ...others, 'EBS key': checkEbsKey };
   const outcomes = (await Promise.all(Object.entries(checks).map(run))).flat();
   const [action] = forbiddenActions;
-  if (action === undefined) return outcomes.map(({ finding }) => finding);
+  if (action === undefined) {
+    return [...outcomes.map(({ finding }) => finding), ...(await checkNewAccount(spec, tools, entry === undefined))];
+  }
   // The results of the checks that could run. The other checks are not listed, because the single message about the
   // service control policy that forbids this Region explains why they all failed.
   const checked = outcomes.filter(({ kind }) => kind === 'checked').map(({ finding }) => finding);
@@ -125,7 +151,7 @@ function reportForbiddenRegion(action: string, region: string): AccountFinding {
     `a service control policy forbids ${action} in ${region}. Set AWS_REGION to a Region that your account allows, ` +
     "and run `everswarm init` again. A project of AWS's new sign-up has only one, which AWS Settings shows: " +
     `${others.slice(0, -1).join(', ')} or ${others.at(-1)}. Otherwise ask the administrator of your organisation`;
-  return { check: 'Region', state: 'problem', text: printable(text) };
+  return { check: FORBIDDEN_REGION, state: 'problem', text: printable(text) };
 }
 
 function findDeniedAction(error: unknown): string {

@@ -1,4 +1,5 @@
 import type { AccountClients } from '../../../aws/account.ts';
+import type { ValidationRecord } from '../../../aws/certificates.ts';
 import type { DomainTools } from '../../../infra/custom-resources/domain/domain-tools.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 
@@ -13,6 +14,8 @@ export interface AccountVerdict {
   readonly text: string;
   /** A command that fixes the problem, or that lists the choices. */
   readonly command?: string;
+  /** The DNS records that the user must add. */
+  readonly records?: readonly ValidationRecord[];
   /** The ARN of the account's own default key for EBS, which `init` adds to `cdk.json`. */
   readonly ebsKey?: string;
 }
@@ -33,3 +36,9 @@ export const BOOTSTRAP = 'bootstrap';
 
 /** The name of the check that reports that the Region already has a cluster with the chosen name. */
 export const EXISTING_CLUSTER = 'cluster';
+
+/** The name of the check that reports that the account's organisation forbids the Region. */
+export const FORBIDDEN_REGION = 'Region';
+
+export const FREE_PLAN_WARNING =
+  'On the free plan, AWS closes the account when its credits are spent, which can take only a month';

@@ -15,7 +15,7 @@ export const checkInstanceTypes: AccountCheck = async ({ groups, network }, { ec
     const text =
       `the cluster needs ${network.zones} zones, but ${region} has only ${available.length} for this account. ` +
       'Choose another Region:';
-    return { state: 'problem', text, command: 'aws configure set region us-east-2' };
+    return { state: 'problem', text, command: 'everswarm init --region us-east-2' };
   }
   const zones = (await preferOffering(ec2, available, types)).slice(0, network.zones);
   for (const group of Object.values(groups)) {

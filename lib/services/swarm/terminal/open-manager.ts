@@ -30,6 +30,7 @@ export async function openManager(operator: Operator, except: ReadonlySet<string
   const lateTerminal = await takeFirstOpened(opening);
   if (lateTerminal !== undefined) return lateTerminal;
 
+  operator.timeouts?.network.givenUp.throwIfAborted();
   const results = await Promise.allSettled(opening);
   const reasons = results.flatMap((result) => (result.status === 'rejected' ? [errorMessage(result.reason)] : []));
   const reason = reasons.join('; ') || 'no machine of a manager is running';
@@ -50,7 +51,7 @@ async function listManagersToAsk(operator: Operator): Promise<readonly string[]>
 
 /**
  * Returns the first terminal that opens and closes the others, or returns `undefined` if all have failed.
- * @throws OperateError `CommandRefused`, because every manager would refuse in the same way
+ * @throws OperateError `CommandRefused` or `StackChanged`, because every manager would refuse in the same way
  */
 async function takeFirstOpened(opening: readonly Promise<MachineTerminal>[]): Promise<MachineTerminal | undefined> {
   try {
@@ -59,7 +60,9 @@ async function takeFirstOpened(opening: readonly Promise<MachineTerminal>[]): Pr
     return first;
   } catch (error) {
     const failures: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
-    const refusal = failures.find((failure) => failure instanceof OperateError && failure.code === 'CommandRefused');
+    const refusal = failures.find(
+      (failure) => failure instanceof OperateError && ['CommandRefused', 'StackChanged'].includes(failure.code),
+    );
     if (refusal !== undefined) throw refusal;
     return undefined;
   }

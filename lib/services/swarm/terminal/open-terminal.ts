@@ -110,6 +110,7 @@ function createConnectionLostError(instanceId: string, armoured: ArmouredStream,
 }
 
 function explainOpenError(instanceId: string, error: unknown): unknown {
+  if (error instanceof OperateError && error.code === 'StackChanged') return error;
   if (isInvalidDocument(error)) {
     const problem = "the cluster doesn't know this command yet, because it is older than this program";
     return new OperateError('CommandRefused', problem, 'Run `npx cdk deploy`.');

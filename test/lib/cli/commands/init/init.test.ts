@@ -143,7 +143,7 @@ describe('init', () => {
     assert.equal((await init()).exit, 0);
     assert.match(read('compose.yaml'), /build: \.\n {4}ports: \["3000"\].*everswarm\.host: "\*"/s);
     assert.deepEqual([spec().ingress, cli.executed], [{}, []]);
-    assert.equal(read('.dockerignore'), 'node_modules\ncdk.out\n.everswarm\n.env\n.git\n');
+    assert.equal(read('.dockerignore'), 'node_modules\ncdk.out\n.everswarm\n**/.DS_Store\n.env\n.git\n');
   });
 
   it('keeps the files with secrets out of Git and of images, and says so', async () => {
@@ -165,7 +165,10 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     const { said } = await init('--yes');
     const secrets = '.env\napi/keys.env\nsecrets/db.txt\n.env.staging\n';
     assert.equal(read('.gitignore'), `node_modules\ncdk.out\n${secrets}`);
-    assert.equal(read('.dockerignore'), `node_modules\ncdk.out\n.everswarm\n${secrets}.git\nsettings.env\n`);
+    assert.equal(
+      read('.dockerignore'),
+      `node_modules\ncdk.out\n.everswarm\n**/.DS_Store\n${secrets}.git\nsettings.env\n`,
+    );
     assert.equal(read('api/Dockerfile.dockerignore'), 'tmp\nkeys.env\n');
     assert.match(said, /note: \.dockerignore now keeps \.env, api\/keys\.env, /);
     assert.match((await init('--yes')).said, /No file has changed/);
@@ -180,7 +183,7 @@ secrets: { db: { file: ./secrets/db.txt } }`,
       'b.env': 'TOKEN=2',
     });
     await init('--yes');
-    assert.equal(read('.dockerignore'), 'node_modules\ncdk.out\n.everswarm\n');
+    assert.equal(read('.dockerignore'), 'node_modules\ncdk.out\n.everswarm\n**/.DS_Store\n');
     assert.equal(read('.gitignore'), 'node_modules\ncdk.out\n.env\na.vars\nb.env\n');
   });
 

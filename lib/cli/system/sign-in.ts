@@ -1,0 +1,74 @@
+import { SLOW_CALL_LIMITS } from '../../aws/calls/call-limits.ts';
+import type { AwsOptions } from '../../aws/clients.ts';
+import { findCredentials } from '../../aws/sign-in/credentials.ts';
+import { findRegion, readAccountId } from '../../aws/sign-in/identity.ts';
+import { chooseProfile } from '../../aws/sign-in/profile.ts';
+import { findRouteToAws } from '../../aws/sign-in/route.ts';
+import { findAccountMismatch } from '../../spec/settings/recorded-location.ts';
+import { CliError } from '../cli-error.ts';
+import type { ClusterLocation } from '../command-context.ts';
+import { EXIT } from '../exit-codes.ts';
+import { type ConnectionFacts, ENDPOINT_URL_REMEDY } from '../explain.ts';
+import { NOT_CONFIRMED } from '../terminal/confirm.ts';
+import { wrapAfterLead } from '../terminal/layout.ts';
+import { painter } from '../terminal/style.ts';
+import { CANCELLED, type Terminal } from '../terminal/terminal.ts';
+
+/** The options for all AWS clients of a command that has signed in. */
+export interface SignedIn extends AwsOptions {
+  readonly region: string;
+  /** Returns the account's ID, for which AWS is asked at most once. @throws AWS's errors */
+  accountId(): Promise<string>;
+}
+
+/**
+ * Finds the Region, the way to AWS and the credentials, and refuses an account that the project doesn't list.
+ * @param facts receives what the messages of later errors need
+ * @throws CliError, SignInError, AWS's errors
+ */
+export async function signInToAws(
+  place: Omit<ClusterLocation, 'cluster'>,
+  terminal: Terminal,
+  facts: ConnectionFacts,
+): Promise<SignedIn> {
+  checkEndpoint();
+  const variables = process.env;
+  const profile = await chooseProfile(place.profile, variables);
+  const region = await findRegion(place.region, profile, variables);
+  const warn = (text: string): void => {
+    const lead = painter(terminal.noteColor)('busy', 'warning: ');
+    for (const line of wrapAfterLead(lead, text, terminal.noteColumns)) terminal.note(line);
+  };
+  const request = { profile, variables, region, warn };
+  const { connect, proxy } = await findRouteToAws(request);
+  facts.proxy = proxy;
+  const { credentials, ...advice } = await findCredentials({
+    ...request,
+    requestHandler: connect(SLOW_CALL_LIMITS.requestHandler),
+    askForCode: (device) => askForMfaCode(terminal, device),
+  });
+  facts.signIn = advice;
+
+  const options = { region, profile: profile.name, credentials, connect };
+  let account: Promise<string> | undefined;
+  const accountId = () => (account ??= readAccountId(options));
+  const mismatch = place.recorded?.accounts.length ? findAccountMismatch(place.recorded, await accountId()) : undefined;
+  if (mismatch !== undefined) throw new CliError(EXIT.aws, mismatch.problem, mismatch.remedy);
+  return { ...options, accountId };
+}
+
+async function askForMfaCode(terminal: Terminal, device: string): Promise<string | undefined> {
+  for (;;) {
+    const code = (await terminal.ask(`MFA code for ${device}: `))?.replaceAll(' ', '');
+    if (code === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
+    if (code === undefined || /^\d{6}$/.test(code)) return code;
+    terminal.note('  An MFA code has six digits.');
+  }
+}
+
+function checkEndpoint(): void {
+  const endpoint = process.env['AWS_ENDPOINT_URL'] ?? '';
+  if (endpoint !== '' && !/^https?:/.test(endpoint)) {
+    throw new CliError(EXIT.aws, `AWS_ENDPOINT_URL is not a URL with http or https: ${endpoint}`, ENDPOINT_URL_REMEDY);
+  }
+}
