@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hasJava, hasPrograms } from './programs.mjs';
 
 /**
- * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'guests'} Purpose
+ * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'guests' | 'windows'} Purpose
  * `machines` are the lab's real machines, `checks` the linter and the type check, and `guests` the tests in QEMU.
  *
  * @typedef {object} HostPackage
@@ -53,6 +53,7 @@ const PACKAGES = {
     withPrograms('chromium', 'tests the dashboard in a browser'),
   ],
   checks: [withPrograms('flake8', 'lints Python'), withPrograms('mypy', 'checks the types of Python')],
+  windows: [withPrograms('wine', 'runs Node.js for Windows')],
   guests: [
     withPrograms('qemu-system-x86', "boots a distribution's kernel", ['qemu-system-x86_64']),
     withPrograms('qemu-system-arm', 'boots it on ARM', ['qemu-system-aarch64']),
