@@ -47,7 +47,7 @@ export const CI: readonly string[] = [
   'test/sim/draining.test.ts',
   'test/sim/shrink.test.ts',
   'test/sim/timeline.test.ts',
-  'test/sim/{adversary,amis,bad-days,capacity,jobs,outages,planted,replicas,starts,stories,visitors}/**',
+  'test/sim/{adversary,amis,bad-days,capacity,jobs,outages,planted,refresh,replicas,starts,stories,visitors}/**',
 ];
 
 export const isLong = (file: string): boolean => file.endsWith('.long.test.ts');

@@ -35,6 +35,7 @@ export const METRIC = {
   declaredWorkers: 'DeclaredWorkers',
   /**
    * For how many seconds the cluster has differed from `swarm.yaml`, or 0. Time with `silentManagers` doesn't count.
+   * The count starts again whenever planned maintenance is on track.
    * Sent after each completed check of the cluster, so the sample count shows whether the controller runs at all.
    */
   secondsNotWhole: 'SecondsNotWhole',
@@ -84,7 +85,7 @@ export const METRIC = {
   /** How many volumes have services that wait for the volume's disk. Sent after each check of the cluster. */
   waitingVolumes: 'WaitingVolumes',
   /**
-   * How many groups don't get a newer AMI, because replacing their machines would lose local data. Sent after each
+   * How many machines don't get a newer AMI, because something on them could not come back. Sent after each
    * check.
    */
   heldRefreshes: 'HeldRefreshes',

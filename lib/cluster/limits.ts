@@ -124,10 +124,10 @@ export const LIMITS = {
    * that, only harm that it knows of prevents the action.
    */
   impactEvidence: 5 * MINUTE,
-  /**
-   * An AMI update that began in the weekly maintenance window may keep pausing services for this long after its start.
-   */
-  refreshAfterWindow: 12 * HOUR,
+  /** Before a planned drain, a service gets this long to run on another machine. Then its move counts as failed. */
+  move: 10 * MINUTE,
+  /** Without a maintenance window to go by, a planned drain waits this long for jobs and other work to end. */
+  work: 15 * MINUTE,
   /** If tasks can't find services by name for longer than this, the controller reports it. */
   wrongNames: 3 * MINUTE,
   /**

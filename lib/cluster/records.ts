@@ -234,7 +234,7 @@ export const IMAGE_CHECK = z.object({
    * configuration fails, the controller waits for another AMI.
    */
   refreshedTo: z.string().optional(),
-  /** True if there is a newer AMI, but the update was postponed because it would have lost local data. */
+  /** Set by controllers up to 0.3.0 if they found a newer AMI, but postponed the update because of local data. */
   isHeld: z.boolean().optional(),
   /** The last test of a new AMI in this group. */
   trial: TRIAL.optional(),

@@ -1,10 +1,13 @@
 import { shortList } from '../base/text/few.ts';
+import { MINUTE } from '../base/time.ts';
 import { Cluster, type ClusterWithQuorum, hasQuorum } from '../cluster/cluster.ts';
 import { findLocalDataOn } from '../cluster/disks/local-data.ts';
-import { needsReplacement } from '../cluster/groups/replacement.ts';
-import { isAcceptedBy } from '../cluster/impact/consent.ts';
+import { canDrainWait, needsReplacement } from '../cluster/groups/replacement.ts';
+import { needsForce } from '../cluster/impact/consent.ts';
+import type { Disruption } from '../cluster/impact/impact.ts';
 import { assessImpact, type ImpactLoss, type MachineImpact } from '../cluster/impact/impact.ts';
 import { describeLoss, describeRemedy } from '../cluster/impact/in-words.ts';
+import { findRunningWork } from '../cluster/jobs/running-work.ts';
 import { LIMITS } from '../cluster/limits.ts';
 import type { MachineOrder } from '../cluster/records.ts';
 import type { InstanceSeen } from '../cluster/seen/observation.ts';
@@ -12,7 +15,7 @@ import { observeImpact } from '../controller/observe/impact.ts';
 import { Draft } from '../controller/plan/draft.ts';
 import type { ChangeProposal } from './change/proposal.ts';
 import type { Operator } from './operator.ts';
-import { findDiskServicePauses, machinesToDrain } from './preview/data-warnings.ts';
+import { findDiskServicePauses } from './preview/data-warnings.ts';
 
 type PlannedOrder = Pick<MachineOrder, 'instanceId' | 'what' | 'isForced'>;
 
@@ -36,30 +39,66 @@ export async function describeOrderImpact(
   const namedServices = findDiskServicePauses(cluster, [instance]).flatMap(({ services }) => services);
   const namedVolumes = findLocalDataOn(cluster, [instance]).map(({ volume }) => volume);
   const losses = impact.losses.filter((loss) => loss.kind !== 'local-data' || !namedVolumes.includes(loss.volume));
-  return [...describePauses(impact, namedServices), ...losses.map((loss) => describeOrderedLoss(loss, order))];
+  return [
+    ...describePauses(impact, namedServices),
+    ...describeAwaitedWork(cluster, instance),
+    ...losses.map((loss) => describeOrderedLoss(loss, order)),
+  ];
 }
 
 /**
- * Names the machines that the controller would not replace or drain after a change of `swarm.yaml`, because their
- * services or data could not come back.
- * @returns warnings
+ * Asks the machines what a change of `swarm.yaml` would cost beyond what its preview shows. The warnings name the
+ * losses that storing the returned proposal accepts, and the machines that the controller will keep all the same.
  */
-export async function describeChangeImpact(
-  operator: Operator,
-  { situation, before, after }: Pick<ChangeProposal, 'situation' | 'before' | 'after'>,
-): Promise<readonly string[]> {
-  const committed = { ...before, ...after, version: before.version + 1 };
+export async function addChangeImpact(operator: Operator, proposal: ChangeProposal): Promise<ChangeProposal> {
+  const { situation, before, after, confirmed: shown } = proposal;
+  const committed = { ...before, ...after, confirmed: shown, version: before.version + 1 };
   const changed = new Cluster({ ...situation.cluster.input, committed });
-  const instances = machinesToDrain(changed).slice(0, LIMITS.command);
-  if (instances.length === 0 || !hasQuorum(changed)) return [];
+  if (shown === undefined || !hasQuorum(changed)) return proposal;
+  const instances = shown.instanceIds.slice(0, LIMITS.command).flatMap((id) => changed.instancesById.get(id) ?? []);
   const cluster = await addObservedImpact(operator, changed, instances);
-  const { impact } = new Draft(cluster);
-  return instances.flatMap(({ id, logicalId = id }) => {
-    const machine = cluster.machines.find(({ instance }) => instance.id === id);
-    const isOnlyDrained = machine !== undefined && !needsReplacement(cluster, machine);
-    const refusal = impact.findRefusal(id, isOnlyDrained ? 'drain' : 'end');
-    return refusal?.isOwn === true ? [`the controller will keep ${logicalId}, because ${refusal.reason}`] : [];
+  const disruptions = instances.map((instance) => ({ instance, kind: predictDisruption(cluster, instance) }));
+  const alongWith = new Set(disruptions.flatMap(({ instance, kind }) => (kind === 'replace' ? [] : instance.id)));
+  const accepted = disruptions.flatMap((disruption) => {
+    // Whoever declares fewer machines may want a service to stop, but nobody wants that from a replacement.
+    const isAcceptable = (loss: ImpactLoss) =>
+      loss.kind === 'local-data'
+        ? !shown.volumes.includes(loss.volume)
+        : loss.kind === 'no-place' && disruption.kind !== 'replace';
+    const { id, logicalId = id } = disruption.instance;
+    const losses = assessImpact(cluster, { ...disruption, alongWith }).losses.filter(isAcceptable);
+    return losses.map((loss) => ({ loss, warning: `${logicalId}: ${describeLoss(loss)}` }));
   });
+  const confirmed = {
+    ...shown,
+    volumes: [...shown.volumes, ...accepted.flatMap(({ loss }) => (loss.kind === 'local-data' ? loss.volume : []))],
+    services: accepted.flatMap(({ loss }) => (loss.kind === 'no-place' ? loss.service : [])),
+  };
+  const delays = describeDelays(new Cluster({ ...cluster.input, committed: { ...committed, confirmed } }), disruptions);
+  const warnings = [...(proposal.warnings ?? []), ...accepted.map(({ warning }) => warning), ...delays];
+  return { ...proposal, confirmed, warnings };
+}
+
+function predictDisruption(cluster: Cluster, { id }: InstanceSeen): Disruption['kind'] {
+  const machine = cluster.machines.find(({ instance }) => instance.id === id);
+  if (machine === undefined) return 'remove';
+  return needsReplacement(cluster, machine) ? 'replace' : 'drain';
+}
+
+function describeDelays(cluster: Cluster, disruptions: readonly Disruption[]): readonly string[] {
+  const { impact } = new Draft(cluster);
+  return disruptions.flatMap(({ instance, kind }) => {
+    const refusal = impact.findRefusal(instance.id, kind === 'drain' ? 'drain' : 'end');
+    if (refusal?.isOwn !== true || refusal.awaitsWork) return describeAwaitedWork(cluster, instance);
+    return [`the controller will keep ${instance.logicalId ?? instance.id}, because ${refusal.reason}`];
+  });
+}
+
+function describeAwaitedWork(cluster: Cluster, instance: InstanceSeen): readonly string[] {
+  const names = canDrainWait(cluster, instance) ? findRunningWork(cluster, instance).map(({ name }) => name) : [];
+  if (names.length === 0) return [];
+  const wait = `the controller waits up to ${LIMITS.work / MINUTE} minutes for ${shortList(names)} to finish`;
+  return [`${wait}, and then drains ${instance.logicalId ?? instance.id} anyway`];
 }
 
 /**
@@ -86,7 +125,7 @@ function describePauses({ pausedServices, pausedHosts }: MachineImpact, named: r
 }
 
 function describeOrderedLoss(loss: ImpactLoss, { isForced }: PlannedOrder): string {
-  if (isForced === true || isAcceptedBy('order', loss.kind)) return describeLoss(loss);
+  if (isForced === true || !needsForce(loss)) return describeLoss(loss);
   const choices = `To release the order, ${describeRemedy(loss)}. To accept the outage instead, add \`--force\`.`;
   return `the controller will hold this order, because ${describeLoss(loss)}. ${choices}`;
 }

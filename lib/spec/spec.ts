@@ -46,8 +46,8 @@ export interface DiskSettings {
   /** How long the snapshots stay that `deploy` takes before a release, e.g. `7d`; or `none`. */
   readonly beforeRelease?: string | undefined;
   /**
-   * The weekly maintenance window, e.g. `Sun 03:00-06:00`, or `any`. Only then may the controller update the AMI of
-   * machines with disks, or begin a planned outage.
+   * The weekly maintenance window, e.g. `Sun 03:00-06:00`, or `any`. Only then may the controller begin to update the
+   * machines' AMI, or begin a planned outage.
    */
   readonly window?: string | undefined;
 }
@@ -260,6 +260,11 @@ export interface PinnedImage {
    * to.
    */
   readonly refresh?: AmiRefresh | undefined;
+  /**
+   * Set if the controller has chosen this AMI in place of a withdrawn one: the hash of the group's configuration then.
+   * Working machines get that configuration only in the weekly window.
+   */
+  readonly automaticFor?: string | undefined;
 }
 
 export interface AmiRefresh {
@@ -267,6 +272,8 @@ export interface AmiRefresh {
   readonly from: Omit<PinnedImage, 'refresh'>;
   /** The hash of the group's last working configuration before the AMI was updated. */
   readonly fromHash: string;
+  /** True if EC2 no longer launches the previous AMI, so that the group can't return to it. @default false */
+  readonly isWithdrawn?: boolean | undefined;
 }
 
 /** What `cdk deploy` created for the controller to launch machines with. */
@@ -353,4 +360,16 @@ export interface CommittedSpec {
   readonly committedAt: Timestamp;
   /** Who committed this version: `cloudformation`, `controller`, or a caller's ARN. */
   readonly committedBy: string;
+  /** @default no person has seen or accepted a loss, as with `cdk deploy` */
+  readonly confirmed?: ConfirmedLosses | undefined;
+}
+
+/** What a command has shown before a person confirmed a change of the configuration. */
+export interface ConfirmedLosses {
+  /** The machines that the change drains. The consent covers no other machine. */
+  readonly instanceIds: readonly string[];
+  /** The local volumes that may lose their data. */
+  readonly volumes: readonly string[];
+  /** The services that may be left without a machine. */
+  readonly services: readonly string[];
 }

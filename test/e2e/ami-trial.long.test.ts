@@ -11,6 +11,7 @@ import { waitForController } from './wait-for-controller.ts';
 
 const SPEC = `cluster: demo
 network: { cidr: 10.42.0.0/16, zones: 3, subnetMask: 24 }
+volumes: { window: any }
 groups:
   managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] }, instanceType: t4g.small }
   workers: { flavor: swarm-worker, allocation: { size: 1 }, instanceType: t4g.small }

@@ -12,6 +12,7 @@ import { restoreSometimes } from './restore.ts';
 import { expectRepairs } from './side/ordeal.ts';
 import { watchTakenTokens } from './token-rules.ts';
 import { use } from './users.ts';
+import { releaseHeldMachines } from './visitors/people.ts';
 import type { World } from './world.ts';
 
 const MINUTE = 60_000;
@@ -61,6 +62,7 @@ export async function live(world: World, plan: FaultPlan, course: Course): Promi
   void changeDomain(world);
   void unlockLockedEngines(world);
   void resumeHaltedRollouts(world);
+  void releaseHeldMachines(world);
   void endDrainsByHand(world);
   void restoreSometimes(world);
   void changeLoad(world);

@@ -74,8 +74,6 @@ export class ServiceRules {
     { drained, askedAt }: { readonly drained: readonly string[]; readonly askedAt: number },
   ): boolean {
     if (service.labels[SERVICE_LABELS.drain.key] !== SERVICE_LABELS.drain.value) return false;
-    // Swarm pauses an update only because its new tasks have failed, so no other machine can run the service.
-    if (service.isPaused === true) return false;
     const wasKnown = (since = Infinity) => since <= askedAt;
     const endsTask = [...state.tasks.values()].some(
       ({ id, serviceId, nodeId, state: now }) =>

@@ -8,6 +8,7 @@ export class Timeline {
   readonly #keep: boolean;
   readonly #hash = createHash('sha256');
   readonly #lastAt = new Map<LineKind, number>();
+  readonly #deeds: { readonly at: number; readonly text: string }[] = [];
   readonly lines: string[] = [];
 
   /** @param now milliseconds since the world was created. @param keep false: keep only the hash */
@@ -19,6 +20,7 @@ export class Timeline {
   add(kind: LineKind, text: string): void {
     const line = `${(this.#now() / 1000).toFixed(3).padStart(10)} ${kind.padEnd(9)} ${text}`;
     this.#lastAt.set(kind, this.#now());
+    if (kind === 'fault' || kind === 'user') this.#deeds.push({ at: this.#now(), text });
     this.#hash.update(line);
     if (this.#keep) this.lines.push(line);
   }
@@ -26,6 +28,11 @@ export class Timeline {
   /** Milliseconds since the last line of this kind. */
   since(kind: LineKind): number {
     return this.#now() - (this.#lastAt.get(kind) ?? -Infinity);
+  }
+
+  /** What faults and people have done in the last milliseconds. */
+  listDeeds(within: number): readonly string[] {
+    return this.#deeds.filter(({ at }) => this.#now() - at <= within).map(({ text }) => text);
   }
 
   digest(): string {

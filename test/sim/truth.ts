@@ -18,7 +18,7 @@ import { machineFlaws, swarmFlaws } from './flaws.ts';
 import { isManager, isMember } from './victims.ts';
 
 /** The spec in force, and the images that were committed with it. */
-export type Declared = Pick<CommittedSpec, 'spec' | 'images'>;
+export type Declared = Pick<CommittedSpec, 'spec' | 'images' | 'confirmed'>;
 
 /** The true state of the world, which no one in it can observe directly. The invariants check it. */
 export class Truth {

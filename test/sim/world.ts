@@ -183,7 +183,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     weather,
     clock,
     report,
-    isSurplus,
+    readConfirmed: () => table.declared().confirmed,
   });
   const lostStates: string[] = [];
   const isLocalDataReplaced = () => restores.takenAt !== undefined || lostStates.length > 0;
@@ -342,7 +342,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     async commit(change, ingress) {
       const { committed } = await table.store.load();
       if (committed === undefined) throw new Error('No spec was ever committed.');
-      const { version, ...rest } = committed;
+      const { version, confirmed: _, ...rest } = committed;
       const spec = change(rest.spec);
       const changed = { volumes: volumesOf(region, spec, rest.deployment.volumes), ...(ingress && { ingress }) };
       const next = await store.commit(version, { ...rest, spec, deployment: { ...rest.deployment, ...changed } });

@@ -104,8 +104,11 @@ export const anyCluster: fc.Arbitrary<TestCluster> = fc
       }),
     );
     if (zone !== undefined) hide(cluster, zone);
-    if (imageAge !== undefined && cluster.committed.spec.groups['workers'] !== undefined)
+    if (imageAge !== undefined && cluster.committed.spec.groups['workers'] !== undefined) {
       pinFromParameter(cluster, 'workers', imageAge);
+      const { spec } = cluster.committed;
+      cluster.committed = { ...cluster.committed, spec: { ...spec, volumes: { ...spec.volumes, window: 'any' } } };
+    }
     cluster.records.rotation = age === undefined ? undefined : { at: cluster.now - age, generations: {} };
     return cluster;
   });

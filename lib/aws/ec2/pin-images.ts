@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Timestamp } from '../../base/time.ts';
 import { configHash } from '../../spec/groups/config-hash.ts';
+import { machineCount } from '../../spec/groups/groups.ts';
 import { refreshTime } from '../../spec/groups/update-policy.ts';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../../spec/spec.ts';
 import { checkPin, describeAmis, type ImageClients, readNewestAmi } from './images.ts';
@@ -91,9 +92,11 @@ export async function buildRefreshedAmiPin(
   { ec2 }: ImageClients,
 ): Promise<PinnedImage> {
   if (spec.flavor === 'vanilla' || goodHash === undefined) return newest;
-  const { refresh, ...present } = pinned;
+  const { refresh, automaticFor: _, ...present } = pinned;
   const from = refresh?.fromHash === goodHash ? refresh.from : present;
   const [former] = await describeAmis([from.imageId], ec2);
-  if (former?.state !== 'available' || from.imageId === newest.imageId) return newest;
-  return { ...newest, refresh: { from, fromHash: goodHash } };
+  const isWithdrawn = former?.state !== 'available';
+  // Without a way back, a test can only protect the group's other machines.
+  if (from.imageId === newest.imageId || (isWithdrawn && machineCount(spec) <= 1)) return newest;
+  return { ...newest, refresh: { from, fromHash: goodHash, ...(isWithdrawn && { isWithdrawn }) } };
 }

@@ -63,11 +63,15 @@ const COMMITTED = z.object({
     z.string(),
     PIN.extend({
       pinnedAt: time.optional(),
-      refresh: z.object({ from: PIN, fromHash: z.string() }).optional(),
+      refresh: z.object({ from: PIN, fromHash: z.string(), isWithdrawn: z.boolean().optional() }).optional(),
+      automaticFor: z.string().optional(),
     }),
   ),
   committedAt: time,
   committedBy: z.string(),
+  confirmed: z
+    .object({ instanceIds: z.array(z.string()), volumes: z.array(z.string()), services: z.array(z.string()) })
+    .optional(),
 });
 
 const DECISIONS = z.object({ decisions: count.default(0) });

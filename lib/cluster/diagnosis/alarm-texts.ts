@@ -106,11 +106,8 @@ export const ALARM_TEXTS: Readonly<Record<AlarmKey, AlarmText>> = {
     firstStep: askToRun(DOCTOR, (run) => `${run} names the worker, and says how to free its disk.`),
   },
   'refresh-held': {
-    what: "Machines don't get the newer AMI, because replacing them would delete the only copy of a local volume.",
-    firstStep: askToRun(
-      DOCTOR,
-      (run) => `${run} names the volume. \`everswarm volumes keep NAME\` moves it to a disk.`,
-    ),
+    what: "A machine doesn't get the newer AMI, because a service or a local volume on it could not come back.",
+    firstStep: askToRun(DOCTOR, (run) => `${run} names the machine, the cause and the remedy.`),
   },
   'requests-failing': {
     what: 'For 5 minutes, a fifth or more of the requests to your services have failed.',

@@ -7,7 +7,7 @@
 import { findPause, findSilentController } from './controller-findings.ts';
 import type { DiagnosisFacts, FindingSource, PossibleFinding } from './facts.ts';
 import type { ClusterFinding } from './finding.ts';
-import { findControllerHolds, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
+import { findControllerHolds, findHeldMachines, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
 import { findDownMachines, findFailingLaunches, findFullManagerDisks, findStartFaults } from './machine-findings.ts';
 import { findAmisOnTrial, findBadAmis, findFailedRollouts } from './rollout-findings.ts';
 import { findDownServices, findFailedReleases, findServiceWarnings } from './service-findings.ts';
@@ -43,6 +43,7 @@ const SOURCES: readonly FindingSource[] = [
   findFailedReleases,
   findDownServices,
   findControllerHolds,
+  findHeldMachines,
   findOverdueBackups,
 ];
 

@@ -24,6 +24,7 @@ export type FindingKind =
   | 'service-down'
   | 'release-failed'
   | 'action-held'
+  | 'machine-held'
   | 'controller-paused'
   | 'controller-silent';
 

@@ -1,5 +1,6 @@
 /** Reports actions that the controller postpones (holds) as problems, where no more specific diagnosis exists. */
 import { volumeSubject } from '../disks/disks.ts';
+import { holdsRefresh, isKeptForPerson } from '../groups/refresh-window.ts';
 import { type HeldRule, HOLD_MESSAGES } from '../held-rules.ts';
 import {
   type DiagnosisFacts,
@@ -63,3 +64,17 @@ export const findControllerHolds: FindingSource = ({ held }) =>
   held
     .filter(hasRule(CONTROLLER_RULES))
     .map((hold) => describeHold(hold, 'The controller cannot finish this step, but continues its other repairs.'));
+
+/** Reports the working machines that the controller keeps, because something on them could not come back. */
+export const findHeldMachines: FindingSource = ({ cluster, held }) =>
+  held.filter(isKeptForPerson).map((hold) => {
+    const isRefresh = holdsRefresh(cluster, hold);
+    const lacks = isRefresh ? 'it gets no security updates' : 'the change waits';
+    return {
+      ...describeHold(hold, `The machine keeps running, but ${lacks} until you act.`),
+      kind: 'machine-held',
+      severity: 'warning',
+      cause: toSentence(`The controller is ${hold.reason}`),
+      symptoms: isRefresh ? [SYMPTOM.alarm('refresh-held')] : [],
+    };
+  });

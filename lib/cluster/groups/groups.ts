@@ -43,11 +43,16 @@ export function declaredGroups(
       const trial = findAmiTrial({ image, hash, rollout }, records, live);
       const usesLastGoodVersion = pause !== undefined || unbuildable?.has(name) || awaitsTrial({ spec, trial });
       const good = usesLastGoodVersion ? former.get(name) : undefined;
-      const isLastGoodAmiGone = good !== undefined && wasImageRefused(records, name, good.image.imageId);
+      const isLastGoodAmiGone =
+        good !== undefined && (isWithdrawn(good.image, image) || wasImageRefused(records, name, good.image.imageId));
       const version = good === undefined || isLastGoodAmiGone ? committed.version : good.version;
       return { name, spec, hash, rollout, pause, trial, version };
     })
     .sort((a, b) => compareText(a.name, b.name));
+}
+
+function isWithdrawn({ imageId }: PinnedImage, pinned: PinnedImage | undefined): boolean {
+  return pinned?.refresh?.isWithdrawn === true && pinned.refresh.from.imageId === imageId;
 }
 
 /**

@@ -36,6 +36,8 @@ export const OUTAGE = z.object({
   at: time,
   /** Why the machine must not be replaced. `undefined` if the checks passed and the EBS volume has a snapshot. */
   problem: z.string().optional(),
+  /** True if the only problem is that a rollback could not launch, which `--force` accepts. @default false */
+  lacksRollback: z.boolean().optional(),
   /** The new machine, if it seems to have failed, and since when. */
   failing: z.object({ instanceId: z.string(), since: time }).optional(),
 });
@@ -100,7 +102,14 @@ export function findOutageConsent(cluster: Cluster, machine: Member): OutageCons
 export function findCheckedOutage(cluster: Cluster, { group, instance }: Member): Outage | undefined {
   const { outage } = cluster.records;
   if (outage?.instanceId !== instance.id || outage.hash !== nextConfigHash(cluster, group)) return undefined;
+  if (outage.lacksRollback === true && isOutageForced(cluster, instance.id)) return undefined;
   return cluster.now < outageChecksExpiry(outage) ? outage : undefined;
+}
+
+/** True if a person accepts that the only manager may have no configuration to return to. */
+export function isOutageForced({ records }: Cluster, instanceId: string): boolean {
+  const order = records.orders?.get(instanceId);
+  return order?.what === 'replace' && order.isForced === true;
 }
 
 /**

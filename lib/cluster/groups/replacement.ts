@@ -8,7 +8,8 @@ import type { Machine } from '../machine.ts';
 import { hasBegunOperation } from '../operations.ts';
 import type { MachineOrder, Records } from '../records.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
-import { isDrainedForRemedy } from '../starts/faults.ts';
+import { hasProvenFault, isDrainedForRemedy } from '../starts/faults.ts';
+import { hasFailedAmi } from '../trials/failed-amis.ts';
 import { awaitsTrial, type Group, isLive, isOutdated } from './groups.ts';
 
 interface Facts {
@@ -41,6 +42,15 @@ export function isDrainVoluntary(cluster: Cluster, instance: InstanceSeen): bool
   if (!isLive(instance) || hasStuckStateVolume(cluster, instance)) return false;
   if (isDrainedForRemedy(cluster, instance.id)) return false;
   return !isReplacementUrgent(cluster, instance) || cluster.healthy.has(instance.id);
+}
+
+/** True if nothing is wrong with the machine, so that its drain can wait for jobs, services and the load balancer. */
+export function canDrainWait(cluster: Cluster, instance: InstanceSeen): boolean {
+  const isReady = cluster
+    .nodesOn(instance.id)
+    .some(({ state, availability }) => state === 'ready' && availability !== 'drain');
+  const hasFault = hasProvenFault(cluster, instance.id) || hasFailedAmi(cluster, instance);
+  return isReady && !hasFault && isDrainVoluntary(cluster, instance);
 }
 
 function hasUrgentFault(cluster: Cluster, instance: InstanceSeen): boolean {

@@ -9,11 +9,13 @@ import type { Cluster } from '../cluster.ts';
 import { volumesAt } from '../disks/homes-in-use.ts';
 import { findLocalDataOn, surveyLocalData } from '../disks/local-data.ts';
 import { isBeingRemoved } from '../groups/in-service.ts';
+import { LIMITS } from '../limits.ts';
 import type { NodeRoomSeen, WorkloadSeen, WorkloadsSeen } from '../seen/impact-seen.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
 import { hasProvenFault } from '../starts/faults.ts';
 import { isUnknownToLeader, takesTasks } from '../swarm/swarm-view.ts';
-import { meetsConstraints, Places } from './places.ts';
+import { isDonor } from '../trials/trial.ts';
+import { findRivalForRoom, findUnplaceable, meetsConstraints } from './places.ts';
 import { findWorkerOfNode, needsRepair, replaceWorkerClaims } from './worker-claims.ts';
 
 /** A planned drain, restart, replacement or removal of a machine, each of which stops the machine's tasks. */
@@ -36,7 +38,11 @@ export type ImpactLoss =
   | { readonly kind: 'launch-denied'; readonly reason: string }
   /** The service's last running tasks are on the machine, and could start nowhere. */
   | { readonly kind: 'no-place'; readonly service: string }
-  | { readonly kind: 'missing-image'; readonly service: string; readonly image: string }
+  | { readonly kind: 'missing-image'; readonly service: string; readonly image: string; readonly isRefused?: boolean }
+  /** A waiting task of the service `rival` could take the room that the service needs on the next machine. */
+  | { readonly kind: 'no-room'; readonly service: string; readonly rival: string }
+  /** Only the service's old tasks work, and Swarm would replace them with tasks like those of its failed update. */
+  | { readonly kind: 'failed-update'; readonly service: string }
   | { readonly kind: 'local-data'; readonly volume: string; readonly services: readonly string[] }
   /**
    * The machine is the service's only healthy target in the load balancer. `movesWithTask` is true if the port is
@@ -82,6 +88,8 @@ export function assessImpact(cluster: Cluster, disruption: Disruption): MachineI
       ...findDeniedLaunch(context),
       ...findImagesAtRisk(context),
       ...findServicesWithoutPlace(context, paused),
+      ...findContestedRoom(context, paused),
+      ...findFailedUpdates(context, paused),
       ...findLocalData(context),
       ...findLastTargets(context),
       ...findLastProxies(context, paused),
@@ -128,7 +136,12 @@ function findImagesAtRisk(context: DisruptionContext): readonly ImpactLoss[] {
   };
   return context.services
     .filter((service) => service.isImageMissing && isAtRisk(service))
-    .map(({ name, image }) => ({ kind: 'missing-image', service: name, image }));
+    .map(({ name, image, isImageRefused }) => ({
+      kind: 'missing-image',
+      service: name,
+      image,
+      ...(isImageRefused && { isRefused: true }),
+    }));
 }
 
 /**
@@ -136,7 +149,10 @@ function findImagesAtRisk(context: DisruptionContext): readonly ImpactLoss[] {
  * disk with the image.
  */
 function restartsFromOwnDisk(context: DisruptionContext, service: WorkloadSeen): boolean {
-  if (context.kind === 'drain' || losesOwnDisk(context)) return false;
+  return context.kind !== 'drain' && !losesOwnDisk(context) && isBoundToMachine(context, service);
+}
+
+function isBoundToMachine(context: DisruptionContext, service: WorkloadSeen): boolean {
   const nodes = context.cluster.observation.impact?.workloads?.nodes;
   const others = nodes?.filter(({ id }) => takesTasksAfterwards(context, id));
   return others?.every((node) => !meetsConstraints(service, node)) === true;
@@ -151,12 +167,61 @@ function takesTasksAfterwards({ cluster: { swarm }, stays }: DisruptionContext, 
 function findServicesWithoutPlace(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
   const workloads = context.cluster.observation.impact?.workloads;
   if (workloads?.nodes === undefined || context.cluster.swarm.kind !== 'quorum' || paused.length === 0) return [];
-  const places = new Places(listAlternativeNodes(context, workloads), workloads.services);
+  const moving = paused.filter((service) => service.mode === 'replicated' && !returnsToSameMachine(context, service));
+  const unplaceable = findUnplaceable(moving, listAlternativeNodes(context, workloads), workloads.services);
+  return unplaceable.map((service) => ({ kind: 'no-place', service }));
+}
+
+function findContestedRoom(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
+  const { cluster, instance, kind, ownNodes, services } = context;
+  const workloads = cluster.observation.impact?.workloads;
+  const node = workloads?.nodes?.find(({ id }) => ownNodes.has(id));
+  if (kind !== 'replace' || workloads === undefined || node === undefined || needsRepair(cluster, instance)) return [];
+  // Another instance type is the usual cure for waiting tasks, and the room that it has is unknown here.
+  const { instanceType, fallbackTypes = [] } = cluster.groups.find(({ name }) => name === instance.group)?.spec ?? {};
+  if (![instanceType, ...fallbackTypes].includes(instance.instanceType ?? instanceType)) return [];
+  const servers = paused.filter(({ mode }) => mode === 'replicated');
+  const returning = findUnplaceable(servers, listAlternativeNodes(context, workloads), workloads.services);
+  return servers.flatMap((service) => {
+    const rival = returning.includes(service.name) ? findRivalForRoom(service, node, services) : undefined;
+    return rival === undefined ? [] : [{ kind: 'no-room', service: service.name, rival: rival.name }];
+  });
+}
+
+function findFailedUpdates(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
+  const { cluster, instance } = context;
+  // A lying worker can make any update fail (Safety 17). A bad AMI can too, and only its test's drain can prove that.
+  const givesTasksToTrial = cluster.groups.some(({ trial }) => isDonor(trial, instance.id, cluster.now));
+  if (needsRepair(cluster, instance) || givesTasksToTrial) return [];
+  const hangs = (service: WorkloadSeen) => {
+    const { update, restart, changedFor = 0 } = service.movement ?? {};
+    const isOverdue = update === 'running' && restart === 'start-first' && changedFor >= LIMITS.move;
+    return isOverdue && canMove(context, service);
+  };
   return paused
-    .filter((service) => service.mode === 'replicated' && !returnsToSameMachine(context, service))
-    .toSorted((a, b) => b.reserved.memoryMiB - a.reserved.memoryMiB)
-    .filter((service) => !places.reserve(service))
-    .map(({ name }) => ({ kind: 'no-place', service: name }));
+    .filter((service) => service.mode === 'replicated' && (service.movement?.update === 'failed' || hangs(service)))
+    .map(({ name }) => ({ kind: 'failed-update', service: name }));
+}
+
+/** False if no other machine has a place for a task of the service. A task that has a place already proves that. */
+function canMove(context: DisruptionContext, service: WorkloadSeen): boolean {
+  const workloads = context.cluster.observation.impact?.workloads;
+  if (workloads?.nodes === undefined || service.movement?.busyOn.some(context.stays)) return true;
+  return findUnplaceable([service], listAlternativeNodes(context, workloads), workloads.services).length === 0;
+}
+
+/** A service that has a task on a disrupted machine, and that another machine can run. */
+export interface MovableService {
+  readonly service: WorkloadSeen;
+  readonly runsElsewhere: boolean;
+}
+
+export function findMovableServices(cluster: Cluster, disruption: Disruption): readonly MovableService[] {
+  const context = createDisruptionContext(cluster, disruption);
+  return context.services
+    .filter(({ mode, movement }) => mode === 'replicated' && movement?.busyOn.some((id) => context.ownNodes.has(id)))
+    .filter((service) => !service.isImageMissing && canMove(context, service))
+    .map((service) => ({ service, runsElsewhere: service.runsOn.some(context.stays) }));
 }
 
 /**
@@ -207,10 +272,22 @@ function findLocalData(context: DisruptionContext): readonly ImpactLoss[] {
   const leftBehind = new Set(losesOwnDisk(context) ? copies?.volumes : []);
   // In a cluster with one machine, a task has nowhere else to start. So it finds its local volume again, as long as the
   // machine's disk survives.
-  const isAlone = cluster.machines.length === 1 && !losesOwnDisk(context);
-  return surveyLocalData(cluster)
-    .volumes.filter(({ volume, isGlobal }) => !isGlobal && !isAlone && (inUse.has(volume) || leftBehind.has(volume)))
-    .map(({ volume, services }) => ({ kind: 'local-data', volume, services }));
+  if (cluster.machines.length === 1 && !losesOwnDisk(context)) return [];
+  const comesBack = (name: string) =>
+    context.services.some((service) => service.name === name && restartsFromOwnDisk(context, service));
+  const { volumes, isComplete } = surveyLocalData(cluster);
+  const known = volumes
+    .filter(({ volume, isGlobal }) => !isGlobal && (inUse.has(volume) || leftBehind.has(volume)))
+    .filter(({ services }) => services.length === 0 || !services.every(comesBack));
+  // While the managers can't list all volumes, a service may need any volume that has data on this machine.
+  const unlisted = isComplete
+    ? []
+    : (copies?.volumes.filter((name) => volumes.every(({ volume }) => volume !== name)) ?? []);
+  return [...known, ...unlisted.map((volume) => ({ volume, services: [] }))].map(({ volume, services }) => ({
+    kind: 'local-data',
+    volume,
+    services,
+  }));
 }
 
 /** Finds the services for which this machine is the load balancer's only healthy target. */

@@ -1,4 +1,5 @@
 import { shortList } from '../../base/text/few.ts';
+import { findLaunchRemedy, parseLaunchErrorCode } from '../launches/launch-remedies.ts';
 import type { ImpactLoss } from './impact.ts';
 
 /** What a loss would cost, as a clause that fits after "because". */
@@ -8,7 +9,20 @@ export function describeLoss(loss: ImpactLoss): string {
       return `EC2 would not launch the next machine (${loss.reason})`;
     case 'no-place':
       return `${loss.service} runs only on this machine, and no machine is known on which it could start again`;
+    case 'no-room':
+      return `a task of ${loss.rival} waits for room, and could take the room of ${loss.service} on the new machine`;
+    case 'failed-update':
+      return (
+        `the new tasks of ${loss.service} have not started in its last update or restart, ` +
+        `and only its old tasks on this machine work`
+      );
     case 'missing-image':
+      if (loss.isRefused) {
+        return (
+          `the registry of ${loss.image} refuses the cluster's credentials, ` +
+          `so ${loss.service} could not start on another machine`
+        );
+      }
       return `the registry no longer has the image ${loss.image}, so ${loss.service} could not start on another machine`;
     case 'local-data': {
       const users = loss.services.length === 0 ? '' : ` of ${shortList(loss.services)}`;
@@ -25,10 +39,15 @@ export function describeLoss(loss: ImpactLoss): string {
 export function describeRemedy(loss: ImpactLoss): string {
   switch (loss.kind) {
     case 'launch-denied':
-      return 'allow "ec2:RunInstances" for the controller again';
+      return adviseOnLaunch(parseLaunchErrorCode(loss.reason));
     case 'no-place':
       return `give ${loss.service} another machine on which it may run`;
+    case 'no-room':
+      return `give ${loss.rival} fewer replicas or smaller reservations, or declare larger machines`;
+    case 'failed-update':
+      return `find the cause with "everswarm ps ${loss.service}", and deploy a version that starts`;
     case 'missing-image':
+      if (loss.isRefused) return 'store a new access token in the secret that "registries" in swarm.yaml names';
       return `deploy ${loss.service} again, with an image that the registry has`;
     case 'local-data':
       return `run "everswarm volumes keep ${loss.volume}"`;
@@ -39,6 +58,11 @@ export function describeRemedy(loss: ImpactLoss): string {
     case 'last-proxy':
       return `run ${loss.service} on a second machine, and add that machine to your DNS records`;
   }
+}
+
+function adviseOnLaunch(code: string): string {
+  if (code === 'UnauthorizedOperation') return 'allow "ec2:RunInstances" for the controller again';
+  return findLaunchRemedy(code) ?? 'fix what EC2 objects to';
 }
 
 /** Messages name this many losses, so that they stay readable. */

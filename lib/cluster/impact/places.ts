@@ -1,59 +1,71 @@
+import { mayMeetConstraints, toMachineFacts } from '../placement/constraints.ts';
+import type { TaskLoad } from '../placement/packing.ts';
+import { packTasks } from '../placement/packing.ts';
 import type { NodeRoomSeen, WorkloadSeen } from '../seen/impact-seen.ts';
+import type { ResourcesSeen } from '../seen/loads-seen.ts';
 
-const CONSTRAINT = /^\s*(\S+?)\s*(==|!=)\s*(.*?)\s*$/;
-
-/**
- * True unless a constraint certainly excludes the node. Swarm compares values without regard to case, and a label that
- * is missing counts as empty. Source: moby/swarmkit, `manager/constraint/constraint.go`.
- */
 export function meetsConstraints({ constraints }: WorkloadSeen, { attributes }: NodeRoomSeen): boolean {
-  return constraints.every((constraint) => {
-    const [, key = '', operator, expected = ''] = CONSTRAINT.exec(constraint) ?? [];
-    // A constraint on an IP address may name a whole range, which this comparison can't judge.
-    if (operator === undefined || (key === 'node.ip' && expected.includes('/'))) return true;
-    const value = Object.hasOwn(attributes, key) ? (attributes[key] ?? '') : '';
-    return (value.toLowerCase() === expected.toLowerCase()) === (operator === '==');
-  });
+  return mayMeetConstraints(constraints, toMachineFacts(attributes));
 }
 
-/** Simulates where a disrupted machine's tasks could move: tracks the remaining nodes and the room left on them. */
-export class Places {
-  readonly #nodes: Map<string, NodeRoomSeen>;
-  /**
-   * The tasks on each node, by node ID. A task is represented by its service, so a service with two tasks on a node is
-   * listed twice.
-   */
-  readonly #tasksByNode = new Map<string, WorkloadSeen[]>();
-
-  constructor(nodes: readonly NodeRoomSeen[], services: readonly WorkloadSeen[]) {
-    this.#nodes = new Map(nodes.map((node) => [node.id, node]));
-    for (const service of services) for (const nodeId of service.runsOn) this.#addTask(nodeId, service);
+/**
+ * Predicts which of the `moving` services find no node for one more task each.
+ * @param services all services, because their tasks hold ports and count against limits
+ */
+export function findUnplaceable(
+  moving: readonly WorkloadSeen[],
+  nodes: readonly NodeRoomSeen[],
+  services: readonly WorkloadSeen[],
+): readonly string[] {
+  if (moving.length === 0) return [];
+  const machines = new Map(
+    nodes.map(({ id, attributes, free }) => [
+      id,
+      { id, facts: toMachineFacts(attributes), free, held: new Map<string, number>() },
+    ]),
+  );
+  for (const service of services) {
+    for (const { held } of service.runsOn.flatMap((nodeId) => machines.get(nodeId) ?? [])) {
+      for (const { key } of listLimits(service)) held.set(key, (held.get(key) ?? 0) + 1);
+    }
   }
+  return packTasks(moving.map(toOneTask), [...machines.values()]).homeless.map(({ name }) => name);
+}
 
-  /** Reserves room for one task of the service. @returns false if no node can run the task */
-  reserve(service: WorkloadSeen): boolean {
-    const node = [...this.#nodes.values()].find((candidate) => this.#canRun(service, candidate));
-    if (node === undefined) return false;
-    const { cpus, memoryMiB } = service.reserved;
-    const free = { cpus: node.free.cpus - cpus, memoryMiB: node.free.memoryMiB - memoryMiB };
-    this.#nodes.set(node.id, { ...node, free });
-    this.#addTask(node.id, service);
-    return true;
-  }
+function toOneTask(service: WorkloadSeen): TaskLoad {
+  const { name, reserved, constraints } = service;
+  return {
+    name,
+    count: 1,
+    reserved,
+    limits: listLimits(service),
+    fits: (facts) => mayMeetConstraints(constraints, facts),
+  };
+}
 
-  #canRun(service: WorkloadSeen, node: NodeRoomSeen): boolean {
-    const { reserved, maxPerNode, hostPorts } = service;
-    const neighbours = this.#tasksByNode.get(node.id) ?? [];
-    const hasRoom = reserved.cpus <= node.free.cpus && reserved.memoryMiB <= node.free.memoryMiB;
-    const isBelowMaximum =
-      maxPerNode === 0 || neighbours.filter((neighbour) => neighbour === service).length < maxPerNode;
-    const hasFreePorts = neighbours.every((neighbour) => !neighbour.hostPorts.some((port) => hostPorts.includes(port)));
-    return hasRoom && isBelowMaximum && hasFreePorts && meetsConstraints(service, node);
-  }
+function listLimits({ name, maxPerNode, hostPorts }: WorkloadSeen): TaskLoad['limits'] {
+  const ports = hostPorts.map((key) => ({ key, most: 1 }));
+  return maxPerNode === 0 ? ports : [{ key: name, most: maxPerNode }, ...ports];
+}
 
-  #addTask(nodeId: string, service: WorkloadSeen): void {
-    const tasks = this.#tasksByNode.get(nodeId) ?? [];
-    tasks.push(service);
-    this.#tasksByNode.set(nodeId, tasks);
-  }
+/**
+ * Finds another service with a task that waits for a node, and that lacks only the room which the tasks on this node
+ * have reserved. Swarm has no priorities, so that task may be the first on the emptied node, and keep `service` out.
+ */
+export function findRivalForRoom(
+  service: WorkloadSeen,
+  node: NodeRoomSeen,
+  services: readonly WorkloadSeen[],
+): WorkloadSeen | undefined {
+  const tasks = services.flatMap((other) => other.runsOn.filter((id) => id === node.id).map(() => other.reserved));
+  const measure = (resource: keyof ResourcesSeen) =>
+    tasks.reduce((sum, task) => sum + task[resource], node.free[resource]);
+  const emptied = { ...node, free: { cpus: measure('cpus'), memoryMiB: measure('memoryMiB') } };
+  const competes = ({ reserved }: WorkloadSeen) =>
+    (['cpus', 'memoryMiB'] as const).some(
+      (resource) => service.reserved[resource] > 0 && reserved[resource] > node.free[resource],
+    );
+  return services
+    .filter((other) => other !== service && other.mode === 'replicated' && (other.movement?.unplaced ?? 0) > 0)
+    .find((other) => competes(other) && findUnplaceable([other], [emptied], services).length === 0);
 }

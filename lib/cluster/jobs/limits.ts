@@ -20,11 +20,8 @@ export const JOB_LIMITS = {
   start: 5 * MINUTE,
   /** How long a machine gets to stop a run, in addition to `stop_grace_period`. Then Swarm removes the run's task. */
   stop: 2 * MINUTE,
-  /**
-   * How long the controller postpones a machine's drain so that the cron jobs running there can finish. This applies
-   * only to drains that can wait, and not to repairs.
-   */
-  drain: 5 * MINUTE,
+  /** How long a run may wait for a planned drain or replacement, so that one that hangs doesn't stop the jobs. */
+  deferral: 45 * MINUTE,
   /** The minimum time between two events of the same type about one job. */
   quiet: 360 * MINUTE,
   /** The minimum time between two events about one job if a run has succeeded in between. */

@@ -6,7 +6,7 @@ import { JOB_TROUBLES } from '../swarm-events.ts';
  * The states of a job's run. Four of them need an explanation:
  * - `starting`: the run is claimed, or its task waits for a machine or an image.
  * - `lost`: the run's machine or service has disappeared.
- * - `skipped`: the previous run lasted too long.
+ * - `skipped`: the previous run lasted too long, or one run made up for several after a machine's replacement.
  * - `missed`: the controller could not start the run in time.
  */
 export const RUN_OUTCOMES = [
@@ -93,6 +93,10 @@ const JOB = z.object({
    * machine that was launched before this time is outside the Swarm.
    */
   forgottenAt: time.optional(),
+  /** Since when a due run waits for the drain or the replacement of a machine. @default no run waits */
+  deferredSince: time.optional(),
+  /** The due time of the last run that has started late because of such a wait. @default none */
+  deferredDue: time.optional(),
   /** The job's runs, the newest first. */
   runs: z.array(RUN),
   /** When the last `Job Failed` event was sent for this job, and which failed runs the next one will report. */

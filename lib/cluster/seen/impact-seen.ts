@@ -1,3 +1,4 @@
+import type { Milliseconds } from '../../base/time.ts';
 import type { ResourcesSeen } from './loads-seen.ts';
 
 /** The machines about which the controller must learn what would stop, before it drains, restarts or replaces them. */
@@ -63,8 +64,10 @@ export interface WorkloadSeen {
   /** `job`: its tasks end by themselves. */
   readonly mode: 'replicated' | 'global' | 'job';
   readonly image: string;
-  /** True only if the registry has answered that it lacks the image. */
+  /** True only if the registry has answered that it lacks the image, or has refused the cluster's credentials. */
   readonly isImageMissing: boolean;
+  /** True if the image counts as missing because the registry has refused the credentials. @default false */
+  readonly isImageRefused?: boolean | undefined;
   /** The host names that the service's labels ask for. */
   readonly hosts: readonly string[];
   readonly constraints: readonly string[];
@@ -76,6 +79,27 @@ export interface WorkloadSeen {
   readonly hostPorts: readonly string[];
   /** The node of each running task. */
   readonly runsOn: readonly string[];
+  /** @default unknown, in the report of an older cluster */
+  readonly movement?: MovementSeen | undefined;
+}
+
+/** What decides whether a service can leave a machine without an interruption. */
+export interface MovementSeen {
+  readonly id: string;
+  readonly replicas: number;
+  /** How a restart replaces the tasks. `in-turn` stops a task first, but never all of the tasks together. */
+  readonly restart: 'start-first' | 'in-turn' | 'all-at-once';
+  /**
+   * The state of the last update. After `failed`, only older tasks work, and a new task would be like the tasks that
+   * have failed. With `paused`, Swarm has stopped the update too, but a new task works.
+   */
+  readonly update: 'done' | 'running' | 'paused' | 'failed';
+  readonly changedFor: Milliseconds;
+  readonly stopGrace: Milliseconds;
+  /** How many tasks wait for a node. */
+  readonly unplaced: number;
+  /** The nodes with a task that starts or runs. For jobs and long grace periods, tasks that are stopping count too. */
+  readonly busyOn: readonly string[];
 }
 
 export interface NodeRoomSeen {

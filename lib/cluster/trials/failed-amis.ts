@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster.ts';
 import { type Group, isLive } from '../groups/groups.ts';
 import { findOngoingOutage, findOutageConsent, isOnlyManager, outageChecksExpiry } from '../groups/only-manager.ts';
 import { LIMITS } from '../limits.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
 
 /** A new AMI that has failed its test, from that verdict until the previous AMI has taken its place. */
 export interface FailedAmi {
@@ -29,7 +30,8 @@ function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
   // True if the group should get the failed AMI after all, because a person has chosen it again or a new test of it has
   // begun. Its old failure is then no longer reported.
   const isWantedAgain = group.hash === trial.hash && group.trial?.record === undefined;
-  if (isWantedAgain) return undefined;
+  // Without a previous AMI to return to, the rollout pauses, and people hear of that pause instead.
+  if (isWantedAgain || group.trial?.isFormerWithdrawn) return undefined;
   const failed = { group: group.name, imageId: trial.imageId, pinnedAt: trial.pinnedAt, why: trial.failure.why };
   const withAmi = cluster.instances.filter(({ configHash }) => configHash === trial.hash);
   const instance = withAmi.find(isLive);
@@ -56,4 +58,12 @@ export function describeFailedAmi({ imageId, why, awaitsConsentAt }: FailedAmi):
 export function trialVerdictAt({ trial }: Group): number | undefined {
   const finding = trial?.record?.candidate?.finding;
   return finding?.kind === 'fails' ? finding.since + LIMITS.trialFails : undefined;
+}
+
+/** True if the machine has an AMI that has failed its test, and its group is returning to the previous AMI. */
+export function hasFailedAmi({ records, groups }: Cluster, { group = '', configHash }: InstanceSeen): boolean {
+  const trial = records.imageChecks?.get(group)?.trial;
+  if (trial?.failure === undefined || trial.hash !== configHash) return false;
+  const { hash, rollout } = groups.find(({ name }) => name === group) ?? {};
+  return hash !== configHash && rollout?.good?.hash !== configHash;
 }

@@ -11,6 +11,8 @@ import type { TrialRecord } from './records.ts';
 export interface AmiTrial {
   readonly subject: Pick<TrialRecord, 'imageId' | 'pinnedAt' | 'hash'>;
   readonly formerImage: PinnedImage;
+  /** True if EC2 no longer launches the former AMI. Lost machines then get the new AMI, and a failure only pauses. */
+  readonly isFormerWithdrawn?: boolean;
   /** The stored progress of the AMI's test, or `undefined` if the test has not begun. */
   readonly record: TrialRecord | undefined;
   /** The IDs of the live machines that have the new AMI, and on which its test has had no result yet. */
@@ -38,11 +40,13 @@ export function findAmiTrial(
   const stored = records.imageChecks?.get(rollout.group)?.trial;
   const record = stored?.pinnedAt === pinnedAt && stored.hash === hash ? stored : undefined;
   const hasPassed = record !== undefined && record.baseline === undefined && record.failure === undefined;
-  if (hasPassed) return undefined;
+  const isOverruled = refresh.isWithdrawn && record?.failure !== undefined && (rollout.resumedAt ?? 0) > record.at;
+  if (hasPassed || isOverruled) return undefined;
   const newcomers = live.filter(({ id, configHash }) => configHash === hash && !record?.idle?.includes(id));
   return {
     subject: { imageId, pinnedAt, hash },
     formerImage: refresh.from,
+    isFormerWithdrawn: refresh.isWithdrawn === true,
     record,
     newcomers: newcomers.map(({ id }) => id).sort(),
     needsMachine: record?.baseline !== undefined && record.candidate === undefined && newcomers.length === 0,

@@ -52,7 +52,12 @@ export const WAIT_CLAUSES = {
   impactKnown: (subject: string) => `the answers that show whether the services on ${subject} could start again`,
   tasksEnded: (subject: string) => `the tasks on ${subject} to stop, because the machine is being drained`,
   managerEmptied: (_: string, node: string) => `the tasks on node ${node} to stop, before the next manager is drained`,
-  jobRunsEnded: (subject: string) => `the cron jobs that run on ${subject} to finish, before the machine is drained`,
+  jobRunsEnded: (subject: string) => `running jobs to finish before ${subject} is drained (15 minutes at most)`,
+  workEnded: (subject: string, service: string) =>
+    `${service} to finish, because draining ${subject} would interrupt it`,
+  jobStartsDeferred: (subject: string) => `the scheduler to hold back new runs of jobs, before ${subject} is drained`,
+  serviceMoved: (subject: string, service: string) =>
+    `${service} to run on another machine, before ${subject} is drained`,
   namesResolved: (subject: string) => `the tasks on ${subject} to find other services by name`,
   successorsRunning: (subject: string) => `new tasks of ${subject} to run on other machines, before its old tasks stop`,
   servicesListed: () => 'a manager to list the services',

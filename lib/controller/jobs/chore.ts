@@ -4,8 +4,10 @@ import type { Clock } from '../../base/clock.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
 import { isLive } from '../../cluster/groups/groups.ts';
+import { findOngoingOutage } from '../../cluster/groups/only-manager.ts';
 import { findOldestStrayLaunch } from '../../cluster/jobs/places.ts';
 import type { JobsRecord } from '../../cluster/jobs/records.ts';
+import { limitNewRuns } from '../../cluster/jobs/running-work.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { JobList } from '../../cluster/seen/job-list.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
@@ -98,7 +100,12 @@ export class JobChore implements Chore {
     const now = this.#options.clock.now();
     const isPaused = cluster.records.pause !== undefined;
     const planContext = { now, mayAct, isPaused, via, refusals, oldestStray: findOldestStrayLaunch(cluster) };
-    const plan = this.#options.plan(before.jobs, { ...planContext, list: listed.value });
+    const newest = context.readNewestPass?.() ?? { cluster, waits: [] };
+    const maintenance = {
+      maxDuration: limitNewRuns(newest.cluster, newest.waits, context.list),
+      outageSince: findOngoingOutage(cluster)?.at,
+    };
+    const plan = this.#options.plan(before.jobs, { ...planContext, ...maintenance, list: listed.value });
     const record = await this.#store(before, plan, now);
     if (record === undefined) return undefined;
     const results = await this.#sendCommands(plan.commands, context);

@@ -1,6 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { MINUTE } from '../../base/time.ts';
 import type { Cluster, ClusterWithQuorum } from '../../cluster/cluster.ts';
+import { hasQuorum } from '../../cluster/cluster.ts';
+import type { Wait } from '../../cluster/input.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { ListedService, ServiceList } from '../../cluster/seen/service-list.ts';
 import { mustStop } from '../../cluster/unreadable.ts';
@@ -39,6 +41,13 @@ export interface ChoreContext {
    * controller's lock, while the controller is paused, or if the list of services is too old.
    */
   mayAct(): Promise<boolean>;
+  /** What the repair loop has seen and waited for most recently. @default `cluster`, without waits */
+  readNewestPass?(): NewestPass | undefined;
+}
+
+interface NewestPass {
+  readonly cluster: Cluster;
+  readonly waits: readonly Wait[];
 }
 
 export interface ChoresOptions {
@@ -72,6 +81,7 @@ export class Chores {
   readonly #options: ChoresOptions;
   readonly #running = new Map<Chore, Promise<void>>();
   #records: Records | undefined;
+  #newestPass: NewestPass | undefined;
 
   constructor(options: ChoresOptions) {
     this.#options = options;
@@ -81,8 +91,9 @@ export class Chores {
    * Remembers the controller's newest records from DynamoDB. They say whether an operator has paused the controller, in
    * which case cron jobs and autoscaling that already run must send no more commands.
    */
-  see({ records }: Cluster): void {
-    this.#records = records;
+  see(cluster: Cluster, waits: readonly Wait[] = []): void {
+    this.#records = cluster.records;
+    if (hasQuorum(cluster)) this.#newestPass = { cluster, waits };
   }
 
   /** True if background work (cron jobs, autoscaling) will start when the services are next listed. */
@@ -110,7 +121,7 @@ export class Chores {
         chore.hasRecord(input.cluster.records) || input.list.services.some(({ follows }) => follows === chore.follows);
       if (!hasWork || this.#running.has(chore)) continue;
       const running = chore
-        .run({ ...input, mayAct })
+        .run({ ...input, mayAct, readNewestPass: () => this.#newestPass })
         .catch((error: unknown) => onError(error, WORK_NAMES[chore.follows]))
         .finally(() => this.#running.delete(chore));
       this.#running.set(chore, running);

@@ -3,7 +3,7 @@ import { isFreeOfWorkloads } from '../../spec/groups/groups.ts';
 import type { PassResult } from './pass.ts';
 
 /** What one round of the repair loop (pass) has seen, and the actions that it has then performed. */
-export type FinishedPass = Pick<PassResult, 'cluster' | 'performed'>;
+export type FinishedPass = Pick<PassResult, 'cluster' | 'performed'> & Partial<Pick<PassResult, 'plan'>>;
 
 /**
  * True if the controller is moving tasks on purpose, so that a service may lack some of them for a moment. A check of

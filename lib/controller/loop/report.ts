@@ -9,6 +9,7 @@ import { findUnreportedStartFaults } from '../plan/repair/starts.ts';
 import { findFailedAmiHolds } from '../plan/rollout/failed-amis.ts';
 import { createActionEvents, createDroppedActionEvent, createStatusEvents } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
+import { isMaintenanceOnTrack } from './maintenance.ts';
 import { noteFailures } from './note-failures.ts';
 import { withFindings } from './note-findings.ts';
 import { noteKnown } from './note-known.ts';
@@ -78,6 +79,7 @@ function buildStatusAfterPass(
       ...findFailedAmiHolds(cluster),
       ...findCertificateHolds(cluster),
     ],
+    isOnTrack: isMaintenanceOnTrack(result),
     slow: side.slow,
     failures: noteFailures(result, at),
   });

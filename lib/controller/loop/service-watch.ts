@@ -106,7 +106,7 @@ export class ServiceWatch {
     const { cluster } = pass;
     this.#onFailure = onFailure;
     this.#diagnosis = diagnosis;
-    this.#chores.see(cluster);
+    this.#chores.see(cluster, pass.plan?.waiting);
     const now = this.#options.clock.monotonic();
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
     if (chooseManagersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;

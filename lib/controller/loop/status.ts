@@ -30,6 +30,8 @@ interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' |
   readonly knowsNetwork: boolean;
   /** True if a group of machines grows and shrinks with the load. */
   readonly choosesSizes: boolean;
+  /** True if only planned maintenance keeps the cluster from being whole (`isMaintenanceOnTrack`). @default false */
+  readonly isOnTrack?: boolean;
   /**
    * Failing background work, and faults that are only reported. Neither makes the cluster count as unhealthy. @default
    * none
@@ -54,8 +56,7 @@ export function buildClusterStatus(
   const foreignNodes = noteForeignNodes(before?.strangers, strangers, at);
   const hasNoWork = plan.actions.length === 0 && plan.waiting.length === 0;
   const whole = asked && hasNoWork && plan.held.length === 0;
-  // Nothing is wrong while a change only waits for the maintenance window, so those days don't count towards an alarm.
-  const isOnSchedule = asked && hasNoWork && awaitsOnlyMaintenanceWindow(plan);
+  const isOnSchedule = facts.isOnTrack === true;
   const since = isOnSchedule ? at : findStartOfTrouble(before, at);
   return {
     whole,
@@ -95,10 +96,6 @@ function noteSilence(
   const isSilent = quorum === 'notJudged' ? wasSilent : quorum === 'unknown';
   const silentFor = (before?.silentFor ?? 0) + (wasSilent ? Math.round(at - before.at) : 0);
   return { ...(isSilent && { silentSince: before?.silentSince ?? at }), ...(silentFor > 0 && { silentFor }) };
-}
-
-function awaitsOnlyMaintenanceWindow({ held }: Pick<Plan, 'held'>): boolean {
-  return held.length > 0 && held.every(({ rule }) => rule === 'window');
 }
 
 /**
@@ -190,6 +187,8 @@ export function findConfirmedForeignNodes(status: ClusterStatus | undefined): Re
 
 export function isWorthWriting(before: ClusterStatus | undefined, now: ClusterStatus): boolean {
   if (before === undefined) return true;
+  // The alarm `not-whole` counts from the stored time, which must not fall far behind during maintenance.
+  if ((now.notWholeSince ?? 0) - (before.notWholeSince ?? Infinity) >= 2 * MINUTE) return true;
   return serializeForComparison(before) !== serializeForComparison(now) || now.at - before.at >= HEARTBEAT_INTERVAL;
 }
 

@@ -12,11 +12,13 @@ type Runner = Pick<CommandRunner, 'run'>;
 export interface MissingImage {
   readonly service: string;
   readonly image: string;
+  /** True if the registry refuses the cluster's credentials, and may still have the image. @default false */
+  readonly isRefused?: boolean;
 }
 
 /**
  * Has a manager ask the registries about the images of all services. An image counts as missing only if its registry
- * says so, and not if the registry refuses the question or doesn't answer.
+ * says so or refuses the cluster's credentials, and not if the registry limits requests or doesn't answer.
  * @param via the instance id of a manager
  */
 export async function findMissingImages(
@@ -27,7 +29,14 @@ export async function findMissingImages(
   const workloads = await listWorkloads(runner, via, signal);
   if (workloads === undefined) return { seen: false, reason: `${via} does not list the images of the services` };
   const missing = workloads.services.filter(({ isImageMissing }) => isImageMissing);
-  return { seen: true, value: missing.map(({ name, image }) => ({ service: name, image })) };
+  return {
+    seen: true,
+    value: missing.map(({ name, image, isImageRefused }) => ({
+      service: name,
+      image,
+      ...(isImageRefused && { isRefused: true }),
+    })),
+  };
 }
 
 interface ImpactOptions {
@@ -77,21 +86,36 @@ const FORMAT = { version: 'everswarm-impact 1', most: 4_097 };
 const TEXT = z.string().transform(printableLine);
 const IMAGE = z.string().regex(/^[\w.:/@-]{0,500}$/);
 const RESOURCES = z.object({ cpus: z.number(), memoryMiB: z.number() });
+const MOVEMENT = z.object({
+  id: z.string(),
+  replicas: z.number(),
+  restart: z.enum(['start-first', 'in-turn', 'all-at-once']),
+  update: z.enum(['done', 'running', 'paused', 'failed']),
+  changedFor: z.number(),
+  stopGrace: z.number(),
+  unplaced: z.number(),
+  busyOn: z.array(z.string()),
+});
 const SERVICE = z.object({
   name: TEXT,
   mode: z.enum(['replicated', 'global', 'job']),
   image: IMAGE.catch(''),
   isImageMissing: z.boolean(),
+  isImageRefused: z.boolean().optional(),
   hosts: z.array(TEXT),
   constraints: z.array(z.string()),
   reserved: RESOURCES,
   maxPerNode: z.number(),
   hostPorts: z.array(z.string()),
   runsOn: z.array(z.string()),
+  movement: MOVEMENT.optional(),
 });
 const NODE = z.object({ id: z.string(), attributes: z.record(z.string(), z.string()), free: RESOURCES });
 const WORKLOAD_ENTRY = z.union([z.object({ service: SERVICE }), z.object({ node: NODE })]);
-const COPY_ENTRY = z.union([z.object({ volume: z.string() }), z.object({ image: z.string() })]);
+const COPY_ENTRY = z.union([
+  z.object({ volume: z.string().regex(/^[\w.-]{1,255}$/) }),
+  z.object({ image: z.string() }),
+]);
 
 /**
  * Parses a manager's list of services and nodes (the SSM document `impact`, with `workloads`).

@@ -1,7 +1,6 @@
 import type { SwarmRole } from '../../base/names.ts';
 import type { Timestamp } from '../../base/time.ts';
 import type { Outage } from '../../cluster/groups/only-manager.ts';
-import type { RefreshHold } from '../../cluster/groups/refresh-delays.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import type { FallbackLaunch } from '../../cluster/launches/fallback.ts';
@@ -198,8 +197,6 @@ export type Action = {
       readonly group: string;
       /** If true, the AMI changes only if EC2 no longer offers the pinned AMI. */
       readonly onlyIfGone: boolean;
-      /** If set, the controller postpones the update to a newer AMI, and notifies people of this reason instead. */
-      readonly hold?: RefreshHold | undefined;
     }
   | { readonly kind: 'demoteNode'; readonly nodeId: string; readonly via: string }
   | { readonly kind: 'removeNodes'; readonly nodeIds: readonly string[]; readonly via: string }

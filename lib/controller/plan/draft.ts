@@ -4,6 +4,7 @@ import type { AwsDelay } from '../../cluster/aws-delays.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
+import { isWaitForWork } from '../../cluster/jobs/running-work.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import type { TrialQuestion } from '../../cluster/seen/trial-seen.ts';
 import type { SkippableWork } from '../../cluster/unreadable.ts';
@@ -197,6 +198,13 @@ export class Draft {
     return this.isQuiet && this.#ask.size === 0;
   }
 
+  /** True if the plan is idle, or only waits for jobs to end, which can take hours. */
+  get isIdleButForWork(): boolean {
+    return (
+      this.dueActions.length === 0 && this.#ask.size === 0 && this.#waiting.every(({ reason }) => isWaitForWork(reason))
+    );
+  }
+
   /** True if the plan already terminates a machine. */
   get terminates(): boolean {
     return this.dueActions.some(({ kind }) => kind === 'terminate');
@@ -244,9 +252,14 @@ export class Draft {
  * Turns the planned waits into the lines of the status. If many machines wait for the same thing, they share one line,
  * "many machines". That line has no count, because it would otherwise change with every machine.
  */
-function summariseWaits(cluster: Cluster, waiting: readonly PlannedWait[]): readonly Wait[] {
+function summariseWaits(cluster: Cluster, planned: readonly PlannedWait[]): readonly Wait[] {
   const reasonKey = ({ reason }: PlannedWait) => waitKey(toStoredWait(reason, MANY));
-  const groups = Map.groupBy(waiting, reasonKey);
+  const waiting = [...new Map(planned.map((wait) => [`${wait.subject} ${reasonKey(wait)}`, wait])).values()];
+  // Waits for jobs never share a line, because each machine has its own time limit.
+  const groups = Map.groupBy(
+    waiting.filter(({ reason }) => !isWaitForWork(reason)),
+    reasonKey,
+  );
   const named = waiting.filter((wait) => (groups.get(reasonKey(wait))?.length ?? 0) <= MAX_SEPARATE_WAITS);
   const many = [...groups.values()]
     .filter(({ length }) => length > MAX_SEPARATE_WAITS)

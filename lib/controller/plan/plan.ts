@@ -11,6 +11,7 @@ import { planDisks } from './disks/disks.ts';
 import { Draft, SideStepError } from './draft.ts';
 import { withFailuresHeld } from './failing-actions.ts';
 import { endHangingShutdowns, withoutNeedlessShutdowns } from './hanging-shutdowns.ts';
+import { keepExpiredWorkTimers } from './impact/timing.ts';
 import { planConfirmations } from './launch/confirmations.ts';
 import { fillLogicalIds } from './launch/logical-ids.ts';
 import { fillSizedGroups } from './launch/sized-groups.ts';
@@ -18,10 +19,10 @@ import { delayUntilNamesResolve } from './network/names-first.ts';
 import { planNetworkRepairs } from './network/repairs.ts';
 import { endDrains } from './nodes/end-drains.ts';
 import { planEngineLabels } from './nodes/engine-labels.ts';
-import { delayUntilJobsEnd } from './nodes/job-runs-first.ts';
 import { planWorkloads } from './nodes/managers-without-workloads.ts';
 import { planNodeLabels } from './nodes/node-labels.ts';
 import { closeOrders, drainAsOrdered } from './nodes/operator-orders.ts';
+import { deferJobsBeforeDrains, prepareDrains } from './nodes/prepare-drains.ts';
 import { pausePlan } from './paused.ts';
 import { removeFormerManagers } from './removal/former-managers.ts';
 import { planReturnedStateVolumes } from './removal/returned-state-volumes.ts';
@@ -44,7 +45,7 @@ import { oneMachineOnTrial } from './rollout/trial-launches.ts';
 import { planOnlyManagerRollback } from './rollout/way-back.ts';
 import { determinePlanScope, HOLDINGS_LISTED, holdForSideWork, type PlanScope, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
-import { moveServicesBeforeDrains } from './services/start-first-drains.ts';
+import { delayUntilServicesListed, moveServicesBeforeDrains } from './services/start-first-drains.ts';
 import { planSizes } from './sizes/sizes.ts';
 import { mayBeOurSwarm, planInitialisation } from './swarm/initialise.ts';
 import { planDeadNodes, planFormerMembers, planManagerJoins, planPromotions } from './swarm/membership.ts';
@@ -65,12 +66,16 @@ const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   delayUntilTargetsHealthy,
   // This filter delays no drain, only stopping a manager, so its place among the filters for drains doesn't matter.
   delayUntilRequestsEnd,
-  // Wait for cron jobs before DNS names, because the names must resolve when the drain begins, and not minutes earlier.
-  delayUntilJobsEnd,
   delayUntilNamesResolve,
-  // This filter replaces a drain with a restart of the services that have the label `everswarm.drain=start-first`. It
-  // comes last, because the other filters delay only drains, and would let that restart through.
+  delayUntilServicesListed,
+  // Runs of jobs are held back only when nothing else keeps the drain's preparation from beginning.
+  deferJobsBeforeDrains,
+  prepareDrains,
+  // This filter replaces a drain with a restart of the services that have the label `everswarm.drain=start-first`. That
+  // label also counts in repairs. The filter comes last, because the other filters delay only drains, and
+  // would let that restart through.
   moveServicesBeforeDrains,
+  keepExpiredWorkTimers,
 ];
 
 /**

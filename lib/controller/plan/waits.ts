@@ -13,3 +13,9 @@ export function withWaits({ waiting }: Plan, waits: readonly Wait[]): readonly W
   const existingKeys = new Set(waiting.map(waitKey));
   return [...waiting, ...waits.filter((wait) => !existingKeys.has(waitKey(wait)))];
 }
+
+/** Something that delays a drain. The wait stays in the plan when it `isOver`, so that its timer doesn't start again. */
+export interface DrainDelay {
+  readonly wait: Wait;
+  readonly isOver: boolean;
+}

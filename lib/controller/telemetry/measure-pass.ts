@@ -10,13 +10,13 @@ import { judgeDiskOffer, lastKnownDiskOf } from '../../cluster/disks/offer.ts';
 import { findVolumeUse } from '../../cluster/disks/volume-use.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { countInService } from '../../cluster/groups/in-service.ts';
-import { countHeldRefreshes } from '../../cluster/groups/refresh-delays.ts';
+import { holdsRefresh } from '../../cluster/groups/refresh-window.ts';
 import { countOldCredentials } from '../../cluster/swarm/credentials.ts';
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
 import type { PerformedAction } from '../loop/pass.ts';
 import type { PassReport } from '../loop/reconcile.ts';
-import { findConfirmedForeignNodes } from '../loop/status.ts';
+import { findConfirmedForeignNodes, findLastingHolds } from '../loop/status.ts';
 import { measureManagers } from './measure-managers.ts';
 
 /**
@@ -66,7 +66,7 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
     [METRIC.fullDisks, countFullVolumes(cluster) + full.managerDisks],
     [METRIC.fullWorkers, full.workers],
     [METRIC.waitingVolumes, countWaitingVolumes(cluster, status)],
-    [METRIC.heldRefreshes, countHeldRefreshes(cluster)],
+    [METRIC.heldRefreshes, [...findLastingHolds(status).values()].filter((hold) => holdsRefresh(cluster, hold)).length],
   ]);
 }
 

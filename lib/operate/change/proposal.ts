@@ -7,13 +7,17 @@ import { isUnauthorized } from '../../aws/errors.ts';
 import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
 import { wakeReconciler } from '../../aws/wake.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { isRefreshedAutomatically } from '../../cluster/groups/refresh-window.ts';
+import type { InstanceSeen } from '../../cluster/seen/observation.ts';
 import { findUnbuildableGroups } from '../../controller/act/machines/unbuildable.ts';
 import { warnOfKeptLineEnds, withDeployedLineEnds } from '../../spec/flavors/deployed-line-ends.ts';
 import { storedPart } from '../../spec/serialize.ts';
-import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
+import type { ClusterSpec, CommittedSpec, ConfirmedLosses } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import type { ChangePreview, ChangeRefusal } from '../preview/change-preview.ts';
+import { findLocalDataAtRisk, machinesToDrain } from '../preview/data-warnings.ts';
 import { previewChange } from '../preview/preview.ts';
 import { type ClusterSituation, readSituation } from '../situation.ts';
 import { checkControllerFormat } from './controller-format.ts';
@@ -38,6 +42,8 @@ export interface ChangeProposal {
   readonly unchecked?: string | undefined;
   /** Warnings about the proposed `swarm.yaml` that don't stop the change. @default none */
   readonly warnings?: readonly string[];
+  /** The losses that the preview and the warnings show, and that storing the change accepts. @default none */
+  readonly confirmed?: ConfirmedLosses | undefined;
 }
 
 /**
@@ -97,17 +103,28 @@ export async function proposeLaunchable(
 /**
  * Previews a change of the cluster's configuration and checks it. Every command that stores a new configuration gets
  * its proposal from here.
+ * @param refreshedGroups the groups whose waiting automatic refresh the person starts now
  */
 export async function proposeChange(
   operator: Operator,
   situation: ClusterSituation,
   proposed: Pick<CommittedSpec, 'spec' | 'images'>,
+  refreshedGroups: readonly string[] = [],
 ): Promise<ChangeProposal> {
   const { committed: before, observation, records, lastGoodGroups: former, now } = situation.cluster;
   const after = { ...proposed, deployment: before.deployment };
   const { spec, images, deployment } = before;
-  const changed = !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
-  const next: CommittedSpec = { ...before, ...after, version: changed ? before.version + 1 : before.version };
+  const changedCluster = new Cluster({ ...situation.cluster.input, committed: { ...before, ...after } });
+  const isAutomatic = (instance: InstanceSeen) => isRefreshedAutomatically(changedCluster, instance);
+  const drained = machinesToDrain(changedCluster).filter(
+    (instance) => !isAutomatic(instance) || refreshedGroups.includes(instance.group ?? ''),
+  );
+  const volumes = findLocalDataAtRisk(changedCluster, drained)?.volumes ?? [];
+  const confirmed =
+    drained.length === 0 ? undefined : { instanceIds: drained.map(({ id }) => id), volumes, services: [] };
+  const changed =
+    drained.some(isAutomatic) || !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
+  const next: CommittedSpec = changed ? { ...before, ...after, confirmed, version: before.version + 1 } : before;
   const refused = [
     ...(await checkControllerFormat(operator, situation, after.spec)),
     ...findBootScriptRefusals(before, next),
@@ -120,7 +137,7 @@ export async function proposeChange(
   const summary = preview.changes
     .map(({ path, from, to }) => `${path.replace(/^groups\./, '')} ${from} → ${to}`)
     .join(', ');
-  return { situation, before, after, changed, preview, summary };
+  return { situation, before, after, changed, preview, summary, confirmed };
 }
 
 function findBootScriptRefusals(before: CommittedSpec, after: CommittedSpec): readonly ChangeRefusal[] {
@@ -175,12 +192,17 @@ export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>):
  */
 export async function commitProposal(operator: Operator, proposal: ChangeProposal): Promise<CommittedSpec> {
   const { store, clock, by, cluster } = operator;
-  const { before, after, changed, summary } = proposal;
+  const { before, after, changed, summary, confirmed } = proposal;
   assertCommittable(proposal);
   if (!changed) return before;
   let committed: CommittedSpec;
   try {
-    committed = await store.commit(before.version, { ...after, committedAt: clock.now(), committedBy: by });
+    committed = await store.commit(before.version, {
+      ...after,
+      ...(confirmed && { confirmed }),
+      committedAt: clock.now(),
+      committedBy: by,
+    });
   } catch (error) {
     if (!(error instanceof SpecConflictError)) throw error;
     const message = `another person changed the cluster's configuration after version ${before.version}; nothing changed`;

@@ -31,6 +31,7 @@ const CHECKS_OF_KINDS: ReadonlyMap<string, CheckName> = new Map(
     'service-warning': 'services',
     'service-down': 'services',
     'release-failed': 'services',
+    'machine-held': 'rollouts',
     'action-held': 'controller',
     'controller-paused': 'controller',
     'controller-silent': 'controller',

@@ -1,23 +1,17 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { LOCAL_DATA_RULE } from '../../cluster/disks/local-data.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
-import { findHeldRefresh } from '../../cluster/groups/refresh-delays.ts';
 import type { MachineOrder } from '../../cluster/records.ts';
 import { findDiskServicePauses, findLocalDataAtRisk, pausedInWords } from '../preview/data-warnings.ts';
 import type { PlanNote } from './notes.ts';
 
 /**
- * Notes on the AMI updates and removals of machines that the controller postpones in this group, because they would
+ * Notes on the removals of machines that the controller postpones in this group, because they would
  * lose data in local Docker volumes. The cluster still counts as healthy meanwhile.
  */
 export function localDataNotes(cluster: Cluster, group: Group): readonly PlanNote[] {
-  const hold = findHeldRefresh(cluster, group);
   const kept = cluster.lastLoads?.kept?.filter((one) => one.group === group.name) ?? [];
-  const reasons = [
-    ...(hold ? [`not refreshing it: ${hold.reason}. ${hold.remedy}`] : []),
-    ...kept.map((one) => one.reason),
-  ];
-  return reasons.map((reason) => ({ kind: 'held', text: `${LOCAL_DATA_RULE}: ${reason}` }));
+  return kept.map(({ reason }) => ({ kind: 'held', text: `${LOCAL_DATA_RULE}: ${reason}` }));
 }
 
 /**

@@ -1,4 +1,3 @@
-import type { RefreshHold } from '../../cluster/groups/refresh-delays.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { ActionKind, Held } from '../../controller/plan/action.ts';
 import type { Architecture } from '../../spec/groups/instance-type.ts';
@@ -111,6 +110,14 @@ export interface NextRefresh {
   readonly window: string | undefined;
   readonly pauses: readonly DiskServicePause[];
   readonly hold: RefreshHold | undefined;
+}
+
+/** Why a machine will not get its group's next AMI. */
+export interface RefreshHold {
+  /** The cause, as a clause that fits after "because". */
+  readonly reason: string;
+  /** What a person can do, in complete sentences. */
+  readonly remedy: string;
 }
 
 export interface FieldChange {

@@ -12,15 +12,15 @@ import {
 import { findVolumeUse } from '../../cluster/disks/volume-use.ts';
 import { isLive, isOutdated } from '../../cluster/groups/groups.ts';
 import { imageExpiry } from '../../cluster/groups/image-refresh.ts';
-import { findHeldRefresh, findRefreshRefusal, keepsToWindow } from '../../cluster/groups/refresh-delays.ts';
 import { hasMachineOrder } from '../../cluster/groups/replacement.ts';
+import { assessImpact } from '../../cluster/impact/impact.ts';
 import type { InstanceSeen } from '../../cluster/seen/observation.ts';
 import { takesTasks } from '../../cluster/swarm/swarm-view.ts';
 import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
 import { staysDrained } from '../../controller/plan/nodes/managers-without-workloads.ts';
-import { windowText } from '../../spec/settings/disks.ts';
+import { refreshWindowOf, windowText } from '../../spec/settings/disks.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
-import type { ChangeRefusal, DataAtRisk, DiskServicePause, NextRefresh } from './change-preview.ts';
+import type { ChangeRefusal, DataAtRisk, DiskServicePause, NextRefresh, RefreshHold } from './change-preview.ts';
 
 /**
  * Lists the machines that the controller must drain before the cluster matches `swarm.yaml`: those that it replaces or
@@ -93,13 +93,25 @@ export function nextRefreshes(cluster: Cluster): readonly NextRefresh[] {
     const due = imageExpiry(cluster, group);
     if (due === undefined || !canReplaceMachines(group)) return [];
     const machines = cluster.instances.filter((candidate) => candidate.group === group.name && isLive(candidate));
-    const hasData = findLocalDataOn(cluster, machines).length > 0;
-    const hold = hasData ? findRefreshRefusal(cluster, group) : findHeldRefresh(cluster, group);
+    const hold = predictRefreshHold(cluster, group.name, machines);
     const pauses = findDiskServicePauses(cluster, machines);
     if (hold === undefined && pauses.length === 0) return [];
-    const window = keepsToWindow(cluster, group) ? windowText(cluster.committed.spec) : undefined;
+    const window = refreshWindowOf(cluster.committed.spec) && windowText(cluster.committed.spec);
     return [{ group: group.name, due, window, pauses, hold }];
   });
+}
+
+function predictRefreshHold(
+  cluster: Cluster,
+  group: string,
+  machines: readonly InstanceSeen[],
+): RefreshHold | undefined {
+  const losesData = (instance: InstanceSeen) =>
+    assessImpact(cluster, { instance, kind: 'replace' }).losses.some(({ kind }) => kind === 'local-data');
+  const volumes = findLocalDataOn(cluster, machines.filter(losesData));
+  if (volumes.length === 0) return undefined;
+  const anyway = `To accept the loss this time, run \`everswarm machine refresh ${group}\`.`;
+  return { reason: shortList(volumes.map(describeLocalVolume)), remedy: `${adviseOnLocalData(volumes)} ${anyway}` };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { LOGICAL_ID_LABEL } from '../../base/names.ts';
 import { diskLabel, parseDiskConstraint } from '../../cluster/disks/labels.ts';
-import { certainlyMeetsConstraints, predictMachineFacts } from '../../controller/plan/services/constraints.ts';
+import { certainlyMeetsConstraints, predictMachineFacts } from '../../cluster/placement/constraints.ts';
 import { isFreeOfWorkloads, machineCount, maxMachineCount } from '../../spec/groups/groups.ts';
 import type { ClusterSpec, GroupSpec } from '../../spec/spec.ts';
 import { constraintsOf, type ServiceSpec } from '../docker/service-spec.ts';

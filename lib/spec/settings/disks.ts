@@ -88,7 +88,7 @@ export function windowText({ volumes }: Pick<ClusterSpec, 'volumes'>): string {
 }
 
 /**
- * The weekly maintenance window in which the controller may begin to replace machines with disks, to give them the
+ * The weekly maintenance window in which the controller may begin to replace machines, to give them the
  * newest AMI. `undefined` means at any time.
  */
 export function refreshWindowOf(spec: Pick<ClusterSpec, 'volumes'>): WeeklyWindow | undefined {

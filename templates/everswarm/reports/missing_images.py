@@ -1,4 +1,4 @@
-"""Finds the images that their registries no longer have."""
+"""Finds the images that their registries no longer have, or refuse to send."""
 
 import contextlib
 import json
@@ -16,36 +16,45 @@ from everswarm.swarm import Json
 # The engine passes on the registry's error code as words, under a status that depends on Docker's version. The codes
 # are MANIFEST_UNKNOWN and NAME_UNKNOWN of the OCI distribution specification.
 NOT_FOUND = re.compile(r"manifest unknown|name unknown|unknown tag")
+# UNAUTHORIZED and DENIED of the same specification. Some registries also deny a request that exceeds their rate limit.
+REFUSED = re.compile(r"unauthorized|\bdenied: |: denied$|^denied$|403 Forbidden", re.IGNORECASE | re.MULTILINE)
+RATE_LIMIT = re.compile(r"too ?many|rate.?limit|quota", re.IGNORECASE)
 THREADS = 8
 # Docker Hub counts each question as a pull, and allows an IP address only a few in this many seconds.
 HUB_SECONDS = 6 * 3600
 
 
-def ask_registry(image: str, seconds: float) -> Optional[bool]:
-    """Returns whether the registry lacks the image, or None if the registry doesn't say."""
+def ask_registry(image: str, seconds: float) -> Optional[str]:
+    """Returns "present", "missing" or "refused", or None if the registry doesn't say."""
+    credentials = credentials_for(registry_of(image))
     try:
-        answer = ask_engine("GET", f"/distribution/{image}/json", None, credentials_for(registry_of(image)), seconds)
+        answer = ask_engine("GET", f"/distribution/{image}/json", None, credentials, seconds)
     except OSError:
         return None
     if answer.status == 200:
-        return False
-    return True if NOT_FOUND.search(message_of(answer.body)) else None
+        return "present"
+    message = message_of(answer.body)
+    if NOT_FOUND.search(message):
+        return "missing"
+    # A refusal without credentials proves nothing, because the service may have credentials that Docker doesn't show.
+    is_refused = credentials and (answer.status in (401, 403) or REFUSED.search(message))
+    return "refused" if is_refused and not RATE_LIMIT.search(message) else None
 
 
-def ask_registries(images: list[str], seconds: float) -> dict[str, bool]:
+def ask_registries(images: list[str], seconds: float) -> dict[str, str]:
     """Returns the answers that arrive in time. The threads are daemons, so a silent registry can't delay the exit."""
     waiting: queue.SimpleQueue[str] = queue.SimpleQueue()
     for image in images:
         waiting.put(image)
-    answers: dict[str, bool] = {}
+    answers: dict[str, str] = {}
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):
             while True:
                 image = waiting.get_nowait()
-                is_missing = ask_registry(image, seconds)
-                if is_missing is not None:
-                    answers[image] = is_missing
+                verdict = ask_registry(image, seconds)
+                if verdict is not None:
+                    answers[image] = verdict
 
     threads = [threading.Thread(target=work, daemon=True) for _ in images[:THREADS]]
     deadline = time.monotonic() + seconds
@@ -71,8 +80,11 @@ def write_answers(path: str, answers: Json) -> None:
         os.replace(file.name, path)
 
 
-def find_missing_images(images: set[str], path: str, seconds: float) -> set[str]:
-    """The file at `path` keeps the last answers, so that an image stays missing while its registry is silent."""
+def find_missing_images(images: set[str], path: str, seconds: float) -> dict[str, bool]:
+    """Returns the images that a new machine could not pull, each with whether its registry refuses the credentials.
+
+    The file at `path` keeps the last answers, so that an image stays missing while its registry is silent.
+    """
     now = time.time()
     known = {image: answer for image, answer in read_answers(path).items() if image in images}
 
@@ -82,7 +94,7 @@ def find_missing_images(images: set[str], path: str, seconds: float) -> set[str]
 
     # The oldest answers come first, so that each image gets its turn if the time isn't enough for all.
     due = sorted(filter(is_due, images), key=lambda image: float(known.get(image, {}).get("at", 0)))
-    for image, is_missing in ask_registries(due, seconds).items():
-        known[image] = {"missing": is_missing, "at": now}
+    for image, verdict in ask_registries(due, seconds).items():
+        known[image] = {"missing": verdict != "present", "refused": verdict == "refused", "at": now}
     write_answers(path, known)
-    return {image for image, answer in known.items() if answer["missing"]}
+    return {image: bool(answer.get("refused")) for image, answer in known.items() if answer["missing"]}

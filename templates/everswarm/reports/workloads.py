@@ -9,7 +9,8 @@ import sys
 from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_list
 from everswarm.reports.missing_images import find_missing_images
-from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, Json, labels_of
+from everswarm.reports.movement import describe_movement, ends_by_itself, is_running, needs_all_tasks
+from everswarm.swarm import ADDRESS, ENDED, PRIVATE_ADDRESS, Json, labels_of
 
 MOST_LINES = 4096
 REGISTRY_SECONDS = 4
@@ -29,23 +30,24 @@ def reserved_by(template: Json) -> Json:
     return in_units((template.get("Resources") or {}).get("Reservations") or {})
 
 
-def describe_service(service: Json, running: list[str], missing: set[str]) -> Json:
+def describe_service(service: Json, tasks: list[Json], missing: dict[str, bool]) -> Json:
     spec, labels = service["Spec"], labels_of(service)
     placement = spec["TaskTemplate"].get("Placement") or {}
     published = [one for one in (spec.get("EndpointSpec") or {}).get("Ports") or [] if one.get("PublishedPort")]
     ports = [one for one in published if one.get("PublishMode") == "host"]
-    is_server = "Replicated" in spec["Mode"] and ONCE not in labels and RUN not in labels
     return {
         "name": spec["Name"],
-        "mode": "global" if "Global" in spec["Mode"] else "replicated" if is_server else "job",
+        "mode": "global" if "Global" in spec["Mode"] else "job" if ends_by_itself(service) else "replicated",
         "image": image_of(service),
         "isImageMissing": image_of(service) in missing,
+        "isImageRefused": missing.get(image_of(service), False),
         "hosts": re.findall(r"[^\s,]+", labels.get(ADDRESS) or labels.get(PRIVATE_ADDRESS) or "")[:5],
         "constraints": placement.get("Constraints") or [],
         "reserved": reserved_by(spec["TaskTemplate"]),
         "maxPerNode": placement.get("MaxReplicas", 0),
         "hostPorts": [f"{one.get('Protocol', 'tcp')}/{one['PublishedPort']}" for one in ports],
-        "runsOn": sorted(running),
+        "runsOn": sorted(task["NodeID"] for task in tasks if is_running(task)),
+        "movement": describe_movement(service, tasks),
     }
 
 
@@ -78,21 +80,32 @@ def describe_node(node: Json, tasks: list[Json], keys: set[str]) -> Json:
     }
 
 
+def read_tasks(services: list[Json]) -> list[Json]:
+    """Lists the tasks that should run, and all tasks of a few services. The whole history would take too long."""
+    tasks = read_engine("/tasks", seconds=4, filters={"desired-state": ["running"]})
+    detailed = [one["ID"] for one in services if needs_all_tasks(one)]
+    if not detailed:
+        return list(tasks)
+    others = [task for task in tasks if task["ServiceID"] not in detailed]
+    return [*others, *read_engine("/tasks", seconds=4, filters={"service": detailed})]
+
+
 @needs_engine()
 def main() -> None:
     services = read_engine("/services", seconds=4)
     nodes = {node["ID"]: node for node in read_engine("/nodes", seconds=4)}
-    running: dict[str, list[str]] = {}
+    by_service: dict[str, list[Json]] = {}
     placed: dict[str, list[Json]] = {}
-    for task in read_engine("/tasks", seconds=4, filters={"desired-state": ["running"]}):
+    for task in read_tasks(services):
         node = nodes.get(task.get("NodeID", ""))
-        if node is None or node["Status"].get("State") == "down" or task["Status"]["State"] in ENDED:
+        if task.get("NodeID") and (node is None or node["Status"].get("State") == "down"):
             continue
-        placed.setdefault(node["ID"], []).append(task)
-        if task["Status"]["State"] == "running":
-            running.setdefault(task["ServiceID"], []).append(node["ID"])
+        by_service.setdefault(task["ServiceID"], []).append(task)
+        if node is not None and task["Status"]["State"] not in ENDED and task.get("DesiredState") != "shutdown":
+            placed.setdefault(node["ID"], []).append(task)
+
     missing = find_missing_images(set(filter(None, map(image_of, services))), sys.argv[2], REGISTRY_SECONDS)
-    described = [describe_service(one, running.get(one["ID"], []), missing) for one in services]
+    described = [describe_service(one, by_service.get(one["ID"], []), missing) for one in services]
     # A list that is too long loses its end, so the services with a missing image come first.
     described.sort(key=lambda one: (not one["isImageMissing"], one["name"]))
     keys = {re.split("==|!=", constraint)[0].strip() for one in described for constraint in one["constraints"]}

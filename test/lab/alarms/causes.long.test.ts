@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { METRIC } from '../../../lib/base/metrics.ts';
 import { ALARMS as ALL_ALARMS, type AlarmKey } from '../../../lib/base/names.ts';
+import { withoutWindow } from '../../sim/amis/new-amis.ts';
 import { withGroup } from '../../sim/changes.ts';
 import { given } from '../region/support/lab-region.ts';
 import { createWithDisks } from '../volumes/services.ts';
@@ -228,7 +229,11 @@ describe('alarms', () => {
       assert.ok(committed !== undefined);
       const { version, images, ...rest } = committed;
       const old = { ...given(images['workers']), pinnedAt: cluster.clock.now() - 31 * DAY * MINUTE };
-      await cluster.store.commit(version, { ...rest, images: { ...images, workers: old } });
+      await cluster.store.commit(version, {
+        ...rest,
+        spec: withoutWindow(rest.spec),
+        images: { ...images, workers: old },
+      });
       fired.set('refresh-held', await cluster.untilAlarm('refresh-held', 30));
       await cluster.untilSettled(swarm.removeService(via, 'shop_db'));
       await cluster.untilOk('refresh-held', 10);

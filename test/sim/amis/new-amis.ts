@@ -1,6 +1,8 @@
 import type { AmiFlaw } from '../../../lab/machines/fleet.ts';
 import { publishImage } from '../../../lab/region/ec2/images.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
+import { DAY } from '../../../lib/base/time.ts';
+import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import type { FaultPlan } from '../fault-plan.ts';
 import type { World } from '../world.ts';
 
@@ -12,6 +14,21 @@ export function hasNewAmis(seed: number): boolean {
 export function publishAll({ region }: World, flaw?: AmiFlaw): ReadonlyMap<string, string> {
   const { ec2 } = region.internals;
   return new Map([...ec2.publicParameters].map(([parameter, former]) => [former, publishImage(ec2, parameter, flaw)]));
+}
+
+/** When the default maintenance window opens, on a Sunday. */
+export const WINDOW_OPENS = Date.UTC(2026, 0, 11, 3);
+
+/** Lets the controller refresh at any time, for tests that are not about the window. */
+export function withoutWindow(spec: ClusterSpec): ClusterSpec {
+  return { ...spec, volumes: { ...spec.volumes, window: 'any' } };
+}
+
+/** A month has passed, and all publishers have a good new AMI. @returns the ids of the new AMIs */
+export async function makeRefreshDue(world: World): Promise<readonly string[]> {
+  const newer = [...publishAll(world).values()];
+  await world.pin((pin) => ({ ...pin, pinnedAt: world.clock.now() - 40 * DAY }));
+  return newer;
 }
 
 /** Commits what `everswarm machine refresh` does, for all groups of the Swarm that have finished a rollout. */

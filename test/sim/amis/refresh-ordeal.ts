@@ -8,7 +8,7 @@ import { isWholeWithin } from '../planted/scenario.ts';
 import { specOf } from '../spec.ts';
 import { MINUTE, viaLeader } from '../stories/story.ts';
 import { createWorld, type World } from '../world.ts';
-import { publishAll } from './new-amis.ts';
+import { publishAll, WINDOW_OPENS } from './new-amis.ts';
 import { DAY } from './shop.ts';
 
 /** A cluster with a site, and the monthly refresh that it gets. */
@@ -53,7 +53,11 @@ export async function playRefresh(
   ordeal: RefreshOrdeal,
   eachSecond: (world: World) => unknown = () => {},
 ): Promise<RefreshResult> {
-  const world = await createWorld({ seed: ordeal.seed, spec: specFor(ordeal), overrides: { checksServices: true } });
+  const world = await createWorld({
+    seed: ordeal.seed,
+    spec: specFor(ordeal),
+    overrides: { checksServices: true, startsAt: WINDOW_OPENS },
+  });
   await openSite(world, ordeal);
   const isNew = publishNewAmi(world, ordeal);
   await world.pin((pin) => ({ ...pin, pinnedAt: world.clock.now() - 31 * DAY }));

@@ -6,13 +6,13 @@ import type { Overrides } from '../overrides.ts';
 import { run } from '../planted/scenario.ts';
 import { MINUTE, viaLeader } from '../stories/story.ts';
 import { createWorld } from '../world.ts';
-import { publishAll } from './new-amis.ts';
+import { publishAll, withoutWindow } from './new-amis.ts';
 
 export const DAY = 24 * 60 * MINUTE;
 
 /** A whole cluster with a service on all machines. There is a newer AMI. */
 export async function shop(spec: ClusterSpec, flaw?: AmiFlaw, overrides: Overrides = {}) {
-  const world = await createWorld({ seed: 1, spec, overrides, scheduled: false });
+  const world = await createWorld({ seed: 1, spec: withoutWindow(spec), overrides, scheduled: false });
   const { truth, store, fleet, clock } = world;
   const minute = async () => {
     world.lambda.invoke('schedule');

@@ -113,10 +113,13 @@ describe('a new AMI', () => {
     assert.equal(withNewAmi(), 2);
   });
 
-  it('needs no proof if the former one is withdrawn', async () => {
-    const { world, newer, expire, settle, withNewAmi } = await shop(specOf(1, 2), 'drops-vxlan');
+  it('stays on one machine if it fails and the former one is withdrawn, until a person resumes', async () => {
+    const { world, newer, expire, until, settle, withNewAmi } = await shop(specOf(1, 2), 'drops-vxlan');
     for (const former of newer.keys()) withdrawImage(world.region.internals.ec2, former);
     await expire();
+    await until(async () => (await world.store.load()).records.rollouts.get('workers')?.pause !== undefined);
+    assert.equal(withNewAmi(), 1);
+    await world.store.setRolloutPause('workers', undefined);
     await settle();
     assert.equal(withNewAmi(), 2);
   });

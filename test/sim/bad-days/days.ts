@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import { type AlarmKey, TAG } from '../../../lib/base/names.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
-import { publishAll } from '../amis/new-amis.ts';
+import { publishAll, withoutWindow } from '../amis/new-amis.ts';
 import { SPARE, takeCapacity, withFallbackTypes } from '../capacity/ordeal.ts';
 import { withGroup } from '../changes.ts';
 import { HOME_IDS, specOf, withHomes } from '../spec.ts';
@@ -242,7 +242,7 @@ const MACHINE_DAYS: readonly BadDay[] = [
   },
   {
     name: 'a new AMI breaks the overlay networks',
-    spec: THREE,
+    spec: withoutWindow(THREE),
     async spoil(world) {
       publishAll(world, 'drops-vxlan');
       await world.pin((pin) => ({ ...pin, pinnedAt: world.clock.now() - 31 * DAY }));

@@ -16,6 +16,8 @@ const SCHEDULES = {
   '1-59/2 * * * *': (time) => (time / MINUTE) % 2 === 1,
   '*/5 * * * *': (time) => (time / MINUTE) % 5 === 0,
   '0 * * * *': (time) => (time / MINUTE) % 60 === 0,
+  // 03:00 UTC in winter, when the maintenance window opens.
+  '0 4 * * *': (time) => (time / MINUTE) % (24 * 60) === 3 * 60,
   '30 2 * * *': (time) => NIGHTS.has(time),
   '61 * * * *': () => false,
 } satisfies Readonly<Record<string, (time: number) => boolean>>;

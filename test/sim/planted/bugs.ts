@@ -4,6 +4,7 @@ import { replicaBugs } from '../replicas/planted.ts';
 import { sideBugs } from '../side/planted.ts';
 import { slowBugs } from '../slow/planted.ts';
 import { startBugs } from '../starts/planted.ts';
+import { visitorBugs } from '../visitors/planted.ts';
 import { addressBugs } from './addresses.ts';
 import { endingBugs } from './ending.ts';
 import { ensembleBugs } from './ensemble.ts';
@@ -56,4 +57,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...sideBugs,
   ...startBugs,
   ...slowBugs,
+  ...visitorBugs,
 ];

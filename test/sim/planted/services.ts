@@ -1,3 +1,4 @@
+import type { PlanInput } from '../../../lib/cluster/input.ts';
 import type { MachineProbe } from '../../../lib/cluster/seen/observation.ts';
 import { listsFail, silentLeader } from '../stories/drains.ts';
 import { changedInput, changedPlan, type PlantedBug, withAnswers } from './planted-bug.ts';
@@ -48,10 +49,18 @@ export const serviceBugs: readonly PlantedBug[] = [
 /** These machines seem to report that no service has a label. */
 function withoutLists(isMeant: (probe: MachineProbe) => boolean): PlantedBug['plant'] {
   return changedInput((input) =>
-    withAnswers(input, (outcome) =>
+    withAnswers(withoutWorkloads(input), (outcome) =>
       outcome.kind === 'answered' && isMeant(outcome.probe)
         ? { ...outcome, probe: { ...outcome.probe, services: undefined } }
         : outcome,
     ),
   );
+}
+
+/** Empties the impact check's list of services, from which the controller would also learn what must move first. */
+function withoutWorkloads(input: PlanInput): PlanInput {
+  const { impact } = input.observation;
+  if (impact?.workloads === undefined) return input;
+  const workloads = { ...impact.workloads, services: [] };
+  return { ...input, observation: { ...input.observation, impact: { ...impact, workloads } } };
 }

@@ -68,12 +68,12 @@ function spreadLocalData(world: World): Promise<void> {
 }
 
 /** On a Monday, all images are six weeks old, and there are newer ones. */
-function oldImages(how: 'on a disk' | 'local'): Story {
+function oldImages(): Story {
   return {
     ...stories.NEW_DISK,
     async prepare(world) {
       const { store, region } = world;
-      await (how === 'local' ? spreadLocalData(world) : stories.deployDb(world, how));
+      await stories.deployDb(world, 'on a disk');
       await run(world, 3 * MINUTE);
       for (const parameter of region.internals.ec2.publicParameters.keys())
         publishImage(region.internals.ec2, parameter);
@@ -235,13 +235,6 @@ export const volumeBugs: readonly PlantedBug[] = [
     })),
   },
   {
-    name: 'refresh-ends-local-data',
-    breaks: 'the controller refreshes a group in which a service has a local volume',
-    caughtBy: ['local-data-is-spared'],
-    scenario: scenarioOf(oldImages('local')),
-    plant: overlooksLocalData,
-  },
-  {
     name: 'shrinking-ends-local-data',
     breaks: 'the controller removes a spare worker on which a service has a local volume',
     caughtBy: ['local-data-is-spared'],
@@ -252,7 +245,7 @@ export const volumeBugs: readonly PlantedBug[] = [
     name: 'refreshes-a-home-at-once',
     breaks: 'the controller refreshes the home of a disk outside the window',
     caughtBy: ['refresh-keeps-to-the-window'],
-    scenario: scenarioOf(oldImages('on a disk')),
+    scenario: scenarioOf(oldImages()),
     plant: changedInput((input) => {
       const { committed } = input;
       return { ...input, committed: { ...committed, spec: { ...committed.spec, volumes: { window: 'any' } } } };

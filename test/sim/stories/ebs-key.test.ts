@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { TAG } from '../../../lib/base/names.ts';
-import { publishAll } from '../amis/new-amis.ts';
+import { makeRefreshDue, WINDOW_OPENS } from '../amis/new-amis.ts';
 import { awsError } from '../aws-error.ts';
 import { CHANGES, withGroup } from '../changes.ts';
 import { acceptOutage } from '../outages/people.ts';
@@ -30,7 +30,7 @@ async function play(story: Play, spec = specOf(3, 2), overrides: Overrides = {})
     await run(world, 3 * MINUTE);
     await story(world);
   };
-  assert.deepEqual(await runScenario(1, overrides, settled, spec), []);
+  assert.deepEqual(await runScenario(1, { startsAt: WINDOW_OPENS, ...overrides }, settled, spec), []);
 }
 
 const roll =
@@ -47,10 +47,7 @@ const order: Play = async ({ truth, store, clock }) => {
   await store.setOrder(instanceId, { instanceId, what: 'replace', by: 'ada', reason: 'old', at: clock.now() });
 };
 
-const refresh: Play = (world) => {
-  publishAll(world);
-  return world.pin((pin) => ({ ...pin, pinnedAt: world.clock.now() - 40 * 24 * 60 * MINUTE }));
-};
+const refresh: Play = async (world) => void (await makeRefreshDue(world));
 
 const refusing = (error: Error, matches: (name: string, input: object) => boolean): Overrides => ({
   carry:

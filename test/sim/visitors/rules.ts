@@ -2,13 +2,16 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AgentTask } from '../../../lab/machines/host.ts';
 import type { ServiceRecord } from '../../../lab/machines/simulated/swarm/log.ts';
 import { localData } from '../../../lab/machines/simulated/swarm/mounts.ts';
+import { eligible } from '../../../lab/machines/simulated/swarm/orchestrator.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import { clusterDocument } from '../../../lib/aws/ssm/documents/documents.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { DOCUMENTS, type DocumentKey, TAG, VOLUME_LABELS } from '../../../lib/base/names.ts';
+import type { ConfirmedLosses } from '../../../lib/spec/spec.ts';
 import type { SentCall } from '../aws-layer.ts';
 import type { RuleParts } from '../invariants.ts';
 import type { Timeline } from '../timeline.ts';
+import { isManager } from '../victims.ts';
 import { calmWeather, type Weather } from '../weather.ts';
 
 /** What the controller stops must work again within this time, plus the time that the service needs to start. */
@@ -17,6 +20,8 @@ export const RETURN_LIMIT = 10 * 60_000;
 const DECISION_AGE = 60_000;
 /** The steps that remove one machine follow each other within this time. */
 const REMOVAL_LASTS = 15 * 60_000;
+/** Swarm replaces the tasks of a lost machine within this time. */
+const SWARM_RECOVERS = 2 * 60_000;
 const CALM = calmWeather();
 
 const STOPS_OWN_MACHINE: ReadonlySet<DocumentKey | undefined> = new Set(['engine-restart', 'engine-stop']);
@@ -26,7 +31,13 @@ interface VisitorParts extends Pick<RuleParts, 'inside' | 'truth' | 'report'> {
   readonly timeline: Timeline;
   readonly weather: Weather;
   readonly clock: Clock;
-  isSurplus(instance: Instance): boolean;
+  /** The losses that a person has accepted with the last change of the spec. */
+  readConfirmed(): ConfirmedLosses | undefined;
+}
+
+interface LocalCopy {
+  readonly service: ServiceRecord;
+  readonly volume: string;
 }
 
 /** A service or a URL that visitors can use. */
@@ -43,8 +54,8 @@ interface Offering {
  */
 export class VisitorRules {
   readonly #parts: VisitorParts;
-  /** By instance id: when the controller first disrupted the machine while it worked. */
-  readonly #disruptedAt = new Map<string, number>();
+  /** By instance id: when the controller began to disrupt the working machine, and which volumes had data there. */
+  readonly #disruptions = new Map<string, { readonly at: number; readonly copies: readonly LocalCopy[] }>();
 
   constructor(parts: VisitorParts) {
     this.#parts = parts;
@@ -56,7 +67,12 @@ export class VisitorRules {
     const key = DOCUMENTS.find((one) => clusterDocument(truth.spec.cluster, one).name === documentName);
     if (STOPS_OWN_MACHINE.has(key)) this.#noteDisruption(instanceId);
     if (!STOPS_NAMED_NODES.has(key)) return;
-    for (const nodeId of parameters['nodes']?.[0]?.split(',') ?? []) this.#noteDisruption(truth.holderOf(nodeId));
+    const isDrain = key === 'node-drain' && parameters['availability']?.[0] !== 'pause';
+    for (const nodeId of parameters['nodes']?.[0]?.split(',') ?? []) {
+      this.#noteDisruption(truth.holderOf(nodeId));
+      // A task that starts on another machine gets an empty volume there.
+      if (isDrain) this.#checkLocalData(truth.holderOf(nodeId), ({ service }) => this.#movesAway(service, nodeId));
+    }
   }
 
   /** A call of the controller is about to take effect. */
@@ -65,64 +81,109 @@ export class VisitorRules {
     const instanceIds: string[] = Reflect.get(input, 'InstanceIds');
     for (const instanceId of instanceIds) {
       this.#noteDisruption(instanceId);
-      if (name === 'TerminateInstances') this.#checkLocalData(instanceId);
+      const keepsDisk = this.#parts.truth.instance(instanceId)?.tags.has(TAG.logicalId);
+      if (name === 'TerminateInstances' && !keepsDisk) this.#checkLocalData(instanceId, () => true);
     }
   }
 
   #noteDisruption(instanceId = ''): void {
-    const { truth, clock, isSurplus } = this.#parts;
+    const { truth, clock } = this.#parts;
     const machine = truth.instance(instanceId);
-    if (machine === undefined || !truth.works(machine) || truth.lies(instanceId)) return;
-    // A person who declares fewer machines for the services accepts that some of them stop for good.
-    if (truth.isKeptFree(machine) || (isSurplus(machine) && !truth.isOutdated(machine))) return;
-    if (!this.#disruptedAt.has(instanceId)) this.#disruptedAt.set(instanceId, clock.now());
+    // Dead machines, and machines that EC2 retires, wait for nothing.
+    if (machine === undefined || !truth.works(machine) || truth.lies(instanceId) || machine.scheduled.length > 0)
+      return;
+    if (clock.now() - (this.#disruptions.get(instanceId)?.at ?? -Infinity) > REMOVAL_LASTS) {
+      this.#disruptions.set(instanceId, { at: clock.now(), copies: this.#listCopies(instanceId) });
+    }
     for (const offering of this.#listOfferings()) {
       const machines = offering.findMachines();
       const isLast = machines.length > 0 && machines.every((id) => id === instanceId);
-      if (isLast) void this.#expectReturn(offering, instanceId);
+      if (isLast) void this.#expectReturn(offering, machine);
     }
   }
 
-  async #expectReturn({ name, service, findMachines }: Offering, instanceId: string): Promise<void> {
-    const { truth, clock, report } = this.#parts;
+  /** A fault only gives the service its time again, unless it can have caused a lasting outage of this service. */
+  async #expectReturn({ name, service, findMachines }: Offering, machine: Instance): Promise<void> {
+    const { truth, clock, timeline, weather, report, readConfirmed } = this.#parts;
     const stoppedAt = clock.now();
     const limit = RETURN_LIMIT + (service.healthyAfter ?? 0);
-    let hasStopped = false;
-    while (clock.now() - stoppedAt < limit) {
+    const mayLackPlace = truth.ordered.has(machine.id) || readConfirmed()?.services.includes(service.name) === true;
+    let [hasStopped, wasAwsFaulty] = [false, false];
+    while (clock.now() - stoppedAt < limit || (hasStopped && timeline.since('fault') < SWARM_RECOVERS)) {
       await clock.sleep(5_000);
-      const present = truth.state()?.services.get(service.id) ?? service;
-      if (this.#hasNewFault(stoppedAt) || present.replicas === 0 || present.crashesAfter !== undefined) return;
-      if (truth.state()?.services.has(service.id) === false) return;
+      wasAwsFaulty ||= !isDeepStrictEqual(weather, CALM);
       const works = findMachines().length > 0;
       if (works && hasStopped) return;
       hasStopped = !works;
     }
-    if (!hasStopped) return;
-    report('what-stops-comes-back', `${name} is down ${limit / 60_000} min after the controller stopped ${instanceId}`);
+    const present = truth.state() === undefined ? service : truth.state()?.services.get(service.id);
+    if (!hasStopped || present === undefined || present.replicas === 0 || present.crashesAfter !== undefined) return;
+    const deeds = timeline.listDeeds(clock.now() - stoppedAt + DECISION_AGE);
+    if (deeds.some((deed) => namesService(deed, service))) return;
+    // Swarm needs neither AWS nor the controller to start a task on a machine that works.
+    const needsMachine = this.#findPlaces(present).length === 0 || present.mounts?.some(({ hasDevice }) => hasDevice);
+    if (needsMachine && (mayLackPlace || wasAwsFaulty || deeds.some((deed) => this.#canDelaySuccessor(deed, machine))))
+      return;
+    report('what-stops-comes-back', `${name} is down ${limit / 60_000} min after the controller stopped ${machine.id}`);
   }
 
-  #hasNewFault(stoppedAt: number): boolean {
-    const { timeline, weather, clock } = this.#parts;
-    const sinceDecision = clock.now() - stoppedAt + DECISION_AGE;
-    const hasUserActed = timeline.since('user') < clock.now() - stoppedAt;
-    return timeline.since('fault') < sinceDecision || hasUserActed || !isDeepStrictEqual(weather, CALM);
+  /** False for what has happened only to other services, or only to the workers of other groups. */
+  #canDelaySuccessor(deed: string, machine: Instance): boolean {
+    const { truth } = this.#parts;
+    const named = truth.instances().filter(({ id }) => deed.includes(id));
+    if (named.length > 0)
+      return named.some((one) => isManager(one) || one.tags.get(TAG.group) === machine.tags.get(TAG.group));
+    const isAboutService = [...(truth.state()?.services.values() ?? [])].some((service) => namesService(deed, service));
+    return !isAboutService && !deed.startsWith('spec version');
   }
 
-  /** Without a person's order or a change of the spec, no working machine ends with a volume that a service needs. */
-  #checkLocalData(instanceId: string): void {
-    const { truth, clock, report, isSurplus } = this.#parts;
-    const machine = truth.instance(instanceId);
-    const disk = truth.engine(instanceId)?.disk;
-    const disruptedAt = this.#disruptedAt.get(instanceId) ?? -Infinity;
-    if (machine === undefined || disk === undefined || machine.tags.has(TAG.logicalId)) return;
-    if (clock.now() - disruptedAt > REMOVAL_LASTS || this.#hasNewFault(disruptedAt)) return;
-    const isDeclared = machine.tags.get(TAG.configHash) === truth.desiredHash(machine.tags.get(TAG.group) ?? '');
-    if (!isDeclared || isSurplus(machine) || truth.ordered.has(instanceId) || machine.scheduled.length > 0) return;
+  /** The nodes of working machines on which Swarm would place a task of the service. */
+  #findPlaces(service: ServiceRecord): readonly string[] {
+    const { truth } = this.#parts;
+    const state = truth.state();
+    return (state === undefined ? [] : eligible(state, service)).flatMap(({ id }) => {
+      const machine = truth.instance(truth.holderOf(id) ?? '');
+      return machine !== undefined && truth.works(machine) ? id : [];
+    });
+  }
+
+  #movesAway(service: ServiceRecord, nodeId: string): boolean {
+    const runsThere = this.#findTasks(service).includes(this.#parts.truth.holderOf(nodeId) ?? '');
+    return runsThere && this.#findPlaces(service).some((id) => id !== nodeId);
+  }
+
+  /** The local volumes with data, except those of a task that may have arrived after the controller's decision. */
+  #listCopies(instanceId: string): readonly LocalCopy[] {
+    const { truth, clock } = this.#parts;
+    const [state, disk] = [truth.state(), truth.engine(instanceId)?.disk];
+    if (state === undefined || disk === undefined) return [];
+    const confirmed = this.#parts.readConfirmed();
+    const givenUp = confirmed?.instanceIds.includes(instanceId) ? confirmed.volumes : [];
     const { key, value } = VOLUME_LABELS.disposable;
-    for (const { name, labels, mounts = [] } of truth.state()?.services.values() ?? []) {
-      const lost = mounts.find(({ volume, hasDevice }) => !hasDevice && (localData(disk, volume) ?? 0) > 0);
-      if (lost === undefined || labels[key] === value) continue;
-      report('only-copy-stays', `the controller ends ${instanceId}, which has the volume ${lost.volume} of ${name}`);
+    const arrivals = [...state.tasks.values()].filter(
+      ({ nodeId, since }) => truth.holderOf(nodeId) === instanceId && clock.now() - since < DECISION_AGE,
+    );
+    return [...state.services.values()]
+      .filter(({ id, labels }) => labels[key] !== value && arrivals.every(({ serviceId }) => serviceId !== id))
+      .flatMap((service) =>
+        (service.mounts ?? []).flatMap(({ volume, hasDevice }) => (hasDevice ? [] : { service, volume })),
+      )
+      .filter(({ volume }) => (localData(disk, volume) ?? 0) > 0 && !givenUp.includes(volume));
+  }
+
+  /** Only a person's consent, a bad AMI or a fault of the machine itself lets a service lose a local volume. */
+  #checkLocalData(instanceId: string | undefined, isLost: (copy: LocalCopy) => boolean): void {
+    const { truth, inside, clock, timeline, report } = this.#parts;
+    const machine = truth.instance(instanceId ?? '');
+    const { at = -Infinity, copies = [] } = this.#disruptions.get(instanceId ?? '') ?? {};
+    if (machine === undefined || clock.now() - at > REMOVAL_LASTS || truth.ordered.has(machine.id)) return;
+    if (inside.ec2.images.get(machine.imageId)?.flaw !== undefined) return;
+    if (timeline.listDeeds(clock.now() - at + DECISION_AGE).some((deed) => deed.includes(machine.id))) return;
+    for (const { service, volume } of copies.filter(isLost)) {
+      report(
+        'only-copy-stays',
+        `the controller stops ${machine.id}, which has the volume ${volume} of ${service.name}`,
+      );
     }
   }
 
@@ -154,4 +215,9 @@ export class VisitorRules {
     const managers = truth.live().filter(({ privateIp }) => truth.managerIds().includes(privateIp));
     return managers.filter((manager) => truth.works(manager)).map(({ id }) => id);
   }
+}
+
+function namesService(deed: string, { name, mounts = [] }: ServiceRecord): boolean {
+  const words = deed.split(/[^\w-]+/);
+  return words.includes(name) || mounts.some(({ volume }) => words.includes(volume));
 }

@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { localData } from '../../../lab/machines/simulated/swarm/mounts.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import type { MachineOrder } from '../../../lib/cluster/records.ts';
-import { publishAll } from '../amis/new-amis.ts';
+import { makeRefreshDue, WINDOW_OPENS } from '../amis/new-amis.ts';
+import { awsError } from '../aws-error.ts';
 import { CHANGES, withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { isWholeWithin, run, runScenario } from '../planted/scenario.ts';
@@ -17,7 +18,7 @@ import { deployFragile, FRAGILE, findFragileMachine, strikeLatentFault } from '.
 const FOREVER = { cause: 'runtime', lasts: 'forever' } as const;
 
 async function story(spec: ReturnType<typeof specOf>, play: (world: World) => Promise<void>, more: Overrides = {}) {
-  assert.deepEqual(await runScenario(1, { checksServices: true, ...more }, play, spec), []);
+  assert.deepEqual(await runScenario(1, { checksServices: true, startsAt: WINDOW_OPENS, ...more }, play, spec), []);
 }
 
 const listMachines = ({ truth }: World) => truth.live().map(({ id }) => id);
@@ -31,11 +32,6 @@ async function orderReplacement(world: World, { id }: Instance, more: Partial<Ma
   truth.ordered.add(id);
   timeline.add('user', `orders the replacement of ${id}`);
   await store.setOrder(id, { instanceId: id, what: 'replace', by: 'ada', reason: 'old', at: clock.now(), ...more });
-}
-
-async function makeRefreshDue(world: World): Promise<void> {
-  publishAll(world);
-  await world.pin((pin) => ({ ...pin, pinnedAt: world.clock.now() - 40 * 24 * 60 * MINUTE }));
 }
 
 async function expectEnd(world: World, machine: Instance, minutes: number): Promise<void> {
@@ -248,4 +244,21 @@ it('a check that keeps failing delays a rollout, but does not block it', () => {
     },
     failing,
   );
+});
+
+it('a dry run that EC2 refuses for a lasting reason costs no manager', () => {
+  const carry: Overrides['carry'] =
+    (real) =>
+    (service, name, input, ...rest) =>
+      Reflect.get(input, 'InstanceType') === 't4g.medium'
+        ? Promise.reject(awsError('InvalidParameterCombination', 400))
+        : real(service, name, input, ...rest);
+  const play = async (world: World) => {
+    const before = listMachines(world);
+    await world.commit((spec) => withGroup(spec, 'managers', { instanceType: 't4g.medium' }));
+    await run(world, 5 * MINUTE);
+    assert.deepEqual(listMachines(world), before);
+    assert.match(readMail(world), /InvalidParameterCombination.*declare another instanceType/);
+  };
+  return story(specOf(3, 0), play, { carry });
 });

@@ -1,8 +1,7 @@
 import { mountsOf } from '../../../lab/machines/simulated/swarm/mounts.ts';
-import type { Instance } from '../../../lab/region/ec2/model.ts';
 import type { RegionInternals } from '../../../lab/region/region.ts';
 import type { Store } from '../../../lib/aws/store/store.ts';
-import { TAG } from '../../../lib/base/names.ts';
+import { VOLUME_LABELS } from '../../../lib/base/names.ts';
 import type { CommittedSpec } from '../../../lib/spec/spec.ts';
 import { withPut } from '../../support/store-calls.ts';
 import type { Truth } from '../truth.ts';
@@ -20,7 +19,7 @@ interface Parts {
   report(rule: string, what: string): void;
 }
 
-/** What the controller begins by itself must spare local data, and must stop homes only in the window: Safety 24. */
+/** Shrinking must spare local data, and a refresh must begin in the window: Safety 24. */
 export class SparingRules {
   readonly #parts: Parts;
 
@@ -47,7 +46,7 @@ export class SparingRules {
     };
   }
 
-  /** The replacement of a withdrawn image is none, because it never waits. */
+  /** The replacement of a withdrawn image is none, because lost machines need the new image at once. */
   #isRefresh(group: string, before: CommittedSpec | undefined, after: CommittedSpec): boolean {
     const { images, publicParameters } = this.#parts.inside.ec2;
     const [former = '', next = ''] = [before?.images[group]?.imageId, after.images[group]?.imageId];
@@ -59,15 +58,8 @@ export class SparingRules {
     const now = new Date(inside.ec2.context.clock.now());
     const hour = now.getUTCHours();
     const isInWindow = now.getUTCDay() === WINDOW.weekday && hour >= WINDOW.fromHour && hour < WINDOW.toHour;
-    for (const machine of truth.live().filter(({ tags }) => tags.get(TAG.group) === group)) {
-      this.#checkLocalData(machine.id, `refreshes ${group}`);
-      if (isInWindow || !this.#isHome(machine)) continue;
-      report('refresh-keeps-to-the-window', `the controller refreshes the home ${machine.id} at ${now.toUTCString()}`);
-    }
-  }
-
-  #isHome({ id }: Instance): boolean {
-    return mountsOf(this.#parts.truth.engine(id)).some(({ disk }) => disk !== undefined);
+    if (isInWindow || truth.spec.volumes?.window !== undefined) return;
+    report('refresh-keeps-to-the-window', `the controller refreshes ${group} at ${now.toUTCString()}`);
   }
 
   #checkLocalData(instanceId: string, what: string): void {
@@ -77,6 +69,7 @@ export class SparingRules {
       // A person has given the service a disk, or has removed it. Its task is about to stop.
       const service = [...(truth.state()?.services.values() ?? [])].find(({ name }) => name === mounted.service);
       if (service?.mounts?.some(({ hasDevice }) => !hasDevice) !== true) continue;
+      if (service.labels[VOLUME_LABELS.disposable.key] === VOLUME_LABELS.disposable.value) continue;
       report('local-data-is-spared', `the controller ${what}, although ${instanceId} has the local ${mounted.volume}`);
     }
   }

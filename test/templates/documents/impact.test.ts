@@ -78,6 +78,63 @@ it('impact takes an image for missing only if its registry has said so', async (
   assert.equal(made.asked.filter((path) => path.includes('nginx')).length, 1, 'Docker Hub counts each question');
 });
 
+it("impact takes a refusal of the machine's credentials for evidence, but no rate limit or outage", async () => {
+  const refusals: Readonly<Record<string, EngineAnswer>> = {
+    expired: [500, { message: 'Head "https://r.test/v2/expired/manifests/1": denied: denied' }],
+    limited: [403, { message: 'denied: rate limit exceeded' }],
+    silent: [500, { message: 'dial tcp: connect: permission denied' }],
+    wrong: [401, { message: 'unauthorized: incorrect username or password' }],
+  };
+  await using made = await createMachine(
+    new Map<string, EngineAnswer>([
+      ['/services', [200, Object.keys(refusals).map((name) => service(name, `r.test/${name}`))]],
+      ['/nodes', [200, [NODE]]],
+      ['/tasks', [200, []]],
+      ...Object.entries(refusals).map(([name, answer]) => [`/distribution/r.test/${name}/json`, answer] as const),
+    ]),
+  );
+  await made.machine.stub('docker-credential-everswarm', `echo '{"Username": "ada", "Secret": "old"}'`);
+  const { services } = parseWorkloads(await made.report('workloads'), ME) ?? assert.fail();
+  assert.deepEqual(
+    services.flatMap((one) => (one.isImageMissing && one.isImageRefused ? one.name : [])),
+    ['expired', 'wrong'],
+  );
+});
+
+it('impact calls an update failed only if a new task would be like those that have failed', async () => {
+  const updated = (name: string, State: string) => ({ ...service(name, 'new'), UpdateStatus: { State } });
+  const task = (ServiceID: string, Image: string, State = 'running', ForceUpdate = 0) => {
+    const CreatedAt = State === 'running' ? '2026-01-01T00:00:00Z' : '2026-01-02T00:00:00Z';
+    return { ServiceID, NodeID: 'n1', CreatedAt, Status: { State }, Spec: { ContainerSpec: { Image }, ForceUpdate } };
+  };
+  const services = [
+    updated('broken', 'paused'),
+    updated('hiccup', 'paused'),
+    updated('release', 'rollback_completed'),
+    updated('restart', 'rollback_completed'),
+  ];
+  const tasks = [
+    task('broken', 'old'),
+    task('hiccup', 'new'),
+    task('release', 'new'),
+    task('release', 'bad', 'failed'),
+    task('restart', 'new'),
+    task('restart', 'new', 'rejected', 1),
+  ];
+  await using made = await createMachine(
+    new Map<string, EngineAnswer>([
+      ['/services', [200, services]],
+      ['/nodes', [200, [NODE]]],
+      ['/tasks', [200, tasks]],
+    ]),
+  );
+  const listed = parseWorkloads(await made.report('workloads'), ME)?.services;
+  assert.deepEqual(
+    listed?.map(({ movement }) => movement?.update),
+    ['failed', 'paused', 'done', 'failed'],
+  );
+});
+
 it("impact lists the machine's volumes that have data, and its copies of missing images", async () => {
   const answers = new Map<string, EngineAnswer>([['/images/api:1/json', [200, {}]]]);
   await using made = await createMachine(answers);

@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../../../lib/base/names.ts';
 import { answers } from '../swarm/client.ts';
-import type { NodeRecord, ServiceRecord, SwarmState } from '../swarm/log.ts';
+import type { NodeRecord, ServiceRecord, SwarmState, TaskRecord } from '../swarm/log.ts';
 import { NODE_MIB } from '../swarm/orchestrator.ts';
 import { NODE_CPUS } from '../swarm/processors.ts';
 import type { World } from '../swarm/world.ts';
@@ -33,18 +33,39 @@ export async function impact(script: Script): Promise<Outcome> {
 
 function describeService(world: World, { tasks }: SwarmState, service: ServiceRecord): object {
   const { id, name, labels, nodeLabels = {}, memoryMiB = 0, cpus = 0, maxPerNode = 0, ports } = service;
-  const running = [...tasks.values()].filter(({ serviceId, state }) => serviceId === id && state === 'running');
+  const own = [...tasks.values()].filter(({ serviceId }) => serviceId === id);
+  const running = own.filter(({ state }) => state === 'running');
+  const isImageRefused = world.startFaults.refusedImages.has(name);
   return {
     name,
     mode: service.restart === 'none' ? 'job' : 'replicated',
     image: name,
-    isImageMissing: world.startFaults.deletedImages.has(name),
+    isImageMissing: world.startFaults.deletedImages.has(name) || isImageRefused,
+    isImageRefused,
     hosts: labels[ADDRESS_LABELS.host]?.split(',') ?? [],
     constraints: Object.entries(nodeLabels).map(([key, value]) => `node.labels.${key}==${value}`),
     reserved: { cpus, memoryMiB },
     maxPerNode,
     hostPorts: ports.flatMap(({ mode, published }) => (mode === 'host' ? `tcp/${published}` : [])),
     runsOn: running.map(({ nodeId }) => nodeId),
+    movement: describeMovement(world, service, own),
+  };
+}
+
+function describeMovement({ clock }: World, service: ServiceRecord, tasks: readonly TaskRecord[]): object {
+  const { id, replicas, order, isPaused, updater, force, changedAt, grace = 10_000, single } = service;
+  const hasWorkingTask = tasks.some((task) => task.force === force && task.state === 'running');
+  const paused = hasWorkingTask ? 'paused' : 'failed';
+  const unpaused = updater === undefined ? 'done' : 'running';
+  return {
+    id,
+    replicas,
+    restart: order === 'stop-first' ? 'all-at-once' : 'start-first',
+    update: isPaused ? paused : unpaused,
+    changedFor: clock.now() - changedAt,
+    stopGrace: grace,
+    unplaced: single === undefined ? Math.max(0, replicas - tasks.length) : 0,
+    busyOn: [...new Set(tasks.map(({ nodeId }) => nodeId))],
   };
 }
 

@@ -19,6 +19,8 @@ export interface StartFaults {
   readonly services: Map<string, (instanceId: string) => boolean>;
   /** The services whose image the registry no longer has. Their tasks start only where the image was pulled before. */
   readonly deletedImages: Set<string>;
+  /** The services whose registry refuses an expired token. That has the same effect on their tasks. */
+  readonly refusedImages: Set<string>;
 }
 
 export function machineFaultOf({ startFaults }: World, { instanceId, run }: Engine): BrokenStarts['cause'] | undefined {
@@ -28,7 +30,9 @@ export function machineFaultOf({ startFaults }: World, { instanceId, run }: Engi
 
 export function rejects(world: World, engine: Engine, service: string): boolean {
   if (machineFaultOf(world, engine) !== undefined) return true;
-  if (world.startFaults.deletedImages.has(service) && !engine.disk.images?.includes(service)) return true;
+  const { deletedImages, refusedImages } = world.startFaults;
+  const cannotPull = deletedImages.has(service) || refusedImages.has(service);
+  if (cannotPull && !engine.disk.images?.includes(service)) return true;
   return world.startFaults.services.get(service)?.(engine.instanceId) === true;
 }
 

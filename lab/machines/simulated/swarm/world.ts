@@ -70,7 +70,7 @@ export function createWorld(
     acknowledged: [],
     processors: new Processors(),
     scalings: [],
-    startFaults: { machines: new Map(), services: new Map(), deletedImages: new Set() },
+    startFaults: { machines: new Map(), services: new Map(), deletedImages: new Set(), refusedImages: new Set() },
     executions: new Map(),
     runs: 0,
     draw: (span) => within(options.random, span),

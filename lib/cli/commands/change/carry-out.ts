@@ -3,7 +3,7 @@ import type { EventRecord } from '../../../aws/store/events.ts';
 import { type Milliseconds, SECOND } from '../../../base/time.ts';
 import { assertCommittable, type ChangeProposal, commitProposal } from '../../../operate/change/proposal.ts';
 import type { RefreshProposal } from '../../../operate/change/refresh.ts';
-import { describeChangeImpact } from '../../../operate/order-impact.ts';
+import { addChangeImpact } from '../../../operate/order-impact.ts';
 import { pauseWarning } from '../../../operate/pause.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 import type { ClusterConnection, CommandContext } from '../../command-context.ts';
@@ -59,12 +59,12 @@ export async function applyProposal(
   }
   assertCommittable(proposal);
   if (unchecked !== undefined) terminal.note(`note: ${unchecked}`);
-  const warnings = [...(proposal.warnings ?? []), ...(await describeChangeImpact(operator, proposal))];
-  for (const warning of warnings) terminal.note(`warning: ${warning}`);
+  const reviewed = await addChangeImpact(operator, proposal);
+  for (const warning of reviewed.warnings ?? []) terminal.note(`warning: ${warning}`);
   const { pause } = proposal.situation.cluster.records;
   if (pause !== undefined) terminal.note(`note: ${pauseWarning(pause)}`);
   await confirm(context, `Apply this change to ${operator.cluster}?`);
-  const committed = await commitProposal(operator, proposal);
+  const committed = await commitProposal(operator, reviewed);
   terminal.note(`Version ${committed.version} is in force.`);
   const followed =
     wait && pause === undefined ? await followChange(context, operator, committed, timeoutMs) : undefined;

@@ -4,11 +4,12 @@ import {
   errorMessage,
   isAwsError,
   isBusyResource,
+  isCapacity,
   isImageRefused,
-  isUnauthorized,
   isUnavailable,
 } from '../../../aws/errors.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { imageExpiry } from '../../../cluster/groups/image-refresh.ts';
 import { hasSuccessor } from '../../../cluster/groups/replacement.ts';
 import type { LaunchRequest } from '../../../cluster/records.ts';
 import type { LaunchPermission } from '../../../cluster/seen/impact-seen.ts';
@@ -22,6 +23,8 @@ import { buildLaunchRequest, toRunInstancesInput } from './launch-request.ts';
  * The launch fields of a dry run. Real launches are numbered (`generation`) from 1, so none shares its client token.
  */
 export const DRY_RUN_LAUNCH = { kind: 'launch', generation: 0, replay: false, failures: 0 } as const;
+
+const QUOTAS = ['VcpuLimitExceeded', 'InstanceLimitExceeded'];
 
 /**
  * Asks EC2 with a dry run whether it would accept a launch, because a policy of the organisation may forbid all
@@ -42,9 +45,8 @@ export async function findLaunchRefusal(ec2: EC2Client, request: LaunchRequest):
 }
 
 /**
- * Asks EC2 with a dry run whether it would launch a machine's replacement. Only a denied permission counts as a no. A
- * full quota doesn't, because terminating the present machine frees its share. A withdrawn AMI doesn't either, because
- * the refused launch makes the controller replace the AMI.
+ * Asks EC2 with a dry run whether it would launch a machine's replacement. Each refusal counts that the real launch
+ * would meet too.
  */
 export async function trySuccessor(
   ec2: EC2Client,
@@ -55,7 +57,15 @@ export async function trySuccessor(
   if (request === undefined) return { kind: 'allowed' };
   try {
     const refusal = await findLaunchRefusal(ec2, request);
-    if (!isUnauthorized(refusal) || isImageRefused(refusal)) return { kind: 'allowed' };
+    if (refusal === undefined || isCapacity(refusal)) return { kind: 'allowed' };
+    // Terminating the present machine frees its share of the quota, which is enough for a machine of the same type.
+    if (QUOTAS.includes(errorCode(refusal)) && request.instanceType === instance.instanceType)
+      return { kind: 'allowed' };
+    // A refused launch makes the controller replace a withdrawn AMI, unless the group never refreshes its AMI.
+    const refreshes = cluster.groups.some(
+      (group) => group.name === instance.group && imageExpiry(cluster, group) !== undefined,
+    );
+    if (isImageRefused(refusal) && refreshes) return { kind: 'allowed' };
     // Cut off the encoded explanation that EC2 appends to a denied permission, because it has some thousand characters.
     const [message = ''] = errorMessage(refusal).split(' Encoded authorization failure message');
     return { kind: 'denied', reason: `${errorCode(refusal)}: ${message}` };

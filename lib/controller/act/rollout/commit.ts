@@ -19,7 +19,8 @@ interface Change {
  * Stores a new version of the cluster's settings as the controller, unless somebody has stored a newer one meanwhile.
  */
 export async function commitChange(
-  { version, ...changed }: CommittedSpec,
+  // A person's consent to losses ends here, because it must not cover a later refresh of the same machines.
+  { version, confirmed: _, ...changed }: CommittedSpec,
   { name, group, reason, what }: Change,
   { store, lease, clock }: ActContext,
 ): Promise<ActionOutcome> {

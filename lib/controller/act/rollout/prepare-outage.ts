@@ -6,6 +6,7 @@ import { describeSnapshots } from '../../../aws/ec2/state-volume-snapshots.ts';
 import { errorCode, errorMessage, isAwsError, isSnapshotTooSoon, isUnavailable } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
 import { ownEntry } from '../../../cluster/groups/groups.ts';
+import type { Outage } from '../../../cluster/groups/only-manager.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRequest } from '../../../cluster/records.ts';
 import type { ActionOf } from '../../plan/action.ts';
@@ -24,8 +25,8 @@ type Preparation = ActionOf<'prepareOutage'>;
 export async function prepareManagerOutage(action: Preparation, context: ActContext): Promise<ActionOutcome> {
   const { store, lease } = context;
   const { outage, version, goodVersion } = action;
-  const refuse = async (problem: string): Promise<ActionOutcome> => {
-    await store.put(lease, 'outage', { ...outage, problem });
+  const refuse = async (problem: string, kind?: Pick<Outage, 'lacksRollback'>): Promise<ActionOutcome> => {
+    await store.put(lease, 'outage', { ...outage, problem, ...kind });
     return failed('OutageRefused', problem, 'backoff');
   };
   let step = 'the checks failed';
@@ -35,7 +36,9 @@ export async function prepareManagerOutage(action: Preparation, context: ActCont
     const rollbackProblem =
       goodVersion === undefined ? undefined : await findLaunchProblem(goodVersion, action, context);
     if (rollbackProblem !== undefined)
-      return await refuse(`a rollback to its present configuration could not launch (${rollbackProblem})`);
+      return await refuse(`a rollback to its present configuration could not launch (${rollbackProblem})`, {
+        lacksRollback: true,
+      });
     step = 'its volume got no snapshot';
     const snapshotId = await takeSnapshotOnce(action, context);
     await store.put(lease, 'outage', outage);

@@ -1,11 +1,9 @@
 import { describeAmis, ImageError, readNewestAmi } from '../../../aws/ec2/images.ts';
 import { buildRefreshedAmiPin } from '../../../aws/ec2/pin-images.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../../aws/errors.ts';
-import { LOCAL_DATA_RULE } from '../../../cluster/disks/local-data.ts';
-import { ownEntry } from '../../../cluster/groups/groups.ts';
-import type { RefreshHold } from '../../../cluster/groups/refresh-delays.ts';
+import { declaredGroups, ownEntry } from '../../../cluster/groups/groups.ts';
+import { isAutomaticRefresh } from '../../../cluster/groups/refresh-window.ts';
 import type { ImageCheck } from '../../../cluster/records.ts';
-import { SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import { failedTrials, nextTrialAt } from '../../../cluster/trials/trial.ts';
 import { configHash } from '../../../spec/groups/config-hash.ts';
 import type { GroupSpec, PinnedImage } from '../../../spec/spec.ts';
@@ -53,12 +51,12 @@ export async function refreshImage(action: Refresh, context: ActContext): Promis
 }
 
 async function findNewestImage(
-  { group: name, onlyIfGone }: Refresh,
+  { group: name }: Refresh,
   { spec, pinned }: PinnedGroup,
   context: ActContext,
 ): Promise<PinnedImage> {
   const newest = await readNewestAmi(name, spec, context, context.clock.now());
-  if (onlyIfGone || newest.imageId === pinned.imageId) return newest;
+  if (newest.imageId === pinned.imageId) return newest;
   const goodHash = context.records.rollouts.get(name)?.good?.hash;
   return await buildRefreshedAmiPin({ spec, pinned, goodHash }, newest, context);
 }
@@ -74,7 +72,7 @@ async function handleFailedLookup(group: string, error: unknown, context: ActCon
 
 /**
  * Stores a newer AMI in the settings of a group of machines, so that a rollout follows. It only records the reason
- * instead if this AMI was rolled back before, or if the planner has postponed the update (`hold`).
+ * instead if this AMI was rolled back before.
  */
 async function adoptImage(
   action: Refresh,
@@ -82,7 +80,7 @@ async function adoptImage(
   context: ActContext,
 ): Promise<ActionOutcome> {
   const { committed, records } = context;
-  const { group: name, reason, hold, onlyIfGone } = action;
+  const { group: name, reason, onlyIfGone } = action;
   const previousCheck = records.imageChecks?.get(name);
   const hash = configHash(spec, newest, name);
   const problem = onlyIfGone ? undefined : explainNoRetry({ ...newest, hash }, previousCheck, context);
@@ -90,16 +88,12 @@ async function adoptImage(
     await recordCheck(name, { problem }, context);
     return succeededOutcome(problem);
   }
-  if (hold !== undefined) {
-    // Log the event about the postponed update before storing it, so that a crash repeats the event instead of losing
-    // it.
-    if (previousCheck?.isHeld !== true || previousCheck.at < pinned.pinnedAt)
-      await notifyOfHold(name, hold, pinned, context);
-    await recordCheck(name, { problem: hold.reason, isHeld: true }, context);
-    return succeededOutcome(`${newest.imageId} is newer, but ${hold.reason}`);
-  }
-
-  const changed = { ...committed, images: { ...committed.images, [name]: newest } };
+  // A person's change that meets a withdrawn AMI is still that person's change, and doesn't wait for the window.
+  const group = declaredGroups(context).find((declared) => declared.name === name);
+  const isAutomatic =
+    group !== undefined && (group.rollout.good?.hash === group.hash || isAutomaticRefresh(context, group));
+  const image = onlyIfGone && isAutomatic ? { ...newest, automaticFor: hash } : newest;
+  const changed = { ...committed, images: { ...committed.images, [name]: image } };
   const what = `replaces the image of ${name}, ${pinned.imageId}, by ${newest.imageId}`;
   const outcome = await commitChange(changed, { name: action.kind, group: name, reason, what }, context);
   // `refreshedTo` marks a routine AMI update, which is rolled back if it fails. If EC2 no longer offers the old AMI,
@@ -142,16 +136,4 @@ function explainNoRetry(
   }
   const isDueAgain = trials.some((trial) => trial.hash === hash);
   return hash === previousCheck?.refreshedTo && !isDueAgain ? `${rolledBack}; ${waits}` : undefined;
-}
-
-async function notifyOfHold(
-  group: string,
-  { reason, remedy }: RefreshHold,
-  { pinnedAt }: PinnedImage,
-  { store, clock, lease }: ActContext,
-): Promise<void> {
-  const rule = LOCAL_DATA_RULE;
-  const notice = { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${group}/${pinnedAt}`, rule, group };
-  const event = { at: clock.now(), kind: 'warning', name: rule, subject: group, fence: lease.fence } as const;
-  await store.log([{ ...event, reason: `not refreshing it: ${reason}. ${remedy}`, notice }]);
 }

@@ -45,6 +45,7 @@ interface JobState {
    * True if the job's record in DynamoDB was lost. Its past runs may have happened, so none of them is started late.
    */
   readonly isForgotten: boolean;
+  readonly deferredDue?: JobRecord['deferredDue'];
 }
 
 /**
@@ -57,10 +58,8 @@ export function decideDueTimes(job: JobState, { now, mayAct, isPaused, via }: Jo
   const lastStartedRun = runs.find(({ startedAt }) => startedAt !== undefined);
   // How late the controller started the job's last run, up to a limit. A scheduled run is normally skipped if the last
   // run is still going on, but the last run may overlap by this much, because its late start was not its own fault.
-  const lastStartDelay = Math.max(
-    0,
-    Math.min(JOB_LIMITS.lateness, (lastStartedRun?.startedAt ?? 0) - (lastStartedRun?.due ?? 0)),
-  );
+  const maxDelay = lastStartedRun?.due === job.deferredDue ? JOB_LIMITS.makeUp : JOB_LIMITS.lateness;
+  const lastStartDelay = Math.max(0, Math.min(maxDelay, (lastStartedRun?.startedAt ?? 0) - (lastStartedRun?.due ?? 0)));
   const busyUntil = isBusy ? now : (lastStartedRun?.endedAt ?? 0);
   const skipped = pending.filter((due) => busyUntil > due + lastStartDelay);
   const rest = pending.slice(skipped.length);
@@ -88,7 +87,7 @@ function explainMiss({ runs, isForgotten }: JobState, isPaused: boolean): string
   return 'the controller or the Swarm was not available';
 }
 
-function listPendingDueTimes(schedule: Schedule, after: Timestamp, now: Timestamp): readonly Timestamp[] {
+export function listPendingDueTimes(schedule: Schedule, after: Timestamp, now: Timestamp): readonly Timestamp[] {
   const times: number[] = [];
   const recent = now - JOB_LIMITS.makeUp - 1;
   for (const due of dueTimes(schedule, after)) {

@@ -4,8 +4,10 @@ import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { isRunOpen, type JobRecord } from '../../../cluster/jobs/records.ts';
 import type { JobList, JobTemplate, ListedRun } from '../../../cluster/seen/job-list.ts';
 import { runName } from '../../../spec/jobs/run-name.ts';
+import type { Schedule } from '../../../spec/jobs/schedule.ts';
 import { describeScheduleProblem, readSchedule } from '../../../spec/jobs/schedule.ts';
 import type { JobCommand } from './commands.ts';
+import { deferRuns } from './deferral.ts';
 import { decideDueTimes, findUndecidedStart, withEntry } from './due-times.ts';
 import { followRuns, type JobPlanContext, mayRunOutsideSwarm, planRunEndings, planRunRemovals } from './runs.ts';
 import { type JobMessage, takeDueJobMessages, withProblem, withUnreportedRun } from './when-to-notify.ts';
@@ -120,9 +122,20 @@ function planJob(
   // the Swarm may still show its node.
   const isSettling = runs.some(({ due, outcome }) => wereOpen.has(due) && outcome === 'lost');
   const mayAct = context.mayAct && !isSettling && forgottenAt === undefined;
+  return planDueRuns(job, { schedule, isBusy, isForgotten }, { ...context, mayAct });
+}
+
+function planDueRuns(
+  before: JobRecord,
+  state: { readonly schedule: Schedule; readonly isBusy: boolean; readonly isForgotten: boolean },
+  context: JobPlanContext,
+): { job: JobRecord; isBehind: boolean } {
+  const couldStart = context.mayAct && !state.isBusy && !state.isForgotten && !before.runs.some(isRunOpen);
+  const deferral = couldStart ? deferRuns(before, state.schedule, context) : { job: before, mustWait: false };
+  let { job } = deferral;
   const { entries, isBehind } = decideDueTimes(
-    { schedule, after: decidedUntil, runs, isBusy, isForgotten },
-    { ...context, mayAct },
+    { ...state, after: job.decidedUntil, runs: job.runs, deferredDue: job.deferredDue },
+    { ...context, mayAct: context.mayAct && !deferral.mustWait },
   );
   for (const entry of entries) {
     job = withUnreportedRun({ ...job, decidedUntil: entry.due, runs: withEntry(job.runs, entry) }, entry);

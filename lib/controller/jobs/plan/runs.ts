@@ -1,4 +1,5 @@
 import { formatAge } from '../../../base/text/words.ts';
+import type { Milliseconds } from '../../../base/time.ts';
 import { MINUTE, SECOND, type Timestamp } from '../../../base/time.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { isRunOpen, type RunRecord } from '../../../cluster/jobs/records.ts';
@@ -26,6 +27,10 @@ export interface JobPlanContext {
    * machine has a node
    */
   readonly oldestStray?: Timestamp | undefined;
+  /** During maintenance, a job starts only if its last run took less than this (`limitNewRuns`). @default no limit */
+  readonly maxDuration?: Milliseconds | undefined;
+  /** When the planned outage of the only manager began, if it has only just ended. @default there was none */
+  readonly outageSince?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
   readonly refusals: ReadonlyMap<string, string>;
 }

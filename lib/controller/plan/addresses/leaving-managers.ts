@@ -1,8 +1,12 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import type { HeldSymptom } from '../../../cluster/held-rules.ts';
+import { findMovableServices } from '../../../cluster/impact/impact.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Action, Plan } from '../action.ts';
+import type { DrainDelay } from '../waits.ts';
 import { createWait, withWaits } from '../waits.ts';
 import { isAboutToStop } from './targets.ts';
 import { whyTargetsUnknown } from './unseen.ts';
@@ -70,6 +74,37 @@ export function delayUntilRequestsEnd(cluster: Cluster, plan: Plan): Plan {
       leaving.map(({ wait }) => wait),
     ),
   };
+}
+
+/**
+ * Delays the drain of a manager that is being replaced or removed until the load balancer has let go of it. Otherwise
+ * the services that can run only there, such as a database, would be down during that wait.
+ */
+export function findDeregistrationDelay(
+  cluster: Cluster,
+  { actions }: Plan,
+  instance: InstanceSeen,
+): readonly DrainDelay[] {
+  const { balancer } = cluster.observation;
+  const { id, logicalId } = instance;
+  if (balancer === undefined || logicalId === undefined || cluster.allManagers.length === 1) return [];
+  const begins = actions.some((action) => action.kind === 'beginOperation' && action.operation.instanceId === id);
+  const isLeaving = cluster.managerIds.all.has(logicalId) && (begins || isBeingRemoved(cluster, instance));
+  if (!isLeaving) return [];
+  const routes = balancer.seen ? balancer.value.routes : [];
+  const targets = routes.flatMap((route) => route.targets).filter(({ address }) => address === logicalId);
+  const areTargetsKnown = whyTargetsUnknown(cluster) === undefined;
+  if ((areTargetsKnown && targets.length === 0) || servesHostPortAlone(cluster, instance)) return [];
+  const isDeregistered = areTargetsKnown && targets.every(({ state }) => state === 'draining');
+  const wait = createWait(cluster, isDeregistered ? NO_REQUESTS : DEREGISTERED, logicalId);
+  return [{ wait, isOver: cluster.now - wait.since >= LIMITS.balancer }];
+}
+
+/** True if a site with a port in host mode is down from the deregistration until the drain has moved its task. */
+function servesHostPortAlone(cluster: Cluster, instance: InstanceSeen): boolean {
+  return findMovableServices(cluster, { instance, kind: 'drain' }).some(
+    ({ service, runsElsewhere }) => !runsElsewhere && service.hosts.length > 0 && service.hostPorts.length > 0,
+  );
 }
 
 /** True if the action stops, demotes or removes one of these machines or nodes. */

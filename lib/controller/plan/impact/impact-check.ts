@@ -7,27 +7,14 @@
  */
 
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
-import { surveyLocalData } from '../../../cluster/disks/local-data.ts';
 import type { Group } from '../../../cluster/groups/groups.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
-import { keepsToWindow } from '../../../cluster/groups/refresh-delays.ts';
-import { hasSuccessor, isDrainVoluntary } from '../../../cluster/groups/replacement.ts';
+import { canDrainWait, hasSuccessor, isDrainVoluntary } from '../../../cluster/groups/replacement.ts';
 import { hasOnlyUnhealthyFlavors } from '../../../cluster/health/health.ts';
 import type { HeldRule } from '../../../cluster/held-rules.ts';
-import {
-  classifyDisruption,
-  findUnacceptedLosses,
-  isAcceptedBy,
-  isRefreshInWindow,
-} from '../../../cluster/impact/consent.ts';
-import {
-  assessImpact,
-  type Disruption,
-  type ImpactLoss,
-  losesOwnDisk,
-  type MachineImpact,
-} from '../../../cluster/impact/impact.ts';
+import { classifyDisruption, findUnacceptedLosses, needsForce } from '../../../cluster/impact/consent.ts';
+import { assessImpact, type Disruption, type ImpactLoss, losesOwnDisk } from '../../../cluster/impact/impact.ts';
 import { describeLosses, describeRemedy } from '../../../cluster/impact/in-words.ts';
 import { isKeyTrusted } from '../../../cluster/launches/key-trials.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -36,13 +23,15 @@ import type { ImpactQuestion } from '../../../cluster/seen/impact-seen.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { isDrainedForRemedy } from '../../../cluster/starts/faults.ts';
 import { mayRunTasks } from '../../../cluster/swarm/swarm-view.ts';
+import type { WaitReason } from '../../../cluster/waits/wait-kinds.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import { describeWaitReason } from '../../../cluster/waits/waits.ts';
-import { windowText } from '../../../spec/settings/disks.ts';
 import type { Action } from '../action.ts';
 import type { Draft } from '../draft.ts';
 import { proveKey } from '../rollout/key-trials.ts';
+import { mayHaveLocalData } from '../sizes/kept-for-data.ts';
 import { type DisruptionStep, findDisruptedMachines, StayingMachines, withoutMachines } from './disruptions.ts';
+import { findWorkDelay, hasMissedWindow, refuseOutsideWindow } from './timing.ts';
 
 /** Why a machine must not be disrupted now. */
 export interface ImpactRefusal {
@@ -58,11 +47,15 @@ export interface ImpactRefusal {
    * group may be disrupted instead. @default false
    */
   readonly isOwn?: boolean;
+  /** True if the machine only waits for a job or other work to end. @default false */
+  readonly awaitsWork?: boolean;
 }
 
 interface Verdict {
   readonly disruption: Disruption;
   readonly refusal: ImpactRefusal | undefined;
+  /** What the plan waits for if it wants this disruption. @default nothing */
+  readonly waits?: readonly WaitReason[];
 }
 
 const IMPACT_KNOWN = until('impactKnown');
@@ -82,6 +75,8 @@ export class ImpactCheck {
    */
   readonly #admitted = new Set<string>();
   readonly #held = new Set<string>();
+  /** The machines that the plan has tried to disrupt. A machine that it has only considered is judged again. */
+  readonly #planned = new Set<string>();
   readonly #staying: StayingMachines;
   /** By group of machines: whether its new machines can use the KMS key that encrypts EBS volumes. */
   readonly #provenKeys = new Map<Group, boolean>();
@@ -111,18 +106,25 @@ export class ImpactCheck {
   admit(instanceId: string, step: DisruptionStep): boolean {
     const verdict = this.#judge(instanceId, step);
     if (verdict === undefined) return true;
-    const { disruption, refusal } = verdict;
-    if (refusal === undefined) {
-      this.#admitted.add(instanceId);
-      this.#staying.remove(disruption.instance);
-      return true;
-    }
-    if (refusal.rule !== undefined && !this.#held.has(instanceId)) {
-      const name = disruption.instance.logicalId ?? instanceId;
-      this.#draft.hold(refusal.rule, name, `not ${DOING[disruption.kind]} ${name}, because ${refusal.reason}`);
-      this.#held.add(instanceId);
-    }
-    return false;
+    this.#planned.add(instanceId);
+    this.report(instanceId, step);
+    if (verdict.refusal !== undefined) return false;
+    this.#admitted.add(instanceId);
+    this.#staying.remove(verdict.disruption.instance);
+    return true;
+  }
+
+  /** Adds to the plan why a machine must not be disrupted now, and what the disruption waits for. */
+  report(instanceId: string, step: DisruptionStep): void {
+    const verdict = this.#judge(instanceId, step);
+    if (verdict === undefined || this.#held.has(instanceId)) return;
+    const { disruption, refusal, waits = [] } = verdict;
+    if (refusal?.rule === undefined && waits.length === 0) return;
+    this.#held.add(instanceId);
+    const name = disruption.instance.logicalId ?? instanceId;
+    for (const wait of waits) this.#draft.wait(wait, name);
+    if (refusal?.rule === undefined) return;
+    this.#draft.hold(refusal.rule, name, `not ${DOING[disruption.kind]} ${name}, because ${refusal.reason}`);
   }
 
   /** Checks a disruption without planning it, and without reporting a refusal. @returns `undefined` if it is allowed */
@@ -158,14 +160,52 @@ export class ImpactCheck {
     const earlierVerdict = this.#verdicts.get(instanceId);
     // Reuse the earlier decision about this machine, because every disruption begins with a drain. Only a termination
     // is checked again after a drain or a restart, because it can lose more than they do.
-    if (earlierVerdict !== undefined && (step !== 'end' || losesMachine(earlierVerdict.disruption)))
+    const isPlanned = this.#planned.has(instanceId) || isBeingRemoved(cluster, instance);
+    if (earlierVerdict !== undefined && isPlanned && (step !== 'end' || losesMachine(earlierVerdict.disruption)))
       return earlierVerdict;
     const ending = this.#staying.needsSuccessor(instance) ? 'replace' : 'remove';
     const disruption = { instance, alongWith: this.#admitted, kind: step === 'end' ? ending : step } as const;
     const hasStarted = isBeingRemoved(cluster, instance) || isDrainedForRemedy(cluster, instanceId);
-    const verdict = { disruption, refusal: hasStarted ? this.#checkKeyAgain(instance) : this.#check(disruption) };
+    const verdict = hasStarted ? this.#judgeAgain(instance) : this.#judgeFirst(disruption);
     this.#verdicts.set(instanceId, verdict);
     return verdict;
+  }
+
+  #judgeFirst(disruption: Disruption): Verdict {
+    const refusal = this.#check(disruption);
+    const verdict = refusal === undefined ? judgeWork(this.#cluster, disruption) : { disruption, refusal };
+    const group = this.#cluster.groups.find(({ name }) => name === disruption.instance.group);
+    if (verdict.refusal !== undefined || group === undefined || disruption.kind !== 'replace') return verdict;
+    return { ...verdict, refusal: this.#checkSuccessor(group) };
+  }
+
+  /**
+   * Checks a machine whose replacement or removal has begun. Until its drain, nothing has stopped, so the machine stays
+   * if a service has failed to move or the window has closed. A replacement is then given up, and a removal waits.
+   */
+  #judgeAgain(instance: InstanceSeen): Verdict {
+    const cluster = this.#cluster;
+    const isRolling = hasBegunOperation(cluster, instance.id, 'rolling');
+    const disruption = { instance, kind: isRolling ? 'replace' : 'remove' } as const;
+    const keyRefusal = this.#checkKeyAgain(instance);
+    if (keyRefusal !== undefined || !canDrainWait(cluster, instance)) return { disruption, refusal: keyRefusal };
+    // The machine is asked about as for a drain, because EC2 has allowed its successor already.
+    const drain = { instance, kind: 'drain' } as const;
+    this.#askAbout(drain);
+    const impact = assessImpact(cluster, disruption);
+    const failedMoves = impact.losses.filter(({ kind }) => kind === 'failed-update');
+    const refusal = hasMissedWindow(cluster, disruption)
+      ? refuseOutsideWindow(cluster, disruption, impact)
+      : refuseLosses(disruption, findUnacceptedLosses(cluster, disruption, failedMoves));
+    if (refusal !== undefined && isRolling)
+      this.#draft.act({ kind: 'endOperation', instanceId: instance.id, reason: refusal.reason });
+    const obstacle = refusal ?? this.#waitForAnswers(drain);
+    return obstacle === undefined ? judgeWork(cluster, disruption) : { disruption, refusal: obstacle };
+  }
+
+  #askAbout(disruption: Disruption): void {
+    const { id } = disruption.instance;
+    if (this.#cluster.observation.impact?.machines.has(id) !== true) this.#unasked.set(id, disruption);
   }
 
   /**
@@ -182,15 +222,12 @@ export class ImpactCheck {
 
   #check(disruption: Disruption): ImpactRefusal | undefined {
     const cluster = this.#cluster;
-    const group = cluster.groups.find(({ name }) => name === disruption.instance.group);
     const impact = assessImpact(cluster, disruption);
-    const hasAnswers = cluster.observation.impact?.machines.has(disruption.instance.id) === true;
-    if (!hasAnswers) this.#unasked.set(disruption.instance.id, disruption);
+    this.#askAbout(disruption);
     return (
       refuseLosses(disruption, findUnacceptedLosses(cluster, disruption, impact.losses)) ??
-      (group && refuseOutsideWindow(cluster, { disruption, group, impact })) ??
-      this.#waitForAnswers(disruption) ??
-      (group && disruption.kind === 'replace' ? this.#checkSuccessor(group) : undefined)
+      refuseOutsideWindow(cluster, disruption, impact) ??
+      this.#waitForAnswers(disruption)
     );
   }
 
@@ -262,12 +299,11 @@ function lacksAnswers(cluster: Cluster, disruption: Disruption): boolean {
   const { machines, workloads } = cluster.observation.impact ?? {};
   const seen = machines?.get(instance.id);
   const cause = classifyDisruption(cluster, disruption);
-  if (seen === undefined || cause === 'forced-order' || cause === 'unavoidable') return false;
+  if (seen === undefined || cause === 'forced') return false;
   if (seen.launch?.kind === 'unknown') return true;
-  if (cause === 'failed-ami' || cluster.nodesOn(instance.id).length === 0) return false;
+  if (cluster.nodesOn(instance.id).length === 0) return false;
   if (workloads === undefined) return true;
-  const mayHaveData =
-    !isAcceptedBy(cause, 'local-data') && surveyLocalData(cluster).volumes.some((candidate) => !candidate.isGlobal);
+  const mayHaveData = cause === 'automatic' && mayHaveLocalData(cluster);
   const mayHaveImage = workloads.services.some(({ isImageMissing }) => isImageMissing);
   return seen.copies === undefined && losesOwnDisk(disruption) && (mayHaveData || mayHaveImage);
 }
@@ -280,23 +316,13 @@ function refuseLosses(disruption: Disruption, losses: readonly ImpactLoss[]): Im
   return { rule: 'impact', reason: `${describeLosses(losses)}; ${describeRemedy(first)}; ${override}`, isOwn };
 }
 
-function formatOverride({ instance, kind }: Disruption, losses: readonly ImpactLoss[] = []): string {
-  const needsForce = losses.some((loss) => !isAcceptedBy('order', loss.kind));
+function formatOverride({ instance, kind }: Disruption, losses: readonly ImpactLoss[]): string {
   const verb = kind === 'drain' ? 'drain' : 'replace';
-  return `everswarm machine ${verb} ${instance.logicalId ?? instance.id}${needsForce ? ' --force' : ''}`;
+  return `everswarm machine ${verb} ${instance.logicalId ?? instance.id}${losses.some(needsForce) ? ' --force' : ''}`;
 }
 
-/**
- * Postpones the AMI update of a machine with a disk until the maintenance window. An update normally continues after
- * its window, but if it was delayed for long, a disk's service waits for the next window.
- */
-function refuseOutsideWindow(
-  cluster: Cluster,
-  { disruption, group, impact }: { disruption: Disruption; group: Group; impact: MachineImpact },
-): ImpactRefusal | undefined {
-  if (impact.disks.length === 0 || !keepsToWindow(cluster, group)) return undefined;
-  if (classifyDisruption(cluster, disruption) !== 'refresh' || isRefreshInWindow(cluster, group)) return undefined;
-  const when = `the refresh continues in the next window, ${windowText(cluster.committed.spec)}`;
-  const reason = `it has the disk of ${impact.disks.join(', ')}; ${when}; to do it now, run "${formatOverride(disruption)}"`;
-  return { rule: 'window', reason };
+function judgeWork(cluster: Cluster, disruption: Disruption): Verdict {
+  const { isDelayed, waits } = findWorkDelay(cluster, disruption);
+  const refusal = { rule: undefined, reason: 'a job is still running', isOwn: true, awaitsWork: true };
+  return { disruption, waits, refusal: isDelayed ? refusal : undefined };
 }

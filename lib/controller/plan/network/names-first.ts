@@ -29,8 +29,15 @@ export function delayUntilNamesResolve(cluster: Cluster, plan: Plan): Plan {
     .map(({ what, wait: { subject } }) => {
       return { rule: 'names' as const, subject, reason: `${what}; the drain follows`, until: undefined };
     });
-  const planWithReports = { ...plan, held: [...plan.held, ...held] };
-  const waits = wrong.filter(({ isOver }) => !isOver).map(({ wait }) => wait);
-  if (waits.length === 0) return planWithReports;
-  return { ...planWithReports, actions: withoutDrains(plan.actions, voluntary), waiting: withWaits(plan, waits) };
+  // A wait that is over stays in the plan, because it would otherwise start again while the drain is being prepared.
+  const planWithReports = {
+    ...plan,
+    held: [...plan.held, ...held],
+    waiting: withWaits(
+      plan,
+      wrong.map(({ wait }) => wait),
+    ),
+  };
+  if (wrong.every(({ isOver }) => isOver)) return planWithReports;
+  return { ...planWithReports, actions: withoutDrains(plan.actions, voluntary) };
 }

@@ -5,6 +5,7 @@ import { hasBeenHealthyLongEnough } from '../../../cluster/groups/healthy-second
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { explainReplacement, isReplacementDue, isReplacementUrgent } from '../../../cluster/groups/replacement.ts';
 import { findAnswer } from '../../../cluster/health/health.ts';
+import { needsRepair } from '../../../cluster/impact/worker-claims.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { isAtLogicalId, type Machine, type MachineAtLogicalId, machineNameOf } from '../../../cluster/machine.ts';
 import { hasBegunOperation } from '../../../cluster/operations.ts';
@@ -19,6 +20,7 @@ import { drainBeforeLeaving } from '../nodes/drain.ts';
 import { isUpdating } from '../services/start-first-drains.ts';
 import { holdWithoutConsent, planOutagePreparation } from './only-manager.ts';
 import { holdPausedRollout } from './outcome.ts';
+import { isRolloutStalled } from './stalled.ts';
 
 /** A group with its machines that the rollout must replace now. */
 interface Rolling {
@@ -39,22 +41,29 @@ export function rollLogicalIds(cluster: ClusterWithQuorum, draft: Draft): void {
   const begun = cluster.managers.flatMap(({ machine }) =>
     machine !== undefined && hasBegunOperation(cluster, machine.instance.id, 'rolling') ? [machine] : [],
   );
-  for (const group of new Set([...begun, ...atLogicalIds].map((machine) => machine.group))) {
+  // A group that has overtaken a waiting group finishes its machine before the waiting group continues.
+  const away = atLogicalIds.filter(({ instance }) => hasBegunOperation(cluster, instance.id, 'rolling'));
+  for (const group of new Set([...begun, ...away, ...atLogicalIds].map((machine) => machine.group))) {
     const groupMachines = atLogicalIds.filter((machine) => machine.group === group);
     holdPausedRollout(draft, group, groupMachines);
     const old = groupMachines.filter((machine) => isReplacementDue(cluster, machine));
     const [first] = old;
     if (first === undefined) continue;
-    if (isOnlyManager(group.spec)) {
-      // If the cluster's only manager can't be replaced yet, go on to the next group of machines, because the manager
-      // may wait for days, for example for a person's consent.
-      if (!rollOnlyManager(cluster, draft, first)) continue;
-    } else if (group.spec.flavor === 'swarm-manager') rollManagers(cluster, draft, { group, old });
-    else rollNonManagers(cluster, draft, { group, old });
+    const isBusy = isOnlyManager(group.spec)
+      ? rollOnlyManager(cluster, draft, first)
+      : rollGroup(cluster, draft, { group, old });
     // Stop after the first group with work to do, because only one machine with a fixed IP address may be away at a
     // time, across all groups.
-    return;
+    if (isBusy) return;
   }
+}
+
+/** @returns false if all of the group's old machines must stay for now, so that other groups may go first */
+function rollGroup(cluster: ClusterWithQuorum, draft: Draft, rolling: Rolling): boolean {
+  const { group } = rolling;
+  if (group.spec.flavor === 'swarm-manager') rollManagers(cluster, draft, rolling);
+  else rollNonManagers(cluster, draft, rolling);
+  return !isRolloutStalled(cluster, draft, group);
 }
 
 /**
@@ -118,10 +127,10 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
     draft.hold('no-majority-without-it', group.name, reason);
     return;
   }
-  const target = next ?? preferredForTrial(cluster, group, old).find((machine) => !isLeader(machine));
-  const leaving = target ?? old[0];
-  if (leaving !== undefined && !draft.impact.admit(leaving.instance.id, 'end')) return;
-  if (target === undefined || isLeader(target)) {
+  const leaderLast = old.toSorted((a, b) => Number(isLeader(a)) - Number(isLeader(b)));
+  const target = admitNext(cluster, draft, { group, old: leaderLast }, next);
+  if (target === undefined) return;
+  if (isLeader(target)) {
     handOverLeadership(cluster, draft, { group, old });
     return;
   }
@@ -143,7 +152,11 @@ function rollManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: 
  * Demotes the Swarm's leader, so that another manager takes over before the leader's machine is replaced. The leader is
  * the last manager that a rollout replaces.
  */
-function handOverLeadership({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
+function handOverLeadership(
+  { managers, swarm, now, observation }: ClusterWithQuorum,
+  draft: Draft,
+  { group, old }: Rolling,
+): void {
   const isLeader = ({ logicalId }: { readonly logicalId: string }) => leadsAt(swarm, logicalId);
   const successor = managers.find((manager) => !isLeader(manager))?.machine?.instance.id;
   const leading = old.find(isLeader)?.instance.id;
@@ -151,7 +164,9 @@ function handOverLeadership({ managers, swarm, now }: ClusterWithQuorum, draft: 
   if (successor === undefined || leading === undefined || leader === undefined) return;
   // Don't change the leader while this plan sends a command to the Swarm, or while a service is being updated. A new
   // leader would stop that service's old tasks at once (swarmkit, `Updater.worker`).
-  if (draft.dueActions.some(needsLeader) || swarm.services?.services.some(isUpdating)) {
+  const workloads = observation.impact?.workloads?.services.filter(({ mode }) => mode === 'replicated') ?? [];
+  const updates = [...(swarm.services?.services ?? []), ...workloads.flatMap(({ movement }) => movement ?? [])];
+  if (draft.dueActions.some(needsLeader) || updates.some(isUpdating)) {
     draft.wait(until('swarmCommandsFinished'), group.name);
     return;
   }
@@ -183,10 +198,31 @@ function rollNonManagers(cluster: ClusterWithQuorum, draft: Draft, { group, old 
   }
   const others = groupMachines.filter((machine) => machine !== next);
   const recent = others.find((machine) => !hasBeenHealthyLongEnough(cluster, machine));
-  const target = next ?? preferredForTrial(cluster, group, old)[0];
-  if (recent !== undefined) draft.wait(until('newMachineProved'), machineNameOf(recent));
-  else if (target !== undefined && draft.impact.admit(target.instance.id, 'end'))
-    beginReplacement(cluster, draft, target);
+  if (recent !== undefined) {
+    draft.wait(until('newMachineProved'), machineNameOf(recent));
+    return;
+  }
+  const target = admitNext(cluster, draft, { group, old }, next);
+  if (target !== undefined) beginReplacement(cluster, draft, target);
+}
+
+/** Chooses the first machine that may be replaced now, so that a machine that must stay doesn't block the others. */
+function admitNext(
+  cluster: Cluster,
+  draft: Draft,
+  { group, old }: Rolling,
+  urgent: Machine | undefined,
+): Machine | undefined {
+  if (urgent !== undefined && draft.impact.admit(urgent.instance.id, 'end')) return urgent;
+  // The other machines must stay while an urgent one is unhealthy (Safety 2 and 19).
+  if (urgent !== undefined && needsRepair(cluster, urgent.instance)) return undefined;
+  const preferred = preferredForTrial(cluster, group, old);
+  const isHeld = ({ instance }: Machine) => draft.impact.findRefusal(instance.id, 'end')?.rule === 'impact';
+  for (const machine of preferred.every(isHeld) ? old : preferred) {
+    if (draft.impact.admit(machine.instance.id, 'end')) return machine;
+    if (draft.impact.findRefusal(machine.instance.id, 'end')?.isOwn !== true) break;
+  }
+  return undefined;
 }
 
 function beginReplacement(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): void {

@@ -5,6 +5,7 @@ import {
   findCheckedOutage,
   findOutageConsent,
   isOnlyManager,
+  isOutageForced,
   nextConfigHash,
   type OutageConsent,
   outageChecksExpiry,
@@ -59,7 +60,8 @@ export function planOutagePreparation(cluster: Cluster, draft: Draft, machine: M
   if (outage === undefined) planOutageChecks(cluster, draft, machine, consent);
   else if (outage.problem !== undefined) {
     const undo = consent === 'order' ? `, or run "everswarm machine replace ${machineNameOf(machine)} --undo"` : '';
-    const reason = `not replacing the only manager: ${outage.problem}; fix that${undo}`;
+    const force = `to replace it without a way back, run "everswarm machine replace ${machineNameOf(machine)} --force"`;
+    const reason = `not replacing the only manager: ${outage.problem}; ${outage.lacksRollback ? force : `fix that${undo}`}`;
     draft.hold('outage-checks', machine.group.name, reason, outageChecksExpiry(outage));
   }
   return outage !== undefined && outage.problem === undefined;
@@ -78,7 +80,9 @@ function planOutageChecks(cluster: Cluster, draft: Draft, machine: Machine, cons
     outage: { logicalId, instanceId: instance.id, hash, consent, at: cluster.now },
     group: group.name,
     version: group.version,
-    ...(good !== undefined && good.hash !== hash && { goodVersion: good.version }),
+    ...(good !== undefined &&
+      good.hash !== hash &&
+      !isOutageForced(cluster, instance.id) && { goodVersion: good.version }),
     place: { zone: networkInterface.zone, interfaceId: networkInterface.id, volumeId: volume.id },
     reason: `replacing ${instance.id}, the only manager, ${consent === 'order' ? 'by an order' : 'in the window'}`,
   });

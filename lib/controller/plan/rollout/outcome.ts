@@ -57,7 +57,16 @@ function rollBackFailedAmi({ now, committed }: Cluster, draft: Draft, { name, ro
   const { hash, imageId } = trial.subject;
   const reason = `the new AMI ${imageId} has failed, because ${why}`;
   const record = { ...rollout, pause: { hash, by: 'controller', reason, at: now }, resumedAt: undefined };
-  draft.act({ kind: 'rollBack', group: name, toVersion: committed.version, image: trial.formerImage, record, reason });
+  if (trial.isFormerWithdrawn) draft.act({ kind: 'pauseRollout', record, reason });
+  else
+    draft.act({
+      kind: 'rollBack',
+      group: name,
+      toVersion: committed.version,
+      image: trial.formerImage,
+      record,
+      reason,
+    });
   return true;
 }
 

@@ -1,15 +1,15 @@
 import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
-import { surveyLocalData } from '../../../cluster/disks/local-data.ts';
 import type { Group } from '../../../cluster/groups/groups.ts';
 import { isRefreshDue, isRefusedImageDue, mayRefreshEarly } from '../../../cluster/groups/image-refresh.ts';
 import { countInService } from '../../../cluster/groups/in-service.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
-import { awaitsWindow, findRefreshRefusal, wasRefreshHeld } from '../../../cluster/groups/refresh-delays.ts';
+import { awaitsWindow } from '../../../cluster/groups/refresh-window.ts';
 import { findStandIns, firstToRefresh } from '../../../cluster/trials/first-machine.ts';
 import { machineCount } from '../../../spec/groups/groups.ts';
 import { allVotersWork, canReplaceMachines } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { cannotTryKey, proveKey } from './key-trials.ts';
+import { isRolloutStalled } from './stalled.ts';
 
 /**
  * Looks for a newer image for the first group whose image is too old, workers before managers. The rollout that follows
@@ -19,16 +19,15 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
   const { groups } = cluster;
   const due = groups.filter((group) => canReplaceMachines(group) && isAmiCheckDue(cluster, group));
   const first = firstToRefresh(cluster, due);
-  if (first === undefined || !draft.isIdle || !allVotersWork(cluster)) return;
+  if (first === undefined || !draft.isIdleButForWork || !allVotersWork(cluster)) return;
   const next = chooseSubstituteGroup(cluster, first) ?? first;
-  if (!groups.every((group) => isAtRest(cluster, group, next))) return;
+  if (!groups.every((group) => isAtRest(cluster, group, next) || isRolloutStalled(cluster, draft, group))) return;
   const expired = `the image of ${first.name} was pinned more than ${first.spec.update.refresh} ago`;
   const reason = next === first ? expired : `${expired}, and ${next.name} can try a newer one without stopping a disk`;
-  const refusal = findRefreshRefusal(cluster, next);
   // Test the KMS key for EBS before taking a newer AMI, or the rollout could miss its maintenance window. Skip the test
   // if it can't launch, because it may itself need the newer AMI.
-  if (refusal === undefined && !cannotTryKey(cluster) && !proveKey(cluster, draft, next)) return;
-  draft.act({ kind: 'refreshImage', group: next.name, onlyIfGone: false, ...(refusal && { hold: refusal }), reason });
+  if (!cannotTryKey(cluster) && !proveKey(cluster, draft, next)) return;
+  draft.act({ kind: 'refreshImage', group: next.name, onlyIfGone: false, reason });
 }
 
 /**
@@ -36,29 +35,14 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
  * that testing there would stop a service. The other group gets the newer AMI although its own isn't old yet.
  */
 function chooseSubstituteGroup(cluster: Cluster, group: Group): Group | undefined {
-  if (findRefreshRefusal(cluster, group) !== undefined) return undefined;
   const isReady = (other: Group) =>
-    canReplaceMachines(other) &&
-    !cluster.unbuildable?.has(other.name) &&
-    findRefreshRefusal(cluster, other) === undefined &&
-    !awaitsWindow(cluster, other);
+    canReplaceMachines(other) && !cluster.unbuildable?.has(other.name) && !awaitsWindow(cluster, other);
   const standIn = firstToRefresh(cluster, findStandIns(cluster, group).filter(isReady));
   return standIn !== undefined && mayRefreshEarly(cluster, standIn) ? standIn : undefined;
 }
 
-/**
- * True if it is time to look for a newer AMI for the group. While the group's update is postponed, the controller still
- * looks every day, because people only need to hear of the delay if a newer AMI exists.
- */
 function isAmiCheckDue(cluster: Cluster, group: Group): boolean {
-  if (cluster.unbuildable?.has(group.name)) return false;
-  const isDue = isRefreshDue(cluster, group);
-  if (!isDue && !wasRefreshHeld(cluster, group)) return false;
-  if (findRefreshRefusal(cluster, group) === undefined) return !awaitsWindow(cluster, group);
-  // The group's AMI update is refused for now, but look for a newer AMI anyway, so that people hear of the delay. If
-  // some machines haven't listed their local Docker volumes yet, wait for the maintenance window instead, because their
-  // answers may lift the refusal by then.
-  return isDue && (surveyLocalData(cluster).isComplete || !awaitsWindow(cluster, group));
+  return !cluster.unbuildable?.has(group.name) && isRefreshDue(cluster, group) && !awaitsWindow(cluster, group);
 }
 
 /** True if all machines of the group are healthy and no rollout is in progress or paused. */
@@ -73,7 +57,7 @@ function isAtRest(cluster: Cluster, group: Group, next: Group): boolean {
 /**
  * Switches a group to another AMI if EC2 refuses to launch its present one, which the publisher may have withdrawn.
  * Otherwise no lost machine could come back. This needs no quorum, because it stops no machine (Safety 3): the running
- * machines get the new AMI through a normal rollout, with its usual checks.
+ * machines get the new AMI in an ordinary refresh, with its window, its test and its checks.
  */
 export function replaceGoneImages(cluster: Cluster, draft: Draft): void {
   // One group at a time gets a new AMI, because each change stores a new version of the cluster's settings.

@@ -17,6 +17,7 @@ import { beginRemoval } from '../nodes/drain.ts';
 import { awaitsDemotion } from '../swarm/promoted-workers.ts';
 import { proveKey } from './key-trials.ts';
 import { holdPausedRollout } from './outcome.ts';
+import { isRolloutStalled, MAX_SKIPPED } from './stalled.ts';
 
 /**
  * Rolls out a new configuration to groups declared by size. It launches new machines within the surge. Once they have
@@ -69,7 +70,11 @@ function rollGroup(cluster: ClusterWithQuorum, draft: Draft, rolling: Rolling): 
     draft.wait(until('newMachinesProved'), group.name);
     return;
   }
-  if (outcomes.every((outcome) => outcome === 'none-due') && describeKeyProblem(cluster) === undefined) {
+  if (
+    outcomes.every((outcome) => outcome === 'none-due') &&
+    describeKeyProblem(cluster) === undefined &&
+    !isRolloutStalled(cluster, draft, group)
+  ) {
     draft.wait(until('outdatedMachinesReplaced'), group.name);
   }
   launchSuccessors(cluster, draft, rolling, progress);
@@ -119,10 +124,14 @@ function launchSuccessors(
 ): void {
   const upToDate = staying.length - old.length;
   // Machines that are being removed still count until they are gone.
-  const missing = Math.min(size - upToDate, size + surge - live.length);
+  const allowed = Math.min(size - upToDate, size + surge - live.length);
   // Replacements of lost machines come first, because a plan can't launch twice for a group in one zone.
   const isLaunching = draft.actions.some((action) => action.kind === 'launch' && action.group === group.name);
-  if (missing <= 0 || isLaunching || isUnsettled(cluster, group)) return;
+  if (allowed <= 0 || isLaunching || isUnsettled(cluster, group)) return;
+  const launched = Math.max(0, staying.length - size);
+  const missing =
+    urgent.length > 0 ? allowed : countReplaceable(draft, sortForRemoval(cluster, old), allowed + launched) - launched;
+  if (missing <= 0) return;
   // Test the KMS key for EBS first, because a launch that fails because of the key would count against the new
   // configuration.
   if (urgent.length === 0 && !proveKey(cluster, draft, group)) return;
@@ -131,8 +140,21 @@ function launchSuccessors(
   spreadLaunches(cluster, draft, { group, missing, beside, why });
 }
 
-/** A rollout skips at most this many machines that may not be stopped, because checking each costs another command. */
-const MAX_SKIPPED = 3;
+/** Counts up to `max` machines that may leave, so that nobody pays for the successor of a machine that must stay. */
+function countReplaceable(draft: Draft, candidates: readonly InstanceSeen[], max: number): number {
+  let [replaceable, skipped] = [0, 0];
+  for (const { id } of candidates) {
+    if (replaceable >= max || skipped > MAX_SKIPPED) break;
+    const refusal = draft.impact.findRefusal(id, 'end');
+    if (refusal === undefined || refusal.awaitsWork) replaceable += 1;
+    else {
+      draft.impact.report(id, 'end');
+      if (refusal.isOwn !== true) break;
+      skipped += 1;
+    }
+  }
+  return replaceable;
+}
 
 /**
  * Begins to remove up to `count` of the candidates. A machine that may not be stopped, for example because it has local

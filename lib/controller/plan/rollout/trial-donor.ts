@@ -1,6 +1,5 @@
 import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { volumesAt } from '../../../cluster/disks/homes-in-use.ts';
-import { findLocalDataRefusal } from '../../../cluster/disks/local-data.ts';
 import { isOutdated } from '../../../cluster/groups/groups.ts';
 import { isInService } from '../../../cluster/groups/in-service.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -81,13 +80,11 @@ function chooseDonor({ cluster, draft, members }: DonorSearch): TrialCandidate['
     .filter((machine) => isOutdated(machine) && isInService(cluster, machine) && hasTasks(cluster, machine))
     .sort((a, b) => tasksOn(b) - tasksOn(a))
     .find(
-      (machine) => !hasData(cluster, machine) && draft.impact.findRefusal(machine.instance.id, 'drain')?.isOwn !== true,
+      (machine) =>
+        volumesAt(cluster.records, machine.logicalId).length === 0 &&
+        draft.impact.findRefusal(machine.instance.id, 'drain')?.isOwn !== true,
     );
   return donor && { instanceId: donor.instance.id, until: cluster.now + LIMITS.trialDoubt };
-}
-
-function hasData(cluster: Cluster, { instance, logicalId }: Machine): boolean {
-  return volumesAt(cluster.records, logicalId).length > 0 || findLocalDataRefusal(cluster, [instance]) !== undefined;
 }
 
 /**

@@ -8,7 +8,9 @@ import type { Action, ActionOf, Plan } from '../action.ts';
  * any machine has the new AMI, they all come back with the previous AMI, and none of them waits.
  */
 export function oneMachineOnTrial(cluster: Cluster, plan: Plan): Plan {
-  const onTrial = new Set(cluster.groups.flatMap(({ name, trial }) => (trial?.needsMachine ? name : [])));
+  const onTrial = new Set(
+    cluster.groups.flatMap(({ name, trial }) => (trial?.needsMachine && !trial.isFormerWithdrawn ? name : [])),
+  );
   if (onTrial.size === 0) return plan;
   const actions = plan.actions.map((action): Action => {
     if (action.kind !== 'launch' || !onTrial.has(action.group) || isOnlyLaunch(cluster, plan, action)) return action;

@@ -4,6 +4,7 @@ import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { type Group, isLive, isOutdated } from '../../../cluster/groups/groups.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { findOutageConsent, isOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { isRefreshedAutomatically, mayRefreshContinue } from '../../../cluster/groups/refresh-window.ts';
 import { machinesWithTasks } from '../../../cluster/health/tasks-network.ts';
 import { wasImageRefused } from '../../../cluster/launches/refused-image.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -18,8 +19,10 @@ import { type AmiTrial, failedTrials } from '../../../cluster/trials/trial.ts';
 import { chooseVisitor } from '../../../cluster/trials/visitors.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import { machineCount } from '../../../spec/groups/groups.ts';
+import { windowText } from '../../../spec/settings/disks.ts';
 import { describeSideWork } from '../action-table.ts';
 import type { Draft } from '../draft.ts';
+import { isRolloutStalled } from './stalled.ts';
 import { assignDonor, drainDonor, hasTasks } from './trial-donor.ts';
 
 /** A new AMI fails its test once its machine has begun to fail this often, even if it has recovered each time. */
@@ -46,6 +49,7 @@ export function planTrials(cluster: ClusterWithQuorum, draft: Draft): void {
     const { trial, pause, name } = group;
     if (trial === undefined || trial.record?.failure !== undefined) return [];
     if (pause !== undefined || cluster.unbuildable?.has(name)) return [];
+    if (mustTrialWait(cluster, draft, group)) return [];
     return [{ cluster, draft, group, trial, members: cluster.machines.filter((machine) => machine.group === group) }];
   });
   const groups = open.map(({ group }) => group);
@@ -56,12 +60,35 @@ export function planTrials(cluster: ClusterWithQuorum, draft: Draft): void {
   }
 }
 
+/** True if the group's test can't begin now. Another group may then test the AMI instead. */
+function mustTrialWait(cluster: Cluster, draft: Draft, group: Group): boolean {
+  const { trial, name } = group;
+  if (trial === undefined || trial.record?.candidate !== undefined) return false;
+  if (trial.needsMachine) {
+    const hasFailedElsewhere = failedTrials(cluster.records, trial.subject.imageId).some(
+      ({ at }) => at > trial.subject.pinnedAt,
+    );
+    return !hasFailedElsewhere && isRolloutStalled(cluster, draft, group);
+  }
+  // A lost machine can get the new AMI at any time, but its test drains a working machine.
+  const old = cluster.machines.filter((machine) => machine.group === group && isOutdated(machine));
+  const isAutomatic = old.some(({ instance }) => isRefreshedAutomatically(cluster, instance));
+  if (!trial.isFormerWithdrawn || !isAutomatic || mayRefreshContinue(cluster, group)) return false;
+  const when = `its working machines get the new AMI in the window, ${windowText(cluster.committed.spec)}`;
+  draft.hold(
+    'window',
+    name,
+    `the AMI of ${name} was withdrawn; ${when}; to do it now, run "everswarm machine refresh ${name}"`,
+  );
+  return true;
+}
+
 function planTrial(step: TrialStep): void {
   const { cluster, group, trial } = step;
   const { imageId, pinnedAt } = trial.subject;
   const elsewhere = failedTrials(cluster.records, imageId).find(({ at }) => at > pinnedAt)?.failure;
   const { baseline, candidate } = trial.record ?? {};
-  if (wasImageRefused(cluster.records, group.name, trial.formerImage.imageId))
+  if (!trial.isFormerWithdrawn && wasImageRefused(cluster.records, group.name, trial.formerImage.imageId))
     recordAmiPassed(step, 'the former AMI is gone');
   else if (elsewhere !== undefined) recordAmiFailed(step, elsewhere);
   else if (baseline === undefined || isBaselineOld(step)) takeBaseline(step);

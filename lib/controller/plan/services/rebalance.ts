@@ -4,12 +4,12 @@ import { surveyLocalData } from '../../../cluster/disks/local-data.ts';
 import { countInService } from '../../../cluster/groups/in-service.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Machine } from '../../../cluster/machine.ts';
+import { certainlyMeetsConstraints, describeMachineFacts } from '../../../cluster/placement/constraints.ts';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
 import type { SwarmService } from '../../../cluster/seen/services-seen.ts';
 import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import { machineCount } from '../../../spec/groups/groups.ts';
 import type { Draft } from '../draft.ts';
-import { certainlyMeetsConstraints, describeMachineFacts } from './constraints.ts';
 
 /** A machine that takes tasks. */
 interface Place {

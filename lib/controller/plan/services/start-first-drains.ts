@@ -1,6 +1,7 @@
 import { MINUTE } from '../../../base/time.ts';
 import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../../cluster/cluster.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
+import type { MovementSeen } from '../../../cluster/seen/impact-seen.ts';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
 import type { SwarmService } from '../../../cluster/seen/services-seen.ts';
 import { isUnknownToLeader, takesTasks } from '../../../cluster/swarm/swarm-view.ts';
@@ -35,11 +36,8 @@ interface ThreatenedService {
  * node. If the new tasks don't run in time, it drains the node without them. It changes no settings of a service, so a
  * crash leaves nothing to restore. This keeps Safety 18.
  */
-export function moveServicesBeforeDrains(cluster: Cluster, originalPlan: Plan): Plan {
-  if (listDrainedNodes(originalPlan).length === 0 || !hasQuorum(cluster)) return originalPlan;
-  const { services } = cluster.swarm;
-  if (services === undefined) return holdVoluntaryDrains(cluster, originalPlan, UNLISTED);
-  const plan = services.lacksSome === true ? holdVoluntaryDrains(cluster, originalPlan, TRUNCATED) : originalPlan;
+export function moveServicesBeforeDrains(cluster: Cluster, plan: Plan): Plan {
+  if (listDrainedNodes(plan).length === 0 || !hasQuorum(cluster)) return plan;
   const threatened = findThreatenedServices(cluster, new Set(listDrainedNodes(plan)));
   const waits = threatened.flatMap(({ service, next }) =>
     next.kind === 'wait' ? [createWait(cluster, until('successorsRunning'), service.name)] : [],
@@ -66,7 +64,11 @@ const TRUNCATED = {
  * Postpones all voluntary drains while the list of services is incomplete, because any of them could end the last task
  * of a service with the label `everswarm.drain=start-first` (Safety 7).
  */
-function holdVoluntaryDrains(cluster: ClusterWithQuorum, plan: Plan, { cause, remedy }: typeof TRUNCATED): Plan {
+export function delayUntilServicesListed(cluster: Cluster, plan: Plan): Plan {
+  if (!hasQuorum(cluster)) return plan;
+  const { services } = cluster.swarm;
+  if (services !== undefined && services.lacksSome !== true) return plan;
+  const { cause, remedy } = services === undefined ? UNLISTED : TRUNCATED;
   const voluntary = new Map(
     listDrainedNodes(plan).flatMap((nodeId) => {
       const instanceId = findVoluntarilyDrained(cluster, nodeId);
@@ -85,7 +87,7 @@ function holdVoluntaryDrains(cluster: ClusterWithQuorum, plan: Plan, { cause, re
 }
 
 /** True while Docker replaces the service's tasks. After some minutes, the controller no longer waits for that. */
-export function isUpdating({ update, changedFor }: SwarmService): boolean {
+export function isUpdating({ update, changedFor }: SwarmService | MovementSeen): boolean {
   return update === 'running' && changedFor < LIMITS.successor;
 }
 

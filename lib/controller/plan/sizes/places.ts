@@ -2,17 +2,21 @@ import { compareText } from '../../../base/text/text-order.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import type { SizedGroup } from '../../../cluster/groups/sized-groups.ts';
 import { fallbackTypeOf } from '../../../cluster/launches/fallback.ts';
-import type { LoadsSeen, ServiceLoad } from '../../../cluster/seen/loads-seen.ts';
-import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
-import type { GroupSpec, SizeRange } from '../../../spec/spec.ts';
-import { certainlyMeetsConstraints, describeMachineFacts, predictMachineFacts } from '../services/constraints.ts';
+import {
+  certainlyMeetsConstraints,
+  describeMachineFacts,
+  predictMachineFacts,
+} from '../../../cluster/placement/constraints.ts';
 import {
   type LaunchableMachine,
   type PackingMachine,
   type PackingResources,
   subtractResources,
   type TaskLoad,
-} from './packing.ts';
+} from '../../../cluster/placement/packing.ts';
+import type { LoadsSeen, ServiceLoad } from '../../../cluster/seen/loads-seen.ts';
+import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
+import type { GroupSpec, SizeRange } from '../../../spec/spec.ts';
 import type { OccupiedMachine } from './spare-machines.ts';
 
 /** A group whose size the controller chooses. */

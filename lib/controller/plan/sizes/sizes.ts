@@ -6,13 +6,18 @@ import { surveyLocalData } from '../../../cluster/disks/local-data.ts';
 import type { LoadsNoted, UnplacedTasks } from '../../../cluster/input.ts';
 import { nodesWithRuns } from '../../../cluster/jobs/places.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
+import {
+  type HomelessTasks,
+  type LaunchableMachine,
+  type PackingMachine,
+  packTasks,
+} from '../../../cluster/placement/packing.ts';
 import type { GroupSize } from '../../../cluster/records.ts';
 import type { LoadsSeen } from '../../../cluster/seen/loads-seen.ts';
 import { rangeOf } from '../../../spec/groups/groups.ts';
 import { allVotersWork } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { hasLocalData, listGroupsKeptForData, mayHaveLocalData } from './kept-for-data.ts';
-import { type HomelessTasks, type LaunchableMachine, type PackingMachine, packTasks } from './packing.ts';
 import {
   addRunningTasks,
   type ElasticGroup,

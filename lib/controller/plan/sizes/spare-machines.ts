@@ -1,4 +1,4 @@
-import { type PackingMachine, packTasksBadly, type TaskLoad } from './packing.ts';
+import { type PackingMachine, packTasksBadly, type TaskLoad } from '../../../cluster/placement/packing.ts';
 
 /** A machine that may leave, with the tasks that it runs. */
 export interface OccupiedMachine extends PackingMachine {

@@ -4,8 +4,9 @@ import { DAY } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Group, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
 import { imageExpiry } from '../../../cluster/groups/image-refresh.ts';
-import { findHeldRefresh, keepsToWindow } from '../../../cluster/groups/refresh-delays.ts';
+import type { MissingImage } from '../../../controller/observe/impact.ts';
 import { canReplaceMachines } from '../../../controller/plan/disruption-budget.ts';
+import { refreshWindowOf } from '../../../spec/settings/disks.ts';
 import { describeAmi } from '../../change/refresh.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
@@ -21,16 +22,7 @@ const MAX_REFRESH_DELAY = 2 * DAY;
 /** Reports the AMIs of the machines, and each image of a service that a new machine could not pull. */
 export function checkImages(facts: DoctorFacts): CheckResult {
   const amis = checkAmis(facts);
-  const missing = (facts.missingImages ?? []).map(
-    ({ service, image }): Finding => ({
-      check: 'images',
-      severity: 'warning',
-      what: `the registry no longer has ${image}, so ${service} can't start on a new machine after a repair`,
-      remedy:
-        'If `deploy` builds this image, run `everswarm deploy`, which pushes the image again. ' +
-        'Otherwise push the image, or deploy a tag that exists.',
-    }),
-  );
+  const missing = (facts.missingImages ?? []).map(describeMissingImage);
   const skipped = facts.isSessionDenied ? "; skipped: whether the registries still have the services' images" : '';
   return { ...amis, said: `${amis.said}${skipped}`, findings: [...missing, ...amis.findings] };
 }
@@ -95,16 +87,29 @@ function explainLateRefresh(cluster: Cluster, group: Group, expiry: number): Ami
       'With `update: { outage: window }`, the controller does it in the weekly window.';
     return { problem: `${overdue}, but the replacement of a single manager is an outage`, remedy };
   }
-  const hold = findHeldRefresh(cluster, group);
-  if (hold !== undefined) return { problem: `stays: ${hold.reason}`, remedy: hold.remedy };
   const check = records.imageChecks?.get(group.name);
   if (check?.problem !== undefined && check.isHeld !== true) {
     return { problem: `stays: ${check.problem}`, remedy: `When that is fixed, ${refresh}.` };
   }
-  const allowedDelay = MAX_REFRESH_DELAY + (keepsToWindow(cluster, group) ? 7 * DAY : 0);
+  const allowedDelay = MAX_REFRESH_DELAY + (refreshWindowOf(cluster.committed.spec) ? 7 * DAY : 0);
   if ((check !== undefined && check.at >= expiry) || now - expiry < allowedDelay) return undefined;
   return {
     problem: overdue,
     remedy: 'The controller waits until nothing else is in progress. See `everswarm status`.',
+  };
+}
+
+function describeMissingImage({ service, image, isRefused }: MissingImage): Finding {
+  const cause = isRefused
+    ? `the registry of ${image} refuses the cluster's credentials`
+    : `the registry no longer has ${image}`;
+  return {
+    check: 'images',
+    severity: 'warning',
+    what: `${cause}, so ${service} can't start on a new machine after a repair`,
+    remedy: isRefused
+      ? 'Store a new access token in the secret that `registries` in swarm.yaml names.'
+      : 'If `deploy` builds this image, run `everswarm deploy`, which pushes the image again. ' +
+        'Otherwise push the image, or deploy a tag that exists.',
   };
 }

@@ -96,7 +96,7 @@ export function checkRollouts({ overview }: DoctorFacts): CheckResult {
     ];
   });
   const waiting = overview.held.flatMap(({ rule, subject, reason }): readonly Finding[] => {
-    if (!AWAITS_CONSENT.includes(rule) && rule !== 'outage-checks') return [];
+    if (!AWAITS_CONSENT.includes(rule)) return [];
     return [
       {
         check: 'rollouts',

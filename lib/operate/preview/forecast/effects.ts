@@ -91,9 +91,8 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
     changeModelNode(model, nodeId, (node) => ({ ...node, role: 'manager', raft: raftAt(node.address) })),
   activateNodes: (model, { nodeIds }) =>
     changeNodes(model, nodeIds, (node) => ({ ...node, availability: 'active', drainedByUs: false, tasks: 2 })),
-  moveServices() {
-    throw new Error('the model has no services');
-  },
+  moveServices: (model, { nodeIds }) =>
+    changeNodes(model, nodeIds, (node) => ({ ...node, availability: 'pause', drainedByUs: true })),
   drainNodes: (model, { nodeIds }) =>
     changeNodes(model, nodeIds, (node) => ({
       ...node,

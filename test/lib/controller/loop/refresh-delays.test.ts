@@ -21,7 +21,7 @@ async function monthOld(prepare: (world: World, db: VolumeCommands) => Promise<v
   await world.clock.advance(31 * DAY);
   await settle(world);
   const unreplaced = () => world.truth.live().filter(({ id }) => first.has(id)).length;
-  return { world, db, unreplaced };
+  return { world, unreplaced };
 }
 
 /** Runs the controller each minute, until it has had nothing to do for some. @param command needs that time to pass */
@@ -37,35 +37,14 @@ async function settle(world: World, command?: Promise<void>): Promise<void> {
 }
 
 describe('after a month, the controller', () => {
-  it('refreshes all but the group with local data, says so once, and continues when the service is gone', async () => {
-    const { world, db, unreplaced } = await monthOld(async (young, commands) => {
-      const change = young.commit(({ groups: { managers, ...others }, ...spec }) => {
-        assert.ok(managers);
-        return { ...spec, groups: { managers: { ...managers, workloads: false }, ...others } };
-      });
-      await settle(young, change);
-      await settle(young, commands.deploy(undefined));
-    });
-    await world.clock.advance(DAY);
-    await settle(world);
-    assert.equal(unreplaced(), 1);
-    const told = (await world.store.events(1_000)).filter(({ name }) => name === 'local-data');
-    assert.deepEqual(
-      told.map(({ subject }) => subject),
-      ['workers'],
-    );
-    await settle(world, db.remove());
-    assert.equal(unreplaced(), 0);
-  });
-
-  it('refreshes the homes only on Sunday, and is whole until then', async () => {
+  it('refreshes all groups only on Sunday, and is whole until then', async () => {
     const { world, unreplaced } = await monthOld((young, db) =>
       settle(young, db.deploy({ home: '10.42.0.10', sizeGiB: 10 })),
     );
-    assert.equal(unreplaced(), 3);
+    assert.equal(unreplaced(), 4);
     await world.clock.advance(Date.UTC(2026, 1, 8, 2, 50) - world.clock.now());
     await settle(world);
-    assert.equal(unreplaced(), 3);
+    assert.equal(unreplaced(), 4);
     await world.clock.advance(10 * MINUTE);
     await settle(world);
     assert.equal(unreplaced(), 0);

@@ -27,6 +27,7 @@ describe('local data', () => {
     assert.doesNotMatch(smaller, /local data/i);
     const said = await it.run('scale', 'workers=0', '--yes', '--no-wait');
     assert.equal(said.exit, 0);
+    assert.deepEqual((await it.store.load()).committed?.confirmed?.volumes, ['shop_data']);
     const risk = `Local data at risk ! the volume shop_data of shop_db is only on ${W1}`;
     assert.match(textOf(said), new RegExp(`${risk} To give it a disk, run \`everswarm volumes keep shop_data\``));
   });
@@ -48,18 +49,12 @@ describe('local data', () => {
     assert.match(textOf(await it.run('scale', 'workers=1')), /! the managers can't list all volumes/);
   });
 
-  it('holds a refresh in `status`, `doctor` and `plan`, which all succeed', async () => {
+  it('is named by `plan` before it holds a refresh', async () => {
     const cluster = withLocalData([W1]);
     pinFromParameter(cluster, 'workers', 31 * DAY);
     const it = await createCliWorld(cluster, { columns: COLUMNS });
-    const last = { whole: true, at: cluster.now, specVersion: 1, held: [], waiting: [] };
-    await it.write((lease) => it.store.putStatus(lease, { ...last, fence: lease.fence }));
-    const check = { group: 'workers', at: cluster.now, problem: 'of data', refreshedTo: undefined, isHeld: true };
-    await it.write((lease) => it.store.put(lease, 'imageChecks', check));
-    const [status, doctor, plan] = [await it.run('status'), await it.run('doctor'), await it.run('plan')];
-    assert.deepEqual([status.exit, doctor.exit, plan.exit], [0, 0, 0]);
-    assert.match(textOf(status), /: whole .* local-data: not refreshing it: the volume shop_data/);
-    assert.match(textOf(doctor), /the image of workers, .* stays: the volume shop_data .* refresh workers/);
+    const plan = await it.run('plan');
+    assert.equal(plan.exit, 0);
     assert.match(textOf(plan), /next refresh workers Due on 2026-01-01, but held: the volume shop_data/);
   });
 });

@@ -75,25 +75,6 @@ describe('refreshing an image', () => {
     assert.deepEqual([event?.kind, event?.name, event?.subject], ['spec', 'refreshImage', 'workers']);
   });
 
-  it('commits nothing if it is held, and tells people once', async () => {
-    const { act, store, check } = await stage(NEW);
-    const held = { ...REFRESH, hold: { reason: 'the data is local', remedy: 'Keep it.' } };
-    assert.ok((await act(held)).ok && (await act(held)).ok);
-    assert.equal((await store.load()).committed?.version, 1);
-    assert.deepEqual([(await check())?.problem, (await check())?.isHeld], ['the data is local', true]);
-    const events = (await store.events(5)).map(({ name, reason }) => `${name}: ${reason}`);
-    assert.deepEqual(events, ['local-data: not refreshing it: the data is local. Keep it.']);
-    assert.equal((await store.unsent())[0]?.notice.type, 'Action Held');
-    assert.ok((await act()).ok);
-    assert.deepEqual([(await store.load()).committed?.version, (await check())?.isHeld], [2, undefined]);
-  });
-
-  it('reports no hold without a newer image', async () => {
-    const { act, store, check } = await stage(OLD);
-    assert.ok((await act({ ...REFRESH, hold: { reason: 'the data is local', remedy: 'Keep it.' } })).ok);
-    assert.deepEqual([(await check())?.isHeld, await store.events(1)], [undefined, []]);
-  });
-
   it('only notes the time if the image is still the newest', async () => {
     const { act, store, check } = await stage(OLD);
     assert.ok((await act()).ok);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { MINUTE } from '../../../../../lib/base/time.ts';
 import { Cluster } from '../../../../../lib/cluster/cluster.ts';
 import { LIMITS } from '../../../../../lib/cluster/limits.ts';
 import type { MachineOrder } from '../../../../../lib/cluster/records.ts';
@@ -18,12 +19,12 @@ import {
   declaredHash,
   nodeIdOf,
   nodesOf,
-  pinFromParameter,
   planInput,
   type TestCluster,
   wholeCluster,
 } from '../../../../support/cluster.ts';
-import { recorded } from '../disks/with-disk.ts';
+import { keeper } from '../../../../support/local-data.ts';
+import { listed, recorded } from '../disks/with-disk.ts';
 import { inOperation, M1, M2, M3, W1, W2 } from '../planned.ts';
 import { outdate } from '../worlds.ts';
 
@@ -138,18 +139,63 @@ describe('the check before a disruption', () => {
     assert.equal(judge(cluster, services, terminate(W1)), 'allowed');
   });
 
-  it("keeps a disk's machine for the next window if its refresh began long ago", () => {
-    const judgeRefresh = (age: number) => {
+  it("lets a refresh that keeps going finish after the window, but not on a disk's machine", () => {
+    const closes = Date.UTC(2026, 0, 4, 6);
+    const judgeRefresh = (minutesLate: number, id: string) => {
       const cluster = wholeCluster();
+      cluster.now = closes + minutesLate * MINUTE;
       outdate(cluster, 'managers');
-      pinFromParameter(cluster, 'managers', age);
       recorded(cluster, { state: 'used', diskId: 'vol-a', home: '10.42.1.10' });
-      const check = { group: 'managers', at: cluster.now, refreshedTo: declaredHash(cluster, 'managers') };
-      Object.assign(cluster.records, { imageChecks: new Map([['managers', check]]) });
-      return judge(cluster, [], terminate(M2));
+      const refreshedTo = declaredHash(cluster, 'managers');
+      cluster.records.imageChecks.set('managers', { group: 'managers', at: cluster.now, refreshedTo });
+      cluster.instances = cluster.instances.map((one) =>
+        one.id === M1 ? { ...one, configHash: refreshedTo, launchedAt: closes - 30 * MINUTE } : one,
+      );
+      return judge(cluster, [], terminate(id));
     };
-    assert.equal(judgeRefresh(LIMITS.refreshAfterWindow / 2), 'allowed');
-    assert.match(judgeRefresh(LIMITS.refreshAfterWindow), /the refresh continues in the next window/);
+    assert.deepEqual([judgeRefresh(-20, M2), judgeRefresh(5, M3)], ['allowed', 'allowed']);
+    for (const reason of [judgeRefresh(-2, M2), judgeRefresh(5, M2), judgeRefresh(120, M3)]) {
+      assert.match(reason, /the refresh continues in the next window/);
+    }
+  });
+
+  it('keeps the last working task of a failed update, but not of an update that has paused and works', () => {
+    const movement = {
+      id: 's',
+      replicas: 1,
+      restart: 'all-at-once',
+      changedFor: 0,
+      stopGrace: 0,
+      unplaced: 0,
+      busyOn: [],
+    } as const;
+    const judgeUpdate = (update: 'failed' | 'paused') =>
+      judge(wholeCluster(), [workload([W1], { movement: { ...movement, update } })], terminate(W1));
+    assert.match(judgeUpdate('failed'), /only its old tasks on this machine work/);
+    assert.equal(judgeUpdate('paused'), 'allowed');
+  });
+
+  it('accepts the loss of local data only for the machine and the volume that a command has shown', () => {
+    const judgeChange = (instanceId: string, volume: string) => {
+      const cluster = wholeCluster();
+      listed(cluster, { services: [keeper([W1])] });
+      outdate(cluster, 'workers');
+      cluster.committed = {
+        ...cluster.committed,
+        confirmed: { instanceIds: [instanceId], volumes: [volume], services: [] },
+      };
+      return judge(cluster, [], terminate(W1));
+    };
+    assert.equal(judgeChange(W1, 'shop_data'), 'allowed');
+    for (const reason of [judgeChange(W2, 'shop_data'), judgeChange(W1, 'other')]) assert.match(reason, /shop_data/);
+  });
+
+  it("takes a machine's word for its data while the managers can't list all volumes", () => {
+    const cluster = wholeCluster();
+    listed(cluster, { services: [], isCut: true });
+    const seen = answers(cluster, [], { copies: { volumes: ['uploads'], images: [] } });
+    assert.match(planAction(cluster, seen, terminate(W1)).held[0]?.reason ?? '', /uploads would be lost/);
+    assert.equal(judge(cluster, [], terminate(W1)), 'allowed');
   });
 
   it('waits for a missing answer, but not forever', () => {

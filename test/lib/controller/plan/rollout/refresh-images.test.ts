@@ -18,6 +18,7 @@ const DAY = 24 * HOUR;
 /** A cluster at rest. Both groups get their images from a parameter, and pinned them this long ago. */
 function pinned(ages: { readonly managers?: number; readonly workers?: number }, managers?: readonly string[]) {
   const cluster = wholeCluster(managers === undefined ? {} : { managers });
+  cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes: { window: 'any' } } };
   for (const group of ['managers', 'workers'] as const) pinFromParameter(cluster, group, ages[group] ?? 0);
   cluster.records.rotation = { at: cluster.now, generations: {} };
   return cluster;

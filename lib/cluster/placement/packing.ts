@@ -1,5 +1,5 @@
-import { compareText } from '../../../base/text/text-order.ts';
-import type { MachineFacts } from '../services/constraints.ts';
+import { compareText } from '../../base/text/text-order.ts';
+import type { MachineFacts } from './constraints.ts';
 
 /** What a task reserves, or what a machine has. */
 export interface PackingResources {

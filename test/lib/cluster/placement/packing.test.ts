@@ -6,8 +6,8 @@ import {
   type PackingMachine,
   packTasks,
   type TaskLoad,
-} from '../../../../../lib/controller/plan/sizes/packing.ts';
-import { findUnneededMachines, type OccupiedMachine } from '../../../../../lib/controller/plan/sizes/spare-machines.ts';
+} from '../../../../lib/cluster/placement/packing.ts';
+import { findUnneededMachines, type OccupiedMachine } from '../../../../lib/controller/plan/sizes/spare-machines.ts';
 
 const MACHINE = { cpus: 2000, memoryMiB: 4000 };
 const FACTS = new Map([['node.role', 'worker']]);

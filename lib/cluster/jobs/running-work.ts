@@ -1,0 +1,106 @@
+/** Says which work a planned drain waits for, and which runs of jobs wait for the drain in turn. */
+
+import type { Milliseconds } from '../../base/time.ts';
+import { runName } from '../../spec/jobs/run-name.ts';
+import type { Cluster } from '../cluster.ts';
+import { volumesAt } from '../disks/homes-in-use.ts';
+import { findVolumeUse } from '../disks/volume-use.ts';
+import { isLive } from '../groups/groups.ts';
+import { isOnlyManager } from '../groups/only-manager.ts';
+import type { Wait } from '../input.ts';
+import { LIMITS } from '../limits.ts';
+import { hasBegunOperation } from '../operations.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
+import type { ListedService, ServiceList } from '../seen/service-list.ts';
+import { JOB_LIMITS } from './limits.ts';
+import { isRunOpen } from './records.ts';
+
+/** True if replacing the machine pauses services that jobs on any machine may use, such as a database. */
+export function pausesSharedServices(cluster: Cluster, { group, logicalId }: InstanceSeen): boolean {
+  const isAlone = cluster.groups.some(({ name, spec }) => name === group && isOnlyManager(spec));
+  return isAlone || volumesAt(cluster.records, logicalId).length > 0;
+}
+
+/** A run of a cron job, a migration, a one-off command or a Swarm job that has not ended. */
+export interface RunningWork {
+  readonly name: string;
+  readonly age: Milliseconds;
+  /** False if the work runs on another machine, and may only need a service of this machine. */
+  readonly isOnMachine: boolean;
+}
+
+/** Finds the work that a drain of the machine would interrupt. */
+export function findRunningWork(cluster: Cluster, instance: InstanceSeen): readonly RunningWork[] {
+  const ownNodes = cluster.nodesOn(instance.id).map(({ id }) => id);
+  const work = listWork(cluster).map(({ name, age, nodeIds }) => ({
+    name,
+    age,
+    isOnMachine: nodeIds.length === 0 || nodeIds.some((id) => ownNodes.includes(id)),
+  }));
+  return pausesSharedServices(cluster, instance) ? work : work.filter(({ isOnMachine }) => isOnMachine);
+}
+
+/** Work without nodes is about to start, and may get any machine. */
+function listWork({
+  observation,
+  records,
+  now,
+}: Cluster): readonly { name: string; age: number; nodeIds: readonly string[] }[] {
+  const workloads = observation.impact?.workloads;
+  const listed = workloads?.services.filter(({ mode }) => mode === 'job') ?? [];
+  const running = listed.flatMap(({ name, runsOn, movement }) => {
+    const nodeIds = movement?.busyOn ?? runsOn;
+    const isAboutToStart = movement !== undefined && movement.unplaced > 0 && movement.changedFor < LIMITS.placement;
+    return nodeIds.length > 0 || isAboutToStart ? [{ name, age: movement?.changedFor ?? Infinity, nodeIds }] : [];
+  });
+  const runs = records.jobs?.jobs.flatMap((job) =>
+    job.runs.filter(isRunOpen).map((run) => ({ ...run, name: runName(job.name, run.due) })),
+  );
+  const unlisted = (runs ?? []).flatMap(({ name, claim, place, startedAt = now }) => {
+    if (listed.some((service) => service.name === name)) return [];
+    if (claim !== undefined && now < claim.at + JOB_LIMITS.start) return [{ name, age: 0, nodeIds: [] }];
+    const isListIncomplete = workloads?.nodes === undefined;
+    return isListIncomplete && place !== undefined && now < place.until
+      ? [{ name, age: now - startedAt, nodeIds: [place.nodeId] }]
+      : [];
+  });
+  return [...running, ...unlisted];
+}
+
+export function isWaitForWork({ kind }: { readonly kind?: string | undefined }): boolean {
+  return kind === 'workEnded' || kind === 'jobRunsEnded';
+}
+
+/**
+ * Limits which jobs may start now: only those whose last run took less than the returned time.
+ *
+ * While a drain waits for work, a job may start if it needs less than half of the time that the drain has waited for
+ * one piece of work. So an hourly job keeps running beside a long backup, but jobs can't take turns forever.
+ * @param waits what the controller's newest plan waits for
+ */
+export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: ServiceList): Milliseconds {
+  if (waits.some(({ kind }) => kind === 'jobStartsDeferred') || areSharedServicesPaused(cluster, list)) return 0;
+  const waited = waits.filter(({ kind }) => kind === 'workEnded').map(({ since }) => cluster.now - since);
+  return waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2;
+}
+
+/** True from the start of a planned replacement until the services of the machine's disks run again. */
+function areSharedServicesPaused(cluster: Cluster, list: ServiceList): boolean {
+  const machines = cluster.instances.filter(
+    (instance) => instance.logicalId !== undefined && pausesSharedServices(cluster, instance),
+  );
+  return machines.some((instance) => {
+    const { id, logicalId = '', launchedAt } = instance;
+    if (isLive(instance) && hasBegunOperation(cluster, id, 'rolling')) return true;
+    const isNew = cluster.now - launchedAt < LIMITS.move;
+    if (isLive(instance) && !isNew) return false;
+    const volumes = volumesAt(cluster.records, logicalId);
+    const users = findVolumeUse(cluster)?.services.filter(({ wishes }) =>
+      wishes.some(({ volume }) => volumes.includes(volume)),
+    );
+    const isDown = ({ name, running, wanted }: ListedService) =>
+      running < Math.min(1, wanted) && users?.some((user) => user.name === name);
+    const isDrained = cluster.nodesAt(logicalId).some(({ drainedByUs }) => drainedByUs);
+    return (isNew || isDrained) && list.services.some(isDown);
+  });
+}

@@ -1,0 +1,39 @@
+/** Lets the runs of a cron job wait for a planned drain or replacement, and makes up for them with one run. */
+
+import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
+import type { JobRecord } from '../../../cluster/jobs/records.ts';
+import type { Schedule } from '../../../spec/jobs/schedule.ts';
+import { listPendingDueTimes, withEntry } from './due-times.ts';
+import type { JobPlanContext } from './runs.ts';
+
+export interface Deferral {
+  /** The job with the due times that the run after the wait makes up for. People get no message about those. */
+  readonly job: JobRecord;
+  readonly mustWait: boolean;
+}
+
+/** Call this only while no run of the job is going on, because a due time during a run is skipped as usual. */
+export function deferRuns(job: JobRecord, schedule: Schedule, context: JobPlanContext): Deferral {
+  const { now, maxDuration = Infinity, outageSince = Infinity } = context;
+  const { startedAt = 0, endedAt = startedAt } = job.runs.find((run) => run.startedAt !== undefined) ?? {};
+  const isLimited = Math.max(0, endedAt - startedAt) >= maxDuration;
+  const pending = listPendingDueTimes(schedule, job.decidedUntil, now);
+  const [first] = pending;
+  if (first === undefined) return { job: isLimited ? job : withoutDeferral(job), mustWait: false };
+  const { deferredSince = now } = job;
+  const wasInOutage = first >= outageSince - JOB_LIMITS.lateness && now - first > JOB_LIMITS.lateness;
+  // A run that was overdue before the wait began has another cause, which people must hear of.
+  const beginsToWait = isLimited && now - first <= JOB_LIMITS.lateness;
+  if (!beginsToWait && job.deferredSince === undefined && !wasInOutage) return { job, mustWait: isLimited };
+
+  const why = 'a machine was being replaced, and the next run makes up for it';
+  const superseded = pending.slice(0, -1);
+  const runs = superseded.reduce((history, due) => withEntry(history, { due, outcome: 'skipped', why }), job.runs);
+  const merged = { ...job, runs, decidedUntil: superseded.at(-1) ?? job.decidedUntil, deferredDue: pending.at(-1) };
+  if (!isLimited) return { job: withoutDeferral(merged), mustWait: false };
+  return { job: { ...merged, deferredSince }, mustWait: now - deferredSince < JOB_LIMITS.deferral };
+}
+
+function withoutDeferral({ deferredSince: _, ...job }: JobRecord): JobRecord {
+  return job;
+}

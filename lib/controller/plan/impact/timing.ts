@@ -1,0 +1,98 @@
+/** Decides whether now is the time for a disruption that loses nothing: the window must be open, and jobs must end. */
+
+import { MINUTE } from '../../../base/time.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import {
+  hasTimeFor,
+  hasTimeForPause,
+  hasTimeToWait,
+  isRefreshedAutomatically,
+  isWindowOpen,
+  mayPostponeRefresh,
+  mayRefreshContinue,
+} from '../../../cluster/groups/refresh-window.ts';
+import { canDrainWait, needsReplacement } from '../../../cluster/groups/replacement.ts';
+import type { Disruption, MachineImpact } from '../../../cluster/impact/impact.ts';
+import type { RunningWork } from '../../../cluster/jobs/running-work.ts';
+import { findRunningWork, pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import { machineNameOf } from '../../../cluster/machine.ts';
+import type { WaitReason } from '../../../cluster/waits/wait-kinds.ts';
+import { until } from '../../../cluster/waits/wait-kinds.ts';
+import { refreshWindowOf, windowText } from '../../../spec/settings/disks.ts';
+import type { Plan } from '../action.ts';
+import { withWaits } from '../waits.ts';
+import type { ImpactRefusal } from './impact-check.ts';
+
+const WORK_TIMER = until('jobRunsEnded');
+const SHORT_WORK = 2 * MINUTE;
+
+function keepsToWindow(cluster: Cluster, { instance, kind }: Disruption): boolean {
+  const isEnd = kind === 'replace' || kind === 'remove';
+  return isEnd && refreshWindowOf(cluster.committed.spec) !== undefined && isRefreshedAutomatically(cluster, instance);
+}
+
+/** Postpones a machine's automatic AMI update until the next weekly window (Safety 24). */
+export function refuseOutsideWindow(
+  cluster: Cluster,
+  disruption: Disruption,
+  { losses }: MachineImpact,
+): ImpactRefusal | undefined {
+  const { instance } = disruption;
+  const group = cluster.groups.find(({ name }) => name === instance.group);
+  if (group === undefined || !keepsToWindow(cluster, disruption)) return undefined;
+  const mayContinue = mayRefreshContinue(cluster, group);
+  const pauses = pausesSharedServices(cluster, instance) || losses.length > 0;
+  if (pauses ? hasTimeForPause(cluster) : mayContinue) return undefined;
+  const when = `the refresh continues in the next window, ${windowText(cluster.committed.spec)}`;
+  const command = `everswarm machine replace ${instance.logicalId ?? instance.id}`;
+  return { rule: 'window', reason: `${when}; to do it now, run "${command}"`, isOwn: mayContinue };
+}
+
+/** True if the window has closed while the controller prepared to drain a machine whose services would pause. */
+export function hasMissedWindow(cluster: Cluster, disruption: Disruption): boolean {
+  return (
+    keepsToWindow(cluster, disruption) && pausesSharedServices(cluster, disruption.instance) && !isWindowOpen(cluster)
+  );
+}
+
+export interface WorkDelay {
+  readonly isDelayed: boolean;
+  /** The timer stays among the waits after its limit, because it would otherwise start again before the drain. */
+  readonly waits: readonly WaitReason[];
+}
+
+/** Says whether the machine's drain waits for work that runs to its end, such as a cron job or a migration. */
+export function findWorkDelay(cluster: Cluster, disruption: Disruption): WorkDelay {
+  const { instance } = disruption;
+  const work = canDrainWait(cluster, instance) ? findRunningWork(cluster, instance) : [];
+  if (work.length === 0) return { isDelayed: false, waits: [] };
+  const waitFor = ({ name }: RunningWork) => until('workEnded', name);
+  if (keepsToWindow(cluster, disruption)) {
+    const postpones = work.some(({ isOnMachine }) => isOnMachine) && mayPostponeRefresh(cluster, instance.group ?? '');
+    // Even when the time for long work is up, a run that has only just begun gets its few minutes.
+    const young = hasTimeFor(cluster, 1.5) ? work.filter(({ age }) => age < SHORT_WORK) : [];
+    const awaited = postpones || hasTimeToWait(cluster) ? work : young;
+    return { isDelayed: awaited.length > 0, waits: awaited.map(waitFor) };
+  }
+  const isDelayed = cluster.now - cluster.waitingSince(WORK_TIMER, instance.logicalId ?? instance.id) < LIMITS.work;
+  return { isDelayed, waits: [WORK_TIMER, ...(isDelayed ? work.map(waitFor) : [])] };
+}
+
+/**
+ * Keeps a wait for work whose time is up in the plan until the drain. Steps in between, such as the leader's handover,
+ * don't look at the work, so the wait would otherwise start again after them.
+ */
+export function keepExpiredWorkTimers(cluster: Cluster, plan: Plan): Plan {
+  const expired = cluster.lastWaits?.filter(({ kind, subject, since }) => {
+    const age = cluster.now - since;
+    if (kind !== WORK_TIMER.kind || age < LIMITS.work || age >= 2 * LIMITS.work) return false;
+    const machine = cluster.machines.find((candidate) => machineNameOf(candidate) === subject);
+    if (machine === undefined || machine.instance.launchedAt > since) return false;
+    return (
+      needsReplacement(cluster, machine) &&
+      cluster.nodesOf(machine).every(({ availability }) => availability !== 'drain')
+    );
+  });
+  return expired?.length ? { ...plan, waiting: withWaits(plan, expired) } : plan;
+}

@@ -1,0 +1,135 @@
+/**
+ * Does the waiting of a planned drain before anything stops (Safety 18 and 20).
+ * Why: docs/decisions/0077-all-waiting-comes-before-the-drain.md
+ */
+
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
+import { canDrainWait } from '../../../cluster/groups/replacement.ts';
+import type { Wait } from '../../../cluster/input.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
+import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
+import { until } from '../../../cluster/waits/wait-kinds.ts';
+import type { Action, ActionOf, Plan } from '../action.ts';
+import { findDeregistrationDelay } from '../addresses/leaving-managers.ts';
+import { planServiceMoves } from '../services/service-moves.ts';
+import { createWait, withWaits } from '../waits.ts';
+import { withoutDrains } from '../without-drains.ts';
+
+const STARTS_DEFERRED = until('jobStartsDeferred');
+
+/** The machines whose planned drains can wait, by node id. */
+function findPatientDrains(cluster: Cluster, { actions }: Plan): ReadonlyMap<string, InstanceSeen> {
+  const nodeIds = actions.flatMap((action) => (action.kind === 'drainNodes' ? action.nodeIds : []));
+  return new Map(
+    nodeIds.flatMap((nodeId) => {
+      const instance = cluster.instanceOfNode(nodeId);
+      return instance !== undefined && canDrainWait(cluster, instance) ? [[nodeId, instance] as const] : [];
+    }),
+  );
+}
+
+function isActive(cluster: Cluster, instance: InstanceSeen): boolean {
+  return cluster.nodesOn(instance.id).some(takesTasks);
+}
+
+/**
+ * Announces each planned drain one round ahead if the cluster has cron jobs. Runs start beside the repair loop, so a run
+ * could otherwise start between the look at what runs and the drain.
+ */
+export function deferJobsBeforeDrains(cluster: Cluster, plan: Plan): Plan {
+  const hasJobs = cluster.records.jobs?.jobs.some(({ schedule }) => schedule !== undefined);
+  if (!hasJobs || cluster.observation.impact === undefined) return plan;
+  const waitFor = ({ id, logicalId = id }: InstanceSeen) => createWait(cluster, STARTS_DEFERRED, logicalId);
+  const drains = [...findPatientDrains(cluster, plan)].filter(([, instance]) => isActive(cluster, instance));
+  const unannounced = drains.filter(([, instance]) => waitFor(instance).since === cluster.now);
+  const actions = withoutDrains(plan.actions, new Map(unannounced.map(([nodeId, { id }]) => [nodeId, id])));
+  // The checks before the only manager's outage would also give a job time to start again.
+  const preparing = plan.actions.flatMap((action) => {
+    const instanceId = action.kind === 'prepareOutage' ? action.outage.instanceId : '';
+    return cluster.instancesById.get(instanceId) ?? [];
+  });
+  const waits = [...drains.map(([, instance]) => instance), ...preparing].map(waitFor);
+  return { ...plan, actions, waiting: withWaits(plan, waits) };
+}
+
+/**
+ * Delays each planned drain until the machine's services have moved and the load balancer has let go of it. The node is
+ * paused meanwhile: its tasks keep running, and new tasks start on other machines.
+ */
+export function prepareDrains(cluster: Cluster, plan: Plan): Plan {
+  const drains = findPatientDrains(cluster, plan);
+  if (drains.size === 0) return plan;
+  const alongWith = new Set([...drains.values()].map(({ id }) => id));
+  const preparations = [...drains].map(([nodeId, instance]): Preparation => {
+    const moves = planServiceMoves(cluster, { instance, kind: 'drain', alongWith });
+    const delays = [...moves, ...findDeregistrationDelay(cluster, plan, instance)];
+    const restarts = moves.flatMap(({ restart }) => restart ?? []);
+    return {
+      nodeId,
+      instance,
+      restarts,
+      waits: delays.map(({ wait }) => wait),
+      isDelayed: delays.some(({ isOver }) => !isOver),
+    };
+  });
+  const renewals = preparations.flatMap(({ instance, isDelayed }) =>
+    isDelayed ? [] : renewOperation(cluster, plan, instance),
+  );
+  const actions = [...renewals, ...plan.actions].flatMap((action) => {
+    if (action.kind !== 'drainNodes') return action;
+    return splitDrain(
+      cluster,
+      action,
+      preparations.filter(({ nodeId }) => action.nodeIds.includes(nodeId)),
+    );
+  });
+  return {
+    ...plan,
+    actions,
+    waiting: withWaits(
+      plan,
+      preparations.flatMap(({ waits }) => waits),
+    ),
+  };
+}
+
+interface Preparation {
+  readonly nodeId: string;
+  readonly instance: InstanceSeen;
+  readonly restarts: ActionOf<'moveServices'>['services'];
+  readonly waits: readonly Wait[];
+  readonly isDelayed: boolean;
+}
+
+function splitDrain(
+  cluster: Cluster,
+  drain: ActionOf<'drainNodes'>,
+  preparations: readonly Preparation[],
+): readonly Action[] {
+  const { via, reason } = drain;
+  const delayed = preparations.filter(({ isDelayed }) => isDelayed);
+  const toPause = delayed.filter(({ instance }) => isActive(cluster, instance)).map(({ nodeId }) => nodeId);
+  const services = [
+    ...new Map(delayed.flatMap(({ restarts }) => restarts.map((one) => [one.id, one] as const))).values(),
+  ];
+  const nodeIds = drain.nodeIds.filter((id) => delayed.every(({ nodeId }) => nodeId !== id));
+  return [
+    ...(toPause.length + services.length === 0
+      ? []
+      : [{ kind: 'moveServices', nodeIds: toPause, services, via, reason } as const]),
+    ...(nodeIds.length === 0 ? [] : [{ ...drain, nodeIds }]),
+  ];
+}
+
+/** The time for a node's tasks to end counts from the start of the operation, and the preparation must not use it up. */
+function renewOperation(cluster: Cluster, { actions }: Plan, instance: InstanceSeen): readonly Action[] {
+  const operation = isBeingRemoved(cluster, instance) ? cluster.records.operations.get(instance.id) : undefined;
+  const isRenewed = actions.some(
+    (action) => action.kind === 'beginOperation' && action.operation.instanceId === instance.id,
+  );
+  if (operation === undefined || isRenewed || cluster.now - operation.since < LIMITS.drain / 2) return [];
+  const reason = `${instance.logicalId ?? instance.id} is ready for its drain`;
+  return [{ kind: 'beginOperation', operation: { ...operation, since: cluster.now }, reason }];
+}
