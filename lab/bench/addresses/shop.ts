@@ -46,7 +46,7 @@ export async function declare(directory: string, size: Size): Promise<string> {
  * The service does what the manual asks for: it has a health check, keeps idle connections longer than the load
  * balancer, and ends only when no more requests come. The machines have Python, and the image doesn't.
  */
-const compose = (version: number, port: string) => `
+export const composeWeb = (version: number, port: string, replicas = 3) => `
 services:
   web:
     image: busybox:latest
@@ -79,7 +79,7 @@ services:
     ports: ["${port}"]
     volumes: ["/usr:/usr:ro", "/lib:/lib:ro", "/lib64:/lib64:ro"]
     deploy:
-      replicas: 3
+      replicas: ${replicas}
       labels: { everswarm.host: ${HOST} }
       update_config: { order: start-first, failure_action: rollback }
 `;
@@ -112,7 +112,7 @@ export class Shop implements AsyncDisposable {
 
   /** Deploys a version with `everswarm deploy`, which ends when its address answers. @returns the output */
   async deploy(version: number, port = '80'): Promise<string> {
-    await writeFile(join(this.#directory, 'shop.yaml'), compose(version, port));
+    await writeFile(join(this.#directory, 'shop.yaml'), composeWeb(version, port));
     const around = { ...this.#stage.lab.state, cwd: this.#directory };
     const { code, stdout, stderr } = await runEverswarm(['deploy', 'shop', '-f', 'shop.yaml', '--yes'], around);
     if (code !== 0) throw new Error(`everswarm deploy failed: ${stdout}${stderr}`);

@@ -12,6 +12,7 @@ import { paceNamed } from '../../region/paces.ts';
 import { withLab } from '../with-lab.ts';
 import { ACCOUNT_KEY } from './account-key.ts';
 import { Database } from './database.ts';
+import { MONTHLY_REFRESH } from './monthly-refresh.ts';
 import { ONLY_ZONE } from './only-zone.ts';
 import { type Row, reportText, wronglyLost } from './report.ts';
 import { backUp, move, SCENARIOS, type Scenario, SPEC } from './scenarios.ts';
@@ -81,7 +82,7 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string', default: '1' },
   },
 });
-const all = [...SCENARIOS, ...ACCOUNT_KEY, ...STRANDED, ONLY_ZONE];
+const all = [...SCENARIOS, ...ACCOUNT_KEY, ...STRANDED, ONLY_ZONE, MONTHLY_REFRESH];
 const names = all.map(({ name }) => name);
 const unknown = positionals.find((name) => !names.includes(name));
 if (unknown !== undefined) {
