@@ -1,3 +1,4 @@
+import { askBalancer } from '../../lib/aws/calls/ask-balancer.ts';
 import { outwaitThrottling } from '../../lib/aws/calls/outwait-throttling.ts';
 import { createAwsClients } from '../../lib/aws/clients.ts';
 import { systemClock } from '../../lib/base/system-clock.ts';
@@ -25,6 +26,7 @@ export function createConsoleOperator(
     entry: { cluster, table, reconcileFunction },
     by: `console, request ${requestId}`,
     aws: clients,
+    askBalancer,
     clock: systemClock,
   });
 }

@@ -1,3 +1,4 @@
+import type { AskBalancer } from '../../lib/aws/calls/ask-balancer.ts';
 import { createLaunchRateLimiter } from '../../lib/aws/calls/launch-rate-limiter.ts';
 import type { ThrottleCount } from '../../lib/aws/calls/throttle-count.ts';
 import type { AwsClients } from '../../lib/aws/clients.ts';
@@ -43,6 +44,8 @@ export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' |
   readonly clock: Clock;
   readonly store: Store;
   readonly eventBridge: Parameters<typeof putEvents>[0];
+  /** Sends a visitor's request through the load balancer. @default the load balancer is out of reach */
+  readonly askBalancer?: AskBalancer | undefined;
   readonly throttles: ThrottleCount;
   readonly logger: Record<'info' | 'warn' | 'error', (message: string, fields: Record<string, unknown>) => void>;
   measure(measurements: readonly Measurement[]): void;
@@ -104,7 +107,7 @@ export function assembleReconciler(
         list: (via, signal, sites) => listServices(runner, via, signal, sites),
         tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
         askMonitors: (seen, signal) => askMonitors(runner, seen, signal),
-        refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
+        refreshTargets: (seen, signal) => access.refreshTargets(seen, signal, surroundings.askBalancer),
         chores: [
           create.jobs(createJobChoreOptions({ ...parts, onEvents: () => sender.start() })),
           create.replicas(createReplicaChoreOptions(parts)),

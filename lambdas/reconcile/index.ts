@@ -2,6 +2,7 @@ import { Logger } from '@aws-lambda-powertools/logger';
 import { injectLambdaContext } from '@aws-lambda-powertools/logger/middleware';
 import middy from '@middy/core';
 import type { Context } from 'aws-lambda';
+import { askBalancer } from '../../lib/aws/calls/ask-balancer.ts';
 import { countThrottles } from '../../lib/aws/calls/throttle-count.ts';
 import { createAwsClients } from '../../lib/aws/clients.ts';
 import { createEventBridgeClient } from '../../lib/aws/event-bus.ts';
@@ -25,6 +26,7 @@ function createSurroundings(): Surroundings {
     clock,
     store: createDynamoStore({ client: clients.dynamo, table, cluster, clock }),
     eventBridge: createEventBridgeClient(),
+    askBalancer,
     throttles: countThrottles(clients),
     logger,
     measure: createMetrics(cluster),

@@ -6,6 +6,7 @@
  * `preview/preview.ts` shows the effects of a change first, and `doctor/doctor.ts` looks for problems.
  */
 
+import type { AskBalancer } from '../aws/calls/ask-balancer.ts';
 import { BalancerPace } from '../aws/calls/balancer-pace.ts';
 import type { AwsClients } from '../aws/clients.ts';
 import type { ClusterEntry } from '../aws/cluster-directory.ts';
@@ -22,6 +23,7 @@ import type { EventNotice } from '../cluster/swarm-events.ts';
 import { type AddressList, observeAddresses } from '../controller/observe/addresses.ts';
 import { BalancerMemory } from '../controller/observe/balancer/memory.ts';
 import { type ReaderParts, readBalancer } from '../controller/observe/balancer/reader.ts';
+import { verifyFailedChecks } from '../controller/observe/balancer/verify-failed-checks.ts';
 import { observeInfrastructure } from '../controller/observe/ec2/infrastructure.ts';
 import { probeMachines } from '../controller/observe/probe.ts';
 import type { IngressDeployment } from '../spec/spec.ts';
@@ -50,6 +52,8 @@ export interface Operator {
   observe(options?: { readonly withHints: boolean }): Promise<Observation>;
   /** Reads the load balancer. @param services the IDs of the services whose targets to read. @default all */
   observeBalancer(ingress: IngressDeployment, services?: readonly string[]): Promise<Sighting<BalancerSeen>>;
+  /** Sends a visitor's request through the load balancer. @default the load balancer is out of reach */
+  readonly askBalancer?: AskBalancer | undefined;
   /**
    * Asks machines for their health and the state of their Docker engines.
    * @param witnesses the machines that should also list the Swarm's nodes. @default none
@@ -66,6 +70,7 @@ export function createOperator(options: {
   readonly entry: ClusterEntry;
   readonly by: string;
   readonly aws: AwsClients;
+  readonly askBalancer?: AskBalancer;
   readonly clock: Clock;
   /** Measures how long machines take to answer. @default `clock` */
   readonly commandClock?: Clock | undefined;
@@ -85,6 +90,7 @@ export function createOperator(options: {
     run: (order) => runner.run(order),
     observe: (more) => observeInfrastructure({ ec2, ssm, clock, cluster, ...more }),
     observeBalancer: createBalancerObserver({ client: aws.balancer, clock, cluster }),
+    askBalancer: options.askBalancer,
     probe: (instanceIds, witnesses) => probeMachines({ runner, instanceIds, witnesses }),
     listAddresses: (instanceIds) => observeAddresses(runner, instanceIds),
   };
@@ -124,4 +130,15 @@ export function createBalancerObserver(
   const pace = new BalancerPace(parts.clock, CALLS_PER_SECOND);
   const reader = { ...parts, pace, memory: new BalancerMemory(), again: READ_AGAIN };
   return (ingress, services) => readBalancer(reader, ingress, { services });
+}
+
+/** Reads the load balancer, and tests whether visitors get through to the services that fail its checks. */
+export async function observeBalancerAsVisitor(
+  operator: Pick<Operator, 'observeBalancer' | 'askBalancer'>,
+  ingress: IngressDeployment,
+  services?: readonly string[],
+): Promise<Sighting<BalancerSeen>> {
+  const balancer = await operator.observeBalancer(ingress, services);
+  if (!balancer.seen) return balancer;
+  return { seen: true, value: await verifyFailedChecks(balancer.value, ingress, operator.askBalancer) };
 }

@@ -19,7 +19,7 @@ import type { CommittedSpec } from '../spec/spec.ts';
 import { OperateError } from './errors.ts';
 import { withImpactHolds } from './impact-holds.ts';
 import { fromTable } from './lost-table.ts';
-import type { Operator } from './operator.ts';
+import { type Operator, observeBalancerAsVisitor } from './operator.ts';
 
 /** The current state of the cluster. The operator reads it itself, so it doesn't depend on the controller. */
 export interface ClusterSituation {
@@ -61,7 +61,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
   const { ingress } = committed.deployment;
   const [configurations, balancer] = await Promise.all([
     readConfigurations(store, { committed, records }),
-    ingress && operator.observeBalancer(ingress),
+    ingress && observeBalancerAsVisitor(operator, ingress),
   ]);
   const memory = {
     committed,

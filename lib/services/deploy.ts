@@ -26,6 +26,7 @@ import { WriteLog } from './swarm/write-log.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { readWayBack, tellLateWarnings } from './verdict/advice.ts';
 import { probeVersion } from './verdict/probe-version.ts';
+import { withWorkingPages } from './verdict/working-pages.ts';
 
 /**
  * The command `everswarm deploy`: builds and plans the Compose files, asks the person, and deploys them as a stack.
@@ -59,7 +60,8 @@ async function deployFiles(
   if (isDryRun) return await showDryRun(deployment, await buildAndPlan());
 
   const question = `Deploy this to ${deployment.operator.cluster}?`;
-  const planned = await planAskAndLock(deployment, buildAndPlan, { question, timeout });
+  const planAndVisit = async () => withWorkingPages(deployment, await buildAndPlan());
+  const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout });
 
   using release = holdRelease(deployment, planned, prepareForFailure(deployment, planned, options));
   const { locked } = release;

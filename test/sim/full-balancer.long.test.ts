@@ -8,6 +8,7 @@ import { followAddresses } from '../../lib/services/verdict/follow-addresses.ts'
 import { addressed } from '../support/balancer.ts';
 import { fakeLambda } from '../support/fake-aws.ts';
 import { awsError } from './aws-error.ts';
+import { createSimOperator } from './bad-days/team.ts';
 import { type Carry, clientsOver, directCarrier } from './clients.ts';
 import { specOf } from './spec.ts';
 import { createWorld, type World } from './world.ts';
@@ -69,6 +70,7 @@ describe("a load balancer with 99 services, under AWS's rate limits", () => {
     await followAddresses(
       { clock, requestPage, person: { tell: () => {}, interruption: () => signal } },
       {
+        ...createSimOperator(world),
         observeBalancer,
         aws: { ec2, ec2In, ssm, lambda: fakeLambda(() => ({ $metadata: {} })) },
         reconcileFunction: 'reconcile',

@@ -1,5 +1,5 @@
 import { backendName } from './configuration.ts';
-import { activeTargets, type BalancerTraffic, type TargetGroupPlan, targetKey } from './traffic.ts';
+import { activeTargets, type BalancerTraffic, type CheckResult, type TargetGroupPlan, targetKey } from './traffic.ts';
 
 export type Health = Awaited<ReturnType<BalancerTraffic['health']>>;
 export type Groups = ReadonlyMap<string, TargetGroupPlan>;
@@ -14,7 +14,26 @@ export interface Server {
   readonly isChecked: boolean;
   /** How many checks in a row an unhealthy target has passed. */
   readonly passed: number;
+  /** Why the last check has failed, unless the connection was refused or closed. */
+  readonly failure?: CheckResult;
 }
+
+/** HAProxy's numbers for the statuses L4TOUT, L6TOUT, L7TOUT and L7STS of a check. */
+const FAILURES: Readonly<Record<string, CheckResult>> = {
+  7: 'timeout',
+  10: 'timeout',
+  12: 'timeout',
+  17: 'wrong-status',
+};
+
+/** The fields for a server's state, its check's status and its check's result. */
+const STORED_FIELDS = {
+  healthy: [2, 15, 3],
+  unhealthy: [0, 8, 2],
+  timeout: [0, 7, 2],
+  'wrong-status': [0, 17, 2],
+  unknown: [0, 1, 0],
+};
 
 /** A request or connection that a target has now. */
 export interface Session {
@@ -32,12 +51,14 @@ export function parseServers(answer: string): Server[] {
   const lines = answer.split('\n').filter((line) => /^\d+ group-\S+ \d+ \d/.test(line));
   return lines.map((line) => {
     const fields = line.split(' ');
-    const [, backend, , server, , state, , , , , status, , health] = fields;
+    const [, backend, , server, , state, , , , , status = '', , health] = fields;
+    const failure = FAILURES[status];
     return {
       name: `${backend}/${server}`,
       isUp: state !== '0',
       isChecked: status !== '1',
       passed: Number(health),
+      ...(failure && { failure }),
     };
   });
 }
@@ -65,7 +86,7 @@ export function healthFile(groups: Groups, health: Health): string {
   const lines = [...groups.values()].flatMap((group) =>
     activeTargets(group).map((target) => {
       const found = health.get(targetKey(group.arn, target)) ?? 'unknown';
-      const [state, status, result] = { healthy: [2, 15, 3], unhealthy: [0, 8, 2], unknown: [0, 1, 0] }[found];
+      const [state, status, result] = STORED_FIELDS[found];
       const { address, port } = target;
       const server = `1 ${backendName(group.arn)} 1 ${address}:${port} ${address}`;
       // HAProxy would speak HTTP with targets for which this says 0, also if its configuration says `ssl`.

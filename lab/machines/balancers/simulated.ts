@@ -8,7 +8,7 @@ interface Checks {
   /** How many checks in a row had this result. */
   readonly row: number;
   /** `undefined` until there were enough equal results in a row. */
-  readonly health: 'healthy' | 'unhealthy' | undefined;
+  readonly health: 'healthy' | 'timeout' | undefined;
 }
 
 /**
@@ -72,5 +72,5 @@ export function engineAnswers({ machines, isReachable }: SimulatedFleet, address
 function nextChecks({ check }: TargetGroupPlan, before: Checks | undefined, answered: boolean): Checks {
   const row = before?.answered === answered ? before.row + 1 : 1;
   if (row < (answered ? check.healthyAfter : check.unhealthyAfter)) return { answered, row, health: before?.health };
-  return { answered, row, health: answered ? 'healthy' : 'unhealthy' };
+  return { answered, row, health: answered ? 'healthy' : 'timeout' };
 }

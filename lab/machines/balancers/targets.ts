@@ -24,7 +24,7 @@ export class Targets {
         const server = found.get(serverName(group.arn, target));
         // One that has passed its first check gets requests only after `admit`.
         if (!server?.isChecked || this.#hasPassedFirst(server)) return [];
-        return [[targetKey(group.arn, target), server.isUp ? 'healthy' : 'unhealthy'] as const];
+        return [[targetKey(group.arn, target), server.isUp ? 'healthy' : (server.failure ?? 'unhealthy')] as const];
       }),
     );
     return new Map(results);

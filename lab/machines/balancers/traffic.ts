@@ -8,10 +8,13 @@ export interface BalancerTraffic {
   /** The balancer's own name, at which clients on this computer reach its listeners. It never changes. */
   addressOf(balancerArn: string): string;
   /** What the health checks say, by `targetKey`. Targets without a result yet are missing. */
-  health(): Promise<ReadonlyMap<string, 'healthy' | 'unhealthy'>>;
+  health(): Promise<ReadonlyMap<string, CheckResult>>;
   /** Ends the proxy. */
   close(): Promise<void>;
 }
+
+/** `unhealthy` is each failure that has no name of its own, such as a refused or closed connection. */
+export type CheckResult = 'healthy' | 'unhealthy' | 'wrong-status' | 'timeout';
 
 export interface BalancerPlan {
   readonly arn: string;

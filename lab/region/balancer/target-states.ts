@@ -38,6 +38,10 @@ export async function healthIn(world: BalancerWorld, group: TargetGroup): Promis
         return { State: 'healthy' };
       case 'unhealthy':
         return state('unhealthy', 'Target.FailedHealthChecks', 'Health checks failed');
+      case 'wrong-status':
+        return state('unhealthy', 'Target.ResponseCodeMismatch', 'Health checks failed with an unexpected code');
+      case 'timeout':
+        return state('unhealthy', 'Target.Timeout', 'Request timed out');
       default:
         return state('initial', 'Elb.InitialHealthChecking', 'Initial health checks in progress');
     }

@@ -1,5 +1,6 @@
 import { hostname, userInfo } from 'node:os';
 import { createAlarmReader } from '../../aws/alarms.ts';
+import { askBalancer } from '../../aws/calls/ask-balancer.ts';
 import { outwaitThrottling } from '../../aws/calls/outwait-throttling.ts';
 import { createAwsClients } from '../../aws/clients.ts';
 import { probeAws, readRepository } from '../../aws/cluster-directory.ts';
@@ -32,7 +33,14 @@ export async function connectToCluster(
   const clusterName = (cluster ?? process.env['EVERSWARM_CLUSTER']) || undefined;
   const entry = await locateCluster(aws.ssm, clusterName, () => describeLocation(signedIn));
   network?.start(() => probeAws(signedIn, entry.cluster));
-  const operator = createOperator({ entry, by: whoAmI(), aws, clock: systemClock, commandClock: network?.onlineClock });
+  const operator = createOperator({
+    entry,
+    by: whoAmI(),
+    aws,
+    askBalancer,
+    clock: systemClock,
+    commandClock: network?.onlineClock,
+  });
   return {
     operator,
     containers: createContainerRunner({ ...operator, timeouts }),

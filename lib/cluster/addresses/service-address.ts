@@ -38,3 +38,8 @@ export interface AddressProblem {
   /** What to use instead, e.g. `a name such as shop.example.com`. */
   readonly remedy: string;
 }
+
+/** The page by which a service is judged: its health path, unless a request for that would reach another service. */
+export function chooseCheckedPath({ path, healthPath }: Pick<ServiceAddress, 'path' | 'healthPath'>): string {
+  return healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`) ? healthPath : path;
+}

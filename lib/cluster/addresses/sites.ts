@@ -1,6 +1,6 @@
 /**
- * A site is a host name that a proxy in the cluster serves, without a load balancer. A manager checks each site with an
- * HTTP request, which is called a visit.
+ * A site is a host name of a service, behind the load balancer or a proxy in the cluster. A manager checks each site
+ * with an HTTP request for that name, which is called a visit.
  * Why: docs/decisions/0052-a-manager-visits-the-sites.md
  */
 
@@ -24,47 +24,42 @@ export function listSitePorts(spec: ClusterSpec): readonly number[] {
 }
 
 export interface SiteQuestion {
+  /** The ports of the cluster's own proxy. */
   readonly ports: readonly number[];
   /** The host names that have had a TLS certificate before, so that a missing certificate now counts as lost. */
   readonly certified: readonly string[];
+  /** The load balancer's scheme, and the hosts that it redirects and so sends to no service. @default there is none */
+  readonly balancer?: { readonly scheme: 'http' | 'https'; readonly redirected: readonly string[] };
 }
 
-/**
- * Builds what a manager needs to check, by HTTP, the sites of a proxy in the cluster. Returns `undefined` if the
- * cluster has a load balancer or no open web port.
- */
+/** Builds what a manager needs to visit the sites. Returns `undefined` if no visitor can reach the cluster. */
 export function buildSiteQuestion({
   committed,
   records,
 }: Pick<PlanInput, 'committed' | 'records'>): SiteQuestion | undefined {
+  const { ingress } = committed.deployment;
+  if (ingress !== undefined) {
+    const scheme = ingress.secureHosts === undefined ? 'http' : 'https';
+    const redirected = (ingress.redirects ?? []).map(({ from }) => from);
+    return { ports: [], certified: [], balancer: { scheme, redirected } };
+  }
   const ports = listSitePorts(committed.spec);
   if (ports.length === 0) return undefined;
   return { ports, certified: (records.watch?.certificates ?? []).map(({ host }) => host) };
 }
 
-/**
- * True if a manager's HTTP request shows that a site is down. Waiting for a first certificate is no failure, as DNS may
- * not be set yet.
- */
-export function hasVisitFailed({ answer }: SiteVisit): boolean {
-  return typeof answer === 'number' ? answer >= 500 : answer !== 'unknown' && answer !== 'uncertified';
-}
-
-/** Says whether any of a service's sites is down, or returns `undefined` if that is unknown. */
-export function hasDeadSite(visits: readonly SiteVisit[]): boolean | undefined {
-  if (visits.some(hasVisitFailed)) return true;
-  return visits.some(({ answer }) => answer === 'unknown') ? undefined : false;
-}
-
 /** Describes the result of a manager's HTTP request to a site, in a clause that contains no text from containers. */
-export function describeVisit({ host, path, answer }: SiteVisit): string {
+export function describeVisit({ host, path, answer, isLoop, isBehindBalancer }: SiteVisit): string {
   // The query string is left out, because it may contain a token.
   const request = `GET ${path.split('?')[0]}`;
+  if (isLoop) return `${host} answers ${request} with a redirect to the same page`;
   switch (answer) {
     case 'unknown':
       return `no manager could ask ${host}`;
     case 'refused':
-      return `no proxy takes the requests for ${host}`;
+      return isBehindBalancer
+        ? `the service refuses the requests for ${host}`
+        : `no proxy takes the requests for ${host}`;
     case 'silent':
       return `${host} doesn't answer ${request} within 4 s`;
     case 'uncertified':

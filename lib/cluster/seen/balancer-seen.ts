@@ -55,6 +55,11 @@ export interface RouteSeen {
    * AWS for them, in order to stay within AWS's rate limits. @default the targets are known
    */
   readonly unread?: { readonly reason: string; readonly isPostponed: boolean } | undefined;
+  /**
+   * Whether a request with the real host got through the load balancer, although all targets fail their checks.
+   * @default no such request could tell
+   */
+  readonly servesVisitors?: boolean;
 }
 
 export interface RuleSeen {

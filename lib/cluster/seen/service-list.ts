@@ -63,13 +63,13 @@ export interface ListedService {
    */
   readonly failsOn?: readonly string[];
   /**
-   * The results of HTTP requests to the service's hosts, in a cluster without a load balancer.
+   * The results of HTTP requests to the service's hosts.
    * @default none, also from an older cluster
    */
   readonly visits?: readonly SiteVisit[];
 }
 
-/** The result of a manager's HTTP request for a host name, sent to the machine with the cluster's proxy. */
+/** The result of a manager's HTTP request for a host name. */
 export interface SiteVisit {
   /** The site's URL, as a person would open it. */
   readonly url: string;
@@ -81,6 +81,10 @@ export interface SiteVisit {
    * `lost`.
    */
   readonly answer: number | 'refused' | 'silent' | 'uncertified' | 'lost' | 'expired' | 'unknown';
+  /** Set if the page redirects to itself, so that no browser shows it. */
+  readonly isLoop?: true | undefined;
+  /** Set if the request went to the service's published port. @default it went to the cluster's own proxy */
+  readonly isBehindBalancer?: true;
   /** The period in which the site's TLS certificate is valid. */
   readonly certificate?: { readonly startsAt: Timestamp; readonly endsAt: Timestamp } | undefined;
 }

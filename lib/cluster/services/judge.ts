@@ -1,6 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import { hasDeadSite } from '../addresses/sites.ts';
+import { isSiteDown } from '../addresses/site-verdict.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import {
   ALERT_TIMES,
@@ -97,7 +97,7 @@ function judgeService(
   if (service === undefined) return judgeUnlistedService(before, check);
   if (!service.isWatched) return judgeRecovery(before, 'its label opts out of messages', check.now);
 
-  const isUrlDead = service.visits ? hasDeadSite(service.visits) : check.hasDeadAddress(service.name);
+  const isUrlDead = isSiteDown(service.visits, check.hasDeadAddress(service.name, service.visits));
   // If the service was reported down and its crash loop is over, the old task failures are ignored. Otherwise the long
   // gap between two outages would look like a slow crash loop, and would delay `Service Back`.
   const hasLoopEnded = before?.toldAt !== undefined && isCrashLoopOver(service);

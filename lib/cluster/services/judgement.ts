@@ -41,8 +41,8 @@ export const REQUIRED_CHECKS = 3;
 /** What one check of the services found. */
 export interface ServicesCheck {
   readonly list: ServiceList;
-  /** Whether the service has a URL without a healthy load balancer target, or `undefined` if that is unknown. */
-  hasDeadAddress(service: string): boolean | undefined;
+  /** Whether the load balancer can't bring visitors to the service, or `undefined` if that is unknown. */
+  hasDeadAddress(service: string, visits?: ListedService['visits']): boolean | undefined;
   /** True while the controller drains or replaces machines on purpose. */
   readonly isRollingOut: boolean;
   /** The services that a command such as `deploy` has waited for, and has found down. @default none */

@@ -1,6 +1,7 @@
 import { shortList } from '../../base/text/few.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
-import { describeVisit, hasVisitFailed } from '../addresses/sites.ts';
+import { hasVisitFailed, isCutOffByBalancer } from '../addresses/site-verdict.ts';
+import { describeVisit } from '../addresses/sites.ts';
 import type { Cluster } from '../cluster.ts';
 import type { RouteSeen } from '../seen/balancer-seen.ts';
 import type { ListedService, SiteVisit } from '../seen/service-list.ts';
@@ -67,7 +68,7 @@ export function seemsFixed({ running, wanted, failures: [newest = Infinity], cha
 
 /**
  * Finds what is wrong with a service right now.
- * @param isUrlDead true if the service's URL has no healthy load balancer target
+ * @param isUrlDead true if the load balancer can't bring visitors to the service
  */
 export function findServiceSymptom(service: ListedService, isUrlDead: boolean | undefined): ServiceSymptom | undefined {
   const { running, wanted, done } = service;
@@ -105,8 +106,8 @@ function findFailureCause({ lastEnd, failsOn = [] }: ListedService): ServiceCaus
  * Decides whether the service or the proxy is to blame for a failed HTTP request to a site. With an HTTP status or a
  * timeout, the request has passed the proxy. Any other answer comes from the proxy itself.
  */
-function findVisitCause({ answer }: SiteVisit): ServiceCause {
-  return typeof answer === 'number' || answer === 'silent' ? 'no-answer' : 'proxy';
+function findVisitCause({ answer, isBehindBalancer }: SiteVisit): ServiceCause {
+  return isBehindBalancer || typeof answer === 'number' || answer === 'silent' ? 'no-answer' : 'proxy';
 }
 
 export function describeCrashLoop(service: ListedService): ServiceSymptom {
@@ -163,26 +164,21 @@ export function createRouteFinder(
   };
 }
 
-/** Returns a function that says whether a service's URL lacks a healthy target, or `undefined` if that is unknown. */
+/** Returns a function that says whether the load balancer can't reach a service, or `undefined` if unknown. */
 export function createDeadUrlCheck(
   { serviceAddresses, swarm, observation }: AddressFacts,
   balancer = observation.balancer,
-): (service: string) => boolean | undefined {
+): (service: string, visits?: readonly SiteVisit[]) => boolean | undefined {
   if (balancer === undefined) return () => false;
   if (!balancer.seen || serviceAddresses === undefined) return () => undefined;
   const isListTruncated = swarm.kind === 'quorum' && swarm.services?.isCut === true;
   const addressed = new Set(serviceAddresses.addresses.map(({ service }) => service));
   const findRoute = createRouteFinder({ serviceAddresses, swarm, observation }, balancer);
-  return (service) => {
+  return (service, visits) => {
     if (!addressed.has(service)) return isListTruncated ? undefined : false;
     const route = findRoute(service);
     // A service without a load balancer rule doesn't count as down here, because the controller separately reports each
     // rule that it can't create.
-    if (route === undefined) return false;
-    if (route.unread !== undefined) return undefined;
-    const states = new Set(route.targets.map(({ state }) => state));
-    if (states.has('healthy')) return false;
-    const isUnchecked = !states.has('unhealthy') && (states.has('initial') || states.has('unavailable'));
-    return isUnchecked ? undefined : true;
+    return route !== undefined && isCutOffByBalancer(route, visits);
   };
 }

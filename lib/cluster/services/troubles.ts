@@ -79,7 +79,7 @@ export function listServiceHealth(
     .map((service) => ({
       ...service,
       trouble: troubles.get(service.name),
-      symptom: findServiceSymptom(service, hasDeadAddress(service.name)),
+      symptom: findServiceSymptom(service, hasDeadAddress(service.name, service.visits)),
     }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
 }

@@ -4,7 +4,7 @@ import { LIMITS } from '../limits.ts';
 import { MESH_NETWORK, type OverlayReach, type PlacedService, type TrialSeen } from '../seen/trial-seen.ts';
 import { createDeadUrlCheck, findServiceSymptom } from '../services/symptoms.ts';
 import type { TrialBaseline } from './records.ts';
-import { findUnhealthyManagers, hasAnsweringSites } from './visitors.ts';
+import { findFailedChecks, hasAnsweringSites } from './visitors.ts';
 
 /**
  * The limits of the stored list of what worked before a new AMI. Every run of the controller reads it, so it is small.
@@ -21,7 +21,10 @@ export const REPEATED_FAILURES = 3;
 export function takeTrialBaseline(cluster: ClusterWithQuorum, seen: TrialSeen): TrialBaseline {
   const hasDeadAddress = createDeadUrlCheck(cluster);
   const working = (seen.services ?? [])
-    .filter((service) => isSteady(service) && findServiceSymptom(service, hasDeadAddress(service.name)) === undefined)
+    .filter(
+      (service) =>
+        isSteady(service) && findServiceSymptom(service, hasDeadAddress(service.name, service.visits)) === undefined,
+    )
     .slice(0, MAX.services);
   const listeners = [...(seen.listeners?.values() ?? [])];
   const isListening = ({ name }: PlacedService) => listeners.some((onMachine) => onMachine.get(name) === true);
@@ -29,7 +32,7 @@ export function takeTrialBaseline(cluster: ClusterWithQuorum, seen: TrialSeen): 
     services: listVersions(working),
     listening: listVersions(working.filter(isListening)),
     withSites: listVersions(working.filter(hasAnsweringSites)),
-    unhealthyManagers: findUnhealthyManagers(cluster, working),
+    ...findFailedChecks(cluster, working),
     cutNetworks: findNetworksCutEverywhere(cluster, [...seen.reach.values()]).slice(0, MAX.networks),
     hadWrongNames: machinesWithWrongNames(cluster).some(({ wrong }) => wrong.lastFor >= LIMITS.names),
   };

@@ -3,7 +3,7 @@
  * alerts. This file only decides whether a service's problem counts against the machine with the new AMI.
  */
 
-import { hasVisitFailed } from '../addresses/sites.ts';
+import { hasVisitFailed } from '../addresses/site-verdict.ts';
 import type { ClusterWithQuorum } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { PlacedService } from '../seen/trial-seen.ts';
@@ -20,9 +20,9 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
   const hasDeadAddress = createDeadUrlCheck(cluster);
   const getCandidateHealth = readCandidateHealth(cluster, evidence);
   const findings = servicesOnTrial(evidence).flatMap((service) => {
-    const symptom = findServiceSymptom(service, hasDeadAddress(service.name));
+    const symptom = findServiceSymptom(service, hasDeadAddress(service.name, service.visits));
     const symptomJudgement = symptom && judgeSymptom(cluster, evidence, { service, symptom });
-    const isUnhealthyTarget = symptom === undefined && getCandidateHealth(service.name) === 'unhealthy';
+    const isUnhealthyTarget = symptom === undefined && getCandidateHealth(service) === 'unhealthy';
     return (
       symptomJudgement ??
       (isUnhealthyTarget ? describeUnhealthyTarget(evidence, service) : undefined) ??

@@ -29,7 +29,7 @@ export function judgeTrial(cluster: ClusterWithQuorum, evidence: TrialEvidence):
  */
 export function awaitsLoadBalancer(cluster: ClusterWithQuorum, evidence: TrialEvidence): boolean {
   const getCandidateHealth = readCandidateHealth(cluster, evidence);
-  return servicesOnTrial(evidence).some(({ name }) => getCandidateHealth(name) === 'unknown');
+  return servicesOnTrial(evidence).some((service) => getCandidateHealth(service) === 'unknown');
 }
 
 /**

@@ -18,6 +18,8 @@ const BASELINE = z.object({
   withSites: z.array(z.string()).optional(),
   /** The IP addresses of the managers that failed the load balancer's checks already. @default none */
   unhealthyManagers: z.array(z.string()).optional(),
+  /** The working services that failed the load balancer's checks on every manager, as hashes. @default none */
+  refusingChecks: z.array(z.string()).optional(),
   /** The overlay networks that were already broken with the previous AMI, and so don't count against the new AMI. */
   cutNetworks: z.array(z.string()),
   hadWrongNames: z.boolean(),

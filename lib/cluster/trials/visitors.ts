@@ -5,7 +5,8 @@
 
 import { outsidePorts } from '../../spec/flavors/outside-ports.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
-import { hasDeadSite, listSitePorts } from '../addresses/sites.ts';
+import { failsEveryCheck, hasDeadSite, isCutOffByBalancer } from '../addresses/site-verdict.ts';
+import { buildSiteQuestion, listSitePorts } from '../addresses/sites.ts';
 import type { Cluster, ClusterWithQuorum } from '../cluster.ts';
 import type { RouteSeen, TargetSeen } from '../seen/balancer-seen.ts';
 import type { PlacedService } from '../seen/trial-seen.ts';
@@ -17,23 +18,36 @@ type ManagerHealth = 'healthy' | 'unhealthy' | 'unknown';
 
 /** True if the service has sites without a load balancer, and a manager has got an answer from each of them. */
 export function hasAnsweringSites({ visits }: PlacedService): boolean {
-  return visits !== undefined && hasDeadSite(visits) === false;
+  return (
+    visits !== undefined && !visits.some(({ isBehindBalancer }) => isBehindBalancer) && hasDeadSite(visits) === false
+  );
 }
 
-/** The IP addresses of the managers that fail the load balancer's check for one of these services. */
-export function findUnhealthyManagers(cluster: Cluster, services: readonly PlacedService[]): string[] {
+/**
+ * Finds the checks of the load balancer that fail although these services work. A service that refuses the check on
+ * every manager says nothing about the managers.
+ */
+export function findFailedChecks(cluster: Cluster, services: readonly PlacedService[]) {
   const findRoute = createRouteFinder(cluster);
-  const targets = services.flatMap(({ name }) => findRoute(name)?.targets ?? []);
-  return [...new Set(targets.filter(({ state }) => state === 'unhealthy').map(({ address }) => address))].sort();
+  const { refusing = [], others = [] } = Object.groupBy(services, ({ name }) => {
+    const route = findRoute(name);
+    return route !== undefined && failsEveryCheck(route) ? 'refusing' : 'others';
+  });
+  const targets = others.flatMap(({ name }) => findRoute(name)?.targets ?? []);
+  const addresses = targets.filter(({ state }) => state === 'unhealthy').map(({ address }) => address);
+  return {
+    unhealthyManagers: [...new Set(addresses)].sort(),
+    ...(refusing.length > 0 && { refusingChecks: refusing.map(({ version }) => version) }),
+  };
 }
 
 /**
  * Chooses the manager that sends HTTP requests to the sites while a new AMI is tested. That is the manager with the new
- * AMI, because a manager prefers the proxy on its own machine, and so tests that machine. Returns `undefined` if any
+ * AMI, because a manager prefers its own machine, and so tests that machine. Returns `undefined` if any
  * manager may send the requests.
  */
-export function chooseVisitor({ trustedManagers, committed }: Cluster, candidateId: string): string | undefined {
-  return trustedManagers.has(candidateId) && listSitePorts(committed.spec).length > 0 ? candidateId : undefined;
+export function chooseVisitor(cluster: Cluster, candidateId: string): string | undefined {
+  return cluster.trustedManagers.has(candidateId) && buildSiteQuestion(cluster) !== undefined ? candidateId : undefined;
 }
 
 /**
@@ -59,16 +73,20 @@ function areSitesPublic(spec: ClusterSpec): boolean {
 export function readCandidateHealth(
   cluster: ClusterWithQuorum,
   { baseline, candidate }: TrialEvidence,
-): (service: string) => ManagerHealth {
+): (service: PlacedService) => ManagerHealth {
   const { balancer } = cluster.observation;
   const address = cluster.allManagers.find(({ machine }) => machine?.instance.id === candidate.instanceId)?.logicalId;
   if (balancer === undefined || address === undefined) return () => 'healthy';
   if (baseline.unhealthyManagers?.includes(address)) return () => 'healthy';
   if (!balancer.seen || cluster.serviceAddresses === undefined) return () => 'unknown';
   const findRoute = createRouteFinder(cluster);
-  return (service) => {
-    const route = findRoute(service);
-    return route === undefined ? 'healthy' : findTargetHealth(route, address);
+  return ({ name, version, visits }) => {
+    const route = findRoute(name);
+    if (route === undefined) return 'healthy';
+    const health = findTargetHealth(route, address);
+    if (health !== 'unhealthy' || !baseline.refusingChecks?.includes(version)) return health;
+    const targets = route.targets.filter((target) => target.address === address);
+    return isCutOffByBalancer({ ...route, targets }, visits) === true ? 'unhealthy' : 'healthy';
   };
 }
 

@@ -1,8 +1,10 @@
+import type { AskBalancer } from '../../aws/calls/ask-balancer.ts';
 import { type BalancerCalls, BalancerPace } from '../../aws/calls/balancer-pace.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { type ReaderParts, readBalancer, refreshTargets } from '../observe/balancer/reader.ts';
+import { verifyFailedChecks } from '../observe/balancer/verify-failed-checks.ts';
 import type { Action } from '../plan/action.ts';
 import type { ActionOutcome } from '../plan/action-outcome.ts';
 
@@ -28,18 +30,21 @@ const GROUPS_TO_READ_AGAIN = 20;
 /** Keeps the reads and the actions of one invocation within the load balancer's rate limits. */
 export class BalancerAccess {
   readonly #parts: ReaderParts;
+  #ingress: IngressDeployment | undefined;
 
   constructor(parts: Omit<ReaderParts, 'pace' | 'again'>) {
     this.#parts = { ...parts, pace: new BalancerPace(parts.clock, CALLS_PER_SECOND), again: GROUPS_TO_READ_AGAIN };
   }
 
   observe(ingress: IngressDeployment, { fence, ...options }: BalancerReadOptions): Promise<Sighting<BalancerSeen>> {
+    this.#ingress = ingress;
     this.#parts.memory.continueAt(fence);
     return readBalancer(this.#parts, ingress, options);
   }
 
-  refreshTargets(seen: BalancerSeen, signal: AbortSignal): Promise<BalancerSeen> {
-    return refreshTargets(this.#parts, seen, signal);
+  async refreshTargets(seen: BalancerSeen, signal: AbortSignal, ask?: AskBalancer): Promise<BalancerSeen> {
+    const refreshed = await refreshTargets(this.#parts, seen, signal);
+    return this.#ingress === undefined ? refreshed : await verifyFailedChecks(refreshed, this.#ingress, ask);
   }
 
   /**

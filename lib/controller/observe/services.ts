@@ -24,9 +24,20 @@ export async function listServices(
   signal?: AbortSignal,
   sites?: SiteQuestion,
 ): Promise<Sighting<ServiceList>> {
-  const parameters = sites && { sites: sites.ports.join() };
+  const parameters = sites && { sites: sites.balancer?.scheme ?? sites.ports.join() };
   const parse = (text: string) => parseServiceReport(text, via, sites?.certified);
-  return await askForList(runner, { document: 'services', via, signal, parameters }, parse);
+  const list = await askForList(runner, { document: 'services', via, signal, parameters }, parse);
+  if (!list.seen || sites?.balancer === undefined) return list;
+  const { redirected } = sites.balancer;
+  const services = list.value.services.map((service) => withForwardedVisits(service, redirected));
+  return { seen: true, value: { ...list.value, services } };
+}
+
+/** Keeps only the visits for the hosts that the load balancer forwards to the service. */
+function withForwardedVisits({ visits = [], ...service }: ListedService, redirected: readonly string[]): ListedService {
+  const forwarded = visits.filter(({ host }) => !redirected.includes(host));
+  if (forwarded.length === 0) return service;
+  return { ...service, visits: forwarded.map((visit) => ({ ...visit, isBehindBalancer: true })) };
 }
 
 const FORMAT = { version: 'everswarm-services 1', name: 'services', most: 4_097 };
@@ -97,6 +108,7 @@ const VISIT = z.object({
   host: PRINTABLE,
   path: PRINTABLE,
   answer: z.union([z.int(), z.enum(['refused', 'silent', 'uncertified', 'expired', 'unknown'])]),
+  isLoop: z.literal(true).optional(),
   // A container chooses the dates in its certificate, so invalid dates must not invalidate the whole list.
   certificate: SITE_CERTIFICATE.omit({ host: true }).optional().catch(undefined),
 });

@@ -1,3 +1,4 @@
+import { ADDRESS_LABELS } from '../../base/names.ts';
 import { buildRuleConditions, haveSameConditions } from '../../cluster/addresses/conditions.ts';
 import { findLeakingRules, isGuarded } from '../../cluster/addresses/guards.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
@@ -144,7 +145,10 @@ function describeTargetReason({ state, reason = '', address: machine }: TargetSe
     case 'Target.ResponseCodeMismatch':
       return `the service answers ${check} with an error of its own (500 or more)`;
     case 'Target.FailedHealthChecks':
-      if (protocol === 'https') return `${machine} doesn't speak TLS on port ${port}, or refuses connections`;
+      if (protocol === 'https') {
+        const remedy = `If the service speaks plain HTTP, delete its label ${ADDRESS_LABELS.protocol}`;
+        return `${machine} doesn't speak TLS on port ${port}, or refuses connections. ${remedy}`;
+      }
       return `${machine} refuses connections to port ${port}`;
     default:
       if (state === 'initial') return `waiting for the first answers to ${check}`;

@@ -1,10 +1,14 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { ServiceAddresses } from '../../cluster/addresses/addresses.ts';
+import { routesByService } from '../../cluster/addresses/last-address.ts';
 import { findRedirectedHosts } from '../../cluster/addresses/redirected.ts';
 import type { AddressProblem } from '../../cluster/addresses/service-address.ts';
-import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
+import { failsEveryCheck, hasVisitFailed, isCutOffByBalancer } from '../../cluster/addresses/site-verdict.ts';
+import { describeVisit } from '../../cluster/addresses/sites.ts';
+import type { BalancerSeen, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
+import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { type AddressOverview, buildAddressOverview } from './address-overview.ts';
 
@@ -43,12 +47,14 @@ export const NO_BALANCER = {
  * Compares the URLs that the services' labels ask for with the rules and targets that the load balancer has.
  * @param balancer what AWS reports, or `undefined` if the cluster has no load balancer
  * @param requested the URLs that the services' labels ask for, or `undefined` if they are unknown
+ * @param list the services with a manager's visits to their sites
  * @returns `undefined` if there is no load balancer and no service needs one
  */
 export function buildIngressOverview(
   ingress: IngressDeployment | undefined,
   balancer: Sighting<BalancerSeen> | undefined,
   requested: ServiceAddresses | undefined,
+  list?: Sighting<ServiceList>,
 ): IngressOverview | undefined {
   if (ingress === undefined || balancer === undefined) {
     const problems =
@@ -56,10 +62,36 @@ export function buildIngressOverview(
     return problems.length === 0 ? undefined : { balancer: undefined, addresses: [], problems };
   }
   const { dnsName: name, isInternal } = ingress;
-  const addresses = requested?.addresses.map((address) => buildAddressOverview(address, ingress, balancer));
+  const routes = balancer.seen ? routesByService(balancer.value) : undefined;
+  const visits = new Map((list?.seen ? list.value.services : []).map((service) => [service.name, service.visits]));
+  const addresses = requested?.addresses.map((address) =>
+    asVisitorsSeeIt(
+      buildAddressOverview(address, ingress, balancer),
+      routes?.get(address.serviceId),
+      visits.get(address.service),
+    ),
+  );
   return {
     balancer: { name, isInternal, unseen: balancer.seen ? undefined : balancer.reason },
     addresses: addresses?.toSorted((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? '')),
     problems: [...(requested?.problems ?? []), ...findRedirectedHosts(requested?.addresses ?? [], ingress.redirects)],
   };
+}
+
+const REFUSES_CHECK =
+  "visitors get answers, but the service fails the load balancer's check, whose host is an IP address. See " +
+  '`everswarm docs addresses`';
+
+/** Corrects the result of the load balancer's checks where a request with the real host has had another result. */
+export function asVisitorsSeeIt(
+  overview: AddressOverview,
+  route: RouteSeen | undefined,
+  visits: readonly SiteVisit[] | undefined,
+): AddressOverview {
+  if (overview.targets === undefined || route === undefined) return overview;
+  const { all } = overview.targets;
+  const failed = visits?.find(hasVisitFailed);
+  if (failed !== undefined) return { ...overview, targets: { healthy: 0, all }, reason: describeVisit(failed) };
+  const onlyFailsChecks = failsEveryCheck(route) && isCutOffByBalancer(route, visits) === false;
+  return onlyFailsChecks ? { ...overview, targets: { healthy: all, all }, reason: REFUSES_CHECK } : overview;
 }

@@ -1,5 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { describeVisit, hasVisitFailed } from '../../cluster/addresses/sites.ts';
+import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import { describeVisit } from '../../cluster/addresses/sites.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import type { AddressOverview } from './address-overview.ts';
@@ -9,7 +10,9 @@ import type { IngressOverview } from './ingress-overview.ts';
 export function buildSitesOverview(list: Sighting<ServiceList> | undefined): IngressOverview | undefined {
   const addresses = (list?.seen === true ? list.value.services : [])
     .flatMap(({ name, wanted, visits }) =>
-      visits === undefined || wanted === 0 ? [] : [buildSiteOverview(name, visits)],
+      visits === undefined || visits.some(({ isBehindBalancer }) => isBehindBalancer) || wanted === 0
+        ? []
+        : [buildSiteOverview(name, visits)],
     )
     .sort((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? ''));
   return addresses.length === 0 ? undefined : { balancer: undefined, addresses, problems: [] };

@@ -137,7 +137,12 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     .map((instance) => readMachine(undefined, instance.logicalId, instance));
   const ingress =
     buildSitesOverview(situation.services) ??
-    buildIngressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
+    buildIngressOverview(
+      committed.deployment.ingress,
+      cluster.observation.balancer,
+      cluster.serviceAddresses,
+      situation.services,
+    );
   const observed = buildServicesOverview(situation, ingress);
   const findings = diagnoseSituation(situation, observed);
   const services = withoutMisleadingAdvice(observed, findings);

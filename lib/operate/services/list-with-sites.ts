@@ -12,8 +12,7 @@ export const LACKS_DOCUMENT =
   'the cluster lacks the SSM document that lists services, or your role may not run it. Run `npx cdk deploy`';
 
 /**
- * Asks the managers in turn, until one answers, to list the services and to send test requests to the URLs that the
- * user's own reverse proxy serves (sites).
+ * Asks the managers in turn, until one answers, to list the services and to visit their sites.
  */
 export async function listWithSites(
   runner: CommandRunner,

@@ -1,7 +1,7 @@
 import type { EventRecord } from '../../aws/store/events.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { HOUR, MINUTE, type Timestamp } from '../../base/time.ts';
-import { hasDeadSite } from '../../cluster/addresses/sites.ts';
+import { isSiteDown } from '../../cluster/addresses/site-verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumesByService } from '../../cluster/disks/volume-use.ts';
 import { describeFailingJob } from '../../cluster/jobs/trouble.ts';
@@ -225,12 +225,11 @@ function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefin
     if (state.symptom !== undefined) return state.symptom;
     // Whether the service's URL is down now, or `undefined` if that is unknown. In the unknown case, a URL that the
     // controller has recorded as down still counts as down.
-    const isUrlDead = visits ? hasDeadSite(visits) : hasDeadAddress(name);
+    const isUrlDead = isSiteDown(visits, hasDeadAddress(name, visits));
     if (trouble?.kind === 'address' && !trouble.isRecovering && isUrlDead === undefined) return trouble;
     // Reports a URL that doesn't answer yet, but only if the load balancer serves it. A URL behind the user's own
-    // reverse proxy, which has test requests in `visits`, may only be waiting for its first TLS certificate, and that
-    // is no fault of the service.
-    return wanted > 0 && visits === undefined && silent.has(name) ? URL_NOT_ANSWERING_YET : undefined;
+    // reverse proxy may only be waiting for its first TLS certificate, and that is no fault of the service.
+    return wanted > 0 && ingress?.balancer !== undefined && silent.has(name) ? URL_NOT_ANSWERING_YET : undefined;
   };
 
   return (state) => {

@@ -87,12 +87,16 @@ export interface FollowedAddress extends AddressOverview {
   /** Whether the service answers at its URL, as far as this computer can see. */
   readonly answers: boolean;
   /**
-   * False if no request of this computer reached the load balancer. Then only AWS's health checks say that the service
-   * works.
+   * False if no request of this computer reached the load balancer. Then a manager's visit or AWS's health checks
+   * say that the service works.
    */
   readonly isChecked: boolean;
-  /** The HTTP status of 500 or more with which the service itself has answered. */
+  /** Set if a manager has visited the site, because this computer could not. */
+  readonly isVisited?: true;
+  /** The HTTP status of the service's own answer, if that answer fails the release. */
   readonly errorStatus?: number;
+  /** Describes a status from 400 to 499 that doesn't fail the release, such as that of a login. */
+  readonly clientError?: string;
   /** The load balancer got no answer from the service. */
   readonly isDeaf?: true;
   /**

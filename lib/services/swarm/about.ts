@@ -66,6 +66,9 @@ const RUN = z.object({
 });
 export type StepRun = z.output<typeof RUN>;
 
+/** The HTTP statuses of the checked pages that worked before a deployment, by a hash of each page's URL. */
+export type WorkingPages = Readonly<Record<string, number>>;
+
 /** What a release says about itself when it begins. */
 export const RELEASE_METADATA = z.object({
   number: z.number().int(),
@@ -109,6 +112,8 @@ export const RELEASE_METADATA = z.object({
   continues: z.number().optional(),
   /** For a deployment or a rollback: the order in which its services start. */
   order: ORDER.optional(),
+  /** For a deployment: the pages that must still work afterwards (`WorkingPages`). */
+  workingPages: z.record(z.string(), z.number()).optional(),
   /** For a deployment: a hash of the release's ID and the text of its Compose files. */
   files: z.string().optional(),
   /**

@@ -15,8 +15,7 @@ export function listAddressNotes(
 
 function describeIpRangeChecks(address: FollowedAddress): readonly string[] {
   const { service, withoutKey } = address;
-  if (isShutOut(address))
-    return [`${service} refuses this computer's IP address. The load balancer's own health checks pass`];
+  if (isShutOut(address)) return [`${service} refuses this computer's IP address. ${describeOtherEvidence([address])}`];
   if (withoutKey !== 'admitted') return [];
   return [
     `${service} admits this computer's IP address, so only the load balancer's rules show that it refuses others`,
@@ -34,5 +33,11 @@ function describeUncheckedUrls(
   const urls = addresses.flatMap((one) => one.urls);
   if (urls.length === 0) return [];
   const what = `${urls.join(', ')} ${urls.length === 1 ? 'was' : 'were'} not checked`;
-  return [`${what}, because this computer can't reach ${ingress.dnsName}. The load balancer's own health checks pass`];
+  return [`${what}, because this computer can't reach ${ingress.dnsName}. ${describeOtherEvidence(addresses)}`];
+}
+
+function describeOtherEvidence(addresses: readonly FollowedAddress[]): string {
+  return addresses.every(({ isVisited }) => isVisited)
+    ? "A manager's request inside the cluster gets an answer"
+    : "The load balancer's own health checks pass";
 }

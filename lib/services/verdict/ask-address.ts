@@ -1,7 +1,8 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
 import { NO_SERVICE } from '../../cluster/addresses/guards.ts';
 import { formatKeyCookie } from '../../cluster/addresses/key-page.ts';
-import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
+import { chooseCheckedPath, type ServiceAddress } from '../../cluster/addresses/service-address.ts';
+import { failsEveryCheck, isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
+import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import {
   type AddressOverview,
   BY_KEY,
@@ -12,6 +13,8 @@ import type { CertificateProblem } from '../../operate/addresses/certificate.ts'
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { PageAnswer, RequestPage, ServicePage } from '../model/page.ts';
+import type { WorkingPages } from '../swarm/about.ts';
+import { chooseWorstPage, judgePage } from './judge-page.ts';
 
 /** Returns the request for the start page of a service's first URL, which is the page that a visitor opens first. */
 export function createFirstPageRequest(
@@ -23,20 +26,22 @@ export function createFirstPageRequest(
   return { balancer: ingress.dnsName, host: hostname, path: pathname, isSecure: protocol === 'https:' };
 }
 
-/**
- * The pages that a release requests: the health path at each host. If the load balancer would send that path to another
- * service, the service's own path is used instead.
- */
-function listHealthPages(
-  { hosts, path, healthPath }: ServiceAddress,
-  ingress: IngressDeployment,
-): readonly ServicePage[] {
-  const healthPathReachesService = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
+/** Lists the pages that a release requests, one for each host. They have the access key of a private host. */
+export function listCheckedPages(address: ServiceAddress, ingress: IngressDeployment): readonly ServicePage[] {
+  const { hosts, path, access } = withoutRedirected(address, ingress);
   const hostLists = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
   return hostLists.map((one) => ({
     ...createFirstPageRequest({ hosts: one, path }, ingress),
-    ...(healthPathReachesService && { path: healthPath }),
+    path: chooseCheckedPath(address),
+    ...(access?.key !== undefined && { cookie: formatKeyCookie(access.key) }),
   }));
+}
+
+interface UrlQuestion {
+  readonly address: ServiceAddress;
+  readonly seen: AddressOverview;
+  readonly route?: RouteSeen | undefined;
+  readonly workingPages?: WorkingPages | undefined;
 }
 
 /** Leaves out the hosts that the load balancer redirects, because no request for them reaches the service. */
@@ -51,15 +56,14 @@ function withoutRedirected(address: ServiceAddress, { redirects = [] }: IngressD
  */
 export async function requestServiceUrl(
   tools: { readonly requestPage: RequestPage },
-  { address, seen }: { readonly address: ServiceAddress; readonly seen: AddressOverview },
+  question: UrlQuestion,
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
+  const { address, seen } = question;
   if (seen.state === 'opening') return { ...seen, answers: false, isChecked: false };
-  const served = withoutRedirected(address, ingress);
-  const { access } = served;
-  if (access === undefined) return await askService(tools, { served, seen }, ingress);
+  if (address.access === undefined) return await askService(tools, question, ingress);
 
-  const withoutKey = await askWithoutKey(tools, listHealthPages(served, ingress));
+  const withoutKey = await askWithoutKey(tools, listCheckedPages(address, ingress));
   const probedAddress = { ...seen, ...(withoutKey && { withoutKey }) };
   if (isLeaking(probedAddress)) {
     const reason = 'the load balancer still admits a request without the key';
@@ -69,9 +73,7 @@ export async function requestServiceUrl(
     const answers = (seen.targets?.healthy ?? 0) > 0;
     return { ...probedAddress, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
   }
-  const credentials = access.key === undefined ? {} : { cookie: formatKeyCookie(access.key) };
-  const requestPage: RequestPage = (page) => tools.requestPage({ ...page, ...credentials });
-  const asked = await askService({ requestPage }, { served, seen: probedAddress }, ingress);
+  const asked = await askService(tools, { ...question, seen: probedAddress }, ingress);
   // If the private host has not refused a request without the access key, there are two possible causes: an allowed IP
   // range includes this computer, or the host is not protected yet. So the URL then counts as working only once the
   // load balancer is known to have the right rules (the state `open`).
@@ -95,33 +97,30 @@ async function askWithoutKey(
   tools: { readonly requestPage: RequestPage },
   pages: readonly ServicePage[],
 ): Promise<FollowedAddress['withoutKey']> {
-  const all = await Promise.all(pages.map((page) => tools.requestPage(page)));
+  const all = await Promise.all(pages.map(({ cookie: _, ...page }) => tools.requestPage(page)));
   const answers = all.filter((answer) => answer !== undefined && 'status' in answer);
-  if (answers.some(({ status, server = '' }) => status !== NO_SERVICE.status || !BALANCER.test(server)))
-    return 'admitted';
+  if (answers.some((answer) => answer.status !== NO_SERVICE.status || !isBalancerAnswer(answer))) return 'admitted';
   return answers.length === pages.length ? 'refused' : undefined;
 }
 
 async function askService(
   tools: { readonly requestPage: RequestPage },
-  { served, seen }: { readonly served: ServiceAddress; readonly seen: AddressOverview },
+  question: UrlQuestion,
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
-  const pages = listHealthPages(served, ingress);
-  const all = await Promise.all(pages.map(async (page) => judgeAnswer(seen, page, await tools.requestPage(page))));
+  const { address, seen } = question;
+  const pages = listCheckedPages(address, ingress);
+  const all = await Promise.all(pages.map(async (page) => judgeAnswer(question, page, await tools.requestPage(page))));
   const firstProblem = all.find(({ answers }) => !answers) ?? all.find(({ isChecked }) => !isChecked);
   if (firstProblem !== undefined) return firstProblem;
   // Servers that redirect to HTTPS often exempt their health path, so the start page is requested as well, to detect a
   // redirect loop.
-  const first = createFirstPageRequest(served, ingress);
+  const first = { ...pages[0], ...createFirstPageRequest(withoutRedirected(address, ingress), ingress) };
   const answer = first.isSecure && first.path !== pages[0]?.path ? await tools.requestPage(first) : undefined;
-  return answer !== undefined && 'isLoop' in answer ? judgeAnswer(seen, first, answer) : { ...seen, ...GOOD };
+  if (answer !== undefined && 'isLoop' in answer) return judgeAnswer(question, first, answer);
+  return chooseWorstPage(all) ?? { ...seen, answers: true, isChecked: true };
 }
 
-const GOOD = { answers: true, isChecked: true };
-
-/** The `Server` header of an Application Load Balancer's own answers. Services send another name, or none. */
-const BALANCER = /^awselb\b/;
 /** The balancer's statuses for a connection that the service refused, and for one that it left unanswered. */
 const NO_CONTACT: ReadonlySet<number> = new Set([502, 504]);
 
@@ -130,7 +129,7 @@ const NO_CONTACT: ReadonlySet<number> = new Set([502, 504]);
  * @param answer `undefined` if this computer can't reach the balancer, so that AWS's health checks decide
  */
 function judgeAnswer(
-  seen: AddressOverview,
+  { seen, route, workingPages }: UrlQuestion,
   page: ServicePage,
   answer: PageAnswer | CertificateProblem | undefined,
 ): FollowedAddress {
@@ -142,18 +141,15 @@ function judgeAnswer(
   // finds a machine healthy, the reason that AWS gives explains more.
   const isReady = isHealthy || seen.state === 'unknown';
   const because = (reason: string) => (isReady ? { ...failed, reason } : failed);
-  if ('refused' in answer) return isReady ? { ...failed, reason: answer.refused, isStuck: true } : failed;
-  const { status, server = '', isLoop } = answer;
+  // Before the load balancer's first checks, a new rule may not be in force, so another service may have answered.
+  const isRuleInForce = isReady || route === undefined || failsEveryCheck(route);
+  if ('refused' in answer) return isRuleInForce ? { ...failed, reason: answer.refused, isStuck: true } : failed;
+  const { status, isLoop } = answer;
   if (status === undefined) return because(`the service doesn't answer ${request} in time`);
-  if (BALANCER.test(server)) {
+  if (isBalancerAnswer(answer)) {
     const balancerAnswer = because(`the load balancer answers itself, with status ${status}`);
     return NO_CONTACT.has(status) ? { ...balancerAnswer, isDeaf: true } : balancerAnswer;
   }
-  if (status >= 500) return { ...failed, reason: `it answers ${request} with status ${status}`, errorStatus: status };
-  if (!isReady) return failed;
-  return isLoop ? { ...failed, reason: LOOP, isStuck: true } : { ...seen, ...GOOD };
+  if (!isRuleInForce && status < 500) return failed;
+  return { ...seen, isChecked: true, ...judgePage({ ...page, answer: status, isLoop }, workingPages) };
 }
-
-const LOOP =
-  'the service redirects this page to itself. It probably expects HTTPS, so give it the label ' +
-  `${ADDRESS_LABELS.protocol}: https`;

@@ -1,5 +1,6 @@
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
-import { hasVisitFailed, listSitePorts } from '../../cluster/addresses/sites.ts';
+import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import { listSitePorts } from '../../cluster/addresses/sites.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
@@ -9,12 +10,29 @@ import type { Operator } from '../../operate/operator.ts';
 import { LACKS_DOCUMENT, listWithSites } from '../../operate/services/list-with-sites.ts';
 import { readMachines } from '../../operate/situation.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
+import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
+import type { WorkingPages } from '../swarm/about.ts';
+import { judgeVisitedPages } from './judge-page.ts';
 
 /**
  * How long a release waits for the first TLS certificate, for the proxy and for a manager, before it ends without
  * knowing whether the URL works.
  */
 const TIMEOUTS = { firstCertificate: 20 * SECOND, proxy: 20 * SECOND, manager: 2 * MINUTE };
+
+interface CheckedRelease {
+  /** Services that were created after this time count as new. */
+  readonly since: Timestamp;
+  readonly workingPages?: WorkingPages | undefined;
+}
+
+/** Lets a manager visit all sites once, and returns the visits by service. There are none if no manager answers. */
+export async function readVisits(operator: Operator): Promise<ReadonlyMap<string, readonly SiteVisit[]>> {
+  const visitSites = async () => await listWithSites(operator, await readMachines(operator));
+  const list = await resultOrError(operator.clock, visitSites, SIDE_WORK_MS);
+  if (list instanceof Error || !list.seen) return new Map();
+  return new Map(list.value.services.map(({ name, visits = [] }) => [name, visits]));
+}
 
 interface SiteReading {
   readonly address: FollowedAddress;
@@ -28,9 +46,8 @@ interface SiteReading {
 /**
  * Creates a function that makes a manager request the hosts of these services, in a cluster without a load balancer.
  * That function returns the results by the id of the service.
- * @param since services that were created after this time count as new
  */
-export function createSiteChecker(operator: Operator, services: readonly AddressedService[], since: Timestamp) {
+export function createSiteChecker(operator: Operator, services: readonly AddressedService[], release: CheckedRelease) {
   const { clock } = operator;
   const began = clock.monotonic();
   const failures = new Set<string>();
@@ -51,7 +68,7 @@ export function createSiteChecker(operator: Operator, services: readonly Address
     // Remembers the cluster's machines for the next check, unless the request to the manager has failed, because that
     // manager may have been replaced.
     knownCluster = list.seen ? cluster : undefined;
-    return new Map(services.map((one) => [one.id, judge(one.id, readSite(one, list, { cluster, since }))]));
+    return new Map(services.map((one) => [one.id, judge(one.id, readSite(one, list, { cluster, ...release }))]));
   };
 }
 
@@ -61,7 +78,7 @@ const CLUSTER_TOO_OLD = 'the cluster or your IAM role is too old for this check.
 function readSite(
   { name, createdAt }: AddressedService,
   list: Sighting<ServiceList>,
-  { cluster, since }: { readonly cluster: Cluster; readonly since: Timestamp },
+  { cluster, since, workingPages }: CheckedRelease & { readonly cluster: Cluster },
 ): SiteReading {
   const unknown = { service: name, urls: [], state: 'unknown', targets: undefined, ...UNCHECKED } as const;
   if (!list.seen && list.reason !== LACKS_DOCUMENT)
@@ -69,18 +86,17 @@ function readSite(
   const visits = list.seen ? list.value.services.find((one) => one.name === name)?.visits : undefined;
   if (visits === undefined) return { address: { ...unknown, reason: CLUSTER_TOO_OLD }, timeout: 0 };
   const seen = buildSiteOverview(name, visits);
+  const page = judgeVisitedPages(visits, workingPages);
+  if (page?.answers === false) return { address: { ...seen, state: 'open', isChecked: true, ...page } };
   if (seen.state === 'open')
-    return { address: { ...seen, isChecked: true, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
+    return { address: { ...seen, isChecked: true, ...page, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
   if (seen.state === 'unknown') return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy };
   const target = cluster.committed.deployment.publicAddresses?.join(' or ') ?? 'its machine';
   const reason = `${seen.reason}. The proxy can get one once DNS leads to ${target}`;
   return { address: { ...seen, ...UNCHECKED, reason }, timeout: createdAt >= since ? TIMEOUTS.firstCertificate : 0 };
 }
 
-function judgeFailedVisit(
-  failed: SiteVisit | undefined,
-): Pick<FollowedAddress, 'answers' | 'errorStatus' | 'isStuck' | 'isDown'> {
+function judgeFailedVisit(failed: SiteVisit | undefined): Pick<FollowedAddress, 'answers' | 'isStuck' | 'isDown'> {
   if (failed === undefined) return { answers: true };
-  if (typeof failed.answer === 'number') return { answers: false, errorStatus: failed.answer };
   return failed.answer === 'expired' ? { answers: false, isStuck: true } : { answers: false, isDown: true };
 }

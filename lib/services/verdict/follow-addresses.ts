@@ -1,12 +1,8 @@
 import { once } from 'node:events';
-import { parseDenialFromReason } from '../../aws/errors.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import { pollUntil } from '../../base/waiting.ts';
-import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
-import { routesByService } from '../../cluster/addresses/last-address.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { buildAddressOverview } from '../../operate/addresses/address-overview.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
@@ -17,8 +13,10 @@ import { isOverdue, type WaitLimit } from '../follow/stopping.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployTools } from '../model/tools.ts';
+import type { WorkingPages } from '../swarm/about.ts';
 import { listAddressNotes } from './address-notes.ts';
-import { isLeaking, isShutOut, requestServiceUrl } from './ask-address.ts';
+import { isLeaking, isShutOut } from './ask-address.ts';
+import { checkUrlsAtBalancer } from './check-urls.ts';
 
 export interface AddressOutcome {
   /**
@@ -37,6 +35,7 @@ interface AddressOptions extends WaitLimit, Pick<FollowOptions, 'stack' | 'chang
   /** The load balancer; `undefined` if the cluster's own proxy serves the services. */
   readonly ingress: IngressDeployment | undefined;
   readonly services: readonly AddressedService[];
+  readonly workingPages?: WorkingPages | undefined;
   /** Whether the stack has several services, so that one may fail until another is ready. @default false */
   readonly hasSeveralServices?: boolean;
   /** When the change began, by the clock of the managers. @default no service is new */
@@ -102,7 +101,7 @@ const NOTICE_MS = 15 * SECOND;
 /** Waits until these services answer at their URLs, and tells the person what it still waits for. */
 export async function followAddresses(
   tools: AddressTools,
-  operator: Pick<Operator, 'observeBalancer' | 'aws' | 'reconcileFunction'>,
+  operator: Operator,
   options: AddressOptions,
 ): Promise<AddressOutcome> {
   const { services, ingress } = options;
@@ -188,6 +187,9 @@ function tellAnswering(
 ): void {
   const text = `${stack} answers after ${Math.round(elapsed / SECOND)} s.`;
   const unchecked = addresses.filter(({ isChecked }) => !isChecked);
+  for (const { service, clientError } of addresses) {
+    if (clientError !== undefined) person.tell({ kind: 'text', lead: `${service}: `, text: clientError });
+  }
   for (const note of listAddressNotes(addresses, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
   if (changed && unchecked.length === 0 && addresses.length > 0) person.tell({ kind: 'progress', text, state: 'over' });
 }
@@ -222,7 +224,7 @@ interface CheckHistory {
 /** Creates a function that checks all URLs once, and remembers the results for its next call. */
 function createAddressChecker(
   tools: AddressTools,
-  operator: Pick<Operator, 'observeBalancer'>,
+  operator: Operator,
   options: AddressOptions,
 ): () => Promise<readonly AddressCheck[]> {
   const {
@@ -236,7 +238,6 @@ function createAddressChecker(
     askSites,
   } = options;
   const { clock } = tools;
-  const ids = services.map(({ id }) => id);
   const histories = new Map<string, CheckHistory>();
   const explainRefusal = async ({ service, serviceId, port }: AddressKey, history: CheckHistory) => {
     if (history.deafness !== undefined && clock.monotonic() - history.deafness.at < BROKEN_MS) return history.deafness;
@@ -259,7 +260,7 @@ function createAddressChecker(
     if (ingress === undefined && asked.state === 'unknown') return { address: asked, isBroken: false };
     // If this computer's request was lost, and the previous one got an HTTP error, that error still counts. Otherwise
     // one lost request would turn a failing URL into a success that is merely "not checked".
-    const current = asked.answers && !asked.isChecked && history.last?.errorStatus !== undefined ? history.last : asked;
+    const current = passesUnasked(asked) && history.last?.errorStatus !== undefined ? history.last : asked;
     history.last = current;
     const { answers, errorStatus, isDeaf } = current;
     const isSilent = !answers && errorStatus === undefined && (isDeaf || isUnhealthy);
@@ -279,27 +280,17 @@ function createAddressChecker(
     };
   }
   return async () => {
-    const balancer = await operator.observeBalancer(ingress, ids);
-    const denial = balancer.seen ? undefined : parseDenialFromReason(balancer.reason);
-    if (denial !== undefined) throw denial;
-    const { addresses } = assignServiceAddresses(
-      services,
-      balancer.seen ? balancer.value : undefined,
-      ingress.secureHosts,
-    );
-    const routes = balancer.seen ? routesByService(balancer.value) : undefined;
+    const checks = await checkUrlsAtBalancer({ ...tools, operator }, { ...options, ingress });
     return await Promise.all(
-      addresses.map(async (address) => {
-        const asked = await requestServiceUrl(
-          tools,
-          { address, seen: buildAddressOverview(address, ingress, balancer) },
-          ingress,
-        );
-        const isUnhealthy = routes?.get(address.serviceId)?.targets.some(({ state }) => state === 'unhealthy') === true;
-        return await judge(address, asked, isUnhealthy);
-      }),
+      checks.map(({ address, route, result }) =>
+        judge(address, result, route?.targets.some(({ state }) => state === 'unhealthy') === true),
+      ),
     );
   };
+}
+
+function passesUnasked({ answers, isChecked, isVisited }: FollowedAddress): boolean {
+  return answers && !isChecked && !isVisited;
 }
 
 /**

@@ -85,6 +85,7 @@ interface WaitResult {
 async function awaitServicesAndUrls(deployment: DeployContext, options: ReleasedChange): Promise<WaitResult> {
   const { operator, containers, session } = deployment;
   const { stack, ingress } = options;
+  const workingPages = deployment.about?.workingPages;
   for (;;) {
     const outcome = await followStack(deployment, session, options);
     if (outcome.kind !== 'running') return { outcome };
@@ -102,10 +103,11 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
       ...options,
       ingress: ingress?.deployment,
       ...(ingress === undefined && {
-        askSites: createSiteChecker(operator, addressed, since),
+        askSites: createSiteChecker(operator, addressed, { since, workingPages }),
         upFor: measureNewestUptime(services, now),
       }),
       services: addressed,
+      workingPages,
       since,
       hasSeveralServices: services.length > 1,
       startTimeoutOf: (name) => (hasServed(options.plan.before, name) ? chooseStartTimeout(options.plan) : Infinity),

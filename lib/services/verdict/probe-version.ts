@@ -1,7 +1,5 @@
 import type { Timestamp } from '../../base/time.ts';
-import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { buildAddressOverview } from '../../operate/addresses/address-overview.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
 import { readStack } from '../follow/follow-stack.ts';
@@ -13,16 +11,17 @@ import type { RequestPage } from '../model/page.ts';
 import { resultOrError } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ProbeVersion } from '../plan/record/settle.ts';
+import type { WorkingPages } from '../swarm/about.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
-import { requestServiceUrl } from './ask-address.ts';
 import { createSiteChecker } from './ask-sites.ts';
+import { checkUrlsAtBalancer } from './check-urls.ts';
 import { isAddressSettled } from './follow-addresses.ts';
 
 /**
  * Checks once whether the running version works, which it does if `deploy` would exit with 0 at this moment. Without an
  * answer, the verdict is `unknown`.
  */
-export const probeVersion: ProbeVersion = async (deployment, { stack, specs, hasFailed, timeout }) => {
+export const probeVersion: ProbeVersion = async (deployment, { stack, specs, hasFailed, timeout, workingPages }) => {
   const read = await readStack(deployment.session, stack);
   if (read === undefined) return 'unknown';
   const now = read.at;
@@ -33,9 +32,14 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
 
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
   if (addressed.length === 0) return 'served';
-  const addresses = await resultOrError(deployment.clock, () => checkUrlsOnce(deployment, addressed), timeout);
+  const addresses = await resultOrError(
+    deployment.clock,
+    () => checkUrlsOnce(deployment, addressed, workingPages),
+    timeout,
+  );
   if (addresses instanceof Error) return 'unknown';
-  if (addresses.every((one) => isAddressSettled(one) && (one.isChecked || !hasFailed))) return 'served';
+  if (addresses.every((one) => isAddressSettled(one) && (one.isChecked || one.isVisited || !hasFailed)))
+    return 'served';
   const mayBeStarting = services.some(({ tasks }) => tasks.some(({ createdAt }) => now - createdAt < OUTAGE_MS));
   return !mayBeStarting && addresses.some(({ errorStatus }) => errorStatus !== undefined) ? 'failed' : 'unknown';
 };
@@ -56,6 +60,7 @@ function hasCrashedLately(service: ServiceState, now: Timestamp): boolean {
 async function checkUrlsOnce(
   deployment: DeployContext,
   services: readonly AddressedService[],
+  workingPages: WorkingPages | undefined,
 ): Promise<readonly FollowedAddress[]> {
   const { operator } = deployment;
   // Requests a page, but treats a wrong TLS certificate as no response, so that the load balancer's health checks
@@ -65,14 +70,8 @@ async function checkUrlsOnce(
     return answer !== undefined && 'refused' in answer ? undefined : answer;
   };
   const { ingress } = (await loadSpecAndRecords(operator)).committed.deployment;
-  if (ingress === undefined) return [...(await createSiteChecker(operator, services, Infinity)()).values()];
-  const ids = services.map(({ id }) => id);
-  const balancer = await operator.observeBalancer(ingress, ids);
-  const { addresses } = assignServiceAddresses(
-    services,
-    balancer.seen ? balancer.value : undefined,
-    ingress.secureHosts,
-  );
-  const seen = addresses.map((address) => ({ address, seen: buildAddressOverview(address, ingress, balancer) }));
-  return await Promise.all(seen.map((one) => requestServiceUrl({ requestPage }, one, ingress)));
+  if (ingress === undefined)
+    return [...(await createSiteChecker(operator, services, { since: Infinity, workingPages })()).values()];
+  const checks = await checkUrlsAtBalancer({ operator, requestPage }, { ingress, services, workingPages });
+  return checks.map(({ result }) => result);
 }

@@ -1,6 +1,6 @@
 """Prints all services of the Swarm with the state of their tasks. templates/README.md describes the lines.
 
-Usage: services.py <socket of the engine> <label that opts out> <its value> <ports of sites, with commas>
+Usage: services.py <socket of the engine> <label that opts out> <its value> <the parameter `sites`>
 """
 
 import sys
@@ -221,7 +221,7 @@ def places_of(service: Service, tasks: list[Json]) -> list[Json]:
 @needs_engine()
 def main() -> None:
     deadline = time.monotonic() + VISITS_UNTIL
-    *opt_out, site_ports = sys.argv[2:]
+    *opt_out, sites = sys.argv[2:]
     services = read_engine("/services", seconds=6)
     nodes = {node["ID"]: node for node in read_engine("/nodes", seconds=6)} if services else {}
     tasks: dict[str, list[Json]] = {}
@@ -232,11 +232,15 @@ def main() -> None:
     interrupted = interrupted_tasks(services, all_tasks, list(nodes.values()))
     judged = {one["ID"]: Service(one, nodes, now, interrupted) for one in services}
     visits: Json = {}
-    if site_ports and any(ADDRESS in labels_of(one) for one in services):
+    if sites and any({ADDRESS, PRIVATE_ADDRESS} & {*labels_of(one)} for one in services):
         # Only now, because TLS takes long to load.
-        from everswarm.reports.sites import visit_sites
+        from everswarm.reports.sites import visit_behind_balancer, visit_sites
         places = {key: places_of(one, tasks.get(key, [])) for key, one in judged.items()}
-        visits = visit_sites(list(map(int, site_ports.split(","))), services, places, deadline)
+        if sites in ("http", "https"):
+            running = [one for one in services if places[one["ID"]]]
+            visits = visit_behind_balancer(sites, running, list(nodes.values()), deadline)
+        else:
+            visits = visit_sites(list(map(int, sites.split(","))), services, places, deadline)
     ranked = [one.line(tasks.get(key, []), opt_out, visits.get(key, [])) for key, one in judged.items()]
     lines = [line for _, line in sorted(ranked)]
     print_packed("services", lines, MOST_LINES)

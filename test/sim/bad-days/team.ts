@@ -18,7 +18,7 @@ import type { World } from '../world.ts';
 const PLACE = { cluster: 'sim', region: 'us-east-1' };
 const VIEWER = { theme: 'light', utcOffset: 0, timeZone: 'UTC' } as const;
 
-function createSimOperator(world: World): Operator {
+export function createSimOperator(world: World): Operator {
   const direct = directCarrier(world.region);
   // The simulation deploys no CloudFormation stack, so nothing can be missing from it.
   const carry: Carry = async (service, name, ...rest) =>

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { it } from 'node:test';
@@ -14,11 +15,12 @@ import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
 const AT = '2026-01-05T12:00:00Z';
 
 /** Runs the document with a service for each set of labels. `port` takes the place of 443. */
-async function visited(port: number, labels: readonly Record<string, string>[], now = Date.now()) {
+async function visited(port: number, labels: readonly Record<string, string>[], now = Date.now(), sites = '443,80') {
   const services = labels.map((own, index) => {
     const Labels = Object.fromEntries(Object.entries(own).map(([name, value]) => [`everswarm.${name}`, value]));
     const Spec = { Name: `s${index}`, Labels, TaskTemplate: {}, Mode: { Replicated: { Replicas: 1 } } };
-    return { ID: Spec.Name, UpdatedAt: AT, Spec };
+    const Ports = [{ Protocol: 'tcp', PublishMode: 'ingress', TargetPort: 80, PublishedPort: 30_000 }];
+    return { ID: Spec.Name, UpdatedAt: AT, Spec, Endpoint: { Ports } };
   });
   const tasks = services.map(({ ID }) => ({
     ...{ ServiceID: ID, Version: { Index: 1 }, Spec: {}, CreatedAt: AT, UpdatedAt: AT, Slot: 1, NodeID: 'n' },
@@ -34,14 +36,15 @@ async function visited(port: number, labels: readonly Record<string, string>[], 
     `case "$*" in */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
       */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
   );
+  const asked = sites === 'https' ? 30_000 : 443;
   const outside = [
     'import socket, time',
     `time.time = lambda: ${now / 1000}`,
     'connect = socket.create_connection',
-    `socket.create_connection = lambda to, seconds: connect((to[0], {443: ${port}}[to[1]]), seconds)\n`,
+    `socket.create_connection = lambda to, seconds: connect((to[0], {${asked}: ${port}}[to[1]]), seconds)\n`,
   ];
   const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, outside.join('\n'));
-  const { stdout, stderr } = await made.run(script, { sites: '443,80' });
+  const { stdout, stderr } = await made.run(script, { sites });
   const list = parseServiceReport(stdout, ME, ['former.test']) ?? assert.fail(stdout + stderr);
   return list.services.flatMap(({ visits = [] }) => visits);
 }
@@ -85,8 +88,34 @@ it("a manager requests each host at its machine's address", async (test) => {
   const { validFrom, validTo } = new X509Certificate(pem);
   assert.deepEqual(visits[0]?.certificate, { startsAt: Date.parse(validFrom), endsAt: Date.parse(validTo) });
 
+  const [forwarded] = await visited(port, [{ host: 'othershop.test', protocol: 'https' }], Date.now(), 'https');
+  assert.deepEqual(
+    [forwarded?.answer, forwarded?.certificate],
+    [200, undefined],
+    'the load balancer takes any certificate',
+  );
+
   const one = [{ host: 'www.shop.test' }];
   assert.equal((await visited(port, one, Date.parse(validTo) + 1000))[0]?.answer, 'expired');
   server.close();
   assert.equal((await visited(port, one))[0]?.answer, 'refused');
+});
+
+it('a manager sends the request that the load balancer would forward', async (test) => {
+  const server = createPlainServer(({ headers, url }, response) => {
+    const isSecure = headers['x-forwarded-proto'] === 'https' && headers.host !== 'loop.test';
+    response.writeHead(isSecure ? 200 : 301, { location: `https://${headers.host}${url}` }).end();
+  }).listen(0, '127.0.0.1');
+  test.after(() => server.close());
+  await once(server, 'listening');
+  const labels: Record<string, string>[] = [
+    { host: 'shop.test,loop.test' },
+    { 'private-host': 'staging.test' },
+    { host: 'closed.test', port: '81' },
+  ];
+  const visits = await visited((server.address() as AddressInfo).port, labels, Date.now(), 'https');
+  assert.deepEqual(
+    visits.map(({ url, answer, isLoop }) => `${url} ${isLoop ? 'loops' : answer}`),
+    ['https://shop.test/ 200', 'https://loop.test/ loops', 'https://staging.test/ 200'],
+  );
 });

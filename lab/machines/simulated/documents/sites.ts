@@ -10,9 +10,10 @@ const ANSWERS: Partial<Record<AmiFlaw, number | 'unknown'>> = { 'breaks-sites': 
  * AMI of the manager that visits decides the answer.
  */
 export function visitSites({ machine, parameter }: Script, state: SwarmState, service: ServiceRecord): string[] {
-  const hosts = service.labels['everswarm.host']?.split(',') ?? [];
+  const hosts = service.labels['everswarm.host']?.split(',').filter((host) => host.includes('.')) ?? [];
   if (parameter('sites') === '') return [];
   const runs = [...state.tasks.values()].some((task) => task.serviceId === service.id && task.state === 'running');
+  if (!runs && parameter('sites').startsWith('http')) return [];
   const { flaw } = machine.launchRequest;
   const answer = runs ? ((flaw && ANSWERS[flaw]) ?? 200) : 'unknown';
   return hosts.map((host) => JSON.stringify({ url: `https://${host.trim()}/`, host: host.trim(), path: '/', answer }));

@@ -55,8 +55,8 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     ...REPORT_DEFAULTS,
     parameters: {
       sites: {
-        description: "Ports of the Swarm's machines at which to request the services' hosts, comma-separated",
-        allowedPattern: '^(443|80|443,80)?$',
+        description: "Requests the services' hosts: the ports of the cluster's proxy, or the load balancer's scheme",
+        allowedPattern: '^(443|80|443,80|https?)?$',
         default: '',
       },
     },

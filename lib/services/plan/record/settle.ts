@@ -6,6 +6,7 @@ import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.t
 import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
+import type { WorkingPages } from '../../swarm/about.ts';
 import {
   findStandingRelease,
   isBlindReturn,
@@ -25,6 +26,8 @@ export interface RunningVersion {
   readonly specs: readonly ServiceSpec[];
   /** True if a command has seen this version fail, so that a stricter check is needed to call it working. */
   readonly hasFailed: boolean;
+  /** The pages that worked before this version was deployed. */
+  readonly workingPages?: WorkingPages | undefined;
   /**
    * How long the check waits for the URLs of the released services to answer, in milliseconds. `undefined` means no
    * limit.
@@ -81,7 +84,13 @@ export async function settleEarlierReleases(
     const isUnderWay = isBusy && release.isOpen && release === history[0];
     if (release !== running || isUnderWay) return 'unknown';
     const timeout = isRollback ? SIDE_WORK_MS : undefined;
-    return await probe(deployment, { stack: now.stack, specs, timeout, hasFailed: release.verdict === 'failed' });
+    return await probe(deployment, {
+      stack: now.stack,
+      specs,
+      timeout,
+      hasFailed: release.verdict === 'failed',
+      workingPages: release.about?.workingPages,
+    });
   };
   const verdicts: { settles?: number; blames?: number } = {};
   for (const release of unverifiedReleases.filter((one) => one === currentRelease || one === running)) {

@@ -54,7 +54,7 @@ describe("the load balancer's health checks", { skip: await unfitHost() }, () =>
     await use(FIRST, SECOND);
     await becomes('healthy healthy');
     await vpc.setStatus(FIRST, 500);
-    await becomes('unhealthy healthy');
+    await becomes('wrong-status healthy');
     assert.deepEqual(await askFourTimes(), [SECOND, SECOND, SECOND, SECOND]);
     await vpc.setStatus(FIRST, 404);
     await sleep(100);
@@ -67,7 +67,7 @@ describe("the load balancer's health checks", { skip: await unfitHost() }, () =>
     await vpc.setStatus(FIRST, 503);
     await vpc.setStatus(SECOND, 503);
     await use(FIRST, SECOND);
-    await becomes('unhealthy unhealthy');
+    await becomes('wrong-status wrong-status');
     const answers = await Promise.all([FIRST, SECOND].map(() => send(address, 'shop.example.com')));
     assert.deepEqual(
       answers.map(({ status, body }) => `${status} from ${EchoedRequest.parse(JSON.parse(body)).name}`).sort(),
@@ -78,9 +78,9 @@ describe("the load balancer's health checks", { skip: await unfitHost() }, () =>
   it('remember their results through a change', async () => {
     await vpc.setStatus(SECOND, 500);
     await use(FIRST, SECOND);
-    await becomes('healthy unhealthy');
+    await becomes('healthy wrong-status');
     await use(SECOND, FIRST);
-    assert.equal(await health(), 'healthy unhealthy');
+    assert.equal(await health(), 'healthy wrong-status');
     assert.deepEqual(await askFourTimes(), [FIRST, FIRST, FIRST, FIRST]);
   });
 });

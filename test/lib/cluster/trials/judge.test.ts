@@ -4,7 +4,9 @@ import { Cluster, hasQuorum } from '../../../../lib/cluster/cluster.ts';
 import { LIMITS } from '../../../../lib/cluster/limits.ts';
 import type { PlacedService } from '../../../../lib/cluster/seen/trial-seen.ts';
 import { baselineOf, hasFailureLasted, judgeTrial } from '../../../../lib/cluster/trials/judge.ts';
+import { addressed, balance, route, targets } from '../../../support/balancer.ts';
 import { nodeIdOf, planInput, terminate, wholeCluster } from '../../../support/cluster.ts';
+import { withIngress } from '../../../support/ingress.ts';
 import { W1, W2 } from '../../controller/plan/planned.ts';
 
 const WEB: PlacedService = {
@@ -110,5 +112,39 @@ describe('a machine on trial', () => {
     const world = wholeCluster();
     terminate(world, W2);
     assert.equal(found({}, { web: { running: 0, unplaced: 1 } }, { world }), 'unclear');
+  });
+});
+
+describe('a manager on trial behind the load balancer', () => {
+  function clusterWith(reasons: readonly string[]) {
+    const world = withIngress(wholeCluster());
+    const checks = reasons.map((reason) => ({ state: 'unhealthy', reason }) as const);
+    balance(world, [addressed('web')], [route('web', { targets: targets(...checks) })]);
+    const cluster = new Cluster(planInput(world));
+    assert.ok(hasQuorum(cluster));
+    return cluster;
+  }
+
+  function foundWith(before: readonly string[], now: readonly string[], status: number) {
+    const { services, reach } = answersAt({ web: answering(200) });
+    const baseline = baselineOf(clusterWith(before), { services, reach: new Map([[W2, reach]]) });
+    const cluster = clusterWith(now);
+    const candidate = {
+      instanceId: cluster.allManagers[0]?.machine?.instance.id ?? '',
+      since: cluster.now,
+      setbacks: 0,
+    };
+    return judgeTrial(cluster, { baseline, candidate, ...answersAt({ web: answering(status) }) }).kind;
+  }
+
+  it('fails if visitors get errors, although the checks pass', () => {
+    assert.deepEqual([foundWith([], [], 200), foundWith([], [], 500)], ['works', 'fails']);
+  });
+
+  it('is still judged by a site that has always dropped the checks', () => {
+    const dropped = Array.from({ length: 3 }, () => 'Target.FailedHealthChecks');
+    assert.equal(foundWith(dropped, dropped, 200), 'works');
+    assert.equal(foundWith(dropped, dropped, 500), 'fails');
+    assert.equal(foundWith(dropped, dropped.with(0, 'Target.Timeout'), 200), 'fails');
   });
 });

@@ -45,7 +45,9 @@ describe('a service that now speaks HTTPS', () => {
   it('says why the load balancer still keeps the old way', () => {
     const ill = targets({ state: 'unhealthy', reason: 'Target.FailedHealthChecks' });
     const spare = { ...old, targetGroupArn: 'new', protocol: 'https', rule: undefined, isSpare: true } as const;
-    const reason = "10.42.0.10 doesn't speak TLS on port 30000, or refuses connections";
+    const reason =
+      "10.42.0.10 doesn't speak TLS on port 30000, or refuses connections. " +
+      'If the service speaks plain HTTP, delete its label everswarm.protocol';
     assert.equal(seeing(old, { ...spare, targets: ill }), `opening: ${reason}`);
   });
 });

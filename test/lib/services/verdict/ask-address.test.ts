@@ -55,6 +55,11 @@ describe('everswarm deploy at an address', () => {
     assert.match(text, /error: shop_web: it answers GET \/ for shop\.example\.com with status 500/);
   });
 
+  it("succeeds if the real host gets an answer, although the server drops AWS's checks", async () => {
+    const balancer = () => [route('web', { targets: targets('unhealthy', 'Target.FailedHealthChecks') })];
+    assert.equal((await deploy(() => 200, { balancer })).exit, 0);
+  });
+
   it('waits for a server that starts, and for one whose database does', async () => {
     assert.equal((await deploy((at) => (at < 120 ? 503 : 200))).exit, 0);
     const state = () => ({ services: [web, addressedService('db', {})], tasks: [task('web'), task('db')] });

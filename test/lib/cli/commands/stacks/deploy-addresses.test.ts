@@ -34,6 +34,7 @@ describe('everswarm deploy with an address', () => {
       'shop_web: the controller has not changed the load balancer yet',
       'shop_web: waiting for the first answers to GET /',
       'shop_web: the load balancer answers itself, with status 404',
+      'shop_web: it answers GET / for shop.example.com with status 404',
       'shop answers after 15 s.',
     ]);
     assert.equal(it.invoked(), 2);

@@ -70,12 +70,15 @@ describe('everswarm deploy with a certificate', () => {
     assert.equal((await it.deploy()).exit, 0);
   });
 
-  it('names the labels for a service that redirects each page to itself', async () => {
+  it('names the header first for a service that redirects each page to itself', async () => {
     const it = await createDeployWorld({ ingress: ZONE });
     it.web.answer = () => ({ status: 301, server: undefined, isLoop: true });
     const { exit, notes } = await it.deploy();
-    assert.equal(exit, 3);
-    assert.match(notes.join('\n'), /shop_web: the service redirects .* label everswarm\.protocol: https/);
+    assert.equal(exit, 1);
+    assert.match(
+      notes.join('\n'),
+      /shop_web: the service redirects .* X-Forwarded-Proto.* label everswarm\.protocol: https/,
+    );
   });
 
   it('finds that redirect, too, if the health path is exempt from it', async () => {
@@ -86,7 +89,7 @@ describe('everswarm deploy with a certificate', () => {
       it.web.answer = ({ path }) => (path === '/up' ? { status: 200, server: undefined } : page);
       return (await it.deploy()).exit;
     };
-    assert.equal(await exitWith({ status: 301, server: undefined, isLoop: true }), 3);
+    assert.equal(await exitWith({ status: 301, server: undefined, isLoop: true }), 1);
     assert.equal(await exitWith({ status: 500, server: undefined }), 0);
   });
 

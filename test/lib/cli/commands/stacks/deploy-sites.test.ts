@@ -3,10 +3,13 @@ import { describe, it } from 'node:test';
 import type { CommandOutcome } from '../../../../../lib/aws/ssm/command-outcome.ts';
 import type { SiteVisit } from '../../../../../lib/cluster/seen/service-list.ts';
 import type { Operator } from '../../../../../lib/operate/operator.ts';
+import { route, targets } from '../../../../support/balancer.ts';
+import { wholeCluster } from '../../../../support/cluster.ts';
+import { withIngress } from '../../../../support/ingress.ts';
 import { HOST, openTo, visit } from '../../../../support/sites.ts';
 import { packedReport } from '../../../controller/observe/packed-report.ts';
 import { planned, serviceSpec, write } from '../../../services/samples.ts';
-import { addressedService } from '../../deploy-world.ts';
+import { addressedService, compose } from '../../deploy-world.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 
 const LABELLED = `services:\n  web: { image: "nginx:1", deploy: { labels: { everswarm.host: "${HOST}" } } }\n`;
@@ -14,21 +17,34 @@ const LABELLED = `services:\n  web: { image: "nginx:1", deploy: { labels: { ever
 /** `late`: no manager answers. `older`: the cluster's document takes no parameters. */
 type Answer = SiteVisit['answer'] | 'late' | 'older';
 
-async function createWorld(answerAt: (seconds: number) => Answer, text = LABELLED) {
+async function createWorld(
+  answerAt: (seconds: number, isReleased: boolean) => Answer,
+  text = LABELLED,
+  cluster = openTo(),
+) {
   const outcomeOf = (id: string, sites: string | undefined): CommandOutcome => {
-    const answer = answerAt(world.clock.monotonic() / 1000);
+    const answer = answerAt(world.clock.monotonic() / 1000, world.actions().includes('apply'));
     if (answer === 'late') return { kind: 'offline', reason: 'it is busy' };
     if (answer === 'older' && sites) return { kind: 'failed', code: 'InvalidParameters', reason: '' };
-    const visits = answer !== 'older' && sites === '443,80' ? ` ${JSON.stringify(visit(answer))}` : '';
+    const visits =
+      answer !== 'older' && sites === (cluster.committed.spec.ingress ? 'http' : '443,80')
+        ? ` ${JSON.stringify(visit(answer))}`
+        : '';
     const stdout = packedReport('services', id, [`shop_web replicated 1 1 0 0 5 - - -${visits}`]);
     return { kind: 'finished', exitCode: 0, stdout, stderr: '' };
   };
   const run: Operator['run'] = async ({ instanceIds, parameters }) =>
     new Map(instanceIds.map((id) => [id, outcomeOf(id, parameters['sites'])]));
   const web = addressedService('web', { 'everswarm.host': HOST });
-  const plan = () => planned([write('w', web.Spec, serviceSpec('web', { image: 'nginx:0' }))]);
+  const running = {
+    services: [web],
+    facts: { tasks: [{ service: web.ID, state: 'running', desired: 'running', isOutdated: false }] },
+  };
+  const plan = () => planned([write('w', web.Spec, serviceSpec('web', { image: 'nginx:0' }))], running);
   const state = () => ({ services: [web], tasks: [task('web')] });
-  const world = await createServicesWorld({ plan, state }, { cluster: openTo(), run });
+  const world = await createServicesWorld({ plan, state }, { cluster, run });
+  const routes = [{ ...route('web', { targets: targets() }), serviceId: web.ID }];
+  world.balancer.see = () => ({ seen: true, value: { routes, foreignPriorities: [] } });
   for (const path of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(path, text);
   const say = async (...words: string[]) => {
     const { exit, out, notes } = await world.runFor(3_600_000, ...words);
@@ -52,6 +68,11 @@ describe('deploy with a host and no load balancer', () => {
 
   it('fails if the site answers with an error', async () => {
     assert.match(await deployed(() => 500), /status 500.*shop does not work at https:.*exit 1/s);
+  });
+
+  it('fails if the page has stopped working, but not if it never worked', async () => {
+    assert.match(await deployed((_, isReleased) => (isReleased ? 404 : 200)), /404, but with 200 before.*exit 1/s);
+    assert.match(await deployed(() => 404), /exit 0$/);
   });
 
   it('does not succeed when the manager falls silent after an error', async () => {
@@ -106,5 +127,23 @@ describe('a host without a load balancer', () => {
     assert.match(await say('doctor'), /leads to 192\.0\.2\.99, not to the cluster/);
     dns.set(HOST, ['192.0.2.7']);
     assert.doesNotMatch(await say('doctor'), /DNS|leads to/);
+  });
+});
+
+describe("a host that passes the checks of a load balancer which this computer can't reach", () => {
+  const behindBalancer = () => [compose(`everswarm.host: ${HOST}`), withIngress(wholeCluster())] as const;
+
+  it("is judged by a manager's visit in a release", async () => {
+    assert.match(
+      await deployed((_, isReleased) => (isReleased ? 400 : 200), ...behindBalancer()),
+      /400, but with 200 before.*exit 1/s,
+    );
+    assert.match(await deployed(() => 200, ...behindBalancer()), /A manager's request.*exit 0/s);
+  });
+
+  it('shows its errors in status and ps', async () => {
+    const { say } = await createWorld(() => 500, ...behindBalancer());
+    assert.match(await say('status'), /1 service in trouble.*status 500/s);
+    assert.match(await say('ps', 'shop'), /shop_web +0 of 3.*status 500/s);
   });
 });

@@ -1,0 +1,60 @@
+/**
+ * Decides whether visitors get a site. Releases, alerts, `status` and the trial of an AMI all use this verdict, with or
+ * without a load balancer.
+ * Why: docs/decisions/0086-a-site-is-judged-as-a-visitor-sees-it.md
+ */
+
+import type { RouteSeen } from '../seen/balancer-seen.ts';
+import type { SiteVisit } from '../seen/service-list.ts';
+
+/** True if a request shows that a site is down. Waiting for a first certificate is no failure, as DNS may not be set. */
+export function hasVisitFailed({ answer, isLoop }: Pick<SiteVisit, 'answer' | 'isLoop'>): boolean {
+  if (typeof answer === 'number') return answer >= 500 || isLoop === true;
+  return answer !== 'unknown' && answer !== 'uncertified';
+}
+
+/** Says whether any of these visits has failed, or returns `undefined` if that is unknown. */
+export function hasDeadSite(visits: readonly SiteVisit[]): boolean | undefined {
+  if (visits.some(hasVisitFailed)) return true;
+  return visits.some(({ answer }) => answer === 'unknown') ? undefined : false;
+}
+
+/** Whether the load balancer has checked a service, and has found no healthy target. */
+export function failsEveryCheck({ targets }: RouteSeen): boolean {
+  const states = new Set(targets.map(({ state }) => state));
+  return states.has('unhealthy') && !states.has('healthy');
+}
+
+/**
+ * Says whether the load balancer can't bring visitors to a service, or returns `undefined` if that is unknown. Failed
+ * checks don't prove that: a check names an IP address as its host, which a server may refuse, and a load balancer
+ * without a healthy target sends the requests to all targets.
+ */
+export function isCutOffByBalancer(route: RouteSeen, visits: readonly SiteVisit[] | undefined): boolean | undefined {
+  if (route.unread !== undefined) return undefined;
+  const states = new Set(route.targets.map(({ state }) => state));
+  if (states.has('healthy')) return false;
+  if (!states.has('unhealthy')) return states.has('initial') || states.has('unavailable') ? undefined : true;
+  if (route.servesVisitors !== undefined) return !route.servesVisitors;
+  // No request could go through the load balancer, as for a private host. A check that didn't time out has at least
+  // reached a manager, and a visit tests the rest of the way.
+  const reachesManager = route.targets.some(
+    ({ state, reason }) => state === 'unhealthy' && reason !== 'Target.Timeout',
+  );
+  return reachesManager && visits !== undefined ? hasDeadSite(visits) : true;
+}
+
+/** Says whether a service's site is down, or returns `undefined` if that is unknown. */
+export function isSiteDown(
+  visits: readonly SiteVisit[] | undefined,
+  isCutOff: boolean | undefined,
+): boolean | undefined {
+  const signs = [hasDeadSite(visits ?? []), isCutOff];
+  if (signs.includes(true)) return true;
+  return signs.includes(undefined) ? undefined : false;
+}
+
+/** Whether an answer is the load balancer's own, by its header `Server`. Services send another name, or none. */
+export function isBalancerAnswer({ server = '' }: { readonly server?: string | undefined }): boolean {
+  return /^awselb\b/.test(server);
+}

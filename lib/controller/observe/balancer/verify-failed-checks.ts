@@ -1,0 +1,37 @@
+import type { AskBalancer } from '../../../aws/calls/ask-balancer.ts';
+import { chooseCheckedPath } from '../../../cluster/addresses/service-address.ts';
+import { failsEveryCheck, hasVisitFailed, isBalancerAnswer } from '../../../cluster/addresses/site-verdict.ts';
+import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
+import type { IngressDeployment } from '../../../spec/spec.ts';
+
+/**
+ * For each service that fails all checks of the load balancer, finds out whether a request with the real host still
+ * gets through (`RouteSeen.servesVisitors`). A healthy cluster needs no request.
+ */
+export async function verifyFailedChecks(
+  seen: BalancerSeen,
+  ingress: IngressDeployment,
+  ask: AskBalancer | undefined,
+): Promise<BalancerSeen> {
+  if (ask === undefined) return seen;
+  const verify = async (route: RouteSeen): Promise<RouteSeen> => {
+    const request = failsEveryCheck(route) ? createVisitorRequest(route, ingress) : undefined;
+    const reply = request && (await ask(request));
+    if (reply === undefined || reply.answer === 'unknown') return route;
+    if (hasVisitFailed(reply)) return { ...route, servesVisitors: false };
+    // The load balancer's own 404, as for a private host, says nothing about the service.
+    return isBalancerAnswer(reply) ? route : { ...route, servesVisitors: true };
+  };
+  return { ...seen, routes: await Promise.all(seen.routes.map(verify)) };
+}
+
+function createVisitorRequest(
+  { rule, healthPath }: RouteSeen,
+  { dnsName, secureHosts, redirects = [] }: IngressDeployment,
+) {
+  const host = rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
+  if (host === undefined) return undefined;
+  const path = rule?.paths.find((one) => !one.endsWith('*')) ?? '';
+  const scheme = secureHosts === undefined ? 'http' : 'https';
+  return { url: `${scheme}://${dnsName}${chooseCheckedPath({ path, healthPath })}`, host: host.replace('*', 'any') };
+}

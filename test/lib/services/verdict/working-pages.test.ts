@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { runCli } from '../../../../lib/cli/run.ts';
+import { imageOf } from '../../../../lib/services/docker/service-spec.ts';
+import { outputOf, type Product } from '../../../sim/deploys/command.ts';
+import { shopAt } from '../../../sim/deploys/scripts/shop.ts';
+import { World } from '../../../sim/deploys/world.ts';
+import { withIngress } from '../../../support/ingress.ts';
+import { createCliWorld } from '../../cli/world.ts';
+import { wishing } from '../../controller/plan/disks/with-disk.ts';
+
+/** A site whose start page answers with the status in its image's tag. Its other pages work. */
+async function createSite() {
+  const world = new World(await createCliWorld(withIngress(wishing())), {});
+  const status = () => Number(/:(\d+)/.exec(imageOf(world.swarm.servicesOf(null)[0]?.spec))?.[1]);
+  const product: Product = (cli, words) =>
+    runCli(
+      { ...cli, requestPage: async ({ path }) => ({ status: path === '/' ? status() : 200, server: 'app' }) },
+      words,
+    );
+  return async (line: string, tag?: number, more: Record<string, string> = {}) => {
+    const labels = { 'everswarm.host': 'shop.example.com', ...more };
+    const fields = { healthcheck: { test: ['CMD', 'check'] }, ports: ['80'], deploy: { labels } };
+    const services = [
+      { name: 'web', kind: 'app' as const, image: `app:${tag}`, mounts: [], variable: 0, replicas: 1, fields },
+    ];
+    const checkout = { project: { ...shopAt({ number: 1 }, false), services }, clone: 'own', folder: 'shop' } as const;
+    const command = world.type({ words: line.split(' '), stack: 'shop', ...(tag && { checkout }) }, { product });
+    await world.rest(30);
+    return { exit: command.exit, said: outputOf(command), status: status() };
+  };
+}
+
+describe('a page that worked before a release', () => {
+  for (const [before, after, exit] of [
+    [200, 400, 1],
+    [302, 404, 1],
+    [401, 400, 1],
+    [404, 404, 0],
+    [200, 401, 0],
+    [200, 403, 0],
+  ] as const) {
+    it(`${exit === 0 ? 'may' : 'must not'} go from ${before} to ${after}`, async () => {
+      const run = await createSite();
+      await run('deploy shop', before);
+      const ended = await run('deploy shop --rollback', after);
+      assert.deepEqual([ended.exit, ended.status], [exit, exit === 0 ? after : before], ended.said);
+      assert.match(ended.said, new RegExp(`with status ${after}`));
+    });
+  }
+
+  it('fails the release again and again, until the label chooses another page', async () => {
+    const run = await createSite();
+    await run('deploy shop', 200);
+    for (let attempt = 0; attempt < 3; attempt++) {
+      const { exit, said } = await run('deploy shop', 404);
+      assert.equal(exit, 1, said);
+      assert.match(said, /404, but with 200 before the release.* everswarm\.health: \/health/s);
+    }
+    assert.equal((await run('deploy shop', 404, { 'everswarm.health': '/health' })).exit, 0);
+  });
+
+  it('keeps a rollback from returning to a release that broke the page unseen', async () => {
+    const run = await createSite();
+    await run('deploy shop', 200);
+    await run('deploy shop --no-wait', 400);
+    await run('deploy shop', 500);
+    assert.equal((await run('rollback shop')).status, 200);
+  });
+
+  it("doesn't fail a rollback to a version that never had the page", async () => {
+    const run = await createSite();
+    await run('deploy shop', 404);
+    await run('deploy shop', 200);
+    const { exit, status } = await run('rollback shop');
+    assert.deepEqual([exit, status], [0, 404]);
+  });
+});
