@@ -60,6 +60,8 @@ export interface CliWorld {
   readonly marksOf?: (folder: string) => Promise<OriginMarks>;
   /** Asks Git for the current commit of a folder (`system/ask-git.ts`). @default releases record no commit */
   readonly commitOf?: (folder: string) => Promise<string | undefined>;
+  /** Asks Git how far a folder's checkout is behind a commit. @default that is unknown */
+  readonly countCommitsBehind?: (folder: string, commit: string) => Promise<number | undefined>;
   /** The variables of the environment. */
   readonly variables: Readonly<Record<string, string | undefined>>;
   /**

@@ -67,3 +67,11 @@ export async function readProjectCommit(folder: string): Promise<string | undefi
   ]);
   return commit === undefined || ignored !== undefined ? undefined : `${commit.trim()}${changed ? '+' : ''}`;
 }
+
+/** Counts the commits from the checkout to a later commit. An unknown commit or another branch has no count. */
+export async function countCommitsBehind(folder: string, commit: string): Promise<number | undefined> {
+  if (!/^[0-9a-f]+$/.test(commit)) return undefined;
+  const counts = await runGit(folder, ['rev-list', '--left-right', '--count', `HEAD...${commit}`, '--']);
+  const [ahead, behind] = counts?.trim().split('\t').map(Number) ?? [];
+  return ahead === 0 ? behind : undefined;
+}

@@ -41,6 +41,7 @@ export function systemWorld(version: string): CliWorld {
     readFile: readIfPresent,
     marksOf: async (folder) => (await import('./ask-git.ts')).readOriginMarks(folder),
     commitOf: async (folder) => (await import('./ask-git.ts')).readProjectCommit(folder),
+    countCommitsBehind: async (folder, commit) => (await import('./ask-git.ts')).countCommitsBehind(folder, commit),
     variables: process.env,
     readInput: async (isWanted) => (process.stdin.isTTY && !isWanted ? new Uint8Array() : await buffer(process.stdin)),
     ownStreams,

@@ -33,6 +33,8 @@ export interface DeployOptions extends SourceOptions, WaitOptions, AccessOptions
   readonly isDryRun?: boolean;
   /** The Git commit of the project, for the list of releases. */
   readonly commit: string | undefined;
+  /** Counts by how many commits the project's checkout is behind another commit. @default that is unknown */
+  readonly countCommitsBehind?: ((commit: string) => Promise<number | undefined>) | undefined;
 }
 
 export interface SourceOptions {

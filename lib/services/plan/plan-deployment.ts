@@ -19,6 +19,7 @@ import { folderOf } from '../project/secrets/local-secrets.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
+import { warnOfOlderCommit } from './checks/older-commit.ts';
 import { createNextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
 import { askForWrites, planOrRefuse } from './plan-stack.ts';
@@ -47,7 +48,7 @@ export async function planDeployment(
 async function planRelease(
   deployment: DeployContext,
   { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
-  { skip, rerun, commit, files, undoes, probe }: DeployPlanOptions,
+  { skip, rerun, commit, countCommitsBehind, files, undoes, probe }: DeployPlanOptions,
 ): Promise<PlannedDeployment> {
   const { cluster } = input;
   const { order = NO_ORDER } = bundle.results;
@@ -101,6 +102,7 @@ async function planRelease(
     ...past.warnings,
     ...runs.warnings,
     ...warnOfInterruptedRuns(before, plan.changes),
+    ...(plan.changes.length > 0 ? await warnOfOlderCommit(before, { commit, countCommitsBehind }) : []),
   ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);

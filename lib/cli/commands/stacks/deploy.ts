@@ -97,6 +97,7 @@ export const deploy: CommandDefinition = {
       undoes: rollback,
       isDryRun: dryRun,
       commit,
+      countCommitsBehind: async (other: string) => context.world.countCommitsBehind?.(dirname(files.paths[0]), other),
     };
     return await printOutcome(context, await deployStack(createDeployTools(context), options));
   },
