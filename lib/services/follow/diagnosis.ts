@@ -5,6 +5,7 @@ import { findHostsInCommand } from '../compose/order/hosts.ts';
 import { isPullLimit, PULL_LIMIT } from '../docker/pull-limit.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { TaskDiagnosis } from '../model/outcome.ts';
+import { INHERITED_CHECK_ADVICE } from '../swarm/specs/check-settings.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 
@@ -18,6 +19,8 @@ export interface TaskEvidence {
    * What the machine reports about the container; `undefined` if the task never had one, or the machine didn't answer.
    */
   readonly facts: ContainerFacts | undefined;
+  /** The service has its own command, but no health check of its own. @default false */
+  readonly inheritsCheck?: boolean | undefined;
 }
 
 export const MAX_QUOTED_LINES = 20;
@@ -34,13 +37,24 @@ export function diagnoseTask(evidence: TaskEvidence): TaskDiagnosis {
     isPullLimit(evidence.task.error ?? '') ? `Its machine lacks the image: ${PULL_LIMIT}.` : undefined,
     whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
     evidence.task.state === 'complete' ? explainCleanExit(check !== undefined) : undefined,
-    check && explainFailedCheck(evidence, check.output),
+    explainDeniedWrite(evidence),
+    check && (hasForeignCheck(evidence) ? `It ${INHERITED_CHECK_ADVICE}.` : explainFailedCheck(evidence, check.output)),
   ];
   return {
     causes: causes.flatMap((cause) => (cause === undefined ? [] : [printableLine(cause)])),
     healthCheck: check && { exitCode: check.exitCode, lines: lastPrintableLines([check.output], MAX_CHECK_LINES) },
     lines: evidence.lines && lastPrintableLines(evidence.lines, MAX_QUOTED_LINES),
   };
+}
+
+/** A task that listens on a port is a server, for which the image's health check was presumably written. */
+function hasForeignCheck({ inheritsCheck, facts }: TaskEvidence): boolean {
+  return inheritsCheck === true && !facts?.listens?.some(({ address }) => address !== NAME_SERVER);
+}
+
+function explainDeniedWrite({ service: { disks }, lines = [] }: TaskEvidence): string | undefined {
+  if (disks === undefined || !lines.some((line) => /Permission denied|EACCES/.test(line))) return undefined;
+  return 'If it now runs as another user, the files on its volumes need a new owner. See `everswarm docs mounts`.';
 }
 
 /**

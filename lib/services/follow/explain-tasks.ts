@@ -9,10 +9,10 @@ import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { readExitCode } from '../swarm/task-exit.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
-import { diagnoseTask, explainLackOfMemory, MAX_QUOTED_LINES } from './diagnosis.ts';
+import { diagnoseTask, explainLackOfMemory, MAX_QUOTED_LINES, type TaskEvidence } from './diagnosis.ts';
 
 /** A service that does not work. */
-export interface TroubledService {
+export interface TroubledService extends Pick<TaskEvidence, 'inheritsCheck'> {
   readonly service: ServiceState;
   readonly reason: string;
   /** The task that best shows why the service doesn't work. */
@@ -44,7 +44,7 @@ export async function explainFailedServices(
 
 async function explainService(
   { session, containers }: DeployContext,
-  { service, reason, task }: TroubledService,
+  { service, reason, task, inheritsCheck }: TroubledService,
 ): Promise<ServiceExplanation> {
   if (task === undefined) return { service: service.name, reason };
   const lastLines = task.container === undefined ? undefined : readLastLines(session, task.id, MAX_QUOTED_LINES);
@@ -55,7 +55,7 @@ async function explainService(
     }),
     examineTask(containers, task),
   ]);
-  return { service: service.name, reason, ...diagnoseTask({ service, task, lines, facts }), unexamined };
+  return { service: service.name, reason, ...diagnoseTask({ service, task, lines, facts, inheritsCheck }), unexamined };
 }
 
 /** If the last failed task of a service was killed, this asks its machine whether it lacked memory. Never throws. */

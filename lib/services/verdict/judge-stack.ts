@@ -1,5 +1,6 @@
 import { type Note, remark } from '../../base/text/remarks.ts';
 import { type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
+import { KILLED } from '../../cluster/services/symptoms.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { explainRefusedConnection } from '../follow/diagnosis.ts';
@@ -12,8 +13,10 @@ import type { DeployOutcome } from '../model/outcome.ts';
 import { hasServed, listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ReleasedChange } from '../release/release.ts';
-import { hasCheck, healthCheckOf, LONG_START_PERIOD, staysUp } from '../swarm/specs/check-settings.ts';
+import { hasCheck, healthCheckOf, inheritsCheck, LONG_START_PERIOD, staysUp } from '../swarm/specs/check-settings.ts';
+import { hasServerPort } from '../swarm/specs/server-evidence.ts';
 import { describeRunProgress, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
+import { readExitCode } from '../swarm/task-exit.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { type AddressOutcome, createNotAnsweringError, followAddresses } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
@@ -32,7 +35,11 @@ export async function judgeRelease(deployment: DeployContext, released: Released
     return {
       kind: 'running',
       ...seen,
-      notes: [...listFinalNotes(outcome.services, stack), ...listSlowStopNotes(outcome, now)],
+      notes: [
+        ...listFinalNotes(outcome.services, stack),
+        ...listSlowStopNotes(outcome, now),
+        ...listKilledServerNotes(outcome, plan),
+      ],
     };
   }
   const failed = { kind: 'stopped', ...seen, notes: [], isStopping: false } as const;
@@ -46,10 +53,22 @@ export async function judgeRelease(deployment: DeployContext, released: Released
   const hasOutage = hasErrors || released.outages.size > 0;
   if (error.code === 'Interrupted') return { ...failed, error, hasOutage, down: [...released.outages] };
   const troubled = opened === undefined ? outcome.troubled : listSilentServices(outcome, opened);
-  const failures = await explainFailedServices(deployment, troubled);
+  const failures = await explainFailedServices(
+    deployment,
+    troubled.map((trouble) => withCheckOrigin(trouble, plan)),
+  );
   const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held }, outcome);
   const down = listDownServices({ outcome, opened }, services, released.outages);
   return { ...failed, error, hasOutage, down, services, failures, held: stopped?.held };
+}
+
+function withCheckOrigin(trouble: TroubledService, plan: StackPlan): TroubledService {
+  const specs = [
+    ...listWrittenServiceChanges(plan).map(({ spec }) => spec),
+    ...plan.before.services.map(({ Spec }) => Spec),
+  ];
+  const spec = specs.find((one) => one?.Name === trouble.service.name) ?? {};
+  return { ...trouble, inheritsCheck: inheritsCheck(spec) && !hasServerPort(spec) };
 }
 
 /**
@@ -204,6 +223,20 @@ function listSlowStopNotes({ services }: StackOutcome, now: Timestamp): readonly
     const left = calculateStopTimeLeft(service, now) ?? 0;
     return left > LONG_STOP_MS ? `${service.name}: ${describeStoppingTask(left)}` : [];
   });
+}
+
+/** Names the servers that were to update without a pause, but whose old task has not shut down by itself. */
+function listKilledServerNotes({ services, since }: StackOutcome, plan: StackPlan): readonly string[] {
+  const wasKilled = ({ state, error, changedAt }: TaskState) =>
+    state === 'shutdown' && changedAt >= since && readExitCode(error) === KILLED;
+  return listWrittenServiceChanges(plan)
+    .filter(({ spec }) => spec?.UpdateConfig?.Order === 'start-first')
+    .filter(({ spec }) => services.some(({ name, tasks }) => name === spec?.Name && tasks.some(wasKilled)))
+    .map(
+      ({ name }) =>
+        `Swarm had to kill the old task of ${name}, so its open requests were lost. Let the server shut down on ` +
+        'SIGTERM: see `everswarm docs deploy-without-downtime`',
+    );
 }
 
 function createStillStoppingError(stack: string, { problems }: StackOutcome): OperateError {

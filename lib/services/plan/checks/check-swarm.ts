@@ -1,7 +1,8 @@
 import type { Bundle } from '../../compose/bundle.ts';
+import { wantsAddress } from '../../compose/checks/address-labels.ts';
 import { type DeclaredPort, portModesClash } from '../../compose/checks/check-ports.ts';
 import { portKey } from '../../compose/ports.ts';
-import { fieldsOf } from '../../compose/values/tree.ts';
+import { fieldAt, fieldsOf } from '../../compose/values/tree.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { adviseCreatingNetwork, findExternalObjects } from '../../project/externals.ts';
 import { checkSecretSource } from '../../project/secrets/check-source.ts';
@@ -31,14 +32,22 @@ export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, input: 
     // A port of this stack's own service is no conflict, because that service gets new ports or is removed.
     if (owner === undefined || declaredServices.has(owner.service)) continue;
     if (prune && owner.service.startsWith(`${stack}_`)) continue;
-    problems.add(port.entry.place, port.path, undefined, ...describeTakenPort(port, owner.service, stack));
+    const found = `publishes port ${portKey(port)}, which the service ${owner.service} has already`;
+    problems.add(port.entry.place, port.path, undefined, found, adviseOnTakenPort(port, owner.service, bundle));
   }
   checkAddresses(bundle, known, input);
 }
 
-function describeTakenPort(port: DeclaredPort, owner: string, stack: string): readonly [found: string, remedy: string] {
-  const remedy = owner.startsWith(`${stack}_`)
-    ? 'another port, or --prune, which removes services that are no longer in the files'
-    : 'another port, or remove that service first';
-  return [`publishes port ${portKey(port)}, which the service ${owner} has already`, remedy];
+function adviseOnTakenPort(
+  { target, protocol, mode, service }: DeclaredPort,
+  owner: string,
+  { stack, tree }: Bundle,
+): string {
+  if (owner.startsWith(`${stack}_`))
+    return 'another port, or --prune, which removes services that are no longer in the files';
+  if (mode === 'host') return 'another port';
+  const anyPort = `"${target}${protocol === 'tcp' ? '' : `/${protocol}`}" alone, so that Swarm chooses a free port`;
+  return wantsAddress(fieldAt(tree, 'services', service))
+    ? `${anyPort}. The URL stays the same`
+    : `another port, or ${anyPort}`;
 }

@@ -61,3 +61,18 @@ export function withStart(spec: ServiceSpec, period: Time, pace: Time): ServiceS
 export function withAskedStart(spec: ServiceSpec, composeSpec: ServiceSpec): ServiceSpec {
   return withStart(spec, healthCheckOf(composeSpec).StartPeriod, healthCheckOf(composeSpec).StartInterval);
 }
+
+/** Whether a service replaces the command or the entrypoint of its image. */
+export function hasOwnCommand(spec: ServiceSpec): boolean {
+  const { Command, Args } = containerOf(spec);
+  return Boolean(Command?.length || Args?.length);
+}
+
+/** Whether any health check of this service is its image's, and so was written for another command. */
+export function inheritsCheck(spec: ServiceSpec): boolean {
+  return hasOwnCommand(spec) && hasCheck(spec) === undefined;
+}
+
+export const INHERITED_CHECK_ADVICE =
+  'has its own command, but the HEALTHCHECK of its image, and Swarm kills a task that fails its check. If the ' +
+  "check doesn't suit that command, as for a worker, add to the service: healthcheck: { disable: true }";

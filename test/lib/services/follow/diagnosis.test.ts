@@ -32,6 +32,22 @@ describe('the diagnosis of a task', () => {
     assert.doesNotMatch(causesOf({ healthChecks: [{ exitCode: 1, output: '' }] }, { task }), /meant to end/);
   });
 
+  it("tells a worker to disable its image's health check, but not a server", () => {
+    const healthChecks = [{ exitCode: 1, output: 'Connection refused' }];
+    const more = { task: UNHEALTHY, inheritsCheck: true };
+    assert.match(causesOf({ healthChecks }, more), /^It has its own command.*healthcheck: \{ disable: true \}\.$/);
+    assert.match(causesOf({ healthChecks, listens: [{ address: '0.0.0.0', port: 81 }] }, more), /Check its port/);
+  });
+
+  it("names the owner of a volume's files if a service with a disk may not write", () => {
+    const lines = ["sh: can't create /app/storage/app.db: Permission denied"];
+    assert.match(
+      causesOf({}, { lines, service: { name: 'shop_api', stack: 'shop', disks: ['shop_storage'] } }),
+      /new owner/,
+    );
+    assert.equal(causesOf({}, { lines }), '');
+  });
+
   it('says why health checks that need each other fail', () => {
     const healthChecks = [{ exitCode: 1, output: "wget: bad address 'two:2380'" }];
     assert.match(causesOf({ healthChecks }, { task: UNHEALTHY }), /name only to a healthy task/);

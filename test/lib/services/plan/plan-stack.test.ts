@@ -130,7 +130,7 @@ networks:
     assert.deepEqual(await refusalOf(plan(compose, session)), [
       '4 services.web.networks[0] is not a network of this file. Use `front:` below the top-level `networks`',
       '5 services.web.ports[0] publishes port 80/tcp, which the service other_web has already. ' +
-        'Use another port, or remove that service first',
+        'Use another port, or "80" alone, so that Swarm chooses a free port',
       '8 secrets.token is external, but the Swarm has no secret token. ' +
         'Use `everswarm docker -- secret create token -` with the content as its input',
       '11 networks.back is external, but the Swarm has no network back. ' +

@@ -7,7 +7,7 @@ import { route } from '../../../support/balancer.ts';
 import { INGRESS } from '../../../support/ingress.ts';
 import { addressedService, createDeployWorld, targets } from '../../cli/deploy-world.ts';
 import { task } from '../../cli/services-world.ts';
-import { containerFacts } from '../samples.ts';
+import { containerFacts, planned, write } from '../samples.ts';
 
 describe('the check of an address', () => {
   async function asked(change: Partial<ServiceAddress>) {
@@ -92,6 +92,19 @@ describe('everswarm deploy at an address', () => {
     assert.match(text, /http:\/\/shop\.example\.com\/ was not checked/);
     assert.doesNotMatch(text, /answers after/);
     assert.equal((await deploy(() => 'silent')).exit, 3);
+  });
+
+  it('says that Swarm had to kill the old task of a server', async () => {
+    const plan = () => planned([write('w', { ...web.Spec, UpdateConfig: { Order: 'start-first' } })]);
+    const endingWith = (exitCode: number) => () => ({
+      services: [web],
+      tasks: [
+        task('web'),
+        task('web', 'shutdown', { id: 'old', desired: 'shutdown', exitCode, changedAt: '2026-01-02T03:04:19Z' }),
+      ],
+    });
+    assert.match((await deploy(() => 200, { plan, state: endingWith(137) })).text, /had to kill the old task of web/);
+    assert.doesNotMatch((await deploy(() => 200, { plan, state: endingWith(0) })).text, /had to kill/);
   });
 
   it('says to listen on 0.0.0.0', async () => {
