@@ -190,6 +190,9 @@ export const PROJECT_LABEL = 'everswarm.project';
 /** The label, with the value `compose`, on the services of a stack that reads `env_file` as `docker compose` does. */
 export const ENV_FILE_LABEL = 'everswarm.env-file';
 
+/** Marks a service that was created with `pull_policy: missing`, so that `deploy` obeys its `pull_policy`. */
+export const PULL_POLICY_LABEL = 'everswarm.obeys-pull-policy';
+
 /**
  * The label that says which variables of a service had values (`rules/settings/keep-variable-values.ts`). A change of
  * only this label doesn't make `deploy` update the service.

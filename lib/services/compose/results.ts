@@ -47,6 +47,10 @@ interface ServiceResults {
   readonly additions?: readonly SpecAddition[];
   /** The ports for 127.0.0.1 that are not published, by the name of their service. `loopbackPorts` always sets it. */
   readonly loopback?: ReadonlyMap<string, readonly PublishedPort[]>;
+  /** The services with `pull_policy: missing`. `releaseHints` always sets it. */
+  readonly pulledIfMissing?: ReadonlySet<string>;
+  /** The services with `expose` or `ports`. `releaseHints` always sets it. */
+  readonly withPorts?: ReadonlySet<string>;
   /** The image and the proxy settings of each service, by its name. `proxyFiles` always sets it. */
   readonly proxyFiles?: ReadonlyMap<string, ProxyFiles>;
   /** The proxies that get certificates by themselves. It is missing if there are none. */

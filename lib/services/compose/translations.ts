@@ -8,6 +8,7 @@ import { unnamedVolumes } from './mounts/unnamed/unnamed-volumes.ts';
 import { startOrder } from './order/start-order.ts';
 import { proxies } from './proxies/proxies.ts';
 import { proxyFiles } from './proxies/settings-files.ts';
+import { releaseHints } from './release-hints.ts';
 import { repeats } from './repeats.ts';
 import { surprises } from './services.ts';
 import { aliases } from './swarm/aliases.ts';
@@ -40,6 +41,7 @@ export const TRANSLATIONS: readonly Translation[] = [
   labelFiles,
   proxyFiles,
   translateMounts,
+  releaseHints,
   loopbackPorts,
   jobTemplates,
   startOrder,

@@ -83,6 +83,8 @@ export interface PlanLookups {
   readonly lookAhead: (questions: readonly EngineQuestion[]) => void;
   readonly findImage: FindImage;
   readonly findRole: FindRole;
+  /** Reads the Docker specs of the services of all stacks. */
+  readonly readAllSpecs: () => Promise<readonly ServiceSpec[]>;
   /** Reads the Docker specs of the services that the stack's stored releases have deployed, or tried to. */
   readonly readReleased: (stack: string) => Promise<readonly ServiceSpec[]>;
   /** Reads which services ran before each stored release of a stack, the newest release first. */

@@ -134,6 +134,7 @@ function createRuleContext(intent: PlanIntent, facts: GatheredFacts, writes: rea
     before,
     inventory,
     known,
+    neighbours: facts.neighbours,
     nodes,
     engine,
     evidence,

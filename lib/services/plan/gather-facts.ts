@@ -17,6 +17,7 @@ import type { DockerPlan } from './evidence.ts';
 import { gatherEvidence, NO_EVIDENCE, predictEngineQuestions } from './evidence.ts';
 import { findServiceRoles } from './lookups/find-role.ts';
 import { readFormerVersions } from './lookups/read-former-versions.ts';
+import { readNeighbours } from './lookups/read-neighbours.ts';
 import { toPlannedServices } from './plan-answer.ts';
 
 /** Everything that `decidePlan` needs to know, read in advance so that deciding is pure. */
@@ -34,6 +35,8 @@ export interface GatheredFacts {
   readonly results: TranslationResults;
   /** The IAM roles of swarm.yaml that the services ask for with a label, by name. */
   readonly roles: ReadonlyMap<string, RoleAccess>;
+  /** The services outside this stack, if the stack shares a network. @default none */
+  readonly neighbours?: readonly ServiceSpec[];
   /** The new images that neither their registry nor any machine has. */
   readonly missingImages: ReadonlySet<string>;
   /** The specs that the stack's stored releases asked for. They are read only if a network is full. */
@@ -57,13 +60,24 @@ export async function gatherPlanFacts(
     lookups.readInventory(source.stack),
   ]);
   const formerVersions = await readFormerVersions(source.stack, { planned, answer }, input);
+  const neighbours = await readNeighbours(source.stack, { planned, answer }, input);
   const results = withEvidence(source, planned, evidence);
   const volumes = cluster.volumes ?? (await readVolumesIfNeeded({ source, answer, evidence }, input));
   const inventory = withDiskTags({ ...storedInventory, ...formerVersions }, source.stack, volumes);
   const roles = await findServiceRoles(planned, lookups.findRole);
   const unapproved = intent.approved === undefined ? planned : [];
   const missingImages = await findUnavailableImages(unapproved, answer.facts, lookups.findImage);
-  return { source, answer, cluster: { ...cluster, volumes }, inventory, evidence, results, roles, missingImages };
+  return {
+    source,
+    answer,
+    cluster: { ...cluster, volumes },
+    inventory,
+    evidence,
+    results,
+    roles,
+    neighbours,
+    missingImages,
+  };
 }
 
 async function gatherEvidenceIfNeeded(

@@ -3,6 +3,7 @@ import { fieldAt } from '../compose/values/tree.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import type { PlannedService } from '../rules/rule.ts';
+import { withholdMovedImage } from '../rules/updates/pull-policy.ts';
 import type { DockerWrite, PlanAnswer } from '../swarm/answers.ts';
 
 /**
@@ -28,9 +29,10 @@ export function readDockerFailure({ stderr, engineFailed }: PlanAnswer): string 
 export const selectServiceWrites = ({ writes }: PlanAnswer): readonly DockerWrite[] =>
   writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
 
-export function toPlannedServices({ stack, tree }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
+export function toPlannedServices({ stack, tree, results }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
   return selectServiceWrites(answer).map(({ body, current }) => {
     const name = shortName(body?.Name ?? '', stack);
-    return { name, spec: body ?? {}, current: current?.Spec, entry: fieldAt(tree, 'services', name) };
+    const service = { name, spec: body ?? {}, current: current?.Spec, entry: fieldAt(tree, 'services', name) };
+    return withholdMovedImage(service, results);
   });
 }

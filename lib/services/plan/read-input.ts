@@ -13,6 +13,7 @@ import type { DeployContext } from '../model/tools.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
 import { readStoredReleases } from '../swarm/manager.ts';
+import { readSpecs } from '../swarm/stack-state.ts';
 import { createImageFinder } from './lookups/find-image.ts';
 import { createRoleFinder } from './lookups/find-role.ts';
 import { createInventoryLookups } from './lookups/read-inventory.ts';
@@ -93,6 +94,7 @@ function createLookups(deployment: DeployContext, committed: CommittedSpec, { co
     findImage: createImageFinder(operator),
     findRole: createRoleFinder(deployment, committed),
     ...createInventoryLookups(deployment, committed.spec),
+    readAllSpecs: async () => (await readSpecs(session)).map(({ Spec }) => Spec),
     readReleased: async (stack) => (await readStoredReleases(session, stack, true)).kept.flatMap(unpackAskedSpecs),
     async readVersions(stack) {
       const { kept } = await readStoredReleases(session, stack, true);

@@ -42,6 +42,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   secondWriter:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
   sharedDatabase:     ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  ambiguousName:      ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],
   opensHost:          ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
   opensPath:          ['ask',    'leave',  'leave',  'ask',    'refuse', 'refuse'],
 };

@@ -40,6 +40,7 @@ export type ObjectionKind =
   | 'losesTaskData'
   | 'secondWriter'
   | 'sharedDatabase'
+  | 'ambiguousName'
   | 'opensHost'
   /** A public service would get the requests of a private path. */
   | 'opensPath';

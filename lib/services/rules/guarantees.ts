@@ -27,6 +27,8 @@ import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyAgainAfterRestore, copyCommand, mountFilesWithoutDisk } from './disks/copy-steps.ts';
 import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
+import { checkAmbiguousNames } from './requests/ambiguous-names.ts';
+import { noteInheritedCheck } from './requests/inherited-check.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
@@ -54,7 +56,8 @@ import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-processor.ts';
 import { forceApprovedTasks, forceNewTasks } from './updates/force-new-tasks.ts';
 import { makeRoomForUpdate } from './updates/make-room.ts';
-import { safeUpdates } from './updates/safe-updates.ts';
+import { explainMovedTag, markPullPolicy } from './updates/pull-policy.ts';
+import { announcePause, safeUpdates } from './updates/safe-updates.ts';
 
 const DEPLOY: readonly PlanCommand[] = ['deploy'];
 const RETURNS: readonly PlanCommand[] = ['rollback', 'undo'];
@@ -83,6 +86,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: runOnce, commands: DEPLOY },
   { check: checkScaling },
   { adjust: recordEnvReading, commands: DEPLOY },
+  { adjust: markPullPolicy, commands: DEPLOY },
   { adjust: giveRole },
   { check: checkRoleInFiles, commands: DEPLOY },
   { adjust: keepVariableValues, commands: DEPLOY },
@@ -118,6 +122,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { adjust: forgetFullMachines, commands: ['restart'] },
   { adjust: forceNewTasks, stages: UNTIL_APPROVED },
   { adjust: forceApprovedTasks, stages: ['approved'] },
+  { check: explainMovedTag, commands: DEPLOY },
   { adjust: makeRoomForUpdate },
 
   // The following steps depend on whether Swarm will replace a service's tasks, so they come after every step that
@@ -134,6 +139,8 @@ export const RULE_STEPS: readonly RuleStep[] = [
   // No later step changes a service's tasks. So the last steps can choose how Swarm replaces the tasks
   // (`update_config`), and check whether Swarm can run them.
   { adjust: addWhenDue(safeUpdates) },
+  { check: announcePause },
+  { check: noteInheritedCheck, commands: DEPLOY },
   { check: checkIdentity },
   { check: checkProcessor },
 ];
@@ -152,5 +159,6 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkVisitors, stages: UNTIL_APPROVED }, // Who can reach each host and path?
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkAmbiguousNames, stages: UNTIL_APPROVED },
   { checkAll: warnOfFailedLookups, stages: UNTIL_APPROVED },
 ];

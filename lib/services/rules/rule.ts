@@ -20,6 +20,8 @@ export interface PlannedService {
   readonly current: ServiceSpec | undefined;
   /** The service's entry in the Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly entry: Tree | undefined;
+  /** The registry's newer image, which the service doesn't get because of its `pull_policy`. @default none */
+  readonly withheldImage?: string;
 }
 
 /** Everything that a rule knows apart from the service that it is applied to. */
@@ -47,6 +49,8 @@ export interface RuleContext {
   readonly inventory: StackInventory;
   /** The services, networks, ports and objects of all stacks. */
   readonly known: SwarmInventory;
+  /** The services outside this stack. They are read only if the stack shares a network. @default none */
+  readonly neighbours?: readonly ServiceSpec[] | undefined;
   readonly nodes: readonly NodeFacts[];
   /** The version, drivers and networks of Docker on the manager that makes the plan. */
   readonly engine: SwarmFacts['engine'];

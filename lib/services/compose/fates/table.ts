@@ -62,9 +62,13 @@ export const FATES: readonly FieldFateRow[] = [
     'security_opt',
     '`no-new-privileges`, `label=disable`, `unconfined` for seccomp and AppArmor. Others get a note',
   ),
-  service.leftOut('pull_policy', 'each deployment asks the registry; `build` and `never` only force a build', {
-    usual: /^(always|missing|if_not_present|build)$/,
-  }),
+  service.leftOut(
+    'pull_policy',
+    'each deployment asks the registry; only `missing` keeps an image, and `build` and `never` build',
+    {
+      usual: /^(always|missing|if_not_present|build)$/,
+    },
+  ),
   service.leftOut('pull_refresh_after', 'each deployment takes the image that its registry has then'),
   service.leftOut('platform', 'each machine runs the image for its own processor', { usual: /^linux$/ }),
   service.leftOut('privileged', 'the container has only the usual rights and those of `cap_add`'),

@@ -86,7 +86,10 @@ export function predictObjectRefusals(
   const name = spec.Name ?? '';
   if (engine.networks.some((one) => one.name.toLowerCase() === name.toLowerCase() && one.stack !== stack)) {
     const found = `gets the name ${name}, which a network outside this stack has`;
-    return [{ path: [], found, remedy: '`external: true` to join that network, or another name' }];
+    const remedy =
+      'no `name`, or another one, so that this stack gets its own network. Join that network with `external: true` ' +
+      'only if the two stacks must reach each other, and their services have different names';
+    return [{ path: [], found, remedy }];
   }
   return (spec.IPAM?.Config ?? []).flatMap((config, index) => {
     const value = config.Subnet ?? '';

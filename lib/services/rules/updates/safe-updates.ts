@@ -9,10 +9,11 @@ import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { ServiceDefault } from '../defaults.ts';
+import { changesSpecPart, type ServiceDefault } from '../defaults.ts';
 import { asLine, asNote } from '../findings.ts';
 import { hasRoomForAnother } from '../places.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { weighServerEvidence } from '../requests/servers.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceCheck } from '../rule.ts';
 
 /**
  * How long Swarm monitors a new task, in nanoseconds. Swarm's default of 5 s misses a program that gives up on its
@@ -57,7 +58,10 @@ export const safeUpdates: ServiceDefault = {
 function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResult {
   const { spec } = service;
   if (!staysUp(spec)) return {};
-  const notes = hasAddress(spec) && !hasCheck(spec) ? [describeMissingHealthcheck(service.name)] : [];
+  const notes =
+    hasAddress(spec) && !hasCheck(spec, context.evidence.images.get(service.name))
+      ? [describeMissingHealthcheck(service.name)]
+      : [];
   if (findUnsafeMount(spec) !== undefined) return { findings: notes.map(asNote) };
   const order = chooseUpdateOrder(service, context);
   const withOrder = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
@@ -96,23 +100,37 @@ function withDefaults(spec: ServiceSpec, settings: readonly Setting[]): ServiceS
 /** Whether a service gets `order: start-first` as a default, and what the plan says about that. */
 type OrderChoice = Pick<RuleResult, 'findings'> & { readonly startsFirst?: true };
 
-function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }: RuleContext): OrderChoice {
-  const { name, spec, current } = service;
+function chooseUpdateOrder(service: PlannedService, context: RuleContext): OrderChoice {
+  const { spec, current } = service;
+  if (spec.UpdateConfig?.Order) return {};
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
-  if (spec.UpdateConfig?.Order || !(hasAddress(spec) || didStartFirst || isSharing(spec))) return {};
+  if (!(hasAddress(spec) || didStartFirst || isSharing(spec) || isNewInnerServer(service, context))) return {};
   if (hasHostPort(spec)) return chooseStopFirst("two tasks can't share a port of their machine");
 
-  const others = planned.flatMap((other) => (other.current === undefined && other.name !== name ? [other.spec] : []));
-  const isNew = current === undefined;
-  const hasRoom = hasRoomForAnother({ spec, isNew, others, nodes, cluster: cluster.spec });
+  const hasRoom = hasRoomToStartFirst(service, context);
   if (didStartFirst) return keepStartingFirst(service, hasRoom);
 
   // A volume with the label `shared`, or a cluster that serves its sites with its own proxy, asks for `order:
   // start-first`. So even a running service gets that order.
-  const isAskedFor = isSharing(spec) || listSitePorts(cluster.spec).length > 0;
-  if (!isNew && !isAskedFor) return { findings: hasRoom ? [asNote(suggestStartFirst(name))] : [] };
+  const isAskedFor = isSharing(spec) || listSitePorts(context.cluster.spec).length > 0;
+  if (current !== undefined && !isAskedFor) return {};
   if (hasRoom) return { startsFirst: true };
   return chooseStopFirst(`${isSharing(spec) ? "the disk's machine has no" : 'no machine has'} room for another one`);
+}
+
+/** Whether a new service serves requests behind another service, and has a health check that tells when it is ready. */
+function isNewInnerServer(service: PlannedService, context: RuleContext): boolean {
+  const { name, spec, current } = service;
+  if (current !== undefined || !hasCheck(spec, context.evidence.images.get(name))) return false;
+  return weighServerEvidence(service, context) === 'evident';
+}
+
+function hasRoomToStartFirst(
+  { name, spec, current }: PlannedService,
+  { planned, nodes, cluster }: RuleContext,
+): boolean {
+  const others = planned.flatMap((other) => (other.current === undefined && other.name !== name ? [other.spec] : []));
+  return hasRoomForAnother({ spec, isNew: current === undefined, others, nodes, cluster: cluster.spec });
 }
 
 function chooseStopFirst(reason: string): OrderChoice {
@@ -127,11 +145,29 @@ function keepStartingFirst({ name, spec, current = {} }: PlannedService, hasRoom
   return { startsFirst: true, findings: hasRoom || shrinks ? [] : [asNote(note)] };
 }
 
-function suggestStartFirst(name: string): string {
-  return (
-    `an update of ${name} stops the old task before the new one answers; to avoid that, add to deploy: ` +
-    'update_config: { order: start-first }'
-  );
+/** Says that an update will interrupt the requests to a running server, and which line avoids that, if one does. */
+export const announcePause: ServiceCheck = (service, context) => {
+  const { name, spec } = service;
+  const isChecked = hasCheck(spec, context.evidence.images.get(name)) === true;
+  if (!stopsBeforeReady(service, isChecked) || !changesSpecPart('tasks', service, context)) return [];
+  const evidence = hasAddress(spec) ? 'evident' : weighServerEvidence(service, context);
+  if (evidence === 'none') return [];
+
+  const line = asLine('pauses until its new task is ready');
+  const mustStopFirst = Boolean(spec.UpdateConfig?.Order) || findUnsafeMount(spec) !== undefined || hasHostPort(spec);
+  if (mustStopFirst || !hasRoomToStartFirst(service, context)) return [line];
+  const purpose = evidence === 'evident' ? 'to avoid that pause' : `if ${name} may run twice for a moment`;
+  const remedy = `${isChecked ? '' : 'give it a healthcheck, and '}add to deploy: update_config: { order: start-first }`;
+  return [line, asNote(`an update of ${name} stops the old task before the new one answers; ${purpose}, ${remedy}`)];
+};
+
+/** Whether an update can stop all tasks of a running service before one of the new tasks is ready. */
+function stopsBeforeReady({ spec, current }: PlannedService, isChecked: boolean): boolean {
+  if (current === undefined || !staysUp(spec) || spec.UpdateConfig?.Order === 'start-first') return false;
+  const replicas = Math.min(replicasOf(spec) ?? 1, replicasOf(current) ?? 1);
+  const atOnce = spec.UpdateConfig?.Parallelism ?? 1;
+  const takesTurns = isChecked && atOnce > 0 && atOnce < replicas;
+  return replicas > 0 && !takesTurns;
 }
 
 function mayRollBack({ name, spec, current }: PlannedService, { conditions }: StackNow): boolean {
