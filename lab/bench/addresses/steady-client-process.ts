@@ -8,10 +8,9 @@ import type { Requests } from './steady-client.ts';
  * worker of the lab's proxy could close an idle one in the moment in which a request uses it. Follows a redirect to HTTPS,
  * as browsers do.
  */
-const EVERY_MS = 20;
 const TIMEOUT_MS = 15_000;
 
-const [address = '', host = ''] = process.argv.slice(2);
+const [address = '', host = '', interval = ''] = process.argv.slice(2);
 
 /** Resumes TLS sessions, as browsers do. Full handshakes would take a quarter of the lab's processor time. */
 const agent = new Agent({ keepAlive: false, secureContext: createSecureContext() });
@@ -66,7 +65,7 @@ const timer = setInterval(() => {
     if (why !== undefined) failures.push({ at, why });
   });
   open.add(pending);
-}, EVERY_MS);
+}, Number(interval));
 
 process.stdin.resume().once('end', () => {
   clearInterval(timer);

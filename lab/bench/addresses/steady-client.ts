@@ -15,7 +15,7 @@ export type Requests = Readonly<z.infer<typeof Requests>>;
 
 const PROGRAM = fileURLToPath(new URL('steady-client-process.ts', import.meta.url));
 
-/** Sends 50 requests a second, each once, from a process of its own. */
+/** Sends requests at a steady rate, each once, from a process of its own. */
 export class SteadyClient implements AsyncDisposable {
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #report: Promise<string>;
@@ -24,9 +24,10 @@ export class SteadyClient implements AsyncDisposable {
    * @param address of the load balancer
    * @param host for the header
    * @param authorities a file with those that the client trusts
+   * @param interval the milliseconds between two requests
    */
-  constructor(address: string, host: string, authorities?: string) {
-    this.#child = spawn(process.execPath, [PROGRAM, address, host], {
+  constructor(address: string, host: string, authorities?: string, interval = 20) {
+    this.#child = spawn(process.execPath, [PROGRAM, address, host, String(interval)], {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, ...(authorities !== undefined && { NODE_EXTRA_CA_CERTS: authorities }) },
     });

@@ -10,6 +10,12 @@ export interface App {
   readonly web?: string;
   /** That service can't work in a cluster, so the lines of a warning must give the address. @default false */
   readonly isWarned?: true;
+  /** The service with the app's code, which a bad release makes crash. @default `web` */
+  readonly server?: string;
+  /** Its servers have health checks and no volumes, and stop gracefully. So no request may fail. @default false */
+  readonly isSeamless?: true;
+  /** The services that must never run twice. @default none */
+  readonly singletons?: readonly string[];
   /** How many disks its data needs. @default 1 */
   readonly disks?: number;
   /** Stores a word, as a user would. */
@@ -58,8 +64,20 @@ export const APPS: readonly App[] = [
     port: 8103,
     disks: 2,
     web: 'nginx',
+    server: 'web',
+    singletons: ['worker', 'db', 'redis'],
     write: (visitor, word) => visitor.curl('/', '--data', `item=${word}`),
     read: async (visitor, word) => `${await visitor.curl(`/media/${word}`, '--head')}${await visitor.curl('/')}`,
+  },
+  {
+    name: 'frontend-api',
+    what: 'a Node.js frontend with a separate API, a scheduler and PostgreSQL',
+    port: 8113,
+    web: 'frontend',
+    server: 'api',
+    isSeamless: true,
+    singletons: ['reminders', 'db'],
+    ...NOTES,
   },
   {
     name: 'postgres-seed',
@@ -74,6 +92,9 @@ export const APPS: readonly App[] = [
     what: 'nginx in front of an app with a check every 90 s',
     port: 8111,
     web: 'nginx',
+    server: 'app',
+    isSeamless: true,
+    singletons: ['redis'],
     write: (visitor, word) => visitor.curl(`/SADD/notes/${word}`),
     read: async (visitor) => `${await visitor.curl('/')}${await visitor.curl('/SMEMBERS/notes')}`,
   },
@@ -115,6 +136,7 @@ export const APPS: readonly App[] = [
     what: "Traefik with Docker's provider, in front of nginx",
     port: 8110,
     web: 'traefik',
+    server: 'files',
     isWarned: true,
     write: (visitor, word) => visitor.curl(`/${word}`, '--request', 'PUT', '--data', word),
     read: async (visitor, word) => `${await visitor.curl('/')}${await visitor.curl(`/${word}`)}`,

@@ -56,6 +56,7 @@ export class Judge {
       await trial.deploy();
       await trial.deployAgain();
       await trial.update();
+      await trial.crash();
     });
   }
 

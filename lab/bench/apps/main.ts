@@ -31,14 +31,15 @@ Needs root on Linux, and micromamba for Docker Compose and Traefik. Without a RO
 
 ${ROW_LINES.join('\n')}
 
-  --docker WHICH  Docker on the machines: recent (26.1, the default) or newest (28.5)
-  --verbose       print the output of each command
-  --help          show this help
+  --only-releases  leave out Docker Compose, and kill no machine
+  --docker WHICH   Docker on the machines: recent (26.1, the default) or newest (28.5)
+  --verbose        print the output of each command
+  --help           show this help
 
 Exit codes: 0 every cell says yes, 1 a cell says NO or a working machine was repaired, 2 wrong usage.`;
 
 async function judgeApps(
-  { rows, verbose, docker }: Options<App>,
+  { rows, verbose, docker, onlyReleases }: Options<App> & { readonly onlyReleases: boolean },
   directory: string,
   progress: Progress,
 ): Promise<void> {
@@ -49,12 +50,16 @@ async function judgeApps(
   const judge = await Judge.create(rows, { stage, progress, directory, verbose }, docker);
   await judge.supplyImages();
 
-  progress.heading('docker compose up');
-  await judge.runCompose();
+  if (!onlyReleases) {
+    progress.heading('docker compose up');
+    await judge.runCompose();
+  }
   progress.heading('everswarm deploy');
   await judge.deployAndUpdate();
-  progress.heading('Killing each machine');
-  await judge.kill('workers', 'managers');
+  if (!onlyReleases) {
+    progress.heading('Killing each machine');
+    await judge.kill('workers', 'managers');
+  }
   // No machine here is half dead, so each such repair is false (Safety 39).
   const falseRepairs = (await stage.store.load()).records.startRepairs?.size ?? 0;
   if (falseRepairs > 0) process.exitCode = 1;
@@ -77,13 +82,23 @@ async function judgeApps(
     `${alarms.length}`,
   ]);
   progress.say(table(['ROW', ...COLUMNS.map((column) => column.toUpperCase()), 'DISKS', 'ALARMS'], cells).join('\n'));
+  const requests = judge.trials
+    .filter(({ failedRequests }) => failedRequests.size > 0)
+    .map(({ app, failedRequests }) => [
+      app.name,
+      failedRequests.get('update') ?? '-',
+      failedRequests.get('crash') ?? '-',
+    ]);
+  progress.say(`\n${table(['FAILED REQUESTS', 'GOOD RELEASE', 'CRASHING RELEASE'], requests).join('\n')}\n`);
   progress.say(`Disks: ${judge.trials.reduce((sum, { disks }) => sum + disks, 0)}`);
   progress.say(`False alarms: ${judge.trials.flatMap(({ alarms }) => alarms).length}`);
   progress.say(`False repairs: ${falseRepairs}`);
 }
 
 try {
-  const options = readOptions(process.argv.slice(2), APPS, HELP);
+  const words = process.argv.slice(2);
+  const common = words.filter((word) => word !== '--only-releases');
+  const options = { ...readOptions(common, APPS, HELP), onlyReleases: common.length < words.length };
   const progress = new Progress(process.stdout, { coloured: false });
   if (options.help) console.log(HELP);
   else

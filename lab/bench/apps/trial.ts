@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClaimError } from '../../demo/progress.ts';
+import { SteadyClient } from '../addresses/steady-client.ts';
 import type { Bench } from '../data/play.ts';
 import { type Ended, outcomeOf, Project } from '../data/project.ts';
 import { Score } from '../data/score.ts';
@@ -9,13 +10,16 @@ import type { App } from './apps.ts';
 import { onManager, Visitor } from './visitor.ts';
 
 export const PROJECTS = join(import.meta.dirname, 'projects');
-export const COLUMNS = ['Compose', 'Everswarm', 'unchanged', 'update', 'after a kill'] as const;
+export const COLUMNS = ['Compose', 'Everswarm', 'unchanged', 'update', 'crash', 'after a kill'] as const;
 export type Column = (typeof COLUMNS)[number];
 
 /** `docker compose up` doesn't wait for a project, and nothing does after a kill. */
 const START_SECONDS = 240;
 /** `deploy` has waited, but it can't know when a service without a health check is ready. */
 const AFTER_DEPLOY_SECONDS = 90;
+
+/** The milliseconds between two requests during a release. A pause shows with fewer requests than a single loss. */
+const REQUEST_INTERVAL = { seamless: 50, other: 400 };
 
 /** The lab is removed at the end, and the cause of a fault with it. */
 const EVIDENCE = `docker stack ps --no-trunc --format '{{.Name}} {{.Node}} {{.CurrentState}} {{.Error}}' "$0"
@@ -35,6 +39,8 @@ export async function filesOf({ name }: App): Promise<Readonly<Record<string, st
 export class Trial {
   readonly app: App;
   readonly cells = new Map<Column, string>();
+  /** How many requests failed during a release, such as `0 of 412`. */
+  readonly failedRequests = new Map<Column, string>();
   readonly project: Project;
   readonly #bench: Bench;
   readonly #score: Score;
@@ -126,9 +132,51 @@ export class Trial {
         const text = await readFile(join(this.project.folder, path), 'utf8');
         if (text.includes('release-1')) await this.project.commit({ [path]: text.replace('release-1', 'release-2') });
       }
-      succeeded(await this.#deploy());
-      await eventually(AFTER_DEPLOY_SECONDS, () => this.#expect(this.#visitor, 'first', 'release-2'));
+      await this.#releaseUnderLoad('update', async () => succeeded(await this.#deploy()));
+      await this.#expectSingletons();
     });
+  }
+
+  /** Releases a server that crashes at its start, and expects the previous version back. */
+  async crash(): Promise<void> {
+    const { web, server = web } = this.app;
+    if (!this.#hasStored || server === undefined) return;
+    await this.#judge('crash', async () => {
+      await this.project.commit({ 'crash.yaml': `services: { ${server}: { entrypoint: [sh, -c, "exit 1"] } }\n` });
+      await this.#releaseUnderLoad('crash', async () => {
+        const files = [...this.#files, 'crash.yaml'].flatMap((file) => ['-f', file]);
+        const ended = await this.project.deploy(...files, '--rollback');
+        if (ended.code !== 1) throw new ClaimError('a crashing release exits with 1', ended.transcript);
+        return ended;
+      });
+    });
+  }
+
+  /** Sends requests with the real host name from the start of a release until the project works again. */
+  async #releaseUnderLoad(column: Column, release: () => Promise<Ended>): Promise<void> {
+    const { web, server = web, isSeamless } = this.app;
+    const interval = REQUEST_INTERVAL[isSeamless ? 'seamless' : 'other'];
+    await using client =
+      web && this.#balancer ? new SteadyClient(this.#balancer, this.#host, undefined, interval) : undefined;
+    const { transcript, stdout } = await release();
+    await eventually(AFTER_DEPLOY_SECONDS, () => this.#expect(this.#visitor, 'first', 'release-2'));
+    if (client === undefined) return;
+
+    const { sent, failures } = await client.stop();
+    const isAnnounced = announcesPause({ stdout, transcript }, server ?? '');
+    this.failedRequests.set(column, `${failures.length} of ${sent}${isAnnounced ? ', announced' : ''}`);
+    if (isSeamless && isAnnounced) this.#score.falseAlarms.push(`the plan announces a pause of ${server}`);
+    if (sent > 0 && (failures.length === 0 || (isAnnounced && !isSeamless))) return;
+    const reasons = [...new Set(failures.map(({ why }) => why))].join(', ');
+    throw new ClaimError(isSeamless ? 'no request fails' : 'the plan announces the pause', `${reasons}\n${transcript}`);
+  }
+
+  async #expectSingletons(): Promise<void> {
+    for (const name of this.app.singletons ?? []) {
+      const inspect = ['docker', 'service', 'inspect', '--format={{.Spec.UpdateConfig.Order}}'];
+      const order = await onManager(this.#bench.stage, () => [...inspect, `${this.project.stack}_${name}`]);
+      if (order.trim() !== 'stop-first') throw new ClaimError(`${name} never runs twice`, order);
+    }
   }
 
   async afterKill(): Promise<void> {
@@ -186,6 +234,8 @@ export class Trial {
     const cell = fault === undefined ? `yes, ${Math.round(progress.seconds - began)} s` : 'NO';
     if (fault !== undefined) this.#score.faults.push(`${column}: ${fault}`);
     this.cells.set(column, cell);
+    const failed = this.failedRequests.get(column);
+    if (failed !== undefined) progress.say(`${this.app.name}: ${column}: failed requests: ${failed}`);
     progress.say(
       `${this.app.name}: ${column}: ${cell}${fault !== undefined && this.#bench.verbose ? `\n${fault}` : ''}`,
     );
@@ -200,6 +250,12 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 function succeeded(ended: Ended): Ended {
   if (ended.code !== 0) throw new ClaimError('deploy succeeds', ended.transcript);
   return ended;
+}
+
+/** Whether the first plan of a command says that a service pauses, or that it gets requests before it is ready. */
+function announcesPause({ stdout, transcript }: Pick<Ended, 'stdout' | 'transcript'>, service: string): boolean {
+  const [entry = ''] = new RegExp(`^ +~ ${service} .*(\n {4,}.*)*`, 'm').exec(stdout) ?? [];
+  return entry.includes('pauses until') || transcript.includes(`${service} has no healthcheck`);
 }
 
 function linesOfWarning({ transcript }: Ended): string {
