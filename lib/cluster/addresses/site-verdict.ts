@@ -25,6 +25,12 @@ export function failsEveryCheck({ targets }: RouteSeen): boolean {
   return states.has('unhealthy') && !states.has('healthy');
 }
 
+/** AWS's reasons for a check that got a wrong status, and for one whose connection was refused or closed. */
+const REFUSED_CHECK: ReadonlySet<string | undefined> = new Set([
+  'Target.ResponseCodeMismatch',
+  'Target.FailedHealthChecks',
+]);
+
 /**
  * Says whether the load balancer can't bring visitors to a service, or returns `undefined` if that is unknown. Failed
  * checks don't prove that: a check names an IP address as its host, which a server may refuse, and a load balancer
@@ -36,11 +42,9 @@ export function isCutOffByBalancer(route: RouteSeen, visits: readonly SiteVisit[
   if (states.has('healthy')) return false;
   if (!states.has('unhealthy')) return states.has('initial') || states.has('unavailable') ? undefined : true;
   if (route.servesVisitors !== undefined) return !route.servesVisitors;
-  // No request could go through the load balancer, as for a private host. A check that didn't time out has at least
-  // reached a manager, and a visit tests the rest of the way.
-  const reachesManager = route.targets.some(
-    ({ state, reason }) => state === 'unhealthy' && reason !== 'Target.Timeout',
-  );
+  // No request could go through the load balancer, as for a private host. A check that was refused has at least reached
+  // a manager, and a visit tests the rest of the way.
+  const reachesManager = route.targets.some(({ reason }) => REFUSED_CHECK.has(reason));
   return reachesManager && visits !== undefined ? hasDeadSite(visits) : true;
 }
 
