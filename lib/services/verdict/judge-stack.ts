@@ -234,7 +234,7 @@ function listKilledServerNotes({ services, since }: StackOutcome, plan: StackPla
     .filter(({ spec }) => services.some(({ name, tasks }) => name === spec?.Name && tasks.some(wasKilled)))
     .map(
       ({ name }) =>
-        `Swarm had to kill the old task of ${name}, so its open requests were lost. Let the server shut down on ` +
+        `Swarm had to kill the old task of ${name}, so any open requests were lost. Let the server shut down on ` +
         'SIGTERM: see `everswarm docs deploy-without-downtime`',
     );
 }
