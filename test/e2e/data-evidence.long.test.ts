@@ -135,10 +135,9 @@ describe('what real engines tell about data', { skip: await unfitHost(), concurr
     const section = manual.split('\n## ').find((one) => one.startsWith('Upgrade a database')) ?? '';
     const commands = section.replaceAll('guestbook', 'shop').match(/(?<=^ *everswarm ).+/gm) ?? [];
     const [stop, dump, change, load, start, back] = commands;
-    const follow = async (line = '') => {
-      const [command = '', redirection] = line.split(/ (?=[<>])/);
-      if (redirection === undefined) return void (await expect(0, project, `${command} --yes`));
-      const around = { ...get().stage.lab.state, cwd: project.folder, redirection };
+    const follow = async (command = '') => {
+      if (!command.startsWith('exec ')) return void (await expect(0, project, `${command} --yes`));
+      const around = { ...get().stage.lab.state, cwd: project.folder };
       const { code, stderr } = await runEverswarm(command.split(' '), around);
       assert.equal(code, 0, stderr);
     };

@@ -30,6 +30,8 @@ secrets:
   'my conf/site.conf': 'a\nb\n',
   'my conf/run.sh': '#!/bin/sh\necho runs\n',
 };
+/** `init` ignores fewer files if Git tracks them, and this Windows has no Git to ask. */
+const WITHOUT_GIT = { GIT_DIR: 'missing' };
 const PROGRAM = '../package/dist/bin/everswarm.js';
 
 describe('the package on Windows', { skip: (await unfitHost()) || unfitForWine() }, () => {
@@ -63,7 +65,7 @@ describe('the package on Windows', { skip: (await unfitHost()) || unfitForWine()
 
   it('writes the same files with `init`', async () => {
     for (const copy of ['linux', 'windows'])
-      await node(copy, `${PROGRAM} init --yes --no-install --name demo --machines 1`);
+      await node(copy, `${PROGRAM} init --yes --no-install --name demo --machines 1`, WITHOUT_GIT);
     for (const path of [
       'swarm.yaml',
       'cdk.json',
