@@ -101,7 +101,7 @@ export const LIMITS = {
   nodesInCommand: 100,
   /**
    * How many different sets of node labels one Run Command may apply to the Swarm's nodes. The limit keeps the command
-   * small, because an SSM document and its parameters may have only 64 KB together.
+   * small, because an SSM document and its parameters may have only 100,000 bytes together.
    */
   labelSets: 10,
   /** The controller waits this long for the tasks of a drained node, in addition to their longest stop grace period. */

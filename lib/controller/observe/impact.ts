@@ -78,7 +78,7 @@ async function listWorkloads(runner: Runner, via: string, signal?: AbortSignal):
 }
 
 /**
- * At most this many images are sent to a machine, because an SSM document and its parameters may have 64 KB together.
+ * At most this many images are sent to a machine, because an SSM document and its parameters share 100,000 bytes.
  */
 const MAX_IMAGES = 50;
 const FORMAT = { version: 'everswarm-impact 1', most: 4_097 };
