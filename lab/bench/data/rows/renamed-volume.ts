@@ -46,13 +46,12 @@ async function leaveAndReturn(project: Project): Promise<void> {
   setting.score.expect(isEmpty, 'with consent, the service gets a new disk', meant.transcript);
   if (!isEmpty) return;
 
-  // A rollback reads no file, so its refusal has the exit code 1.
   const before = await project.tasks();
   const { code, text, transcript } = await project.everswarm('rollback', stack, '--yes');
-  const isRefused = code !== 0 && text.includes(`--skip ${stack}_db-store`) && (await project.tasks()) === before;
-  setting.score.did.push(`rollback: ${isRefused ? 'refused' : `exit code ${code}`}`);
-  setting.score.expect(isRefused, 'a rollback is refused, and names the consent', transcript);
-  if (!isRefused) return;
+  const isKept = code === 0 && text.includes(`--skip ${stack}_db-store`) && (await project.tasks()) === before;
+  setting.score.did.push(`rollback: ${isKept ? 'keeps the disk' : `exit code ${code}`}`);
+  setting.score.expect(isKept, 'a rollback leaves the database alone, and names the consent', transcript);
+  if (!isKept) return;
   const back = await project.everswarm('rollback', stack, '--skip', `${stack}_db-store`, '--yes');
   const isBack = back.code === 0 && (await countOrders(project, MARIADB_SERVER)) === ORDERS;
   setting.score.expect(isBack, 'with consent, a rollback returns to the first disk', back.transcript);

@@ -11,6 +11,7 @@ import {
 } from '../../docker/service-spec.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import {
+  isServiceHealthy,
   listWrittenServiceChanges,
   type PlanSource,
   type StackChange,
@@ -69,14 +70,15 @@ export function serviceOfWrite({ current, body }: DockerWrite, stack: string): s
   return shortName(nameOf({ Spec: current?.Spec ?? body ?? {} }), stack);
 }
 
-function listLeftAlone(rulings: readonly Ruling[], { changes }: StackPlan): readonly NamedLeftAlone[] {
+function listLeftAlone(rulings: readonly Ruling[], { changes, before }: StackPlan): readonly NamedLeftAlone[] {
   const removed = changes.filter(({ verb }) => verb === 'remove');
   return rulings.flatMap((ruling): readonly NamedLeftAlone[] => {
     if (ruling.effect !== 'leave') return [];
     const { service, reason, finding } = ruling;
     const verb = changes.find(({ name }) => name === service)?.verb;
     if (verb === undefined) return [];
-    if (verb !== 'add') return [[service, { reason, isMissed: finding.kind === 'cannotStart' }]];
+    const staysDown = finding.kind === 'cannotOpenData' && !isServiceHealthy(before, service);
+    if (verb !== 'add') return [[service, { reason, isMissed: finding.kind === 'cannotStart' || staysDown }]];
     const standIn = { reason: `it may do the work of ${service}, which can't return`, isMissed: false };
     return [[service, { reason, isMissed: true }], ...removed.map(({ name }) => [name, standIn] as const)];
   });

@@ -10,8 +10,9 @@ import { runsOnce } from '../../swarm/specs/condition.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { disksByPath, isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { hasServerPort } from '../../swarm/specs/server-evidence.ts';
 import { copiedFolderOf } from '../disks/copy-steps.ts';
-import { findDatabaseFolder } from '../inventory/database-folder.ts';
+import { findDatabaseFolder, mayStartServer } from '../inventory/database-folder.ts';
 import { hashProgram, imageNameOf, listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
 import { hasLeftFiles, mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
@@ -139,8 +140,13 @@ function resemblesOwner({ volume, use }: UsedVolume, service: PlannedService, st
  * Whether another planned service already mounts the volume for writing at its recorded path, and so has taken over the
  * data. If the volume has no record and is known only by its name, a mount at any path counts.
  */
-function isTakenOver({ volume, use }: UsedVolume, service: PlannedService, { planned }: PlannedState): boolean {
-  const mounts = planned.flatMap((other) => (other === service ? [] : listDataDiskMounts(other.spec)));
+function isTakenOver({ volume, use }: UsedVolume, service: PlannedService, { planned, owned }: PlannedState): boolean {
+  // A worker or a backup job that has had the volume all along takes nothing over from an app or a database.
+  const users = owned.remembered.get(volume)?.uses.map((one) => one.service) ?? [];
+  const isHelper = ({ name, spec }: PlannedService) =>
+    users.includes(name) && !mayStartServer(spec) && !hasServerPort(spec);
+  const others = planned.filter((other) => other !== service && !isHelper(other));
+  const mounts = others.flatMap(({ spec }) => listDataDiskMounts(spec));
   return mounts.some(
     (mount) => mount.volume === volume && (normalizeMountPath(mount.target) === use.path || use.image === undefined),
   );

@@ -36,6 +36,13 @@ describe('does each service keep its data?', () => {
       assert.doesNotMatch((await run(0, line, renamed)).said, /warning|name: shop_data/);
   });
 
+  it('a backup job that keeps the old volume hides no rename', async () => {
+    const dump = postgres('data', { command: ['pg_dump'] });
+    const { run } = await deployed({ db, dump });
+    await run(2, PRUNE, compose({ dump, postgres: postgres('rows') }));
+    await run(0, PRUNE, compose({ db, wiki: postgres('wiki') }));
+  });
+
   it('a record of 0.3.0 shows that a disk was dropped', async () => {
     const { run, world } = await deployed({ web, db });
     await run(0, PRUNE, compose({ web }));

@@ -50,6 +50,15 @@ describe('a database in a return', () => {
     });
   }
 
+  it('makes the rollback incomplete if it is stopped, and must stay so', async () => {
+    const { run, imageOf } = await openCluster();
+    await run(0, 'deploy shop', withMysql('app:1', '8.0'));
+    await run(0, 'deploy shop', withMysql('app:2', '8.4'));
+    await run(0, 'scale shop_db=0');
+    assert.match((await run(3, 'rollback shop')).said, /except for db/);
+    assert.equal(imageOf('web'), 'app:1');
+  });
+
   it('gets its former image together with its former data', async () => {
     const { run, imageOf } = await openCluster();
     await run(0, 'deploy shop', withMysql('app:1', '8.0'));
