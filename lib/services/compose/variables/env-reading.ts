@@ -136,14 +136,14 @@ export const environments: Translation<Facts> = {
 
 /**
  * Chooses the `env_file` syntax that `everswarm init` writes into the Compose file: that of Compose, if Compose can
- * parse the files. Returns `undefined` without an `env_file`.
+ * parse the files. A project without an `env_file` gets the setting too, for the day on which it adds one.
  */
 export async function chooseReadingOfNewProject(
   tree: TreeFields,
   files: LocalFiles,
 ): Promise<EnvFileReading | undefined> {
   const texts = await readTexts(tree, files);
-  if (texts.size === 0 || tree.fields.has(SETTING[0])) return undefined;
+  if (fieldAt(tree, ...SETTING) !== undefined) return undefined;
   const sources = { texts, variables: files.variables, weigh: createSizeCounter(TOO_LARGE) };
   const isReadable = servicesOfTree(tree).every(
     ([, service]) => composeEnvironment(service, sources).problems.length === 0,

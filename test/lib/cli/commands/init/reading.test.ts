@@ -5,6 +5,8 @@ import { describe, it } from 'node:test';
 import type { ClusterSpec } from '../../../../../lib/spec/spec.ts';
 import { project } from './project.ts';
 
+const READING = 'x-everswarm: { env_file: compose }\n';
+
 describe('init reads the project as deploy does', () => {
   const WEB = 'services:\n  web:\n    image: shop\n    platform: linux/amd64\n    ports: ["80"]\n';
   const LABEL = '    deploy:\n      labels:\n        everswarm.host: "*"\n';
@@ -31,7 +33,7 @@ describe('init reads the project as deploy does', () => {
     const { init, read, spec } = await project({ 'compose.yaml': 'include: [web/a.yaml]\n', 'web/a.yaml': WEB });
     const { said } = await init('--yes');
     assert.deepEqual([read('web/a.yaml'), processor(spec()), spec().ingress], [WEB + LABEL, 't3.small', {}]);
-    assert.equal(read('compose.yaml'), 'x-everswarm: { stack: myshop }\ninclude: [web/a.yaml]\n');
+    assert.equal(read('compose.yaml'), 'x-everswarm: { stack: myshop, env_file: compose }\ninclude: [web/a.yaml]\n');
     assert.match(said, /\nPublic +the service web with its port 80, at the load balancer's address\n/);
   });
 
@@ -39,7 +41,10 @@ describe('init reads the project as deploy does', () => {
     const own = 'name: a\nservices:\n  shop:\n    extends: { file: base.yaml, service: web }\n';
     const { init, read, spec } = await project({ 'compose.yaml': own, 'base.yaml': WEB });
     await init('--yes');
-    assert.deepEqual([read('compose.yaml'), read('base.yaml'), processor(spec())], [own + LABEL, WEB, 't3.small']);
+    assert.deepEqual(
+      [read('compose.yaml'), read('base.yaml'), processor(spec())],
+      [READING + own + LABEL, WEB, 't3.small'],
+    );
   });
 
   it('prints the lines if a worker would inherit the label, or if the file is not in the project', async () => {
@@ -50,7 +55,7 @@ describe('init reads the project as deploy does', () => {
     ] as Record<string, string>[]) {
       const { init, read } = await project(files);
       const { said } = await init('--yes');
-      for (const [name, text] of Object.entries(files)) assert.equal(read(name), text);
+      for (const [name, text] of Object.entries(files)) assert.equal(read(name).replace(READING, ''), text);
       assert.match(said, /add this yourself, for web alone:\n +web:\n +deploy:\n +labels:\n +everswarm\.host: "\*"/);
       assert.doesNotMatch(said, /Public/);
     }
@@ -74,7 +79,7 @@ describe('init reads the project as deploy does', () => {
     await init('--yes');
     assert.deepEqual(
       [all()['compose.yaml'], all()['a.yaml']],
-      [undefined, `x-everswarm: { stack: myshop }\n${WEB}${LABEL}`],
+      [undefined, `x-everswarm: { stack: myshop, env_file: compose }\n${WEB}${LABEL}`],
     );
   });
 
@@ -110,7 +115,7 @@ describe('init reads the project as deploy does', () => {
     assert.match((await init('--yes')).said, /shop with its port 3000.*routes to api get no address/s);
     assert.equal(
       read('compose.yaml'),
-      `x-everswarm: { stack: myshop }\n${text}${LABEL}        everswarm.port: "3000"\n`,
+      `x-everswarm: { stack: myshop, env_file: compose }\n${text}${LABEL}        everswarm.port: "3000"\n`,
     );
   });
 
@@ -118,12 +123,12 @@ describe('init reads the project as deploy does', () => {
     const tie = 'name: a\nservices:\n  vote:\n    ports: ["8080:80"]\n  result:\n    ports: ["8081:80"]\n';
     const quiet = await project({ 'compose.yaml': tie });
     const { said } = await quiet.init('--yes');
-    assert.deepEqual([quiet.read('compose.yaml'), quiet.spec().ingress], [tie, undefined]);
+    assert.deepEqual([quiet.read('compose.yaml'), quiet.spec().ingress], [READING + tie, undefined]);
     assert.match(said, /Nothing is public, because visitors may come to any of vote, result/);
     assert.match(said, /add `ingress: \{\}` to swarm\.yaml, and this to compose\.yaml:\n +vote:\n +deploy:/);
     const { cli, init, read } = await project({ 'compose.yaml': tie });
     cli.answers.push('', '', 'result', '', '', '', 'y');
     assert.match((await init()).said, /There is no default: visitors may.*Service \[none\]/s);
-    assert.equal(read('compose.yaml'), tie + LABEL);
+    assert.equal(read('compose.yaml'), READING + tie + LABEL);
   });
 });
