@@ -17,6 +17,7 @@ import { copyDeployedSecrets } from './project/secrets/copy-source.ts';
 import { withProject } from './project/with-project.ts';
 import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
 import { adviseAfterDeploy } from './release/ending/next-steps.ts';
+import { warnOfUnseenImages } from './release/ending/unseen-images.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
@@ -78,6 +79,7 @@ async function deployFiles(
     return await release.fail(error);
   }
   outcome = await release.end(outcome);
+  tools.person.tell({ kind: 'warnings', warnings: warnOfUnseenImages(outcome) });
   await tellLateWarnings(deployment, planned, outcome);
   return { ...outcome, order: planned.bundle.results.order };
 }

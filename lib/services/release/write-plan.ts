@@ -6,8 +6,9 @@ import { withIntent } from '../model/plan-input.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { formatChangeLabel, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { planStack } from '../plan/plan-stack.ts';
+import { isNoManager } from '../swarm/connection.ts';
 import { applyWrites } from '../swarm/manager.ts';
-import { isNoManager, isTransientSessionError, type ManagerSession, withAnyManager } from '../swarm/session.ts';
+import { isTransientSessionError, type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import { LateAnswerError } from '../swarm/session-steps.ts';
 import { takesDiskOf } from '../swarm/specs/mounts.ts';
 import { type LoggedWrite, sendLogged } from '../swarm/write-log.ts';
@@ -258,7 +259,7 @@ function describeFailure({ failed }: ApplyAnswer): Pick<WriteResult, 'reason' | 
   if (failed === undefined) return { reason: undefined };
   const { id, status, message } = failed;
   const reason = wasWrittenMeanwhile(message)
-    ? 'Swarm or another person has just updated a service'
+    ? 'a service has just been updated'
     : message.replace(/^rpc error: .*? desc = /, '');
   return { reason, status, isDiskBusy: id === '' };
 }

@@ -26,6 +26,11 @@ describe('the simulation of deploy', () => {
     assert.deepEqual((await runSeeds({ stories: 'deploys', from: 9, seeds: 142 })).failures, []);
   });
 
+  it('tells the truth after a stalled deployment', async () => {
+    for (const from of [117_012, 117_018, 117_039])
+      assert.deepEqual((await runSeeds({ stories: 'deploys', from, seeds: 1 })).failures, []);
+  });
+
   it('gives the same timeline for the same seed, and another one for another seed', async () => {
     const timelineOf = async (from: number) => (await runSeeds({ stories: 'deploys', from, seeds: 1 })).timeline;
     const timeline = await timelineOf(3);

@@ -40,3 +40,12 @@ describe('a changed mount and a killed command', () => {
     assert.match(said(-1), /--skip shop_papers/);
   });
 });
+
+it('a site works after the undo of a release that has added a mount', async () => {
+  const bad = deploy(
+    { number: 3, flaw: 'answers-503', notes: [NOTES] },
+    '--rollback --skip shop_unnamed.notes.srv.data',
+  );
+  const { exits, web } = await story([deploy({ number: 2, notes: [] }), bad]);
+  assert.deepEqual([exits, web], [[0, 3], ['app:2']]);
+});

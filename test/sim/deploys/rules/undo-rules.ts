@@ -129,7 +129,10 @@ export class UndoRules {
 
   #checkLastLines(command: Command): void {
     const { findings } = this.#world;
-    const last = command.lines.filter(Boolean).slice(-LAST_LINES).join(' ');
+    // The offer to restore has one command for each volume, so that list counts as one line.
+    const isOffer = (line = '') => /^ +everswarm rollback .*--restore/.test(line);
+    const lines = command.lines.filter((line, index, all) => line && !(isOffer(line) && isOffer(all[index - 1])));
+    const last = lines.slice(-LAST_LINES).join(' ');
     const [state = ''] = /(No service was changed|This command (?!has stopped)).*/.exec(last) ?? [];
     findings.check('true-ending', /everswarm \w+|the same command/.test(state), `no state or next step in: ${last}`);
     const written = this.#writes.filter(
