@@ -37,7 +37,6 @@ export function describeMemory(guest: Guest): void {
     while ((await readKills()).length === 0) {
       assert.ok(reports.length < 30, 'nothing was killed');
       reports.push(await runDocument(guest, 'probe'));
-      console.log(await guest.run('echo $(cat /proc/uptime /proc/pressure/memory; grep Avail /proc/meminfo)'));
       await guest.run('sleep 10');
     }
     return reports;
