@@ -8,11 +8,9 @@ import type { PlanIntent, StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
 import { askWithDeployedLineEnds } from '../project/fixed-names.ts';
 import { withDiskTags } from '../rules/inventory/disk-tags.ts';
-import { isTiedToDiskMachine } from '../rules/places.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { readSwarmInventory } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { maxReplicasOf } from '../swarm/specs/scaling-of.ts';
 import { checkAgainstSwarm } from './checks/check-swarm.ts';
 import { listNewVolumes } from './checks/copied-volumes.ts';
 import type { JudgedPlan } from './decide-plan.ts';
@@ -150,12 +148,4 @@ function reportChangedImmutableObjects({ tree, problems }: Bundle, { writes }: P
       problems.add(entry.place, [section, key], undefined, found, remedy);
     }
   }
-}
-
-/** Lists the services that have several tasks, but no placement preference that spreads them over the zones. */
-export function listUnspreadServices({ changes }: StackPlan): readonly string[] {
-  return changes.flatMap(({ kind, verb, name, spec }) => {
-    if (kind !== 'service' || verb === 'remove' || spec === undefined || maxReplicasOf(spec) < 2) return [];
-    return spec.TaskTemplate?.Placement?.Preferences === undefined && !isTiedToDiskMachine(spec) ? [name] : [];
-  });
 }

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { listUnspreadServices, planStack } from '../../../../lib/services/plan/plan-stack.ts';
+import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
+import { listUnspreadServices } from '../../../../lib/services/plan/unspread-services.ts';
 import type { ManagerSession } from '../../../../lib/services/swarm/session.ts';
 import { SpecError } from '../../../../lib/spec/error.ts';
 import { inputWith } from '../plan-input.ts';
