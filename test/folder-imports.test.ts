@@ -266,7 +266,7 @@ const INNER_FILES_OF_CLI = {
     'docker/spec-parts',
     'docker/stand-in',
     'follow/progress',
-    'plan/plan-stack',
+    'plan/unspread-services',
     'plan/release-steps',
     'project/secrets/differences',
     'rules/settings/check-jobs',
