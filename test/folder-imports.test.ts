@@ -254,6 +254,7 @@ const INNER_FILES_OF_CLI = {
     'swarm/manager',
     'swarm/service-logs',
     'swarm/session',
+    'swarm/session-steps',
     'swarm/specs/stopped-service',
     'swarm/stack-state',
   ],

@@ -14,7 +14,7 @@ import type { SignInAdvice } from '../aws/sign-in/profile.ts';
 import { SignInError } from '../aws/sign-in/sign-in-error.ts';
 import { SelfExplainingError } from '../base/errors.ts';
 import { OperateError, type OperateErrorCode } from '../operate/errors.ts';
-import { SessionError } from '../services/swarm/session.ts';
+import { SessionError } from '../services/swarm/session-steps.ts';
 import { formatSpecError, SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
