@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { COMMANDS } from '../../../lib/cli/commands.ts';
 import { run } from '../../support/command.ts';
+import { withoutPrograms } from '../../support/computer.ts';
 import { assertCleanShell } from '../../support/shellcheck.ts';
 import { createCliWorld } from './world.ts';
 
@@ -21,7 +22,7 @@ async function offered(lines: readonly (readonly string[])[]): Promise<string[][
 }
 
 describe('completion in bash', () => {
-  it('is a clean script', async () => assertCleanShell(await script('bash')));
+  it('is a clean script', { skip: withoutPrograms('shellcheck') }, async () => assertCleanShell(await script('bash')));
 
   it('offers commands, subcommands, options and values', async () => {
     const [first, machine, deep, rollout, pause, format, afterOption, file, shell] = await offered([
