@@ -48,7 +48,7 @@ const PACKAGES = {
   tests: [
     withPrograms('openssl', "the machines' scripts encrypt with it"),
     withPrograms('python3', "the machines' scripts run on it"),
-    withPrograms('procps', 'finds the processes of a test that hangs', ['ps']),
+    withPrograms('procps', 'lists the processes of a lab', ['ps']),
     withPrograms('shellcheck', "checks the machines' scripts"),
     withPrograms('chromium', 'tests the dashboard in a browser'),
   ],

@@ -12,7 +12,7 @@ import { inputWith } from '../plan-input.ts';
 import { NEW_IMAGE, scaled } from '../rules/settings/replica-samples.ts';
 import { web } from '../rules/updates/planning.ts';
 import { bundleOf, planned, service, write } from '../samples.ts';
-import { SessionMachine } from '../swarm/session-machine.ts';
+import { SessionMachine, withoutSessionPrograms } from '../swarm/session-machine.ts';
 
 const ROLLED_BACK = ['Labels', 'everswarm.rolled-back'] as const;
 const BEGAN = '2026-01-02T03:04:05Z';
@@ -54,7 +54,7 @@ connection.request("POST", "/v1.41/services/id-web/update?version=1", """${JSON.
 connection.getresponse().read()
 `;
 
-describe('a manager', () => {
+describe('a manager', { skip: withoutSessionPrograms() }, () => {
   it('writes the number of that moment, unless more than the number has changed', async () => {
     await using manager = await SessionMachine.create();
     await manager.machine.put('docker.py', UPDATE);

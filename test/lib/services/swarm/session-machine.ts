@@ -7,6 +7,7 @@ import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts'
 import type { CommandOutcome, CommandRequest } from '../../../../lib/aws/ssm/run-command.ts';
 import type { Operator } from '../../../../lib/operate/operator.ts';
 import { instanceId } from '../../../support/cluster.ts';
+import { withoutPrograms } from '../../../support/computer.ts';
 import { StubMachine } from '../../aws/machine.ts';
 import { createOperateWorld } from '../../operate/world.ts';
 
@@ -54,6 +55,9 @@ else:
     ask("POST", "/services/create", {"Name": "shop_web", "TaskTemplate": {"ContainerSpec": container}})
 `;
 
+/** For the option `skip`. Without these programs, a session would wait for its manager on a clock that stands still. */
+export const withoutSessionPrograms = () => withoutPrograms('python3', 'openssl');
+
 /** A machine that runs the session document with bash, openssl and Python, and a stand-in for Docker. */
 export class SessionMachine implements AsyncDisposable {
   readonly machine: StubMachine;
@@ -97,6 +101,7 @@ export class SessionMachine implements AsyncDisposable {
   }
 
   static async create(): Promise<SessionMachine> {
+    assert.equal(withoutSessionPrograms(), false);
     const machine = await StubMachine.create();
     await machine.put('docker.py', DOCKER);
     await machine.stub('docker', 'exec python3 docker.py "$@"');
