@@ -49,29 +49,6 @@ export function costDocument(): string {
     `${BACKUP_ASSUMPTIONS} A disk costs the same when no service uses it.`,
     '## How to spend less',
     listOf(savings()),
-    '## Switch staging off at night',
-    'Everswarm has no timer, so run these commands yourself, or from a scheduled CI workflow. The data stays.',
-    [
-      '```sh',
-      'everswarm scale staging_web=0 staging_db=0 --yes   # in the evening',
-      'everswarm scale staging_db=1 staging_web=1 --yes   # in the morning',
-      '```',
-    ].join('\n'),
-    "**That alone saves nothing, because you pay for machines and not for containers.** Staging's disks, backups and " +
-      'stored secrets also cost the same as before. You save only if the number of workers has a range, and shrinks.',
-    'If staging has a cluster of its own, stop its machines instead. Pause the controller first, because it would ' +
-      'otherwise replace them. `everswarm status` shows the instance IDs. Alarms go off while the machines are stopped.',
-    [
-      '```sh',
-      'everswarm cluster scale workers=0   # only if the cluster has workers',
-      'everswarm cluster pause --reason night',
-      'aws ec2 stop-instances --instance-ids i-0e1898a241aff2f96',
-      '# in the morning:',
-      'aws ec2 start-instances --instance-ids i-0e1898a241aff2f96',
-      'everswarm cluster resume',
-      'everswarm cluster scale workers=2   # only if the cluster had workers',
-      '```',
-    ].join('\n'),
     stoppedCost(standard),
     '## What is not included',
     listOf(NOT_INCLUDED),
@@ -119,7 +96,7 @@ function stoppedCost({ groups }: CostEstimate): string {
   const items = groups.find(({ name }) => name === 'managers')?.items ?? [];
   const rest = items.filter(({ what }) => what !== 't4g.small').reduce((sum, { month }) => sum + month, 0);
   return (
-    `The three stopped managers still cost ${formatDollars(rest)} a month, ` +
+    `While they are stopped, the three managers still cost ${formatDollars(rest)} a month, ` +
     'for their volumes, IP addresses and backups. ' +
     "You also keep paying for the controller, the load balancer and your services' disks."
   );
@@ -136,7 +113,7 @@ function savings(): readonly string[] {
       `Besides the workers, that saves ${formatDollars(CONTROLLER_PRICES.alarm)} for the alarm that watches their disks.`,
     '**Have only [as many workers as the services need](workers.md)**: write `size: { min: 1, max: 5 }` under their ' +
       '`allocation` in `swarm.yaml`.',
-    `**[Stop the machines at night](#switch-staging-off-at-night).** The two workers cost ${anHour} an hour.`,
+    `**[Stop the machines at night](cluster.md#save-money-at-night).** The two workers cost ${anHour} an hour.`,
     '**Commit to a year,** with a Savings Plan of AWS. Everswarm has no setting for Spot Instances.',
     `**Use smaller volumes.** With 20 GiB and \`ami: amazon-linux-2023\`, the cluster costs ${costOf(small)}. New ` +
       'machines then start more slowly, because they install Docker first.',

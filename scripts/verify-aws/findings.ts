@@ -28,7 +28,7 @@ export const DELAYS: Readonly<Record<DelayName, string>> = {
 /** Seconds for which the controller waits for the key of a machine that joins. */
 export const RESULT_SECONDS = documentFacts('make-key').waitSeconds;
 
-/** What our code assumes and AWS doesn't document. docs/aws.md says where it matters. */
+/** What our code assumes and AWS doesn't document. docs/dev/aws-facts.md says where it matters. */
 export const CHECKS = {
   'denied-command': "the policy for deploying can't store a secret, and the error names the policy that can",
   'first-deploy': 'that policy deploys a project with a build, a disk, a release step, a stored secret and a role',
@@ -64,7 +64,7 @@ export const CHECKS = {
 } as const;
 export type CheckName = keyof typeof CHECKS;
 
-/** Questions without a wrong answer. docs/aws.md says where they matter. */
+/** Questions without a wrong answer. docs/dev/aws-facts.md says where they matter. */
 export const QUESTIONS = {
   'shared-command': 'Does a crashed machine hold up a healthy one in the same command?',
   'rule-protocols': 'Can a rule name one target group for HTTP and one for HTTPS?',

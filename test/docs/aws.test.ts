@@ -8,11 +8,12 @@ import { CHECKS, QUESTIONS } from '../../scripts/verify-aws/findings.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const PAGE = readFileSync(join(ROOT, 'docs', 'aws.md'), 'utf8');
+const FACTS = readFileSync(join(ROOT, 'docs', 'dev', 'aws-facts.md'), 'utf8');
 
-describe('docs/aws.md', () => {
+describe('the manual about AWS', () => {
   it('lists every check and question of npm run verify:aws', () => {
     assert.deepEqual(
-      Object.keys({ ...CHECKS, ...QUESTIONS }).filter((name) => !PAGE.includes(`\`${name}\``)),
+      Object.keys({ ...CHECKS, ...QUESTIONS }).filter((name) => !FACTS.includes(`\`${name}\``)),
       [],
     );
   });

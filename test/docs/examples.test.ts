@@ -10,7 +10,7 @@ import { findCommandProblem, findYamlProblem } from './example-problems.ts';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
 const PAGES = globSync(['README.md', 'docs/{,start/,apps/,cluster/,reference/}*.md'], { cwd: ROOT }).filter(
-  (page) => !['architecture.md', 'aws.md'].includes(basename(page)),
+  (page) => basename(page) !== 'architecture.md',
 );
 const BLOCKS = PAGES.flatMap((page) => codeBlocksIn(page, read(page)));
 const blockOf = (language: string, text: string): CodeBlock => ({ page: 'page.md', line: 1, language, text });

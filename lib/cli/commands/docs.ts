@@ -6,7 +6,7 @@ import { findTopic, type ManualTopic } from '../manual/find-topic.ts';
 import { findManualLinks } from '../manual/links.ts';
 import { type ManualFolder, pageFiles, readPage, splitIntoSections } from '../manual/manual.ts';
 import { renderMarkdown } from '../manual/render.ts';
-import { type SearchMatch, searchManual } from '../manual/search.ts';
+import { findUnknownWords, type SearchMatch, searchManual } from '../manual/search.ts';
 import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
 import { print } from '../terminal/output.ts';
 
@@ -42,7 +42,7 @@ export const docs: CommandDefinition = {
     { line: 'docs rollback', what: 'how to roll back' },
     { line: 'docs quorum-lost', what: 'what to do about the alarm quorum-lost' },
     { line: 'docs backups restore-a-database', what: 'one section of a page' },
-    { line: 'docs rotate password', what: 'list the sections with both words' },
+    { line: 'docs rotate password', what: 'list the sections that fit these words best' },
   ],
   async run(context, { operands: [page, ...rest] }) {
     if (page === undefined) printPageList(context);
@@ -57,25 +57,31 @@ async function showOrSearch(context: CommandContext, first: string, rest: readon
     topic = findTopic(first, rest.length === 0 ? undefined : rest.join('-'));
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    const matches = searchManual([first, ...rest]);
-    if (matches.length > 0) return printMatches(context, matches);
-    // No section of the manual has all the typed words, so this searches for sections that have some of them. The
-    // search is skipped if the first word is the name of a page, because the error from `findTopic` is then more
-    // useful: it suggests a section of that page.
-    const partialMatches = readPage(first) === undefined ? searchManual([first, ...rest], 'some') : [];
-    if (partialMatches.length === 0) throw error;
-    return printMatches(context, partialMatches, ['No section has all of these words. These have some:', '']);
+    const typed = [first, ...rest].join(' ');
+    const unknownWords = findUnknownWords(typed);
+    const matches = searchManual(typed);
+    // For a mistyped name, the error is more useful than a search, because it suggests the nearest name.
+    if (matches.length === 0 || (unknownWords.length > 0 && looksLikeName(first, rest))) throw error;
+    return printMatches(context, matches, unknownWords);
   }
   await showTopic(context, topic);
 }
 
-function printMatches(context: CommandContext, matches: readonly SearchMatch[], lead: readonly string[] = []): void {
+/** Whether the user has typed a single word, or a page and something like `deploy-from-ci`. */
+function looksLikeName(first: string, rest: readonly string[]): boolean {
+  if (rest.length === 0) return !first.includes(' ');
+  return readPage(first) !== undefined && /^\S+-\S+$/.test(rest.join(' '));
+}
+
+function printMatches(context: CommandContext, matches: readonly SearchMatch[], unknownWords: readonly string[]): void {
+  const notice = `The manual doesn't mention "${unknownWords.join('" or "')}". These sections come closest:`;
+  const lead = unknownWords.length === 0 ? [] : [...wrapAfterLead('', notice, computePageWidth(context)), ''];
   const formatEntry = ({ command, excerpt }: SearchMatch): readonly string[] => [
     context.paint('strong', command),
     ...wrapAfterLead('  ', excerpt, computePageWidth(context)),
   ];
   const more = matches.length - MAX_MATCHES;
-  const hint = more > 0 ? ['', `… and ${more} more. Add a word, or list all with \`-o yaml\`.`] : [];
+  const hint = more > 0 ? ['', `… and ${more} more. List all with \`-o yaml\`.`] : [];
   print(context, {
     data: { matches },
     lines: () => [...lead, ...matches.slice(0, MAX_MATCHES).flatMap(formatEntry), ...hint],

@@ -10,6 +10,9 @@ import { OTHER_NAMES } from './other-names.ts';
  */
 const RUNBOOK = 'runbook';
 
+/** The reference of the commands. The last word of a command is enough there, so `plan` finds `cluster-plan`. */
+const COMMANDS = 'cli';
+
 export interface ManualTopic {
   readonly page: ManualPage;
   readonly section: ManualSection;
@@ -32,7 +35,7 @@ export function findTopic(first: string, second?: string): ManualTopic {
   const match =
     resolveAlias(`${name}#${anchor}`) ??
     resolveAlias(`${name}-${anchor}`) ??
-    (page && (findSectionNearPage(page, anchor) ?? resolveAlias(anchor))) ??
+    (page && findSectionNearPage(page, anchor)) ??
     lookUpTopic(`${name}-${anchor}`);
   if (match !== undefined) return match;
   if (page === undefined) throw createNotFoundError('no page', name, suggest(name, pageNames()), 'everswarm docs');
@@ -72,13 +75,17 @@ function lookUpTopic(name: string): ManualTopic | undefined {
 }
 
 /**
- * Finds a section of the manual by its anchor, and prefers the given page. In that page the end of an anchor is enough,
- * so `plan` finds `cluster-plan`. If the page has no such section, all pages are searched.
+ * Finds a section of a page, or one that has moved from there. Only an anchor of several words is looked up in other
+ * pages, because a single word would open unrelated sections, as `deploy stuck` would open "held: stuck".
  */
 function findSectionNearPage(page: ManualPage, anchor: string): ManualTopic | undefined {
-  const section =
-    findSectionInPage(page, anchor) ?? page.sections.find((candidate) => candidate.anchor.endsWith(`-${anchor}`));
-  return section === undefined ? findFirstSection(pageNames(), anchor) : { page, section };
+  const commands = page.name === COMMANDS ? page.sections : [];
+  const section = findSectionInPage(page, anchor) ?? commands.find((command) => command.anchor.endsWith(`-${anchor}`));
+  if (section !== undefined) return { page, section };
+  const aliased = resolveAlias(anchor);
+  if (/[-_]/.test(anchor)) return findFirstSection(pageNames(), anchor) ?? aliased;
+  // An everyday word can name a section of this page, as in `releases rollback`.
+  return aliased?.page.name === page.name ? aliased : undefined;
 }
 
 function findFirstSection(names: readonly string[], anchor: string): ManualTopic | undefined {

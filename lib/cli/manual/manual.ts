@@ -30,7 +30,7 @@ const FOLDERS = ['start', 'apps', 'cluster', 'reference', 'dev'] as const;
 export type ManualFolder = (typeof FOLDERS)[number];
 
 /** The pages directly in `docs` that are for developers. The other pages there are listed as reference. */
-const FOR_DEVELOPERS: ReadonlySet<string> = new Set(['architecture', 'aws']);
+const FOR_DEVELOPERS: ReadonlySet<string> = new Set(['architecture']);
 
 /** The pages that come first in their folder. The other pages follow in alphabetical order. */
 const FIRST_PAGES = [

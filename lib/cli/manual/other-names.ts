@@ -2,7 +2,7 @@
 type Names = Readonly<Record<string, string>>;
 
 /** Everyday words that people type after `everswarm docs`, such as `cron`, by the page or section that they open. */
-const EVERYDAY_WORDS: Names = {
+export const EVERYDAY_WORDS: Names = {
   'getting-started': 'start tutorial quickstart',
   'how-it-works': 'overview introduction diagram',
   concepts: 'glossary swarm cdk',
@@ -31,7 +31,7 @@ const EVERYDAY_WORDS: Names = {
   team: 'colleagues add-colleague add-user policy policies rights permissions',
   'own-app': 'rds',
   'ci#staging-beside-production': 'staging environments',
-  'ci#switch-staging-off-overnight': 'stop-staging pause-staging',
+  'cluster#save-money-at-night': 'stop-staging pause-staging',
   'ci#preview-a-pull-request': 'preview previews review-apps',
   images: 'image build dockerfile',
   'images#use-an-npm-token-or-another-secret-in-a-build': 'build-secret build-secrets npm-token npmrc',
@@ -87,8 +87,8 @@ const EVERYDAY_WORDS: Names = {
 
 /**
  * Former names of pages and sections, which scripts, alarms and bookmarks still use. When you merge a page, add its
- * name; its sections need no entry if they keep their headings. When you rename a heading, add its anchor, or
- * `page#section` if other pages have the same anchor.
+ * name; its sections need no entry if they keep their headings. When you rename a heading, add its anchor. Write
+ * `page#section` if other pages have the same anchor, and for a renamed or moved heading of one word.
  */
 const FORMER_NAMES: Names = {
   services: 'deploy releases#what-a-deployment-does',
@@ -103,7 +103,7 @@ const FORMER_NAMES: Names = {
   'release-rules': 'release-checks',
   'release-rules#what-deploy-refuses': 'what-it-refuses',
   'updates#further-checks-for-010': 'from-an-earlier-version from-an-early-010',
-  'benchmarks#bad-versions': 'releases#what-a-bad-version-costs',
+  'measurements#bad-versions': 'releases#what-a-bad-version-costs',
   'images#private-images': 'images#declare-your-registries images#deploy-a-private-image',
   'images#arm-or-x86': 'images#processors',
   'images#what-stays': 'images#disk-space',
@@ -121,10 +121,24 @@ const FORMER_NAMES: Names = {
     'data-checks#how-it-is-tested release-simulation the-simulation-of-releases',
   'swarm-yaml#groups': 'what-a-change-leads-to',
   'measurements#repairs': 'lab#measurements lab#ensembles',
-  'benchmarks#rollouts':
+  measurements: 'benchmarks many-services other-times',
+  'measurements#pauses-of-a-database': 'rare-pauses-of-a-database',
+  defences: 'security-review for-a-security-review how-the-claims-hold',
+  'cluster#save-money-at-night': 'switch-staging-off-overnight switch-staging-off-at-night',
+  'aws-facts#systems-manager': 'what-we-compared-with-awss-ssm-agent',
+  aws: 'aws#aws',
+  'releases#see-who-deployed-which-commit': 'which-commit-is-live',
+  'own-app#use-an-existing-rds-database': 'use-rds-or-another-external-database',
+  'images#use-an-npm-token-or-another-secret-in-a-build': 'give-a-build-a-secret',
+  'aws-facts#ec2': 'aws#ec2',
+  'aws-facts#swarm': 'aws#swarm',
+  'aws-facts#backups': 'aws#backups',
+  'aws-facts#ecr': 'aws#ecr',
+  'aws-facts#messages': 'aws#messages',
+  'measurements#rollouts':
     'rollout-steps#measurements on-real-docker-engines compared-with-infrakit-in-the-simulation ' +
     'from-zero-to-a-thousand-workers-in-the-simulation workers-that-follow-the-load-in-the-simulation',
-  'benchmarks#apps-and-policies': 'sizes-of-the-policies',
+  'measurements#apps-and-policies': 'sizes-of-the-policies',
   'cost#item-by-item': 'what-the-alarms-cost',
   limits: 'known-limits',
   'limits#jobs': 'reliability#jobs',
@@ -149,7 +163,8 @@ const FORMER_NAMES: Names = {
   'architecture#follow-a-dead-manager': 'the-planner architecture#the-controller',
   'architecture#follow-a-deploy': 'architecture#how-a-compose-file-is-deployed',
   'service-internals#sessions': 'services#how-it-works',
-  'ports#connect-to-a-database-from-your-computer': 'ports#bring-a-port-to-your-computer',
+  'ports#connect-to-a-database-from-your-computer':
+    'ports#bring-a-port-to-your-computer connect-to-the-database-or-copy-it',
   'ports#if-idle-connections-hang': 'services#keep-idle-connections-alive',
   'compose-files#names-networks-and-ports': 'ports#when-a-port-for-127001-is-open',
   jobs: 'jobs#see-what-ran jobs#what-else-the-service-can-have',
@@ -159,7 +174,7 @@ const FORMER_NAMES: Names = {
   logs: 'logs#where-to-look logs#how-it-works logs#permissions-and-retention logs#price',
   top: 'top#the-figures top#burstable-machines top#how-it-works',
   'limits#commands': 'services#if-your-account-encrypts-or-logs-sessions',
-  'rollouts#newer-amis': 'rollouts#newer-images',
+  'rollouts#newer-amis': 'rollouts#newer-images the-monthly-refresh',
   'rollouts#the-weekly-window': 'rollouts#the-window-for-homes',
   'rollouts#if-a-rollout-pauses': 'rollouts#when-a-rollout-pauses',
   'notifications#slack-or-discord': 'notifications#chat',

@@ -1,6 +1,9 @@
+import MiniSearch, { type Query } from 'minisearch';
 import { topicWords } from './find-topic.ts';
-import { type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
+import { type ManualFolder, type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
+import { EVERYDAY_WORDS } from './other-names.ts';
 import { plainText } from './render.ts';
+import { findSynonyms, splitIntoTerms, splitIntoWords, stemOf } from './search-terms.ts';
 
 /** A section of the manual that contains the searched words. */
 export interface SearchMatch {
@@ -13,70 +16,114 @@ export interface SearchMatch {
   readonly excerpt: string;
 }
 
-/**
- * The smallest number of sentences by which a section's count of search hits is divided for its rank. Without this
- * minimum, a tiny section with a single hit would always win.
- */
-const MIN_SENTENCES_FOR_RANK = 10;
+/** A section with the fields in which MiniSearch looks. */
+interface IndexedSection {
+  /** The section's position in the list of all sections. */
+  readonly id: number;
+  readonly page: ManualPage;
+  readonly section: ManualSection;
+  readonly heading: string;
+  /** The everyday words that open the section, such as `cron`. */
+  readonly keywords: string;
+  readonly pageTitle: string;
+  readonly text: string;
+}
+
+interface ManualIndex {
+  readonly sections: readonly IndexedSection[];
+  readonly engine: MiniSearch<IndexedSection>;
+}
+
+const FIELD_WEIGHTS = { heading: 2, keywords: 1.5, pageTitle: 0.7, text: 1 };
+/** Most searches ask how to do something, which the guides answer better than the reference does. */
+const FOLDER_WEIGHTS: Readonly<Record<ManualFolder, number>> = {
+  start: 0.9,
+  apps: 1,
+  cluster: 1,
+  reference: 0.55,
+  dev: 0.15,
+};
+/** This page is listed with the reference, but it is the guide for all who search for a symptom. */
+const TROUBLESHOOTING = 'troubleshooting';
+/** Almost every section has one word of a question, so results below this share of the best score are left out. */
+const MIN_SHARE_OF_BEST_SCORE = 0.1;
+/** The share of an unknown word's letters that may be mistyped. */
+const MAX_TYPO_SHARE = 0.2;
 /**
  * Matches the places where the search splits Markdown into excerpts: the end of a sentence, or the beginning of a
  * paragraph, a list item or a table row.
  */
 const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
-/** The words of a question that say nothing about its topic. */
-const FILLER = /^(an?|can|do|does|how|i|is|my|our|the|to|we)$/i;
-/**
- * The endings that are cut from a searched word, so that `rotating` finds "rotate" and `passwords` finds "password".
- */
-const ENDING = /(?<=[a-z]{4})(ing|ed|es|e|s)$/i;
 
-/**
- * Finds the sections that have words beginning with the typed words, so `stop` also finds "stopped". Pages for users
- * come first. Sections then rank by how many of the words they have, and by how often, with headings counting most.
- * @param needs whether a section must have each word, or only some
- */
-export function searchManual(typed: readonly string[], needs: 'each' | 'some' = 'each'): readonly SearchMatch[] {
-  const words = extractWordStems(typed);
-  if (words.length === 0) return [];
-  const patterns = words.map((word) => new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}`, 'gi'));
-  const countsIn = (text: string) => patterns.map((pattern) => text.match(pattern)?.length ?? 0);
-  const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
-  const countDistinctWords = (text: string) => countsIn(text).filter((count) => count > 0).length;
+/** Finds the sections that have any of the typed words, the best first. */
+export function searchManual(typed: string): readonly SearchMatch[] {
+  const { sections, engine } = loadIndex();
+  const queries = [...new Set(splitIntoTerms(typed))].map(createQuery);
+  const results = engine.search({ combineWith: 'OR', queries }, { boost: FIELD_WEIGHTS, boostDocument: weighSection });
+  const minScore = (results[0]?.score ?? 0) * MIN_SHARE_OF_BEST_SCORE;
+  return results.flatMap(({ id, score, terms }) => {
+    const section = sections[id];
+    return section === undefined || score < minScore ? [] : [createMatch(section, terms)];
+  });
+}
 
-  const ranked = pageFiles()
+/** Lists the typed words with which no word of the manual begins, in any of their forms. */
+export function findUnknownWords(typed: string): readonly string[] {
+  return splitIntoWords(typed).filter((word) => {
+    const term = stemOf(word);
+    return findSynonyms(term).length === 0 && loadIndex().engine.search(term, { prefix: true }).length === 0;
+  });
+}
+
+/** Only a term that the manual lacks is taken for unfinished or mistyped, or else "restore" would find "restart". */
+function createQuery(term: string): Query {
+  const queries = [term, ...findSynonyms(term)];
+  const isKnown = queries.some((query) => loadIndex().engine.search(query).length > 0);
+  return isKnown ? { queries } : { queries, prefix: true, fuzzy: MAX_TYPO_SHARE };
+}
+
+function weighSection(id: number): number {
+  const page = loadIndex().sections[id]?.page;
+  return page === undefined || page.name === TROUBLESHOOTING ? 1 : FOLDER_WEIGHTS[page.folder];
+}
+
+let cachedIndex: ManualIndex | undefined;
+
+function loadIndex(): ManualIndex {
+  cachedIndex ??= buildIndex();
+  return cachedIndex;
+}
+
+function buildIndex(): ManualIndex {
+  const sections = pageFiles()
     .flatMap(({ name }) => readPage(name) ?? [])
-    .flatMap((page) => page.sections.map((section) => ({ page, section, parts: splitIntoExcerpts(section) })))
-    .map((candidate) => ({
-      ...candidate,
-      kinds: countDistinctWords([candidate.section.title, ...candidate.parts].join(' ')),
-    }))
-    .filter(({ kinds }) => kinds >= (needs === 'each' ? words.length : 1))
-    .map(({ page, section, parts, kinds }) => ({
-      kinds,
-      isForDevelopers: page.folder === 'dev',
-      score:
-        sum(countsIn(section.title)) + sum(countsIn(parts.join(' '))) / Math.max(parts.length, MIN_SENTENCES_FOR_RANK),
-      match: createMatch(
-        page,
-        section,
-        parts.toSorted((a, b) => countDistinctWords(b) - countDistinctWords(a))[0] ?? '',
-      ),
+    .flatMap((page) => page.sections.map((section) => ({ page, section })))
+    .map(({ page, section }, id) => ({
+      id,
+      page,
+      section,
+      heading: section.title,
+      keywords: EVERYDAY_WORDS[section === page.sections[0] ? page.name : `${page.name}#${section.anchor}`] ?? '',
+      pageTitle: `${page.name} ${page.sections[0].title}`,
+      text: splitIntoExcerpts(section).join(' '),
     }));
-  return ranked
-    .toSorted((a, b) => Number(a.isForDevelopers) - Number(b.isForDevelopers) || b.kinds - a.kinds || b.score - a.score)
-    .map(({ match }) => match);
+  const engine = new MiniSearch<IndexedSection>({
+    fields: Object.keys(FIELD_WEIGHTS),
+    tokenize: splitIntoTerms,
+    // A query consists of finished terms, which must not be stemmed a second time.
+    searchOptions: { tokenize: (term) => [term] },
+  });
+  engine.addAll(sections);
+  return { sections, engine };
 }
 
-function extractWordStems(typed: readonly string[]): readonly string[] {
-  const words = typed.flatMap((argument) => argument.split(/[\s?]+/)).filter((word) => word !== '');
-  const topics = words.filter((word) => !FILLER.test(word));
-  return (topics.length > 0 ? topics : words).map((word) => word.replace(ENDING, ''));
-}
-
-function createMatch(page: ManualPage, section: ManualSection, excerpt: string): SearchMatch {
+function createMatch({ page, section }: IndexedSection, terms: readonly string[]): SearchMatch {
   const { anchor, title } = section;
   const command = `everswarm docs ${topicWords(page.name, section === page.sections[0] ? undefined : anchor)}`;
-  return { page: page.name, section: anchor, title, command, excerpt };
+  const [best] = splitIntoExcerpts(section)
+    .map((text) => ({ text, hits: new Set(splitIntoTerms(text).filter((term) => terms.includes(term))).size }))
+    .toSorted((a, b) => b.hits - a.hits);
+  return { page: page.name, section: anchor, title, command, excerpt: best?.text ?? title };
 }
 
 /**

@@ -10,7 +10,7 @@ describe('everswarm docs', () => {
     assert.ok(out.some((line) => /^everswarm docs runbook +Runbook$/.test(line)));
     const headings = out.filter((line) => /^[A-Z]/.test(line));
     assert.deepEqual(headings, ['Start', 'Your apps', 'The cluster', 'Look up']);
-    assert.ok(!out.some((line) => /^everswarm docs (architecture|aws|lab|writing) /.test(line)));
+    assert.ok(!out.some((line) => /^everswarm docs (architecture|aws-facts|lab|writing) /.test(line)));
   });
 
   it('prints the section of every alarm, and nothing of the next one', async () => {
@@ -40,7 +40,7 @@ describe('everswarm docs', () => {
     assert.match(await said('runbok'), /Did you mean `everswarm docs runbook`\?/);
     assert.match(await said('quorum-last'), /Did you mean `everswarm docs quorum-lost`\?/);
     assert.match(await said('ci', 'deploy-form-ci'), /`everswarm docs ci deploy-from-ci`\?/);
-    assert.match(await said('../package.json'), /there is no page/);
+    assert.match(await said('../tsconfig.json'), /there is no page/);
   });
 
   it('searches the text for words that name no section', async () => {
@@ -62,9 +62,12 @@ describe('everswarm docs', () => {
     }
   });
 
-  it('says so if a section has only some of the words', async () => {
+  it('names the words that the manual lacks', async () => {
     const { out } = await (await createCliWorld()).run('docs', 'rotate', 'password', 'fortnightly');
-    assert.match(out.join('\n'), /^No section has all of these words.*\n\neverswarm docs secrets change-a-secret\n/);
+    assert.match(
+      out.join('\n'),
+      /^The manual doesn't mention "fortnightly".*\n\neverswarm docs secrets change-a-secret\n/,
+    );
   });
 
   it('turns links into commands, and keeps a narrow terminal narrow', async () => {

@@ -87,6 +87,12 @@ describe('the words after `everswarm docs`', () => {
     assert.equal(placeOf('updates', 'from-an-early-010'), 'updates#further-checks-for-010');
   });
 
+  it('open no section that only one of two words names', () => {
+    assert.throws(() => findTopic('deploy', 'stuck'), /there is no section/);
+    assert.throws(() => findTopic('backup', 'database'), /there is no section/);
+    assert.equal(placeOf('releases', 'rollback'), 'releases#roll-back');
+  });
+
   it('find a section without its page, on its former page, and in two words', () => {
     assert.equal(placeOf('back-up-now'), 'backups#back-up-now');
     assert.equal(placeOf('services', 'env_file'), 'compose-files#env_file');

@@ -3,28 +3,27 @@ import { describe, it } from 'node:test';
 import { findTopic } from '../../../../lib/cli/manual/find-topic.ts';
 import { searchManual } from '../../../../lib/cli/manual/search.ts';
 
-const placesOf = (...words: readonly string[]) => searchManual(words).map(({ page, section }) => `${page}#${section}`);
+const placesOf = (words: string) => searchManual(words).map(({ page, section }) => `${page}#${section}`);
 
 describe('the search in the manual', () => {
-  it('lists a heading with the word first, and not the page around it', () => {
+  it('lists the section with the word, and not the page around it', () => {
     const places = placesOf('cloudflare');
-    assert.equal(places[0], 'one-machine#cloudflare-tunnel');
-    assert.ok(places.includes('addresses#your-domain') && !places.includes('addresses#domains-and-https'));
+    assert.deepEqual(places.slice(0, 2).sort(), ['addresses#your-domain', 'one-machine#cloudflare-tunnel']);
+    assert.ok(!places.includes('addresses#domains-and-https'));
   });
 
-  it('needs each word, at the beginning of a word', () => {
-    assert.deepEqual(placesOf('cloudflare tunnel_tok'), ['one-machine#cloudflare-tunnel']);
-    assert.deepEqual(placesOf('loudflare'), []);
+  it('finds unfinished and mistyped words', () => {
+    assert.equal(placesOf('cloudflare tunn')[0], 'one-machine#cloudflare-tunnel');
+    assert.equal(placesOf('cloudflaer tunel')[0], 'one-machine#cloudflare-tunnel');
   });
 
-  it('takes signs literally, and reads no target of a link', () => {
+  it('ignores signs, and reads no target of a link', () => {
     assert.ok(placesOf('(strict)').includes('addresses#your-domain'));
-    for (const word of ['.*.*', '([', '\\', 'caddyserver']) assert.deepEqual(placesOf('caddy', word), [], word);
-    assert.deepEqual(placesOf(''), []);
+    for (const word of ['', '.*.*', '([', '\\', 'caddyserver']) assert.deepEqual(placesOf(word), [], word);
   });
 
   it('names for each section a command that prints it', () => {
-    const matches = searchManual(['the']).filter(({ page }) => ['runbook', 'volumes', 'data-rules'].includes(page));
+    const matches = ['volume', 'held', 'alarm'].flatMap(searchManual);
     assert.ok(matches.length > 100);
     for (const { command, page, section } of matches) {
       const [first = '', second] = command.split(' ').slice(2);
