@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { splitIntoSections } from '../../lib/cli/manual/manual.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const PAGES = globSync(['*.md', '{docs,lab,templates,examples}/**/*.md'], { cwd: ROOT });
+const PAGES = globSync(['*.md', '{docs,lab,templates,examples,released-documents}/**/*.md'], { cwd: ROOT });
 
 /** `undefined` if the link leads to a file, and to a section of it if the link names one. */
 function problemOf(page: string, link: string): string | undefined {
@@ -40,6 +40,16 @@ it('two clicks lead from the README to every page for users', () => {
   const pages = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT });
   const missing = pages.filter((page) => !near.includes(page));
   assert.deepEqual(missing, []);
+});
+
+it("no page for users sends its reader to the contributors' pages for an answer", () => {
+  const exclude = ['docs/README.md', 'docs/architecture.md'];
+  const pages = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT, exclude });
+  assert.ok(pages.length > 40);
+  assert.deepEqual(
+    pages.filter((page) => /\]\((\.\.\/)?dev\//.test(readFileSync(join(ROOT, page), 'utf8'))),
+    [],
+  );
 });
 
 it('every file and folder of the source that a page names exists', () => {

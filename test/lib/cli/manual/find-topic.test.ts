@@ -84,7 +84,7 @@ describe('the words after `everswarm docs`', () => {
   it('find the guarantees and the upgrade steps under their former names', () => {
     assert.equal(placeOf('reliability', 'guarantees-of-deploy'), 'guarantees#guarantees-of-deploy');
     assert.equal(placeOf('docs/reliability.md#guarantees-on-a-bad-day'), 'guarantees#guarantees-on-a-bad-day');
-    assert.equal(placeOf('updates', 'from-an-early-010'), 'updates#further-checks-for-010');
+    assert.equal(placeOf('updates', 'from-an-early-010'), 'updates#steps-for-your-version');
   });
 
   it('open no section that only one of two words names', () => {
