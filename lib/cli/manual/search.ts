@@ -3,7 +3,7 @@ import { topicWords } from './find-topic.ts';
 import { type ManualFolder, type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
 import { EVERYDAY_WORDS } from './other-names.ts';
 import { plainText } from './render.ts';
-import { findSynonyms, splitIntoTerms, splitIntoWords, stemOf } from './search-terms.ts';
+import { splitIntoTerms, splitIntoWords, toSearchTerm } from './search-terms.ts';
 
 /** A section of the manual that contains the searched words. */
 export interface SearchMatch {
@@ -16,16 +16,11 @@ export interface SearchMatch {
   readonly excerpt: string;
 }
 
-/** A section with the fields in which MiniSearch looks. */
 interface IndexedSection {
   /** The section's position in the list of all sections. */
   readonly id: number;
   readonly page: ManualPage;
   readonly section: ManualSection;
-  readonly heading: string;
-  /** The everyday words that open the section, such as `cron`. */
-  readonly keywords: string;
-  readonly pageTitle: string;
   readonly text: string;
 }
 
@@ -34,14 +29,17 @@ interface ManualIndex {
   readonly engine: MiniSearch<IndexedSection>;
 }
 
-const FIELD_WEIGHTS = { heading: 2, keywords: 1.5, pageTitle: 0.7, text: 1 };
+/** How often a word counts if it is in a section's heading, or among the everyday words that open the section. */
+const HEADING_WEIGHT = 4;
+/** `k` is above MiniSearch's default, so that a word in a heading counts clearly more than one mention in the text. */
+const BM25 = { k: 2, b: 0.5, d: 0.2 };
 /** Most searches ask how to do something, which the guides answer better than the reference does. */
 const FOLDER_WEIGHTS: Readonly<Record<ManualFolder, number>> = {
   start: 0.9,
   apps: 1,
   cluster: 1,
-  reference: 0.55,
-  dev: 0.15,
+  reference: 0.7,
+  dev: 0.2,
 };
 /** This page is listed with the reference, but it is the guide for all who search for a symptom. */
 const TROUBLESHOOTING = 'troubleshooting';
@@ -59,7 +57,7 @@ const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
 export function searchManual(typed: string): readonly SearchMatch[] {
   const { sections, engine } = loadIndex();
   const queries = [...new Set(splitIntoTerms(typed))].map(createQuery);
-  const results = engine.search({ combineWith: 'OR', queries }, { boost: FIELD_WEIGHTS, boostDocument: weighSection });
+  const results = engine.search({ combineWith: 'OR', queries }, { bm25: BM25, boostDocument: weighSection });
   const minScore = (results[0]?.score ?? 0) * MIN_SHARE_OF_BEST_SCORE;
   return results.flatMap(({ id, score, terms }) => {
     const section = sections[id];
@@ -69,17 +67,14 @@ export function searchManual(typed: string): readonly SearchMatch[] {
 
 /** Lists the typed words with which no word of the manual begins, in any of their forms. */
 export function findUnknownWords(typed: string): readonly string[] {
-  return splitIntoWords(typed).filter((word) => {
-    const term = stemOf(word);
-    return findSynonyms(term).length === 0 && loadIndex().engine.search(term, { prefix: true }).length === 0;
-  });
+  const { engine } = loadIndex();
+  return splitIntoWords(typed).filter((word) => engine.search(toSearchTerm(word), { prefix: true }).length === 0);
 }
 
 /** Only a term that the manual lacks is taken for unfinished or mistyped, or else "restore" would find "restart". */
 function createQuery(term: string): Query {
-  const queries = [term, ...findSynonyms(term)];
-  const isKnown = queries.some((query) => loadIndex().engine.search(query).length > 0);
-  return isKnown ? { queries } : { queries, prefix: true, fuzzy: MAX_TYPO_SHARE };
+  const isKnown = loadIndex().engine.search(term).length > 0;
+  return isKnown ? term : { queries: [term], prefix: true, fuzzy: MAX_TYPO_SHARE };
 }
 
 function weighSection(id: number): number {
@@ -98,23 +93,26 @@ function buildIndex(): ManualIndex {
   const sections = pageFiles()
     .flatMap(({ name }) => readPage(name) ?? [])
     .flatMap((page) => page.sections.map((section) => ({ page, section })))
-    .map(({ page, section }, id) => ({
-      id,
-      page,
-      section,
-      heading: section.title,
-      keywords: EVERYDAY_WORDS[section === page.sections[0] ? page.name : `${page.name}#${section.anchor}`] ?? '',
-      pageTitle: `${page.name} ${page.sections[0].title}`,
-      text: splitIntoExcerpts(section).join(' '),
-    }));
+    .map(({ page, section }, id) => ({ id, page, section, text: collectText(page, section) }));
   const engine = new MiniSearch<IndexedSection>({
-    fields: Object.keys(FIELD_WEIGHTS),
+    fields: ['text'],
     tokenize: splitIntoTerms,
     // A query consists of finished terms, which must not be stemmed a second time.
     searchOptions: { tokenize: (term) => [term] },
   });
   engine.addAll(sections);
   return { sections, engine };
+}
+
+/**
+ * The heading is repeated in the text instead of getting a field of its own. MiniSearch judges a word's rarity in each
+ * field separately, so a common word such as "deploy" in a heading would outweigh the rare word of a question.
+ */
+function collectText(page: ManualPage, section: ManualSection): string {
+  const [wholePage] = page.sections;
+  const everydayWords = EVERYDAY_WORDS[section === wholePage ? page.name : `${page.name}#${section.anchor}`] ?? '';
+  const heading = `${section.title} ${everydayWords} `;
+  return [heading.repeat(HEADING_WEIGHT), wholePage.title, ...splitIntoExcerpts(section)].join(' ');
 }
 
 function createMatch({ page, section }: IndexedSection, terms: readonly string[]): SearchMatch {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findTopic } from '../../../../lib/cli/manual/find-topic.ts';
-import { searchManual } from '../../../../lib/cli/manual/search.ts';
+import { findUnknownWords, searchManual } from '../../../../lib/cli/manual/search.ts';
 
 const placesOf = (words: string) => searchManual(words).map(({ page, section }) => `${page}#${section}`);
 
@@ -12,6 +12,22 @@ describe('the search in the manual', () => {
     assert.ok(!places.includes('addresses#domains-and-https'));
   });
 
+  for (const [question, answer] of Object.entries({
+    'github actions deploy': 'ci#deploy-from-ci',
+    'ssh into server': 'services#open-a-shell-or-run-a-command',
+    'https certificate not working': 'addresses#your-domain',
+    'add more servers': 'workers#add-workers',
+    'upgrade postgres version': 'volumes#upgrade-a-database',
+    'deploy stuck': 'troubleshooting#a-deployment-is-stuck',
+    'increase volume size': 'volumes#grow-a-disk',
+    'uploads disappear after deploy': 'troubleshooting#files-or-rows-have-disappeared',
+  })) {
+    it(`answers "${question}" within three results`, () => {
+      const places = placesOf(question).slice(0, 3);
+      assert.ok(places.includes(answer), places.join());
+    });
+  }
+
   it('finds unfinished and mistyped words', () => {
     assert.equal(placesOf('cloudflare tunn')[0], 'one-machine#cloudflare-tunnel');
     assert.equal(placesOf('cloudflaer tunel')[0], 'one-machine#cloudflare-tunnel');
@@ -19,7 +35,8 @@ describe('the search in the manual', () => {
 
   it('ignores signs, and reads no target of a link', () => {
     assert.ok(placesOf('(strict)').includes('addresses#your-domain'));
-    for (const word of ['', '.*.*', '([', '\\', 'caddyserver']) assert.deepEqual(placesOf(word), [], word);
+    for (const word of ['', '.*.*', '([', '\\']) assert.deepEqual(placesOf(word), [], word);
+    assert.deepEqual(findUnknownWords('caddy caddyserver'), ['caddyserver']);
   });
 
   it('names for each section a command that prints it', () => {
