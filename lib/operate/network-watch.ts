@@ -74,7 +74,7 @@ export class NetworkWatch {
     return { [Symbol.dispose]: () => void this.#guards.splice(0, this.#guards.indexOf(guard) + 1) };
   }
 
-  /** Makes a call to AWS. @throws the call's last error, or that of the guard */
+  /** Makes a call to AWS. @throws the call's last error, or the error of the check that `guardChanges` was given */
   readonly send = async <T>(operation: string, call: () => Promise<T>): Promise<T> => {
     for (let isRepeated = false; ; isRepeated = true) {
       await this.#waiting;

@@ -44,7 +44,7 @@ export function isPublicPlace(place: string, specs: readonly ServiceSpec[]): boo
 /** A private place that loses its own service, so that a service with a shorter path or a wildcard gets its requests. */
 export interface UnguardedPlace {
   readonly place: string;
-  /** The private service that has the place now. It is `undefined` after `remove`. */
+  /** The private service that serves this host and path before the change. It is `undefined` after `remove`. */
   readonly guard: ServiceSpec | undefined;
   readonly heir: ServiceSpec;
 }
