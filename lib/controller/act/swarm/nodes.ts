@@ -1,7 +1,7 @@
 import { SECOND } from '../../../base/time.ts';
 import { namesToReserve } from '../../../cluster/disks/reserved-names.ts';
 import type { ActionOf } from '../../plan/action.ts';
-import type { ActionOutcome } from '../../plan/action-outcome.ts';
+import { type ActionOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import { combineOutcomes, runOnInstanceBatches, runScriptOnMany } from '../batches.ts';
 import type { ActContext } from '../context.ts';
 import { formatExpiry, runScript, runScriptOn } from '../script.ts';
@@ -54,10 +54,13 @@ export function drainNodes(action: ActionOf<'drainNodes'>, context: ActContext):
  * Moves services off nodes, by pausing the nodes and restarting the services. Doesn't wait until the new tasks run,
  * because the controller reads their state in its next round.
  */
-export function moveServices(action: ActionOf<'moveServices'>, context: ActContext): Promise<ActionOutcome> {
+export async function moveServices(action: ActionOf<'moveServices'>, context: ActContext): Promise<ActionOutcome> {
   const services = action.services.map(({ id }) => id).join(',');
   const parameters = { nodes: action.nodeIds.join(','), availability: 'pause', services };
-  return runScriptOn('node-drain', action.via, parameters, context);
+  const outcome = await runScriptOn('node-drain', action.via, parameters, context);
+  // The script's own answer says "drained", although no task has stopped yet.
+  const names = action.services.map(({ name }) => name).join(', ');
+  return outcome.ok ? succeededOutcome(names ? `moving ${names}` : 'new tasks start on other machines') : outcome;
 }
 
 /** Promotes a Swarm node that should be a manager but is a worker. Succeeds if it is a manager already. */
