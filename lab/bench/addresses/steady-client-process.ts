@@ -10,7 +10,7 @@ import type { Requests } from './steady-client.ts';
  */
 const TIMEOUT_MS = 15_000;
 
-const [address = '', host = '', interval = ''] = process.argv.slice(2);
+const [address = '', host = '', interval = '', maxOpen = 'Infinity'] = process.argv.slice(2);
 
 /** Resumes TLS sessions, as browsers do. Full handshakes would take a quarter of the lab's processor time. */
 const agent = new Agent({ keepAlive: false, secureContext: createSecureContext() });
@@ -58,6 +58,7 @@ function answerTo(
 }
 
 const timer = setInterval(() => {
+  if (open.size >= Number(maxOpen)) return;
   const at = Date.now();
   sent += 1;
   const pending: Promise<void> = request().then((why) => {

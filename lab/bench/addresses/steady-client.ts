@@ -13,6 +13,13 @@ const Requests = z.object({
 });
 export type Requests = Readonly<z.infer<typeof Requests>>;
 
+export interface Pace {
+  /** The milliseconds between two requests. */
+  readonly interval: number;
+  /** No request begins while this many wait for their answers. @default no limit */
+  readonly maxOpen?: number;
+}
+
 const PROGRAM = fileURLToPath(new URL('steady-client-process.ts', import.meta.url));
 
 /** Sends requests at a steady rate, each once, from a process of its own. */
@@ -24,10 +31,9 @@ export class SteadyClient implements AsyncDisposable {
    * @param address of the load balancer
    * @param host for the header
    * @param authorities a file with those that the client trusts
-   * @param interval the milliseconds between two requests
    */
-  constructor(address: string, host: string, authorities?: string, interval = 20) {
-    this.#child = spawn(process.execPath, [PROGRAM, address, host, String(interval)], {
+  constructor(address: string, host: string, authorities?: string, pace: Pace = { interval: 20 }) {
+    this.#child = spawn(process.execPath, [PROGRAM, address, host, `${pace.interval}`, `${pace.maxOpen ?? Infinity}`], {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, ...(authorities !== undefined && { NODE_EXTRA_CA_CERTS: authorities }) },
     });

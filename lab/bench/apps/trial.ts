@@ -18,8 +18,11 @@ const START_SECONDS = 240;
 /** `deploy` has waited, but it can't know when a service without a health check is ready. */
 const AFTER_DEPLOY_SECONDS = 90;
 
-/** The milliseconds between two requests during a release. A pause shows with fewer requests than a single loss. */
-const REQUEST_INTERVAL = { seamless: 50, other: 400 };
+/**
+ * A pause shows with fewer requests than a single loss. Without `maxOpen`, a slow WordPress would start a process for
+ * each waiting request, until its machine has no memory left.
+ */
+const PACE = { seamless: { interval: 50 }, other: { interval: 400, maxOpen: 1 } };
 
 /** The lab is removed at the end, and the cause of a fault with it. */
 const EVIDENCE = `docker stack ps --no-trunc --format '{{.Name}} {{.Node}} {{.CurrentState}} {{.Error}}' "$0"
@@ -155,9 +158,9 @@ export class Trial {
   /** Sends requests with the real host name from the start of a release until the project works again. */
   async #releaseUnderLoad(column: Column, release: () => Promise<Ended>): Promise<void> {
     const { web, server = web, isSeamless } = this.app;
-    const interval = REQUEST_INTERVAL[isSeamless ? 'seamless' : 'other'];
+    const pace = PACE[isSeamless ? 'seamless' : 'other'];
     await using client =
-      web && this.#balancer ? new SteadyClient(this.#balancer, this.#host, undefined, interval) : undefined;
+      web && this.#balancer ? new SteadyClient(this.#balancer, this.#host, undefined, pace) : undefined;
     const { transcript, stdout } = await release();
     await eventually(AFTER_DEPLOY_SECONDS, () => this.#expect(this.#visitor, 'first', 'release-2'));
     if (client === undefined) return;
