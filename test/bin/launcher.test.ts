@@ -1,55 +1,118 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
 import { openProjectFolder } from '../../lib/cli/init/folder.ts';
 import { detectProjectLayout, planCdkFiles } from '../../lib/cli/init/project-files.ts';
 import { run } from '../support/command.ts';
 
-for (const hasPackages of [true, false]) {
-  test(`commands and the CDK work in a fresh clone ${hasPackages ? 'with' : 'without'} a package.json`, async (t) => {
-    const work = openProjectFolder(mkdtempSync(join(tmpdir(), 'everswarm-clone-')));
-    t.after(() => rmSync(work.path, { recursive: true, force: true }));
-    const [project, clone] = [openProjectFolder(join(work.path, 'shop')), join(work.path, 'my clone')];
-    const env = { npm_config_offline: 'true', npm_config_cache: join(work.path, 'cache'), NODE_ENV: 'production' };
-    async function succeed(cwd: string, program: string, ...words: string[]) {
-      const ended = await run(program, words, { cwd, env });
-      assert.equal(ended.code, 0, ended.stderr);
-      return ended;
-    }
-    /** Gives the project a small package in Everswarm's place, and pulls that into the clone. */
-    async function update(version: number): Promise<void> {
-      const layout = detectProjectLayout(project.read);
+/** A project with a small package in Everswarm's place, and a colleague's clone of that project. */
+function createTeam(t: TestContext, { hasPackages = false } = {}) {
+  const work = openProjectFolder(mkdtempSync(join(tmpdir(), 'everswarm-clone-')));
+  t.after(() => rmSync(work.path, { recursive: true, force: true }));
+  const project = openProjectFolder(join(work.path, 'shop'));
+  const clone = openProjectFolder(join(work.path, 'my clone'));
+  if (hasPackages) project.write('package.json', '{ "name": "shop" }');
+  const { home } = detectProjectLayout(project.read);
+  const env = { npm_config_offline: 'true', npm_config_cache: join(work.path, 'cache'), NODE_ENV: 'production' };
+  async function succeed(cwd: string, line: string) {
+    const ended = await run('sh', ['-c', line], { cwd, env });
+    assert.equal(ended.code, 0, ended.stderr);
+    return ended;
+  }
+  return {
+    work,
+    clone,
+    /** Gives the project another version, and pulls it into the clone. The lock file doesn't travel. */
+    async update(version: number, format = 'pax'): Promise<void> {
       const copy = `.everswarm/everswarm-${version}.tgz`;
-      const source = `file:${copy.slice(layout.home.length)}`;
-      for (const { path, after } of planCdkFiles(project.read, layout, { source, versions: {} })) {
+      const packages = { source: `file:${copy.slice(home.length)}`, versions: {} };
+      for (const { path, after } of planCdkFiles(project.read, detectProjectLayout(project.read), packages)) {
         project.write(path, after.replace(/"aws-cdk": "",?/, ''));
       }
       work.write('package/package.json', '{ "name": "everswarm", "version": "0.1.0" }');
       work.write('package/dist/bin/everswarm.js', `console.log('${version}', ...process.argv.slice(2))`);
       work.write('package/dist/bin/installed-app.js', `console.log('app ${version}')`);
-      await succeed(work.path, 'tar', 'czf', join(project.path, copy), 'package');
-      await succeed(join(project.path, layout.home), 'npm', 'install', '--package-lock-only', '--no-audit');
-      cpSync(project.path, clone, { recursive: true });
+      await succeed(work.path, `tar czf shop/${copy} --format=${format} package`);
+      cpSync(project.path, clone.path, { recursive: true });
+    },
+    lock: () => succeed(join(clone.path, home), 'npm install --package-lock-only --no-audit'),
+    /** Runs a command on a computer without npm. */
+    deploy: () =>
+      run(process.execPath, ['.everswarm/run.mjs', 'deploy', '--yes'], { cwd: clone.path, env: { PATH: '' } }),
+    /** The CDK gives the command in cdk.json to a shell. This is the first command of every rescue. */
+    synthesise: () => succeed(clone.path, JSON.parse(project.read('cdk.json') ?? '').app),
+    listUnpacked() {
+      const folder = join(clone.path, '.everswarm/node_modules/.unpacked');
+      return readdirSync(folder).flatMap((name) => (name === '.gitignore' ? [] : join(folder, name)));
+    },
+  };
+}
+
+for (const hasPackages of [true, false]) {
+  test(`commands need no npm, and follow updates, ${hasPackages ? 'with' : 'without'} a package.json`, async (t) => {
+    const { update, deploy, listUnpacked } = createTeam(t, { hasPackages });
+    for (const version of [1, 2]) {
+      await update(version);
+      for (const { stdout, stderr } of await Promise.all([deploy(), deploy()])) {
+        assert.deepEqual([stdout, stderr], [`${version} deploy --yes\n`, '']);
+      }
+      assert.equal(listUnpacked().length, 1);
     }
-    const deploy = () => succeed(clone, process.execPath, '.everswarm/run.mjs', 'deploy', '--yes');
-
-    if (hasPackages) project.write('package.json', '{ "name": "shop" }');
-    await update(1);
-    assert.equal((await deploy()).stdout, '1 deploy --yes\n');
-    assert.equal((await deploy()).stderr, '', 'it installs only once');
-
-    // The CDK gives the command in cdk.json to a shell. This is the first command of every rescue.
-    const synthesise = () => succeed(clone, 'sh', '-c', JSON.parse(project.read('cdk.json') ?? '').app);
-    rmSync(join(clone, detectProjectLayout(project.read).home, 'node_modules'), { recursive: true });
-    assert.equal((await synthesise()).stdout, 'app 1\n');
-    assert.equal(detectProjectLayout(project.read).home, hasPackages ? '.everswarm/' : '');
-    if (!hasPackages) return;
-    await update(2);
-    assert.equal((await deploy()).stdout, '2 deploy --yes\n');
   });
 }
+
+test('the CDK works in a fresh clone, and gets an update although the lock file is old', async (t) => {
+  const { update, lock, synthesise } = createTeam(t, { hasPackages: true });
+  await update(1);
+  await lock();
+  assert.equal((await synthesise()).stdout, 'app 1\n');
+  await update(2);
+  assert.equal((await synthesise()).stdout, 'app 2\n');
+  assert.equal((await synthesise()).stderr, '', 'it installs only once');
+});
+
+test('the CDK works although version 0.3.0 on Windows has changed a byte of the packed file', async (t) => {
+  const { work, clone, update, lock, synthesise } = createTeam(t);
+  await update(1);
+  await lock();
+  const copy = '.everswarm/everswarm-1.tgz';
+  clone.write(copy, readFileSync(join(clone.path, copy)).fill(10, 9, 10));
+  rmSync(join(work.path, 'cache'), { recursive: true });
+  assert.equal((await synthesise()).stdout, 'app 1\n');
+});
+
+test('any files come out of the packed file as tar has put them in', async (t) => {
+  const { work, update, deploy, listUnpacked } = createTeam(t);
+  const name = fc.stringMatching(/^[a-zä =]{1,110}$/, { size: 'max' });
+  const size = fc.oneof(fc.constantFrom(0, 511, 512, 513), fc.nat(2_000));
+  const files = fc
+    .sample(fc.tuple(fc.array(name, { minLength: 1, maxLength: 3 }), size), { seed: 1, numRuns: 40 })
+    .map(([names, length], index) => ({ path: join(`${index}`, ...names), content: Buffer.alloc(length, index) }));
+  for (const { path, content } of files) work.write(join('package', path), content);
+  for (const format of ['pax', 'gnu']) {
+    await update(1, format);
+    assert.equal((await deploy()).code, 0);
+    for (const { path, content } of files) assert.deepEqual(readFileSync(join(...listUnpacked(), path)), content);
+  }
+});
+
+test('a missing or damaged packed file gets one line with the remedy', async (t) => {
+  const { clone, update, deploy } = createTeam(t);
+  await update(1);
+  const copy = '.everswarm/everswarm-1.tgz';
+  for (const content of ['a pointer of Git LFS', gzipSync('no archive'), gzipSync('')]) {
+    clone.write(copy, content);
+    const { code, stderr } = await deploy();
+    assert.equal(code, 1);
+    assert.match(stderr, /^error: .*everswarm-1\.tgz is damaged .*Restore the file from Git.*\n$/);
+  }
+  rmSync(join(clone.path, copy));
+  assert.match((await deploy()).stderr, /^error: .*everswarm-1\.tgz is missing.*commit that file\.\n$/);
+});
 
 test('an update gives the cdk.json of 0.2.0 the launcher, and leaves a command of the user alone', () => {
   const appAfter = (app: string, source: string) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { exportedVariables } from '../../lab/cli/environment.ts';
@@ -70,12 +70,16 @@ describe('the package on Windows', { skip: (await unfitHost()) || unfitForWine()
       'swarm.yaml',
       'cdk.json',
       'package.json',
-      '.everswarm/run.mjs',
+      ...readdirSync(at('linux', '.everswarm')).map((file) => `.everswarm/${file}`),
       '.gitignore',
       '.gitattributes',
       '.dockerignore',
     ])
       assertSameFile(path);
+  });
+
+  it("starts the project's own copy without npm", async () => {
+    assert.match(await node('windows', '.everswarm/run.mjs docs quorum-lost'), /^quorum-lost/);
   });
 
   it('prints the same `config`', async () => {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync } from 'fflate/browser';
 import * as z from 'zod';
 import { packageRoot } from '../../base/package-root.ts';
 import { InitError } from './init-error.ts';
@@ -41,7 +41,8 @@ export function isClone(): boolean {
 export async function packRunningVersion(variables: ProcessVariables): Promise<PackageCopy> {
   if (!isClone()) {
     const tar = createTar(root());
-    return { path: copyPathFor(tar), content: gzipSync(tar) };
+    // The bytes of `node:zlib` vary by system, and npm refuses a file that has the same name but another checksum.
+    return { path: copyPathFor(tar), content: gzipSync(tar, { level: 9, mem: 8, mtime: 0 }) };
   }
   const folder = mkdtempSync(join(tmpdir(), 'everswarm-pack-'));
   try {
