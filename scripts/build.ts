@@ -6,14 +6,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleCommandLine } from '../lib/infra/bundles/command-line.ts';
 import { copyTemplates } from '../lib/infra/bundles/copy-templates.ts';
-import { bundleFunctions } from '../lib/infra/bundles/functions.ts';
+import { packFunctions } from '../lib/infra/bundles/function-archive.ts';
+import { cachedBundles } from '../lib/infra/bundles/functions.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const DIST = join(ROOT, 'dist');
 
 rmSync(DIST, { recursive: true, force: true });
 emit();
-bundleFunctions(ROOT, join(DIST, 'functions'));
+packFunctions(cachedBundles(ROOT), DIST);
 bundleCommandLine(ROOT, join(DIST, 'bin'));
 copyTemplates(ROOT, DIST);
 

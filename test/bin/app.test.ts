@@ -13,8 +13,8 @@ test('the app creates the stack Everswarm-demo, and bundles each function with t
     assert.ok(existsSync(join(out, bundle, 'templates', 'README.md')));
     assert.ok(existsSync(join(out, bundle, 'index.mjs.map')));
     const code = readFileSync(join(out, bundle, 'index.mjs'), 'utf8');
-    // The controller has about two million. The limit notices a large import by mistake.
-    assert.ok(code.length < 2_200_000, `${code.length} characters`);
+    // The controller has about three million. The limit notices a large import by mistake.
+    assert.ok(code.length < 3_500_000, `${code.length} characters`);
     assert.match(code, /export\s*\{[^}]*\bas handler\b/);
   }
   // A second synthesis must give the same template, or every deployment would change something.

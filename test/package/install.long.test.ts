@@ -52,8 +52,7 @@ describe('the package in an empty project', () => {
   it('contains the build and the manual, but no sources, tests or lab', () => {
     assert.ok(files.includes('dist/lib/index.js'));
     assert.ok(files.includes('dist/lib/index.d.ts'));
-    for (const name of ['reconcile', 'deployment', 'console', 'console-orders', 'zones', 'domain'])
-      assert.ok(files.includes(`dist/functions/${name}/index.mjs`));
+    assert.ok(files.includes('dist/functions.json.br'));
     const folders = new Set(files.map((path) => path.split('/', 1)[0]));
     const pages = ['CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'SECURITY.md', 'docs', 'examples'];
     assert.deepEqual(
@@ -73,6 +72,11 @@ describe('the package in an empty project', () => {
       files.filter((path) => /^(?!examples\/).*(?<!\.d)\.ts$|\/(test|lab)\//.test(path)),
       [],
     );
+  });
+
+  it('has at most 5 MB, because each update adds it to the Git history of a project', async () => {
+    const { length } = readFileSync((await packedPackage()).tarball);
+    assert.ok(length <= 5 * 2 ** 20, `${length} bytes`);
   });
 
   it('has every file that its pages link to', () => {
@@ -151,10 +155,7 @@ describe('the package in an empty project', () => {
     const flags = ['--conditions=everswarm-source'];
     const source = await synthesise('source', join(ROOT, 'examples', 'web-shop'), flags, process.env['PATH']);
     // The example has no domain, `github` or `notify`, so it lacks their functions.
-    const functions = files.filter((path) =>
-      /^dist\/functions\/(?!domain\/|github\/|notify\/)[^/]+\/index\.mjs$/.test(path),
-    );
-    assert.equal(installed.bundles.length, functions.length);
+    assert.equal(installed.bundles.length, 6);
     assert.ok(installed.bundles.every((code, index) => code === source.bundles[index]));
     assert.deepEqual(installed.template, source.template);
   });
@@ -180,6 +181,10 @@ describe('the package in an empty project', () => {
     const listing = (root: string) => readdirSync(join(root, 'node_modules', 'everswarm'), { recursive: true }).sort();
     assert.deepEqual(listing(folder), listing(project));
     assert.match(await succeed('npx', ['--no', 'everswarm', 'config'], folder), /everswarm\.host"?: "?example\.com/);
+    const launched = await succeed(process.execPath, ['.everswarm/run.mjs', 'docs', 'quorum-lost'], folder, {
+      PATH: '',
+    });
+    assert.match(launched, /^quorum-lost\n/);
     const [, schema = ''] = /\$schema=(.*)/.exec(readFileSync(join(folder, 'swarm.yaml'), 'utf8')) ?? [];
     assert.ok(existsSync(join(folder, schema)), schema);
     const synthesised = async (cwd: string, out: string) => {

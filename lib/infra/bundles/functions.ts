@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { bundle } from './bundle.ts';
 import { cachedBuild } from './cached-build.ts';
 import { copyTemplates } from './copy-templates.ts';
+import { reduceSourceMap } from './source-map.ts';
 
 /**
  * Bundles each function of `lambdas/` into a folder with its name, together with the templates. The SDK clients are in
@@ -10,7 +11,7 @@ import { copyTemplates } from './copy-templates.ts';
  *
  * @param root the repository
  */
-export function bundleFunctions(root: string, directory: string): void {
+function bundleFunctions(root: string, directory: string): void {
   const names = readdirSync(join(root, 'lambdas')).filter((name) =>
     existsSync(join(root, 'lambdas', name, 'index.ts')),
   );
@@ -20,12 +21,14 @@ export function bundleFunctions(root: string, directory: string): void {
     outdir: directory,
     outExtension: { '.js': '.mjs' },
     target: 'node24',
-    minify: true,
+    // Names stay as they are, so that shared code is the same text in each bundle, and the package compresses well.
+    minifyWhitespace: true,
+    minifySyntax: true,
     sourcemap: true,
     sourcesContent: false,
   });
   for (const name of names) {
-    makeSourceMapRelativeToRoot(root, join(directory, name, 'index.mjs.map'));
+    reduceSourceMap(root, join(directory, name, 'index.mjs.map'));
     copyTemplates(root, join(directory, name));
   }
 }
@@ -37,14 +40,4 @@ export function bundleFunctions(root: string, directory: string): void {
 export function cachedBundles(root: string): string {
   const build = (directory: string): void => bundleFunctions(root, directory);
   return cachedBuild({ root, name: 'everswarm', sources: ['lib', 'lambdas', 'templates'], build });
-}
-
-/**
- * Makes the paths in a source map relative to the repository's root. esbuild makes them relative to the map's own
- * folder, so the same code would have another hash in a clone than in the published package.
- */
-function makeSourceMapRelativeToRoot(root: string, file: string): void {
-  const map: { readonly sources: readonly string[] } = JSON.parse(readFileSync(file, 'utf8'));
-  const sources = map.sources.map((source) => relative(root, resolve(dirname(file), source)).replaceAll(sep, '/'));
-  writeFileSync(file, JSON.stringify({ ...map, sources }));
 }

@@ -51,7 +51,7 @@ export class LambdaFunction extends Construct {
     this.function = new CdkFunction(this, 'Function', {
       ...(props.functionName !== undefined && { functionName: props.functionName }),
       description: props.description,
-      code: lambdaCode(props.name),
+      code: lambdaCode(this, props.name),
       handler: 'index.handler',
       runtime: Runtime.NODEJS_24_X,
       architecture: Architecture.ARM_64,
