@@ -1,6 +1,7 @@
 /** The program of each benchmark, in this folder, and what it measures. */
 export const BENCHMARKS: ReadonlyMap<string, readonly [program: string, about: string]> = new Map([
   ['addresses', ['addresses/main.ts', 'failed requests during updates, rollouts and repairs']],
+  ['commands', ['commands/main.ts', 'the round trips of ps, logs and deploy']],
   ['data', ['data/main.ts', 'whether common mistakes with deploy lose data']],
   ['deploy', ['deploy/main.ts', 'the time until a changed page answers']],
   ['domains', ['addresses/domains.ts', 'failed requests while other domains come and go']],

@@ -44,6 +44,15 @@ export const EC2_DELAYS = {
   eventDelayMilliseconds: 1_000,
 } as const satisfies Partial<RegionSettings>;
 
+/** How long Systems Manager needs for a command, besides the time of its script. */
+export const SSM_DELAYS = {
+  invocationVisibleMilliseconds: EC2_DELAYS.invocationVisibleMilliseconds,
+  // One recording of 2019. Source: cloud-custodian, tests/data/placebo/test_ssm_send_command.
+  deliveryMilliseconds: 400,
+  // An assumption, because AWS publishes no figure.
+  resultMilliseconds: 400,
+} as const satisfies Partial<RegionSettings>;
+
 export const PACES: Readonly<Record<Pace, Partial<RegionSettings>>> = {
   instant: {},
   ec2: {
@@ -54,10 +63,8 @@ export const PACES: Readonly<Record<Pace, Partial<RegionSettings>>> = {
     recordMilliseconds: 60_000,
     // Source: aws-cloudformation/aws-cloudformation-resource-providers-ssm, `CreateHandler.java` for documents.
     documentMilliseconds: 30_000,
-    // One recording of 2019. Source: cloud-custodian, tests/data/placebo/test_ssm_send_command.
-    deliveryMilliseconds: 400,
+    ...SSM_DELAYS,
     // Assumptions, because AWS publishes no figures.
-    resultMilliseconds: 400,
     lastRunMilliseconds: 2_000,
     certificateMilliseconds: 2 * 60_000,
     // For a small volume. Large ones take hours.

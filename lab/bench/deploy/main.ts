@@ -4,34 +4,32 @@ import { Progress } from '../../demo/progress.ts';
 import type { Lab } from '../../lab.ts';
 import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
 import { DEFAULT_PACE, paceNamed } from '../../region/paces.ts';
+import { chooseLabSettings, LAPTOP_OPTIONS, parseRounds, setUpLaptop } from '../commands/laptop.ts';
+import { median } from '../median.ts';
 import { withLab } from '../with-lab.ts';
-import { Site } from './site.ts';
+import { SITE_SPEC, Site } from './site.ts';
 
 /**
  * Measures the time until a changed page answers: `npm run bench -- deploy [--rounds 10] [--pace ec2] [--verbose]`.
+ * It also takes the options in ../commands/laptop.ts. `--delays` slows only Everswarm, so the ratio then means little.
  * `everswarm deploy` and Docker take turns with one service. Needs real engines, so root on Linux.
  */
 const NAME = `bench-deploy-${process.pid}`;
 
 const { values } = parseArgs({
   options: {
+    ...LAPTOP_OPTIONS,
     rounds: { type: 'string', default: '10' },
     pace: { type: 'string', default: DEFAULT_PACE },
     verbose: { type: 'boolean' },
   },
 });
-const rounds = Number(values.rounds);
-if (!Number.isInteger(rounds) || rounds < 1)
-  throw new Error(`--rounds is ${values.rounds}. Use a whole number from 1.`);
+const rounds = parseRounds(values.rounds);
 const progress = new Progress(process.stdout, { coloured: false });
 
-function median(numbers: readonly number[]): number {
-  const sorted = numbers.toSorted((one, other) => one - other);
-  return ((sorted[(sorted.length - 1) >> 1] ?? 0) + (sorted[sorted.length >> 1] ?? 0)) / 2;
-}
-
 async function runBenchmark(directory: string, lab: Lab): Promise<void> {
-  const site = await Site.create({ name: NAME, directory, lab, progress });
+  const laptop = await setUpLaptop({ name: NAME, directory, spec: SITE_SPEC, progress }, values);
+  const site = await Site.create({ name: NAME, directory, lab, laptop, progress });
   const rows: (readonly number[])[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     // Each new task starts on the other machine, and only one of them must pull. So the order changes in each round.
@@ -50,4 +48,5 @@ async function runBenchmark(directory: string, lab: Lab): Promise<void> {
   site.close();
 }
 
-await withLab({ name: NAME, docker: DEFAULT_DOCKER, pace: paceNamed(values.pace) }, progress, runBenchmark);
+const settings = chooseLabSettings(values);
+await withLab({ name: NAME, docker: DEFAULT_DOCKER, pace: paceNamed(values.pace), settings }, progress, runBenchmark);

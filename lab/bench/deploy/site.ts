@@ -5,19 +5,15 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { cachedCommandLine } from '../../../lib/infra/bundles/command-line.ts';
-import { runEverswarm } from '../../cli/run-everswarm.ts';
-import { deployedStage } from '../../demo/deployed-stage.ts';
 import type { Progress } from '../../demo/progress.ts';
 import { waitUntil } from '../../demo/scripted-repair.ts';
-import type { Stage } from '../../demo/stage.ts';
 import { LAB_REGION, type Lab } from '../../lab.ts';
 import { ensureDockerClient } from '../../machines/image/docker-client.ts';
 import { findEngine } from '../../machines/real/engine.ts';
 import { DEFAULT_CACHE_DIRECTORY } from '../../machines/real/fleet.ts';
+import type { Laptop } from '../commands/laptop.ts';
 
-const ROOT = join(import.meta.dirname, '../../..');
-const SPEC = `
+export const SITE_SPEC = `
 cluster: fast
 network: { cidr: 10.77.0.0/16 }
 ingress: {}
@@ -43,8 +39,7 @@ const ASK_MS = 50;
 const MESH_MS = 1_000;
 const PATIENCE_MS = 180_000;
 
-interface Setting {
-  readonly stage: Stage;
+interface Setting extends Laptop {
   /** With the sources. */
   readonly folder: string;
   /** The load balancer's name. */
@@ -62,13 +57,17 @@ export class Site {
     this.#setting = setting;
   }
 
-  /** Deploys a cluster, and the first version. */
-  static async create(given: { name: string; directory: string; lab: Lab; progress: Progress }): Promise<Site> {
-    const { name, directory, lab, progress } = given;
-    const [spec, folder, home] = [join(directory, 'swarm.yaml'), join(directory, 'shop'), join(directory, 'docker')];
-    await writeFile(spec, SPEC);
-    const stage = await deployedStage(name, progress, { spec, output: join(directory, 'cdk.out') });
-    const balancer = (await stage.store.load()).committed?.deployment.ingress?.dnsName;
+  /** Deploys the first version. */
+  static async create(given: {
+    name: string;
+    directory: string;
+    lab: Lab;
+    laptop: Laptop;
+    progress: Progress;
+  }): Promise<Site> {
+    const { name, directory, lab, laptop, progress } = given;
+    const [folder, home] = [join(directory, 'shop'), join(directory, 'docker')];
+    const balancer = (await laptop.stage.store.load()).committed?.deployment.ingress?.dnsName;
     if (balancer === undefined) throw new Error('The cluster has no load balancer.');
     for (const path of [folder, home]) await mkdir(path);
     await writeFile(join(folder, 'compose.yaml'), COMPOSE);
@@ -78,7 +77,7 @@ export class Site {
     const auth = btoa(`AWS:${lab.services.ecr.tokens.issue(undefined).password}`);
     await writeFile(join(home, 'config.json'), JSON.stringify({ auths: { [REGISTRY]: { auth } } }));
     const env = { EVERSWARM_DOCKER: docker, DOCKER_CONFIG: home, DOCKER_HOST: (await findEngine(name)) ?? '' };
-    const site = new Site({ stage, folder, balancer, env });
+    const site = new Site({ ...laptop, folder, balancer, env });
     await progress.during('the first deployment', site.withEverswarm());
     return site;
   }
@@ -89,14 +88,8 @@ export class Site {
 
   /** From the start of the program. That is the one of the installed package. */
   async withEverswarm(): Promise<{ readonly seconds: number; readonly output: string }> {
-    const { stage, folder } = this.#setting;
-    const main = join(cachedCommandLine(ROOT), 'everswarm.js');
-    const env = { ...this.#setting.env, XDG_CACHE_HOME: join(folder, '..', 'cache') };
-    return await this.#timed(async () => {
-      const ended = await runEverswarm(['deploy', '--yes'], { ...stage.lab.state, cwd: folder, env, main });
-      if (ended.code !== 0) throw new Error(ended.stdout + ended.stderr);
-      return { output: ended.stdout + ended.stderr };
-    });
+    const { everswarm, folder, env } = this.#setting;
+    return await this.#timed(() => everswarm(['deploy', '--yes'], folder, env));
   }
 
   /** Builds and pushes, and runs `docker service update` on the manager. It has signed in and connected before. */

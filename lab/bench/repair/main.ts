@@ -11,6 +11,7 @@ import { measureScriptedRepair } from '../../demo/scripted-repair.ts';
 import type { Stage } from '../../demo/stage.ts';
 import type { Lab } from '../../lab.ts';
 import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
+import { median } from '../median.ts';
 import { withLab } from '../with-lab.ts';
 
 const { values, positionals } = parseArgs({
@@ -36,7 +37,8 @@ async function showTimeline({ region }: Lab, stage: Stage, since: number): Promi
   for (const { at, text } of lines) progress.say(`${seconds(at - since).padStart(5)}  ${text}`);
 }
 
-async function compare(lab: Lab, stage: Stage, fault: Fault): Promise<void> {
+/** Returns the controller's time as a multiple of the script's time. */
+async function compare(lab: Lab, stage: Stage, fault: Fault): Promise<number> {
   await waitUntilControllerReportsWhole(stage, progress);
   const began = Date.now();
   const { wholeSeconds } = await measureRepair(stage, fault, progress);
@@ -44,12 +46,15 @@ async function compare(lab: Lab, stage: Stage, fault: Fault): Promise<void> {
   const script = await measureScriptedRepair(stage, fault, progress);
   const ratio = (wholeSeconds / script).toFixed(2);
   progress.heading(`${fault}: controller ${wholeSeconds.toFixed(1)} s, script ${script.toFixed(1)} s, ratio ${ratio}`);
+  return wholeSeconds / script;
 }
 
 await withLab({ name, docker: DEFAULT_DOCKER }, progress, async (_directory, lab) => {
   const stage = await deployedStage(name, progress);
   await new Payload(stage).create(progress);
+  const ratios = new Map<Fault, number[]>(faults.map((fault) => [fault, []]));
   for (let round = 0; round < rounds; round++) {
-    for (const fault of faults) await compare(lab, stage, fault);
+    for (const [fault, all] of ratios) all.push(await compare(lab, stage, fault));
   }
+  for (const [fault, all] of ratios) progress.heading(`${fault}: the median ratio is ${median(all).toFixed(2)}`);
 });

@@ -1,19 +1,20 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { table } from '../../../lib/cli/terminal/layout.ts';
 import { parseLoadReport } from '../../../lib/controller/observe/reports/load-report.ts';
 import { parseProbeReport } from '../../../lib/controller/observe/reports/probe-report.ts';
-import { runEverswarm } from '../../cli/run-everswarm.ts';
-import { deployedStage } from '../../demo/deployed-stage.ts';
 import { Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
 import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
+import { chooseLabSettings, LAPTOP_OPTIONS, parseRounds, setUpLaptop } from '../commands/laptop.ts';
+import { median } from '../median.ts';
 import { withLab } from '../with-lab.ts';
 
 /**
  * Measures what ten times the services cost: `npm run bench -- size`. The services have no replicas, so two machines are
- * enough. Needs real engines, so root on Linux.
+ * enough. Needs real engines, so root on Linux. It takes `--rounds`, and the options in ../commands/laptop.ts.
  */
 const NAME = `bench-size-${process.pid}`;
 const SPEC = `
@@ -24,9 +25,9 @@ groups:
   workers: { flavor: swarm-worker, allocation: { size: 1 } }
 `;
 const SIZES = [30, 300];
-/** The fastest round counts, because other programs only ever add time. */
-const ROUNDS = 3;
 
+const { values } = parseArgs({ options: { ...LAPTOP_OPTIONS, rounds: { type: 'string', default: '3' } } });
+const rounds = parseRounds(values.rounds);
 const progress = new Progress(process.stdout, { coloured: false });
 
 /** With `dnsrr`, a service takes no IP address of the stack's network. */
@@ -36,14 +37,14 @@ function composeFile(services: number): string {
   return JSON.stringify({ services: Object.fromEntries(entries) });
 }
 
-async function secondsOf(work: () => Promise<unknown>, rounds = ROUNDS): Promise<number> {
-  let best = Number.POSITIVE_INFINITY;
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const seconds: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
     const began = performance.now();
     await work();
-    best = Math.min(best, (performance.now() - began) / 1000);
+    seconds.push((performance.now() - began) / 1000);
   }
-  return best;
+  return median(seconds);
 }
 
 /** Runs the script of a document on the manager. @returns its instance id and the report */
@@ -72,13 +73,9 @@ async function repair(stage: Stage): Promise<void> {
 }
 
 async function runBenchmark(directory: string): Promise<void> {
-  const spec = join(directory, 'swarm.yaml');
-  await writeFile(spec, SPEC);
-  const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
-  const everswarm = async (folder: string, ...words: readonly string[]) => {
-    const { code, stdout, stderr } = await runEverswarm(words, { ...stage.lab.state, cwd: join(directory, folder) });
-    if (code !== 0) throw new Error(`everswarm ${words.join(' ')} exited with ${code}:\n${stdout}${stderr}`);
-  };
+  const laptop = await setUpLaptop({ name: NAME, directory, spec: SPEC, progress }, values);
+  const { stage } = laptop;
+  const everswarm = (folder: string, ...words: readonly string[]) => laptop.everswarm(words, join(directory, folder));
   const deploy = (stack: string) => everswarm(stack, 'deploy', stack, '--yes');
   const create = async (stack: string, services: number) => {
     await mkdir(join(directory, stack), { recursive: true });
@@ -89,15 +86,15 @@ async function runBenchmark(directory: string): Promise<void> {
   await create('small', 1);
   for (const size of SIZES) {
     await create('large', size - 1);
-    for (const [what, work, rounds] of [
+    for (const [what, work] of [
       ['a probe', () => probe(stage, size)],
       ['the list of loads', () => loads(stage)],
       ['status', () => everswarm('.', 'status')],
       ['an unchanged deploy of one service', () => deploy('small')],
-      ["a worker's repair", () => repair(stage), 2],
-      ['an unchanged deploy of all others', () => deploy('large'), 1],
+      ["a worker's repair", () => repair(stage)],
+      ['an unchanged deploy of all others', () => deploy('large')],
     ] as const) {
-      const seconds = await secondsOf(work, rounds);
+      const seconds = await secondsOf(work);
       progress.say(`${what} at ${size} services: ${seconds.toFixed(2)} s`);
       results.set(what, [...(results.get(what) ?? []), seconds]);
     }
@@ -106,8 +103,8 @@ async function runBenchmark(directory: string): Promise<void> {
     what,
     ...[few, many, many / few].map((one) => one.toFixed(2)),
   ]);
-  progress.heading('Seconds');
+  progress.heading('Medians, in seconds');
   progress.table(table(['', ...SIZES.map((size) => `${size} SERVICES`), 'RATIO'], rows).join('\n'));
 }
 
-await withLab({ name: NAME, docker: DEFAULT_DOCKER }, progress, runBenchmark);
+await withLab({ name: NAME, docker: DEFAULT_DOCKER, settings: chooseLabSettings(values) }, progress, runBenchmark);
