@@ -32,3 +32,15 @@ export async function awaitAtMost<T>(
     over.abort('the wait is over');
   }
 }
+
+/** Waits for `work`, but returns `undefined` if the signal aborts meanwhile. The work continues. */
+export async function awaitUnlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  const aborted = Promise.withResolvers<undefined>();
+  const onAbort = () => aborted.resolve(undefined);
+  signal.addEventListener('abort', onAbort);
+  try {
+    return await Promise.race([work, aborted.promise]);
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+  }
+}

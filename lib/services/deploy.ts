@@ -4,6 +4,8 @@
  * `rules/guarantees.ts` lists the rules that every plan must pass.
  */
 
+import type { Cluster } from '../cluster/cluster.ts';
+import { readMachines } from '../operate/situation.ts';
 import { beginBuild } from './build/begin-build.ts';
 import { createBundleBuilder } from './build/build-images.ts';
 import type { DeployOptions } from './model/options.ts';
@@ -23,6 +25,7 @@ import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
 import { endSetback } from './release/setback.ts';
 import { prepareUndo } from './rollback.ts';
+import { INVENTORY_REQUEST, stateRequest } from './swarm/manager.ts';
 import { WriteLog } from './swarm/write-log.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { readWayBack, tellLateWarnings } from './verdict/advice.ts';
@@ -38,22 +41,44 @@ import { withWorkingPages } from './verdict/working-pages.ts';
  */
 export async function deploy(tools: DeployTools, options: DeployOptions): Promise<DeployOutcome> {
   const writes = new WriteLog();
+  const eagerTools = { ...withEarlyMachines(tools), writes };
   try {
-    return await withProject(tools, options, (files) => deployFiles({ ...tools, writes }, files, options));
+    return await withProject(eagerTools, options, (files) => deployFiles(eagerTools, files, options));
   } catch (error) {
     if (!options.isDryRun) tellIfUnchanged(tools.person, writes, error);
     throw error;
   }
 }
 
+interface EagerTools extends DeployTools {
+  readCluster(): Promise<Cluster>;
+}
+
+/** Reads the cluster's machines as soon as the command connects, so that AWS answers while the secrets are looked up. */
+function withEarlyMachines(tools: DeployTools): EagerTools {
+  let cluster: Promise<Cluster> | undefined;
+  const readCluster = () => (cluster ??= tools.connect().then(({ operator }) => readMachines(operator)));
+  const connect = () => {
+    // An error is thrown only when the machines are needed, because mistakes in the Compose files come first.
+    void Promise.allSettled([readCluster()]);
+    return tools.connect();
+  };
+  return { ...tools, connect, readCluster };
+}
+
 async function deployFiles(
-  tools: DeployTools & Pick<DeployContext, 'writes'>,
+  tools: EagerTools & Pick<DeployContext, 'writes'>,
   files: ReadFiles,
   options: DeployOptions,
 ): Promise<DeployOutcome> {
   const { isDryRun, timeout } = options;
   await using images = beginBuild(tools, files, options);
-  await using deployment = await openDeployment(tools, tools.writes);
+  // Without a build, the stack's tasks are inspected at once. With a build, they are inspected when the build has ended.
+  const reads = [
+    ...(files.needsSwarm ? [INVENTORY_REQUEST] : []),
+    ...(images ? [] : [stateRequest(files.bundle.stack)]),
+  ];
+  await using deployment = await openDeployment(tools, tools.writes, { cluster: await tools.readCluster(), reads });
   deployment.looks.expectAny(deployment.session.machines);
 
   const build = createBundleBuilder(deployment, files, images);

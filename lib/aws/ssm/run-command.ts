@@ -130,7 +130,13 @@ async function runOnMachines(sending: Sending, instanceIds: readonly string[]): 
       repeatedCommand.catch(() => undefined);
       repeats.push(repeatedCommand);
     });
-  await Promise.all((await sendToAvailableAgents(sending, instanceIds)).map(collect));
+  const commands = await sendToAvailableAgents(sending, instanceIds);
+  if (order.waitSeconds === 0) {
+    const unawaited = { kind: 'timeout', reason: 'its result was not awaited' } as const;
+    for (const id of commands.flatMap((sent) => sent.instanceIds)) sending.outcomes.set(id, unawaited);
+    return;
+  }
+  await Promise.all(commands.map(collect));
   await Promise.all(repeats);
 }
 

@@ -1,13 +1,15 @@
-import { sleepUntilAborted } from '../../base/clock.ts';
+import { awaitUnlessAborted, sleepUntilAborted } from '../../base/clock.ts';
 import { type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { StartWatch } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
+import type { StateWait } from '../swarm/requests.ts';
 import { isTransientSessionError, type ManagerSession } from '../swarm/session.ts';
 import type { ServicesRead } from '../swarm/stack-state.ts';
 import { readServices, type ServiceState } from '../swarm/stack-state.ts';
 import type { TroubledService } from './explain-tasks.ts';
+import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
 import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
 import {
@@ -23,7 +25,7 @@ import { describeServiceProgress } from './progress-line.ts';
 import type { ExamineTask, StackReadiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
-import { isOverdue, type WaitLimit } from './stopping.ts';
+import { calculateWaitLeft, isOverdue, type WaitLimit } from './stopping.ts';
 import { Uptimes } from './uptime.ts';
 
 export interface StackOutcome {
@@ -110,8 +112,6 @@ export interface StackReading {
   readonly now: Timestamp;
 }
 
-export const STACK_POLL_MS = SECOND;
-
 /** The options of one call of `followStack`, and what that call remembers between its polls of the stack. */
 interface FollowState extends FollowOptions, Pick<DeployTools, 'clock' | 'person'> {
   readonly signal: AbortSignal;
@@ -138,8 +138,10 @@ export async function followStack(
     earlierRollbacks: options.rolledBack && new Set(options.rolledBack),
   };
   let runningSince: number | undefined;
+  // The first reading doesn't wait if services depend on it, because their conditions may be met already.
+  let wait = createWait(following, options.steer ? 0 : STARTING_WAIT_MS);
   for (;;) {
-    const read = await readFromAnyManager(session, following);
+    const read = await readFromAnyManager(session, following, wait);
     if (typeof read === 'string') return { kind: read, ...NO_ANSWER };
     const reading = await judgeServices(read, following);
     const waitsForStop = reading.all.some(({ progress }) => isStopping(progress));
@@ -158,16 +160,34 @@ export async function followStack(
 
     const givenUp = findReasonToGiveUp(following);
     if (givenUp !== undefined) return createOutcome(givenUp, reading, read);
-    await sleepUntilAborted(clock, choosePause(state, missingUptime), following.signal);
+    wait = await prepareNextReading(read, reading, following);
   }
 }
 
-/**
- * Chooses how long to pause before the stack is polled again. If all services run, and their tasks need less than the
- * usual pause to count as stable, the pause is only that long.
- */
-function choosePause(state: 'running' | 'waiting', missingUptime: Milliseconds): Milliseconds {
-  return state === 'running' ? Math.min(STACK_POLL_MS, missingUptime) : STACK_POLL_MS;
+/** Returns how the manager should wait for the stack's next change. If the manager is too old for that, this pauses. */
+async function prepareNextReading(
+  read: ServicesRead,
+  { all }: StackReading,
+  following: FollowState,
+): Promise<StateWait> {
+  const { clock, signal, steer } = following;
+  // `steer` may have added services that have not been judged yet.
+  const hasNewServices = listAwaitedServices(read, following).length > all.length;
+  const wait = createWait(following, hasNewServices ? STACK_POLL_MS : chooseWait(all, steer !== undefined));
+  if (read.fingerprint !== undefined) return { ...wait, after: { clock: read.at, fingerprint: read.fingerprint } };
+  await sleepUntilAborted(clock, Math.min(STACK_POLL_MS, wait.milliseconds), signal);
+  return createWait(following, 0);
+}
+
+function createWait(following: FollowState, wanted: Milliseconds): StateWait {
+  const untilTimeout = Math.max(STACK_POLL_MS, calculateWaitLeft(following, following.clock.monotonic()));
+  // The conditions of `depends_on` count from a container's start, and a healthy task no longer shows that time.
+  return { milliseconds: Math.ceil(Math.min(wanted, untilTimeout)), withStarts: following.steer !== undefined };
+}
+
+function listAwaitedServices({ services }: ServicesRead, { stack, only, except }: FollowState) {
+  const isAwaited = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
+  return services.filter(({ name }) => isAwaited(shortName(name, stack)));
 }
 
 type GivenUp = 'interrupted' | 'unfinished';
@@ -178,9 +198,13 @@ function findReasonToGiveUp({ clock, signal, ...time }: FollowState): GivenUp | 
 }
 
 /** Reads the stack's services, and retries until a manager answers, the timeout passes or the user presses Ctrl-C. */
-async function readFromAnyManager(session: ManagerSession, following: FollowState): Promise<ServicesRead | GivenUp> {
+async function readFromAnyManager(
+  session: ManagerSession,
+  following: FollowState,
+  wait: StateWait,
+): Promise<ServicesRead | GivenUp> {
   for (;;) {
-    const read = await readStack(session, following.stack);
+    const read = await readNextChange(session, following, wait);
     if (read !== undefined) return read;
     await sleepUntilAborted(following.clock, STACK_POLL_MS, following.signal);
     if (!following.signal.aborted) await session.reconnect();
@@ -189,11 +213,16 @@ async function readFromAnyManager(session: ManagerSession, following: FollowStat
   }
 }
 
+/** Reads the stack at its next change. After Ctrl-C, it reads the stack at once, so that the outcome is up to date. */
+async function readNextChange(session: ManagerSession, { stack, signal }: FollowState, wait: StateWait) {
+  const read = signal.aborted ? undefined : await awaitUnlessAborted(readStack(session, stack, wait), signal);
+  return read === undefined && signal.aborted ? await readStack(session, stack) : read;
+}
+
 /** Finds out the progress of each service that the command waits for. */
 async function judgeServices(read: ServicesRead, following: FollowState): Promise<StackReading> {
-  const { clock, stack, began, only, except, startChecks, earlierRollbacks, uptimes } = following;
-  const isAwaited = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
-  const services = read.services.filter(({ name }) => isAwaited(shortName(name, stack)));
+  const { clock, stack, began, startChecks, earlierRollbacks, uptimes } = following;
+  const services = listAwaitedServices(read, following);
   const now = read.at;
   const since = now - (clock.monotonic() - began);
   const lacksRoom = services.some((service) => lacksMachineOrDisk(service, since));
@@ -296,9 +325,9 @@ function createOutcome(
 const NO_ANSWER = { services: [], addressed: [], problems: ['no manager answers'], troubled: [], since: 0 };
 
 /** Reads the services of a stack, or of all stacks. @returns `undefined` if the manager can't answer at the moment */
-export async function readStack(session: ManagerSession, stack: string | undefined) {
+export async function readStack(session: ManagerSession, stack: string | undefined, wait?: StateWait) {
   try {
-    const read = await readServices(session, stack);
+    const read = await readServices(session, stack, wait);
     return { ...read, services: read.services.map(withoutSurplus) };
   } catch (error) {
     if (isTransientSessionError(error)) return undefined;

@@ -69,6 +69,11 @@ export interface WaitLimit {
   readonly stopTime?: StopTime | undefined;
 }
 
-export function isOverdue({ limit, began, stopTime }: WaitLimit, now: number): boolean {
-  return now - began - (stopTime?.total ?? 0) > limit;
+/** How much longer a command may wait. The result is negative once the command's timeout has passed. */
+export function calculateWaitLeft({ limit, began, stopTime }: WaitLimit, now: number): Milliseconds {
+  return limit - (now - began - (stopTime?.total ?? 0));
+}
+
+export function isOverdue(waitLimit: WaitLimit, now: number): boolean {
+  return calculateWaitLeft(waitLimit, now) < 0;
 }

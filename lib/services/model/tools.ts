@@ -8,7 +8,7 @@ import type { ProjectOptions } from '../compose/read/project.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
 import { EngineInspector } from '../swarm/look.ts';
 import { withListener } from '../swarm/manager.ts';
-import { type ManagerSession, openSession } from '../swarm/session.ts';
+import { type ManagerSession, openSession, type SessionStart } from '../swarm/session.ts';
 import { createSpecMasker } from '../swarm/specs/mask-specs.ts';
 import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
 import { WriteLog } from '../swarm/write-log.ts';
@@ -70,11 +70,12 @@ export interface DeployContext extends DeployTools, ClusterAccess {
 export async function openDeployment(
   tools: DeployTools,
   writes = new WriteLog(),
+  start?: SessionStart,
 ): Promise<DeployContext & AsyncDisposable> {
   const access = await tools.connect();
   const looks = new EngineInspector(access.operator);
-  const session = { ...(await openSession(access.operator)), writes };
-  const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
+  const session = { ...(await openSession(access.operator, start)), writes };
+  const close = async () => void (await Promise.all([looks.close(), session[Symbol.asyncDispose]()]));
   const { mask } = tools;
   const operator = withOptionalLog(tools, access.operator);
   const masking = mask && { session: withListener(session, createSpecMasker(mask)), operator: { ...operator, mask } };

@@ -1,7 +1,15 @@
 import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
 import { scratchPaths } from '../compose/mounts/labels.ts';
 import { normalizeMountPath } from '../compose/mounts/paths.ts';
-import { containerOf, imageOf, nameOf, type ServiceSpec, shortName, variableOf } from '../docker/service-spec.ts';
+import {
+  containerOf,
+  imageOf,
+  nameOf,
+  type Service,
+  type ServiceSpec,
+  shortName,
+  variableOf,
+} from '../docker/service-spec.ts';
 import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
@@ -23,6 +31,7 @@ import {
   inspectTasks,
   listRunningContainers,
   listTaskQuestions,
+  type TaskPlace,
   type WantedTasks,
 } from '../swarm/look.ts';
 import { guardedIn } from '../swarm/specs/guarded.ts';
@@ -113,6 +122,28 @@ export function predictEngineQuestions(source: PlanSource, dockerPlan: DockerPla
   ];
 }
 
+/** The services that a stack has now, and their tasks. */
+interface RunningStack {
+  readonly services: readonly Service[];
+  readonly tasks: readonly (TaskPlace & { readonly service: string })[];
+}
+
+/** Predicts what `gatherEvidence` will ask about the containers of the services that keep their images and mounts. */
+export function predictQuestionsIfUnchanged(
+  source: PlanSource,
+  { services, tasks }: RunningStack,
+): readonly EngineQuestion[] {
+  const planned = services.map((service) => ({
+    name: shortName(nameOf(service), source.stack),
+    spec: service.Spec,
+    current: service.Spec,
+    entry: undefined,
+  }));
+  return listTaskQuestions(
+    chooseTasksToInspect(source, { planned, answer: { services, facts: { tasks } } }, new Map()),
+  );
+}
+
 /** Whether a service's image must be inspected. That includes a new volume, whose owner depends on the image. */
 function needsImageInspection(service: PlannedService): boolean {
   const before = outlineOf(service.current ?? {});
@@ -140,9 +171,14 @@ const listDiskPaths = ({ spec, current = {} }: PlannedService): readonly string[
   ...scratchPaths(spec.Labels),
 ];
 
+/** The parts of a `DockerPlan` that decide which tasks are inspected. */
+interface PlannedTasks extends Pick<DockerPlan, 'planned'> {
+  readonly answer: Pick<RunningStack, 'services'> & { readonly facts: Pick<RunningStack, 'tasks'> };
+}
+
 function chooseTasksToInspect(
   source: PlanSource,
-  { planned, answer }: DockerPlan,
+  { planned, answer }: PlannedTasks,
   images: EngineEvidence['images'],
 ): WantedTasks {
   const { stack, results } = source;

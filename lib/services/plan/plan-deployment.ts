@@ -20,6 +20,7 @@ import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
 import { warnOfOlderCommit } from './checks/older-commit.ts';
+import { inspectTasksEarly } from './inspect-early.ts';
 import { createNextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
 import { askForWrites, planOrRefuse } from './plan-stack.ts';
@@ -40,6 +41,7 @@ export async function planDeployment(
 ): Promise<PlannedDeployment> {
   await checkSecretsVersion(deployment, bundle);
   const input = await readDeployInput(deployment, bundle, options);
+  await inspectTasksEarly(deployment, bundle);
   // The plan may switch to another manager, because a long build of the images can outlast the connection to the first
   // manager, or that manager itself.
   return await withAnyManager(deployment, () => planRelease(deployment, { bundle, input }, options));

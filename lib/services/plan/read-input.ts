@@ -23,6 +23,8 @@ import { unpackAskedSpecs, unpackPreviousServices } from './record/content.ts';
 interface StackWants {
   readonly addresses: boolean;
   readonly volumes: boolean;
+  /** The stack whose record of disks is requested at once, beside the other facts. @default the plan requests it */
+  readonly inventoryOf?: string;
 }
 
 /** Reads the planner's input for a deployment of Compose files. */
@@ -31,7 +33,7 @@ export async function readDeployInput(
   { stack, tree }: Bundle,
   options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'>,
 ): Promise<StackPlanInput> {
-  const wants = { addresses: hasServiceWithHost(tree), volumes: hasVolumes(tree) };
+  const wants = { addresses: hasServiceWithHost(tree), volumes: hasVolumes(tree), inventoryOf: stack };
   const [input, setback] = await Promise.all([
     readPlanInput(deployment, createPlanIntent('deploy', options), wants),
     // Asks whether a restore of the Swarm has set the stack back to an older state. The plan can do without the answer,
@@ -40,8 +42,6 @@ export async function readDeployInput(
       readSetback(deployment.operator, stack),
     ),
   ]);
-  // The record of the stack's disks is requested now and cached, so that DynamoDB answers while the manager plans.
-  void input.lookups.readInventory(stack);
   return { ...input, cluster: { ...input.cluster, setback } };
 }
 
@@ -54,6 +54,7 @@ export async function readPlanInput(
   const { operator } = deployment;
   const { committed, records } = await loadSpecAndRecords(operator);
   const lookups = createLookups(deployment, committed, intent);
+  if (wants.inventoryOf !== undefined) void lookups.readInventory(wants.inventoryOf);
   const ingress = wants.addresses ? createPlannedIngress(committed, operator.specFormat) : undefined;
   const [balancer, volumes] = await Promise.all([
     ingress && operator.observeBalancer(ingress.deployment, []),

@@ -36,6 +36,8 @@ export interface ReadingLookups {
 export interface ReadFiles {
   /** The translated Compose files (the bundle), as they would be deployed if the stack did not run yet. */
   readonly bundle: Bundle;
+  /** Whether `inSwarm` must ask a manager what the Swarm has. */
+  readonly needsSwarm: boolean;
   /**
    * Translates the Compose files again if the result depends on what runs in the Swarm. @throws SessionError; the
    * errors of `bundleStack`
@@ -55,6 +57,7 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
   let latest = bundle;
   return {
     bundle,
+    needsSwarm,
     async inSwarm(session, lookups) {
       if (!needsSwarm) return bundle;
       const { services, configs, secrets } = await readSwarmInventory(session);

@@ -51,20 +51,25 @@ export interface KeyAgreement {
 const IS_KEY = new RegExp(`^(${CURVE_KEY}|${PUBLIC_KEY})$`);
 const SPKI = { type: 'spki', format: 'der' } as const;
 
+/** Makes the command line's key pair for one session with one machine. The public key is in base64. */
+export function createSessionKeys(): { readonly privateKey: KeyObject; readonly publicKey: string } {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+  return { privateKey, publicKey: publicKey.export(SPKI).toString('base64') };
+}
+
 /**
  * Makes a new secret for a session with one machine: docs/decisions/0038-a-session-agrees-on-its-key.md
  * @param machineKey SubjectPublicKeyInfo in base64
  * @returns `undefined` if that is no valid key
  */
-export function agreeOnSecret(machineKey: string): KeyAgreement | undefined {
+export function agreeOnSecret(machineKey: string, keyPair = createSessionKeys()): KeyAgreement | undefined {
   if (!IS_KEY.test(machineKey)) return undefined;
   try {
     const publicKey = createPublicKey({ key: Buffer.from(machineKey, 'base64'), ...SPKI });
     if (publicKey.asymmetricKeyType === 'rsa') return encryptSecretWithRsa(publicKey);
-    const keyPair = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     return {
       secret: diffieHellman({ privateKey: keyPair.privateKey, publicKey }).toString('base64'),
-      offer: `${machineKey}:${keyPair.publicKey.export(SPKI).toString('base64')}`,
+      offer: `${machineKey}:${keyPair.publicKey}`,
     };
   } catch {
     // Any error means that the machine's key is invalid, such as a point that is not on the curve. That must not crash

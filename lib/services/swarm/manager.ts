@@ -6,6 +6,7 @@
 import * as z from 'zod';
 import { MACHINE_PATHS } from '../../aws/boot/machine-paths.ts';
 import { ADDRESS_LABELS } from '../../base/names.ts';
+import { SECOND } from '../../base/time.ts';
 import { DISK_USE, type MachineDiskUse } from '../../cluster/resources/findings.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
@@ -14,8 +15,16 @@ import { nameOf, SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker
 import type { ReleaseMetadata } from './about.ts';
 import { KEPT, KNOWN, LOOK, PLAN, type PlanAnswer, type ReleaseRecord, type SwarmInventory } from './answers.ts';
 import { formatEndLabel, type ReleaseEnd } from './release-end.ts';
-import type { ApplyRequest, ContainerQuestion, FolderCopyRequest, ImageQuestion } from './requests.ts';
+import type {
+  ApplyRequest,
+  ContainerQuestion,
+  FolderCopyRequest,
+  ImageQuestion,
+  OpeningRead,
+  StateWait,
+} from './requests.ts';
 import type { ManagerSession } from './session.ts';
+import { STEP_SECONDS } from './session-steps.ts';
 import { sendLogged } from './write-log.ts';
 
 /** A session that shows each answer to a listener first. */
@@ -30,9 +39,11 @@ export function withListener(session: ManagerSession, listen: (answer: unknown) 
   };
 }
 
+export const INVENTORY_REQUEST: OpeningRead = { action: 'known', addressLabel: ADDRESS_LABELS.host };
+
 /** Reads the services, networks, ports, secrets and configs that the Swarm has. */
 export function readSwarmInventory(session: ManagerSession): Promise<SwarmInventory> {
-  return session.ask({ action: 'known', addressLabel: ADDRESS_LABELS.host }, KNOWN);
+  return session.ask(INVENTORY_REQUEST, KNOWN);
 }
 
 export interface PlanRequest {
@@ -168,7 +179,11 @@ export function readStoredReleases(
   stack: string | undefined,
   withSpecs = false,
 ): Promise<PreviousSpecs> {
-  return session.ask({ action: 'previous', stack: stack ?? null, withSpecs }, PREVIOUS);
+  return session.ask(releasesRequest(stack, withSpecs), PREVIOUS);
+}
+
+export function releasesRequest(stack?: string, withSpecs = false): OpeningRead {
+  return { action: 'previous', stack: stack ?? null, withSpecs };
 }
 
 const STORED = SERVICE.extend({
@@ -182,21 +197,35 @@ const STATE = z.object({
   clock: z.number().default(0),
   services: z.array(STORED),
   tasks: z.array(TASK).default([]),
+  /** Changes with each visible change. It is there only if the request has `wait`, and the manager knows that field. */
+  fingerprint: z.string().optional(),
 });
 
 /** Reads the services of a stack, or all, with their tasks. */
-export function readState(session: ManagerSession, stack?: string): Promise<z.output<typeof STATE>> {
-  return session.ask({ action: 'state', stack: stack ?? null }, STATE);
+export function readState(session: ManagerSession, stack?: string, wait?: StateWait): Promise<z.output<typeof STATE>> {
+  if (wait === undefined) return session.ask(stateRequest(stack), STATE);
+  return session.ask({ ...stateRequest(stack), wait }, STATE, STEP_SECONDS + Math.ceil(wait.milliseconds / SECOND));
 }
 
-const UNUSED = z.object({ removed: z.array(z.string()) });
+export function stateRequest(stack?: string) {
+  return { action: 'state', stack: stack ?? null } as const;
+}
+
+const UNUSED = z.object({ removed: z.array(z.string()), hasEnded: z.boolean().default(false) });
 
 /**
  * Removes the stack's former secrets and configs that neither a service nor a release stored for rollbacks needs.
- * @returns their names
+ * @param end how the release that has the lock has ended. `hasEnded` says whether the manager has recorded that too.
  */
-export async function removeUnused(session: ManagerSession, stack: string): Promise<readonly string[]> {
-  return (await session.ask({ action: 'unused', stack, label: VERSION_LABEL }, UNUSED)).removed;
+export function removeUnused(
+  session: ManagerSession,
+  stack: string,
+  end?: ReleaseEnd,
+): Promise<z.output<typeof UNUSED>> {
+  return session.ask(
+    { action: 'unused', stack, label: VERSION_LABEL, ...(end && { thenEnd: formatEndLabel(end) }) },
+    UNUSED,
+  );
 }
 
 export interface DockerOutcome {

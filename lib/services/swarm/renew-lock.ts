@@ -20,9 +20,10 @@ export function renewLock(
   const { clock } = operator;
   const ended = new AbortController();
   const { signal } = ended;
+  const isRenewedByRequests = () => (session.idleFor?.() ?? RENEW_MS) < RENEW_MS || session.isWatching?.();
   const awaitNextRenewal = async (): Promise<boolean> => {
     await sleepUntilAborted(clock, RENEW_MS, signal);
-    while (!signal.aborted && (session.idleFor?.() ?? RENEW_MS) < RENEW_MS) {
+    while (!signal.aborted && isRenewedByRequests()) {
       await sleepUntilAborted(clock, CHECK_MS, signal);
     }
     return !signal.aborted;

@@ -31,8 +31,13 @@ interface FieldsByAction {
   };
   readonly end: ReleaseName & { readonly end: string };
   readonly previous: StackFilter & { readonly withSpecs: boolean };
-  readonly state: StackFilter;
-  readonly unused: { readonly stack: string; readonly label: string };
+  readonly state: StackFilter & { readonly wait?: StateWait };
+  readonly unused: {
+    readonly stack: string;
+    readonly label: string;
+    /** The label with which the manager then ends the release. Version 0.3.0 ignores this field. */
+    readonly thenEnd?: string;
+  };
   readonly docker: {
     readonly words: readonly string[];
     /** The standard input, in base64. */
@@ -61,6 +66,22 @@ export type SessionRequest = {
     readonly turn?: ReleaseName;
   };
 }[keyof FieldsByAction];
+
+/**
+ * A request that may travel with the opening of a session. Only its answer is encrypted, so it must contain no secret.
+ * All managers get it, so it must change nothing.
+ */
+export type OpeningRead = Extract<SessionRequest, { readonly action: 'known' | 'previous' | 'state' }>;
+
+/** Asks a manager to answer only at the next visible change of a stack. A manager of version 0.3.0 answers at once. */
+export interface StateWait {
+  /** The longest wait, counted from the previous answer, so that the time of the round trip is not added to it. */
+  readonly milliseconds: number;
+  /** The previous answer. @default the state at the request's arrival, and no wait unless a task is about to run */
+  readonly after?: { readonly clock: number; readonly fingerprint: string };
+  /** Whether it counts as a change that a container has started, but is not healthy yet. */
+  readonly withStarts: boolean;
+}
 
 interface ReleaseName {
   readonly stack: string;

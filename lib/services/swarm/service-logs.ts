@@ -37,7 +37,7 @@ const TASK_TIMES = { seconds: 5, waitSeconds: 30 };
  */
 export async function readDockerServiceLogs(
   session: ManagerSession,
-  service: Pick<ServiceState, 'name' | 'stack' | 'hasTerminal'>,
+  service: Pick<ServiceState, 'name' | 'stack' | 'hasTerminal' | 'tasks'>,
   { from, tail, seconds }: { readonly from?: string | undefined; readonly tail?: number; readonly seconds?: number },
 ): Promise<LogsRead> {
   const since = from === undefined ? [] : ['--since', from];
@@ -59,17 +59,19 @@ function parseNamedLine(line: string): readonly LogLine[] {
   return [{ at, task: `${task}@${machine}`, stream: `${task}.${id}/${machine}`, text }];
 }
 
-/** Adds the tasks' names to raw log lines. The tasks are read after the lines, so that each line's task is known. */
+/** Adds the tasks' names to raw log lines. The tasks are read again if a line comes from a newer task. */
 async function parseRawLines(
   session: ManagerSession,
-  { name, stack }: Pick<ServiceState, 'name' | 'stack'>,
+  { name, stack, tasks: knownTasks }: Pick<ServiceState, 'name' | 'stack' | 'tasks'>,
   printed: readonly string[],
 ): Promise<readonly LogLine[]> {
   const matches = printed.map((line) => RAW_LINE.exec(line)).filter((match) => match !== null);
-  if (matches.length === 0) return [];
-  const { services, runs } = await readServices(session, stack);
-  const service = [...services, ...runs].find((one) => one.name === name);
-  const tasks = new Map(service?.tasks.map((task) => [task.id, task]));
+  const tasks = new Map(knownTasks.map((task) => [task.id, task]));
+  if (matches.some(([, , id = '']) => !tasks.get(id)?.instanceId)) {
+    const { services, runs } = await readServices(session, stack);
+    const service = [...services, ...runs].find((one) => one.name === name);
+    for (const task of service?.tasks ?? []) tasks.set(task.id, task);
+  }
   return matches.map(([, at = '', id = '', text = '']) => {
     const { slot = '?', instanceId: machine = '?' } = tasks.get(id) ?? {};
     const task = `${name}.${slot === machine ? 0 : slot}`;

@@ -19,6 +19,8 @@ export class SessionError extends EverswarmError {
 /** No answer came in time. The manager may only be busy. */
 export class LateAnswerError extends SessionError {}
 
+/** How long a step may take on a working machine, unless its request needs longer. */
+export const STEP_SECONDS = 30;
 /**
  * How many parts of a long request or answer are sent or read at the same time. An SSM agent runs five commands at
  * once.
@@ -40,10 +42,10 @@ export type RunStep = (step: StepParameters, waitSeconds?: number) => Promise<st
 export type StepParameters = Readonly<Record<string, string>>;
 
 /**
- * Creates the function `ask` of a session, which encrypts a request, sends it to a machine and returns the answer. A
+ * Creates the functions that encrypt a request, send it to a machine and decrypt the answer. A
  * long request or answer is split over several SSM commands.
  */
-export function createSessionAsker(
+export function createSessionChannel(
   run: RunStep,
   machine: KeyAgreement & { readonly instanceId: string; readonly maxPages: number },
 ) {
@@ -61,7 +63,7 @@ export function createSessionAsker(
     const offered = number === '1' ? offer : '';
     return await run({ step: 'run', number, part: `${parts.length + 1}`, data: last, secret: offered }, waitSeconds);
   };
-  const receive = async (number: string, first: string): Promise<string> => {
+  const receive = async (number: string, first: string): Promise<unknown> => {
     const [, count = '', page = ''] = /^(\d+) (\S+)\s*$/.exec(first) ?? [];
     if (page === '' || Number(count) > maxPages) throw new SessionError(instanceId, 'its answer is garbled');
     const pages = [page];
@@ -71,19 +73,29 @@ export function createSessionAsker(
       const next = await Promise.all(parts.map((part) => run({ step: 'read', number, part })));
       pages.push(...next.map((text) => text.trim().replace(/^\d+ /, '')));
     }
-    return pages.join('');
+    return JSON.parse(gunzipSync(decrypt(Buffer.from(pages.join(''), 'base64'), secret)).toString('utf8'));
   };
-  return async <T extends z.ZodType>(request: object, answer: T, waitSeconds?: number): Promise<z.output<T>> => {
-    requests += 1;
-    const number = `${requests}`;
-    const sealed = encrypt(gzipSync(JSON.stringify(request)), secret).toString('base64');
-    const received = await receive(number, await send(number, sealed, waitSeconds));
-    const value: unknown = JSON.parse(gunzipSync(decrypt(Buffer.from(received, 'base64'), secret)).toString('utf8'));
-    const refused = REFUSED.safeParse(value);
-    if (!refused.success) return answer.parse(value);
-    if (refused.data.refused.startsWith(SILENT_ENGINE)) throw new LateAnswerError(instanceId, refused.data.refused);
-    throw new OperateError('EngineRefused', `the Swarm refused: ${refused.data.refused}`, 'See `everswarm status`.');
+  return {
+    async exchange(request: object, waitSeconds: number): Promise<unknown> {
+      requests += 1;
+      const number = `${requests}`;
+      const sealed = encrypt(gzipSync(JSON.stringify(request)), secret).toString('base64');
+      return await receive(number, await send(number, sealed, waitSeconds));
+    },
+    /** Reads the answer whose first page has come with the opening of the session. */
+    receiveOpening: (firstPage: string) => receive('0', firstPage),
   };
+}
+
+export function isRefusedAnswer(answer: unknown): answer is z.output<typeof REFUSED> {
+  return REFUSED.safeParse(answer).success;
+}
+
+/** Returns a machine's answer, unless it is a refusal. @throws LateAnswerError, OperateError `EngineRefused` */
+export function requireAccepted(instanceId: string, answer: unknown): unknown {
+  if (!isRefusedAnswer(answer)) return answer;
+  if (answer.refused.startsWith(SILENT_ENGINE)) throw new LateAnswerError(instanceId, answer.refused);
+  throw new OperateError('EngineRefused', `the Swarm refused: ${answer.refused}`, 'See `everswarm status`.');
 }
 
 /** The error codes with which Systems Manager would refuse a command again, and for every manager. */

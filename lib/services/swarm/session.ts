@@ -4,6 +4,8 @@
  * `manager.ts` has the requests that can be sent.
  */
 import type * as z from 'zod';
+import { SECOND } from '../../base/time.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import { ManagerTimeouts } from '../../operate/manager-timeouts.ts';
 import type { Operator } from '../../operate/operator.ts';
@@ -18,7 +20,7 @@ import {
   openFirstSession,
   type SessionConnection,
 } from './connection.ts';
-import type { SessionRequest } from './requests.ts';
+import type { OpeningRead, SessionRequest } from './requests.ts';
 import { LateAnswerError, SessionError } from './session-steps.ts';
 import type { WriteLog } from './write-log.ts';
 
@@ -34,12 +36,15 @@ const READS: ReadonlySet<SessionRequest['action']> = new Set(['known', 'plan', '
 export interface ManagerSession {
   /**
    * Sends a request and returns the answer. If the answer is late, a request that changes nothing is sent again.
+   * Short requests that are made at the same moment share one SSM command (`batches.ts`).
    * @param waitSeconds how long a working manager may need. For a dead manager, Systems Manager reports the command as
    * running until the document's time limit. @default 30
    * @throws SessionError if the manager no longer answers. Then it is unknown whether it carried out the request.
    * @throws OperateError `EngineRefused` if the engine refuses the request; `NoWorkingManager` after the timeout
    */
   ask<T extends z.ZodType>(request: SessionRequest, answer: T, waitSeconds?: number): Promise<z.output<T>>;
+  /** Whether `ask` can answer this request from the session's opening, without an SSM command. @default false */
+  hasOpeningAnswer?(request: OpeningRead): Promise<boolean>;
   /** Connects again, to the manager that answers first. @throws what `withSession` throws */
   reconnect(): Promise<void>;
   /**
@@ -50,11 +55,27 @@ export interface ManagerSession {
   hasLostPlan?(): boolean;
   /** The milliseconds since the session last sent a request. @default unknown */
   idleFor?(): number;
+  /** Whether a manager is holding back an answer as it was asked to, and that answer is not overdue. @default false */
+  isWatching?(): boolean;
   /** The instance IDs of the Swarm's running machines when the session first connected. @default unknown */
   readonly machines?: readonly string[];
   /** Records each write to a service that is sent through this session. @default no record is kept */
   readonly writes?: WriteLog;
 }
+
+/** What lets a session give its first answers sooner. */
+export interface SessionStart {
+  /**
+   * The requests that the caller will make as soon as the session is open. The manager answers them with the opening,
+   * which saves an SSM command. @default none
+   */
+  readonly reads?: readonly OpeningRead[];
+  /** The result of `readMachines`, if the caller has just read it. @default the session reads the machines */
+  readonly cluster?: Cluster;
+}
+
+/** How long Systems Manager usually needs at most to deliver a request and its answer. */
+const ROUND_TRIP_MS = 3 * SECOND;
 
 /** Whether a request may succeed with another manager, or with the same manager after an election. */
 export function isTransientSessionError(error: unknown): boolean {
@@ -89,8 +110,12 @@ export async function withAnyManager<T>(
  * keys and files of the session. If this program is killed, they do it after an hour.
  * @throws OperateError `NoSwarm`, `NoWorkingManager`; AWS's errors
  */
-export async function withSession<T>(operator: Operator, use: (session: ManagerSession) => Promise<T>): Promise<T> {
-  const session = await openSession(operator);
+export async function withSession<T>(
+  operator: Operator,
+  use: (session: ManagerSession) => Promise<T>,
+  start?: SessionStart,
+): Promise<T> {
+  const session = await openSession(operator, start);
   try {
     await session.connected;
     return await use(session);
@@ -105,12 +130,13 @@ export async function withSession<T>(operator: Operator, use: (session: ManagerS
  */
 export async function openSession(
   commandOperator: Operator,
+  start: SessionStart = {},
 ): Promise<ManagerSession & AsyncDisposable & { readonly connected: Promise<unknown> }> {
   const { clock, timeouts = new ManagerTimeouts(clock) } = commandOperator;
   const operator = { ...commandOperator, timeouts };
-  const cluster = await readMachines(operator);
+  const cluster = start.cluster ?? (await readMachines(operator));
   refuseWithoutSwarm(cluster);
-  const connected = connectToManager(operator, cluster);
+  const connected = connectToManager(operator, cluster, start);
   // Keeps a failure to connect from counting as an unhandled rejection before the first request awaits the connection.
   void Promise.allSettled([connected]);
   /**
@@ -119,6 +145,8 @@ export async function openSession(
   let connection = connected;
   let plannedOn: Promise<SessionConnection> | undefined;
   let askedAt = clock.monotonic();
+  let watchEndsAt = -Infinity;
+  let lastLateError: LateAnswerError | undefined;
   /**
    * The kinds of requests, such as `plan`, that have timed out once after the command had used up its time to wait for
    * managers. Each kind gets one more attempt. If that times out as well, the command gives up.
@@ -135,12 +163,13 @@ export async function openSession(
     await Promise.all([replaced, connection]);
   }
   const reconnect = (since?: number) =>
-    replaceConnection(async () => connectToManager(operator, await readMachines(operator), since));
+    replaceConnection(async () => connectToManager(operator, await readMachines(operator), { since }));
 
   const askOnce: ManagerSession['ask'] = async (request, schema, waitSeconds) => {
     const usedConnection = connection;
     if (request.action === 'plan') plannedOn = usedConnection;
     askedAt = clock.monotonic();
+    if (request.action === 'state' && request.wait) watchEndsAt = askedAt + request.wait.milliseconds + ROUND_TRIP_MS;
     try {
       const answer = await (await usedConnection).ask(request, schema, waitSeconds);
       overdueActions.delete(request.action);
@@ -148,6 +177,8 @@ export async function openSession(
     } catch (error) {
       if (error instanceof LateAnswerError && usedConnection === connection) await noteLate(request.action, error);
       throw error;
+    } finally {
+      watchEndsAt = -Infinity;
     }
   };
 
@@ -167,10 +198,13 @@ export async function openSession(
     }
   };
 
-  async function noteLate(action: string, { message }: LateAnswerError): Promise<void> {
+  async function noteLate(action: string, error: LateAnswerError): Promise<void> {
+    // All requests of a batch fail with the same error, which counts as one late answer.
+    if (error === lastLateError) return;
+    lastLateError = error;
     timeouts.noteLate();
     if (timeouts.left > 0) return;
-    if (overdueActions.has(action)) await replaceConnection(() => Promise.reject(createNoManagerError(message)));
+    if (overdueActions.has(action)) await replaceConnection(() => Promise.reject(createNoManagerError(error.message)));
     overdueActions.add(action);
   }
 
@@ -179,6 +213,8 @@ export async function openSession(
     ask,
     reconnect,
     machines: runningSwarmMachines(cluster),
+    hasOpeningAnswer: async (request) => (await connection).hasOpeningAnswer(request),
+    isWatching: () => clock.monotonic() < watchEndsAt,
     idleFor: () => clock.monotonic() - askedAt,
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
     [Symbol.asyncDispose]: () =>

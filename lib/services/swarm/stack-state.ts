@@ -7,6 +7,7 @@ import { describeReplicaProblem, type ReplicaWish } from '../../cluster/replicas
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
 import { OperateError } from '../../operate/errors.ts';
+import type { Operator } from '../../operate/operator.ts';
 import { type DeployedMount, readDeployedMounts } from '../compose/mounts/labels.ts';
 import { type OriginMarks, readMarks } from '../compose/read/origin.ts';
 import {
@@ -21,8 +22,9 @@ import {
 } from '../docker/service-spec.ts';
 import { replicasOf, withoutDigest } from '../docker/spec-parts.ts';
 import { toAddressedService } from './addressed-service.ts';
-import { readState, type StoredService } from './manager.ts';
-import type { ManagerSession } from './session.ts';
+import { readState, type StoredService, stateRequest } from './manager.ts';
+import type { StateWait } from './requests.ts';
+import { type ManagerSession, withSession } from './session.ts';
 import { hasCheck, staysUp } from './specs/check-settings.ts';
 import { type CheckState, describeHealthCheck } from './specs/check-state.ts';
 import { isJob, runsOnce } from './specs/condition.ts';
@@ -134,11 +136,18 @@ export interface ServicesRead {
   readonly projects: ReadonlyMap<string, readonly OriginMarks[]>;
   /** The time on the manager's clock. The times of the services and tasks also come from the managers' clocks. */
   readonly at: Timestamp;
+  /** Lets the next request wait for a change (`StateWait`). @default the manager can't wait, or was not asked to */
+  readonly fingerprint?: string;
+}
+
+/** Reads all services in a session of its own, with one SSM command. @throws what `withSession` throws */
+export function readAllServices(operator: Operator): Promise<ServicesRead> {
+  return withSession(operator, readServices, { reads: [stateRequest()] });
 }
 
 /** Reads the services of a stack, or all. @throws SessionError, OperateError */
-export async function readServices(session: ManagerSession, stack?: string): Promise<ServicesRead> {
-  const { clock, services, tasks } = await readState(session, stack);
+export async function readServices(session: ManagerSession, stack?: string, wait?: StateWait): Promise<ServicesRead> {
+  const { clock, services, tasks, fingerprint } = await readState(session, stack, wait);
   const read = services.map((service) => {
     const serviceTasks = tasks.filter((task) => task.service === service.ID);
     return toServiceState(
@@ -155,7 +164,14 @@ export async function readServices(session: ManagerSession, stack?: string): Pro
     const marks = readMarks(Spec.Labels?.[PROJECT_LABEL]);
     if (name !== undefined) projects.set(name, [...(projects.get(name) ?? []), ...(marks ? [marks] : [])]);
   }
-  return { at: clock, services: read.filter(({ runOf }) => runOf === undefined), runs, addressed, projects };
+  return {
+    at: clock,
+    services: read.filter(({ runOf }) => runOf === undefined),
+    runs,
+    addressed,
+    projects,
+    ...(fingerprint && { fingerprint }),
+  };
 }
 
 /** Reads the whole specs of a stack's services, or of all but the runs of jobs. @throws SessionError, OperateError */

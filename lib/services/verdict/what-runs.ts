@@ -1,7 +1,8 @@
 import type { Timestamp } from '../../base/time.ts';
 import { pollUntil } from '../../base/waiting.ts';
 import { shortName } from '../docker/service-spec.ts';
-import { readStack, STACK_POLL_MS, type StackOutcome } from '../follow/follow-stack.ts';
+import { readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { STACK_POLL_MS } from '../follow/next-reading.ts';
 import { isRolledBack, judgeServiceProgress } from '../follow/progress.ts';
 import { isOverdue, type WaitLimit } from '../follow/stopping.ts';
 import type { StackPlan } from '../model/stack-plan.ts';

@@ -37,8 +37,12 @@ class Releases:
     def age(self) -> float:
         return abs(time.time() - int(self.newest["Labels"].get(LOCK, 0)))
 
-    def renew(self) -> None:
-        if LOCK in self.newest["Labels"] and self.age() > 5:
+    def overtaken(self, name: str) -> Optional[Config]:
+        """The answer to a request of the named release, if that release is no longer the newest."""
+        return None if self.newest["Name"] == name else {"overtaken": self.listed()[:1]}
+
+    def renew(self, min_age: float = 5) -> None:
+        if LOCK in self.newest["Labels"] and self.age() > min_age:
             self.label(self.newest, {**self.newest["Labels"], LOCK: str(int(time.time()))})
 
     def is_busy(self) -> bool:

@@ -14,7 +14,11 @@ export const SESSION_FACTS: DocumentFacts = {
       allowedPattern: '^[0-9]{1,5}$',
       default: '0',
     },
-    data: { description: 'The encrypted part of the request', allowedPattern: '^[A-Za-z0-9+/=]*$', default: '' },
+    data: {
+      description: 'The encrypted part of the request. For the step open: a public key, and what to read',
+      allowedPattern: '^[A-Za-z0-9+/=]*$',
+      default: '',
+    },
     secret: {
       description: 'The public keys from which both sides derive the secret: <machine>:<command line>',
       allowedPattern: `^(${CURVE_KEY}:${CURVE_KEY})?$`,

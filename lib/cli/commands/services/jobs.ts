@@ -4,8 +4,7 @@ import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { createJobOverviews, formatJobAsJson, type JobOverview } from '../../../services/commands/jobs/job-overview.ts';
 import { findRunsWithoutJob, isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { JOBS_PAUSED_WARNING } from '../../../services/rules/settings/check-jobs.ts';
-import { withSession } from '../../../services/swarm/session.ts';
-import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
+import { readAllServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -29,7 +28,7 @@ export const jobs: CommandDefinition = {
     const [name] = args.operands;
     const { terminal, paint } = context;
     const { operator } = await context.connect();
-    const read = await withSession(operator, readServices);
+    const read = await readAllServices(operator);
     const { records } = await loadSpecAndRecords(operator);
     const all = createJobOverviews(read, records.jobs);
     const chosen =

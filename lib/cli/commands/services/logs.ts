@@ -4,6 +4,7 @@ import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { isRunUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
 import { readStack } from '../../../services/follow/follow-stack.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
+import { stateRequest } from '../../../services/swarm/manager.ts';
 import { type LogLine, readDockerServiceLogs, sortLogLines } from '../../../services/swarm/service-logs.ts';
 import { type ManagerSession, withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
@@ -64,7 +65,7 @@ export const logs: CommandDefinition = {
     const limit = tail === 'all' ? MAX_LINES : parseLimit(tail, MAX_LINES);
     const duration = parseSince(since);
     const connection = await context.connect();
-    return await withSession(connection.operator, async (session) => {
+    const printLogs = async (session: ManagerSession) => {
       const read = await readServices(session);
       const chosen = await chooseLogSources(context, read, args.operands);
       const [first] = chosen;
@@ -85,7 +86,8 @@ export const logs: CommandDefinition = {
       printWarnings(context, [...problems]);
       if (follow) await followLogs(context, session, { chosen, read, known });
       return EXIT.done;
-    });
+    };
+    return await withSession(connection.operator, printLogs, { reads: [stateRequest()] });
   },
 };
 
@@ -122,12 +124,15 @@ async function readFromDocker(context: CommandContext, session: ManagerSession, 
   const { chosen, read, duration, limit } = request;
   const from = duration === undefined ? undefined : `${Math.round(duration / SECOND)}s`;
   // Which log lines to ask Docker for. With several services, each request also gets a timeout, because `docker service
-  // logs` waits for an unresponsive machine, and the user would otherwise wait once for every service.
+  // logs` waits for an unresponsive machine, and would hold up the lines of all other services.
   const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: LOG_READ_TIMEOUT_SECONDS }) };
   const known = new Map<string, readonly LogLine[]>();
   const problems = new Set<string>();
-  for (const service of expandJobsToRuns(chosen, read)) {
-    const { lines, problem, isTooLong } = await readDockerServiceLogs(session, service, range);
+  const readOne = async (service: ServiceState) => ({
+    service,
+    ...(await readDockerServiceLogs(session, service, range)),
+  });
+  for (const { service, lines, problem, isTooLong } of await Promise.all(expandJobsToRuns(chosen, read).map(readOne))) {
     if (isTooLong) noteTooLong(context, service.name);
     known.set(service.name, lines);
     if (problem !== undefined) problems.add(chosen.length > 1 ? `${service.name}: ${problem}` : problem);
@@ -210,13 +215,15 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
   }
 
   await pollAndPrintLogs(context, session, async (signal) => {
+    const sources = expandJobsToRuns(chosen, read).filter(({ name }) => !ended.has(name));
+    const polls = sources.map((service) => printNewLines(service, signal));
+    // An error is thrown only when all polls have ended, because two polls of one service would print a line twice.
+    await Promise.allSettled(polls);
+    if (signal.aborted) return;
     // Whether the list of services must be read again. With a cron job it always must, because the job can start a new
     // run at any time, and each run is a new Swarm service.
-    let isStale = chosen.some(({ jobLabels }) => jobLabels !== undefined);
-    for (const service of expandJobsToRuns(chosen, read).filter(({ name }) => !ended.has(name))) {
-      if (await printNewLines(service, signal)) isStale = true;
-      if (signal.aborted) return;
-    }
+    const isStale =
+      (await Promise.all(polls)).includes(true) || chosen.some(({ jobLabels }) => jobLabels !== undefined);
     if (isStale || expandJobsToRuns(chosen, read).length < chosen.length)
       read = (await readStack(session, undefined)) ?? read;
   });

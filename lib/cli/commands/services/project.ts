@@ -5,8 +5,7 @@ import { findStacksOfProject, identifyProject, type ProjectIdentity } from '../.
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
-import { withSession } from '../../../services/swarm/session.ts';
-import { readServices, type ServicesRead } from '../../../services/swarm/stack-state.ts';
+import { readAllServices, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
@@ -113,7 +112,7 @@ export async function chooseStackToChange(
     throw new CliError(EXIT.usage, 'no Compose file here says which stack you mean', 'Name the stack, e.g. guestbook.');
   }
   if (!onlyReads) refuseConflictingStackName(project);
-  const read = await withSession((await connect()).operator, readServices);
+  const read = await readAllServices((await connect()).operator);
   const projectStacks = await findProjectStacks(project, world, read);
   const includesNextDeployment = projectStacks.length === 0 || mayBeNew || project.isNamed;
   const [only = project.stack, ...others] = new Set([
@@ -142,7 +141,7 @@ export async function expandServiceName(world: CliWorld, read: ServicesRead, nam
  */
 export async function resolveServiceName({ world, connect }: CommandContext, name: string): Promise<string> {
   if (!(await identifyCurrentProject(world))?.mayHave(name)) return name;
-  return await expandServiceName(world, await withSession((await connect()).operator, readServices), name);
+  return await expandServiceName(world, await readAllServices((await connect()).operator), name);
 }
 
 /**
@@ -157,7 +156,7 @@ export async function resolveVolumeName({ world, connect, terminal }: CommandCon
   const [shortName = '', ...path] = name.split(':');
   const situation = path.length > 0 ? undefined : await readDiskSituation(operator);
   if (situation !== undefined && hasVolume(situation, name)) return name;
-  const read = await withSession(operator, readServices);
+  const read = await readAllServices(operator);
   const exists = (full: string) =>
     situation === undefined ? read.services.some((service) => service.name === full) : hasVolume(situation, full);
   if (exists(shortName)) return name;

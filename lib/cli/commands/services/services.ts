@@ -3,15 +3,16 @@ import { counted, formatAge } from '../../../base/text/words.ts';
 import { describeFailingJob, type FailingJob } from '../../../cluster/jobs/trouble.ts';
 import { describeAddressProblem } from '../../../operate/addresses/in-words.ts';
 import type { IngressOverview } from '../../../operate/addresses/ingress-overview.ts';
-import { readIngressOverview } from '../../../operate/addresses/read-ingress.ts';
+import { beginIngressOverview } from '../../../operate/addresses/read-ingress.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { readWarnings, warningData } from '../../../operate/services/read-warnings.ts';
-import { loadSpecAndRecords } from '../../../operate/situation.ts';
+import { loadSpecAndRecords, readMachines } from '../../../operate/situation.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { listReleases } from '../../../services/commands/list-releases.ts';
 import { formatScalingAsJson, readScalingReasons } from '../../../services/commands/replicas/read-reasons.ts';
 import { explainKilledTask } from '../../../services/follow/explain-tasks.ts';
+import { releasesRequest, stateRequest } from '../../../services/swarm/manager.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { describeStop } from '../../../services/swarm/specs/stopped-service.ts';
 import {
@@ -68,9 +69,12 @@ async function showServices(
   isProjectOnly: boolean,
 ): Promise<number> {
   const { operator, containers } = await context.connect();
+  const cluster = await readMachines(operator);
+  using ingressReader = beginIngressOverview(operator, cluster);
   const [read, releases] = await withSession(
     operator,
-    async (session) => [await readServices(session), await listReleases(session)] as const,
+    (session) => Promise.all([readServices(session), listReleases(session)]),
+    { cluster, reads: [stateRequest(), releasesRequest()] },
   );
   const { services: all, runs, addressed, at } = read;
   const projectStacks = name === undefined && isProjectOnly ? await listCurrentProjectStacks(context.world, read) : [];
@@ -78,13 +82,15 @@ async function showServices(
     projectStacks.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && projectStacks.includes(stack));
   const chosen = name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, name));
   const [only] = chosen;
-  const ingress = await readIngressOverview(operator, addressed);
   const names = new Set(chosen.map((service) => service.name));
   const isSingleService = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;
-  const reasons = await readScalingReasons(operator, chosen);
-  const failing = await readFailingJobs(operator, chosen);
-  const killed = isSingleService ? await explainKilledTask(containers, only) : undefined;
-  const warnings = await readWarnings(operator, [...names]);
+  const [ingress, reasons, failing, killed, warnings] = await Promise.all([
+    ingressReader.finish(addressed),
+    readScalingReasons(operator, chosen),
+    readFailingJobs(operator, chosen),
+    isSingleService ? explainKilledTask(containers, only) : undefined,
+    readWarnings(operator, [...names]),
+  ]);
   // The controller's stored warnings that are printed. If a machine has just reported why it killed a task of this
   // service (`killed`), the warnings that name the service as a victim are left out, because they are older reports of
   // the same problem.

@@ -18,13 +18,17 @@ export async function readRunLogs(
   runs: readonly ServiceState[],
   range: { readonly from?: string | undefined; readonly tail?: number },
 ): Promise<{ readonly lines: readonly LogLine[]; readonly unread: ReadonlyMap<string, string> }> {
-  const lines: LogLine[] = [];
+  const started = runs.filter(({ tasks }) => tasks.some(({ container }) => container !== undefined));
+  const reads = await Promise.all(
+    started.map(async (run) => ({
+      run,
+      read: await readDockerServiceLogs(session, run, { ...range, seconds: TIMEOUT_SECONDS }),
+    })),
+  );
   const unread = new Map<string, string>();
-  for (const run of runs.filter(({ tasks }) => tasks.some(({ container }) => container !== undefined))) {
-    const read = await readDockerServiceLogs(session, run, { ...range, seconds: TIMEOUT_SECONDS });
-    lines.push(...read.lines);
+  for (const { run, read } of reads) {
     if (read.problem !== undefined) unread.set(run.name, read.problem);
     else if (read.isTooLong) unread.set(run.name, OUTPUT_CUT);
   }
-  return { lines: sortLogLines(lines), unread };
+  return { lines: sortLogLines(reads.flatMap(({ read }) => read.lines)), unread };
 }

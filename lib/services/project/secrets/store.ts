@@ -45,8 +45,11 @@ export async function findSecretsRecord(
   person: Dialogue,
 ): Promise<SecretsRecord | undefined> {
   const { stack, secrets } = store;
+  const isKnown = isKnownToTable(store);
+  // Both reads start at once, but an error of the second counts only if the first finds no record.
+  void Promise.allSettled([isKnown]);
   const record = await readSecretsRecord(store);
-  if (record !== undefined || (await isKnownToTable(store))) return record;
+  if (record !== undefined || (await isKnown)) return record;
   let absence: SecretAbsence | undefined = 'missing';
   const text = await secrets.read(stack).catch((error: unknown) => {
     absence = isSecretDeleted(error) ? 'deleted' : undefined;

@@ -12,7 +12,7 @@ import type { NextStep, UndoReport, WriteSummary } from '../../model/failure-rep
 import type { DeployOutcome } from '../../model/outcome.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { isNoManager } from '../../swarm/connection.ts';
-import { endRelease, removeUnused } from '../../swarm/manager.ts';
+import { endRelease, readStoredReleases, removeUnused } from '../../swarm/manager.ts';
 import type { ReleaseEnd } from '../../swarm/release-end.ts';
 import { renewLock } from '../../swarm/renew-lock.ts';
 import { isTransientSessionError, withAnyManager } from '../../swarm/session.ts';
@@ -67,12 +67,13 @@ export function holdRelease(deployment: DeployContext, planned: Lockable, respon
     throw error;
   };
   const end = async (outcome: DeployOutcome): Promise<DeployOutcome> => {
+    let hasEnded: boolean;
     try {
-      if (outcome.kind === 'running') await removeUnusedSecretsAndConfigs(deployment, planned);
+      hasEnded = outcome.kind === 'running' && (await cleanUpAfterSuccess(deployment, planned));
     } catch (error) {
       return await fail(error);
     }
-    return await endWithOutcome(deployment, planned, { ...response, outcome }).finally(stopRenewing);
+    return await endWithOutcome(deployment, planned, { ...response, outcome, hasEnded }).finally(stopRenewing);
   };
   const locked = withReleaseLock(deployment, planned);
   return { locked, end, fail, [Symbol.dispose]: stopRenewing };
@@ -81,7 +82,7 @@ export function holdRelease(deployment: DeployContext, planned: Lockable, respon
 async function endWithOutcome(
   deployment: DeployContext,
   planned: Lockable,
-  { outcome, ...response }: FailureResponse & { readonly outcome: DeployOutcome },
+  { outcome, hasEnded, ...response }: FailureResponse & { readonly outcome: DeployOutcome; readonly hasEnded: boolean },
 ): Promise<DeployOutcome> {
   const { release } = planned;
   const number = release && { release: release.about.number };
@@ -96,7 +97,7 @@ async function endWithOutcome(
   try {
     if (release !== undefined) await logSuccess(deployment, release, outcome);
   } finally {
-    await unlock(deployment, planned, { end: outcome.kind === 'running' ? 'good' : 'unjudged' });
+    if (!hasEnded) await unlock(deployment, planned, { end: outcome.kind === 'running' ? 'good' : 'unjudged' });
   }
   return { ...outcome, ...number };
 }
@@ -178,12 +179,31 @@ function classifyFailure({ error, outcome }: CommandFailure): FailedRelease {
   return { end: 'failed', verdict, isFailure: code !== undefined };
 }
 
-async function removeUnusedSecretsAndConfigs(deployment: DeployContext, planned: Lockable): Promise<void> {
-  if (planned.release === undefined) return;
-  const { stack } = planned.release;
+/**
+ * Removes the secrets and configs that a successful release has made needless.
+ * @returns whether the same request has also recorded the release's end, and so has freed the lock
+ */
+async function cleanUpAfterSuccess(deployment: DeployContext, planned: Lockable): Promise<boolean> {
+  if (planned.release === undefined) return false;
+  const { stack, name } = planned.release;
   const locked = withReleaseLock(deployment, planned);
+  // A release without changes keeps the lock for now, because it must still log its event (`logSuccess`).
+  const end = planned.plan.changes.length > 0 ? ({ end: 'good' } as const) : undefined;
+  let attempts = 0;
+  const cleanUp = async (): Promise<boolean> => {
+    attempts += 1;
+    try {
+      return (await removeUnused(locked.session, stack, end)).hasEnded;
+    } catch (error) {
+      if (attempts === 1 || !isOvertaken({ error })) throw error;
+      // An attempt whose answer was lost may have freed the lock, and then a newer release is no failure of this one.
+      const { kept } = await readStoredReleases(deployment.session, stack);
+      if (kept.some((release) => release.name === name && release.end === 'good')) return true;
+      throw error;
+    }
+  };
   const note = `info: the former secrets and configs of ${stack} stay until its next release`;
-  await requestOrNote(locked, note, () => removeUnused(locked.session, stack));
+  return (await requestOrNote(locked, note, cleanUp)) ?? false;
 }
 
 async function unlock(deployment: DeployContext, { release }: Lockable, end: ReleaseEnd): Promise<void> {
@@ -196,12 +216,17 @@ async function unlock(deployment: DeployContext, { release }: Lockable, end: Rel
  * Makes a request to any manager, and only prints the note if none answers. A lost manager must not fail a deployment
  * that has already ended.
  */
-async function requestOrNote(deployment: DeployContext, note: string, request: () => Promise<unknown>): Promise<void> {
+async function requestOrNote<T>(
+  deployment: DeployContext,
+  note: string,
+  request: () => Promise<T>,
+): Promise<T | undefined> {
   try {
-    await withAnyManager(deployment, request);
+    return await withAnyManager(deployment, request);
   } catch (error) {
     if (!isTransientSessionError(error)) throw error;
     deployment.person.tell(note);
+    return undefined;
   }
 }
 

@@ -1,5 +1,6 @@
 import type { SendCommandCommandInput } from '@aws-sdk/client-ssm';
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
+import type { RoundTrip } from '../../../../lab/bench/commands/timeline.ts';
 import { createRegionAccess } from '../../../../lib/aws/leftovers/leftover.ts';
 import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { createSecretStore } from '../../../../lib/aws/stack-secrets.ts';
@@ -19,6 +20,8 @@ export interface Trouble {
   readonly denied?: string;
   /** The seconds until a machine takes a command that is sent now. @default 0 */
   delay?(): number;
+  /** The milliseconds that each call takes. @default 0 */
+  readonly callTime?: number;
 }
 
 interface SdkCommand {
@@ -41,6 +44,7 @@ const passTo = (client: { send(command: never): unknown }, command: SdkCommand) 
 export class TroubledAccount {
   trouble: Trouble = {};
   readonly calls = new Set<string>();
+  readonly trips: RoundTrip[] = [];
   readonly #fixture: TestCli;
   readonly #secrets = new Map<unknown, unknown>();
   readonly #invocations: object[] = [];
@@ -85,6 +89,10 @@ export class TroubledAccount {
 
   async #authorise(call: string): Promise<void> {
     this.calls.add(call);
+    const { clock } = this.#fixture;
+    const start = clock.monotonic();
+    if (this.trouble.callTime !== undefined) await clock.sleep(this.trouble.callTime);
+    if (!call.includes('Command')) this.trips.push({ kind: 'call', name: call, start, end: clock.monotonic() });
     if (call !== this.trouble.denied) return;
     throw Object.assign(awsError('AccessDeniedException'), { message: `bob may not call ${call}` });
   }
@@ -122,7 +130,7 @@ export class TroubledAccount {
     const ssm = this.#client(usual.ssm, (command, call) => this.#systemsManager(model, command, call));
     const ec2 = this.#client(usual.ec2, (command, call) => {
       if (command.input['DryRun'] === true) throw awsError('DryRunOperation');
-      if (/Snapshot/.test(call)) return passTo(model.aws.ec2, command);
+      if (/Snapshot|CreateTags/.test(call)) return passTo(model.aws.ec2, command);
       return /Images|Offerings|Templates/.test(call) ? passTo(usual.ec2, command) : {};
     });
     const lambda = this.#client(usual.lambda, () => ({ StatusCode: 202 }));
@@ -160,9 +168,12 @@ export class TroubledAccount {
     const document = DOCUMENT_KEYS.get(DocumentName);
     const delay = this.trouble.delay?.() ?? 0;
     if (document === undefined || delay === Infinity) return;
+    const start = model.clock.monotonic();
     await model.clock.sleep(delay * 1000);
     const parameters = Object.fromEntries(Object.entries(Parameters).map(([name, value]) => [name, value.join()]));
     const [outcome] = (await model.run({ document, instanceIds, parameters })).values();
+    const name = parameters['step'] ?? document;
+    if (name !== 'close') this.trips.push({ kind: 'command', name, start, end: model.clock.monotonic() });
     const stdout = outcome?.kind === 'finished' ? outcome.stdout : '';
     this.#invocations[id] = { Status: 'Success', ResponseCode: 0, StandardOutputContent: stdout };
   }

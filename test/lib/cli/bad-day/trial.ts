@@ -37,7 +37,7 @@ volumes:
 `;
 
 /** The stack `shop` after its second release. Its files are those of a third one. */
-export async function createShop({ isDeployed = true } = {}) {
+export async function createShop({ isDeployed = true, compose = composeAt } = {}) {
   const fixture = await createCliWorld();
   const world = new World(fixture, {});
   const account = new TroubledAccount(fixture);
@@ -73,7 +73,11 @@ export async function createShop({ isDeployed = true } = {}) {
     const seconds = (fixture.clock.monotonic() - began) / 1000;
     const isWrite = (call: string) => call !== trouble.denied && /^(Put|Update|Delete|Create|\w+Write)/.test(call);
     const hasChanged = command.writes > 0 || [...account.calls].some(isWrite);
-    return { exit: await ending, text: lines.join('\n'), calls: [...account.calls], seconds, hasChanged };
+    const trips = account.trips
+      .splice(0)
+      .filter(({ start }) => start >= began)
+      .map((trip) => ({ ...trip, start: trip.start - began, end: trip.end - began }));
+    return { exit: await ending, trips, text: lines.join('\n'), calls: [...account.calls], seconds, hasChanged };
   }
 
   async function prepare(line: string): Promise<void> {
@@ -82,7 +86,7 @@ export async function createShop({ isDeployed = true } = {}) {
   }
 
   for (const version of [1, 2, 3]) {
-    files.set('compose.yaml', composeAt(version));
+    files.set('compose.yaml', compose(version));
     if (isDeployed && version < 3) await prepare('deploy shop');
   }
   return { world, run, prepare };

@@ -187,7 +187,8 @@ describe('a session with a manager', () => {
     manager.lists.set('/secrets', [old('needed'), old('unused')]);
     // This engine ignores filters, and so lists the kept config among the stack's own.
     manager.lists.set('/configs', [{ ...old('kept', { Data }), CreatedAt: '9999' }]);
-    assert.deepEqual(await withSession(manager.operator, (session) => removeUnused(session, 'shop')), ['unused']);
+    const { removed } = await withSession(manager.operator, (session) => removeUnused(session, 'shop'));
+    assert.deepEqual(removed, ['unused']);
   });
 
   it('refuses a command that was recorded in another session', async () => {

@@ -23,7 +23,7 @@ describe('everswarm deploy', () => {
     const update = write('api', serviceSpec('api', { image: 'nginx:2', replicas: 2 }), serviceSpec('api'));
     const it = await createWorld({
       plan: () => planned([write('w', serviceSpec('web')), update], { services: [service('api'), service('old')] }),
-      state: (seconds) => ({ services: [service('web')], tasks: [task('web', seconds < 3 ? 'starting' : 'running')] }),
+      state: (seconds) => ({ services: [service('web')], tasks: [task('web', seconds < 7 ? 'starting' : 'running')] }),
     });
     it.answers.push('y');
     const { exit, out, notes } = await it.deploy();
@@ -46,7 +46,7 @@ describe('everswarm deploy', () => {
       'Deploy this to demo? [y/N] ',
       'web: 0 of 1 running',
       'web: 1 of 1 running',
-      'shop runs after 3 s.',
+      'shop runs after 7 s.',
     ]);
     assert.match(await it.lastEvent(), /^action deploy shop: 2 changes \(by ana@laptop\)$/);
     // No machine has described the image, so a second plan checks it after the start.

@@ -20,7 +20,7 @@ export async function createShopWorld(compose: string, lives: Record<string, Lif
   /** What Docker makes of the files, by name. A test changes it for the next deployment. */
   const wanted = new Map<string, ServiceSpec>();
   for (const [, name = ''] of compose.matchAll(/^ {2}(\w+):/gm)) wanted.set(name, serviceSpec(name));
-  /** `onState` can change the manager's answer. */
+  /** `onState` can change the manager's answers after the opening of a session. */
   const hooks: { onState?(second: number): object | undefined } = {};
   const it = await createServicesWorld({
     plan(request) {
@@ -28,7 +28,7 @@ export async function createShopWorld(compose: string, lives: Record<string, Lif
       return { ...plan, facts: { tasks: facts.tasks } };
     },
     apply: (request) => caughtUp().apply(request),
-    state: (second, request) => ({ ...caughtUp().state(request), ...hooks.onState?.(second) }),
+    state: (second, request) => ({ ...caughtUp().state(request), ...(!request.isOpening && hooks.onState?.(second)) }),
     docker: () => ({ exitCode: 0, stdout: '2026-01-02T03:04:07Z com.docker.swarm.task.id=a no such table\n' }),
   });
   it.files.set(`${process.cwd()}/compose.yaml`, compose);

@@ -152,7 +152,7 @@ describe('deploy with depends_on', () => {
   it('waits only so long for the health of a service that must merely start, and not with --no-wait', async () => {
     const lives = { cache: { 1: 'starting', 200: 'running' } } as const;
     const compose = 'services:\n  mail: { image: a, depends_on: [cache] }\n  cache: { image: a }\n';
-    assert.deepEqual((await (await createShopWorld(compose, lives)).deploy()).after, { cache: 0, mail: 42 });
+    assert.deepEqual((await (await createShopWorld(compose, lives)).deploy()).after, { cache: 0, mail: 46 });
     const hurried = await createShopWorld(compose, lives);
     await hurried.deploy('--no-wait');
     assert.deepEqual(hurried.actions(), ['plan', 'begin', 'apply', 'end']);
