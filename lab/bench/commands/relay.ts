@@ -61,6 +61,5 @@ function describeCommand(body: string): Pick<RoundTrip, 'kind' | 'name'> {
     Parameters: { step = [], number = [] },
   } = SENT.parse(JSON.parse(body));
   const name = [DocumentName.split('-').slice(2, -1).join('-'), ...step, ...number, 'on', ...InstanceIds].join(' ');
-  // Nobody waits until a machine has closed a session, so that step costs only its call.
-  return { kind: step.includes('close') ? 'call' : 'command', name };
+  return { kind: step.includes('close') ? 'close' : 'command', name };
 }

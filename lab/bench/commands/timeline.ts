@@ -1,7 +1,10 @@
 /** Something that a command has waited for. The times are in milliseconds. */
 export interface RoundTrip {
-  /** `command`: an SSM command, from its sending to its result. `call`: any other call to AWS. */
-  readonly kind: 'command' | 'call';
+  /**
+   * `command`: an SSM command, from its sending to its result. `close`: the SSM command that ends a session, for whose
+   * result nobody waits. `call`: any other call to AWS.
+   */
+  readonly kind: 'command' | 'close' | 'call';
   readonly name: string;
   readonly start: number;
   end: number;

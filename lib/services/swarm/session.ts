@@ -55,7 +55,7 @@ export interface ManagerSession {
   hasLostPlan?(): boolean;
   /** The milliseconds since the session last sent a request. @default unknown */
   idleFor?(): number;
-  /** Whether a manager is holding back an answer as it was asked to, and that answer is not overdue. @default false */
+  /** Whether the time is still running that a manager was given to wait for a stack's next change. @default false */
   isWatching?(): boolean;
   /** The instance IDs of the Swarm's running machines when the session first connected. @default unknown */
   readonly machines?: readonly string[];
@@ -175,10 +175,9 @@ export async function openSession(
       overdueActions.delete(request.action);
       return answer;
     } catch (error) {
+      watchEndsAt = -Infinity;
       if (error instanceof LateAnswerError && usedConnection === connection) await noteLate(request.action, error);
       throw error;
-    } finally {
-      watchEndsAt = -Infinity;
     }
   };
 
