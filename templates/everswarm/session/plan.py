@@ -163,7 +163,7 @@ def plan(request):
         )
         server.shutdown()
     with open(os.path.join(SESSION, "writes"), "w", encoding="utf-8") as file:
-        json.dump(WRITES, file)
+        file.write(json.dumps(WRITES))
     now = state(request)
     specs = [write["body"] for write in WRITES if "refusal" in write]
     return {
