@@ -39,6 +39,7 @@ export const CI: readonly string[] = [
   'test/lib/controller/plan/reach.test.ts',
   'test/lib/controller/plan/scope.test.ts',
   'test/lib/infra/{constructs,custom-resources}/**',
+  'test/lib/services/swarm/fewer-commands.test.ts',
   'test/lib/services/swarm/session.test.ts',
   'test/lib/spec/cost/template.test.ts',
   'test/lib/spec/yaml/limits.test.ts',

@@ -8,7 +8,7 @@ import { openFunctionArchive, packFunctions } from '../../../../lib/infra/bundle
 import { cachedBundles } from '../../../../lib/infra/bundles/functions.ts';
 import { run } from '../../../support/command.ts';
 
-test("a stack trace of an unpacked function has our files and lines, and the names of a package's functions", async (t) => {
+test("an unpacked function's stack trace has our files and lines, and the SDK's names", async (t) => {
   const { path: root, write } = openProjectFolder(mkdtempSync(join(tmpdir(), 'everswarm-functions-')));
   t.after(() => rmSync(root, { recursive: true }));
   write('lib/fail.ts', "export function failToLaunch(): void {\n  throw new Error('no capacity');\n}\n");
