@@ -14,9 +14,11 @@ export const checkSameProject: ServiceRule = ({ name, spec }, { stack, results, 
   const { marks, isNamedByFolder } = results.origin;
   // The project labels of all the stack's services are read, and not just of one, because an unchanged service keeps
   // the label of an earlier deployment.
-  const runningProjects = known.services.flatMap(
-    ({ labels }) => (labels[STACK_LABEL] === stack && readMarks(labels[PROJECT_LABEL])) || [],
+  const projectLabels = known.services.flatMap(({ labels }) =>
+    labels[STACK_LABEL] === stack ? labels[PROJECT_LABEL] : [],
   );
+  // Equal labels are parsed once, because this rule runs for each of a stack's services.
+  const runningProjects = [...new Set(projectLabels)].flatMap((label) => readMarks(label) ?? []);
   const same = runningProjects.filter((former) => compareMarks(former, marks) === 'same');
   const merged = same.reduce((own, former) => mergeMarks(former, own), marks);
   const isNamed = (!isNamedByFolder && same.every((former) => former.isNamed)) || undefined;
