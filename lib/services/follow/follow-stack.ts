@@ -13,12 +13,12 @@ import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
 import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
 import {
+  type FollowedService,
   isRolledBack,
   isStopping,
   judgeServiceProgress,
   lacksMachineOrDisk,
   listFailedTasks,
-  type ReadinessDoubt,
   type ServiceProgress,
 } from './progress.ts';
 import { describeServiceProgress } from './progress-line.ts';
@@ -357,13 +357,4 @@ export function findServiceTrouble(
     // explain why it is down.
     task: service.stopped === undefined ? task : undefined,
   };
-}
-
-/** A service during a deployment. */
-export interface FollowedService {
-  readonly service: ServiceState;
-  readonly progress: ServiceProgress;
-  /** How much longer the service's tasks must stay up before the service counts as stable. */
-  readonly missing: Milliseconds;
-  readonly doubt?: ReadinessDoubt | undefined;
 }

@@ -4,7 +4,7 @@
  */
 
 import { type Milliseconds, SECOND } from '../../base/time.ts';
-import type { FollowedService } from './follow-stack.ts';
+import type { FollowedService } from './progress.ts';
 
 export const STACK_POLL_MS = SECOND;
 /** The wait while a service lacks tasks. Warnings and time limits for that service can be this much late. */

@@ -1,5 +1,5 @@
 import { DISK_LINKS } from '../../base/names.ts';
-import { MINUTE, SECOND, type Timestamp } from '../../base/time.ts';
+import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import { describeStop } from '../swarm/specs/stopped-service.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { describeExit, readExitCode } from '../swarm/task-exit.ts';
@@ -350,4 +350,13 @@ export interface FailureExcuse {
   readonly suppliers: readonly string[];
   /** The failures of tasks that are created before this time are tolerated. */
   readonly until: Timestamp;
+}
+
+/** A service during a deployment. */
+export interface FollowedService {
+  readonly service: ServiceState;
+  readonly progress: ServiceProgress;
+  /** How much longer the service's tasks must stay up before the service counts as stable. */
+  readonly missing: Milliseconds;
+  readonly doubt?: ReadinessDoubt | undefined;
 }

@@ -1,7 +1,6 @@
 import { type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import type { ServiceNeed } from '../compose/order/needs.ts';
-import type { FollowedService } from '../follow/follow-stack.ts';
-import { isLeftOver, listFailedTasks } from '../follow/progress.ts';
+import { type FollowedService, isLeftOver, listFailedTasks } from '../follow/progress.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
 /** Whether a condition of `depends_on` is met, is still open, or can no longer be met. */

@@ -4,13 +4,13 @@ import type { StartOrder } from '../compose/results.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { TroubledService } from '../follow/explain-tasks.ts';
 import {
-  type FollowedService,
   type FollowOptions,
   findServiceTrouble,
   followStack,
   type StackOutcome,
   type StackReading,
 } from '../follow/follow-stack.ts';
+import type { FollowedService } from '../follow/progress.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { hasServed, listWrittenServiceChanges, type StackChange } from '../model/stack-plan.ts';

@@ -77,7 +77,7 @@ def read_state(request: Json) -> Any:
     def overtaken() -> Any:
         return turn and releases_of(turn["stack"]).overtaken(turn["name"])
 
-    found = watch(request["wait"], lambda: state(request), lambda: bool(overtaken()))
+    found = watch(request["wait"], lambda: dict(state(request)), lambda: bool(overtaken()))
     return overtaken() or found
 
 
