@@ -19,6 +19,12 @@ const SERVICES: Readonly<Record<string, readonly [string, string, Partial<Listed
   'list-missing': [`--restart-condition none ${IMAGE} /none`, 'Failed', { wanted: 1, running: 0, isStarting: false }],
   'list-exits': [`--restart-delay 1s ${IMAGE} true`, 'Complete.*Complete', { wanted: 1, lastEnd: 0 }],
   'list-crashes': [`--restart-delay 1s ${IMAGE} sh -c 'exit 3'`, 'Failed.*Failed.*Failed', { wanted: 1, lastEnd: 3 }],
+  'list-unhealthy': [
+    `--constraint node.role==manager --health-cmd false --health-interval 1s ${IMAGE} ` +
+      `sh -c 'trap "exit 0" TERM; sleep 1d & wait'`,
+    'Complete',
+    { wanted: 1, lastEnd: 'unhealthy' },
+  ],
   'list-hungry': [
     `--restart-condition none --limit-memory 32M ${IMAGE} dd if=/dev/zero of=/dev/null bs=128M count=1`,
     'Failed\\|Complete',

@@ -43,7 +43,7 @@ describe('bad deployments on real engines', { skip }, () => {
       const { code, stderr } = await deploy('kept', shop('8091:80', BAD_VERSIONS['fails its health check'], first));
       const { calls, failures } = await caller.stop();
       assert.equal(code, 1, stderr);
-      assert.match(stderr, /error: kept_web: Swarm rolled it back: unhealthy container/);
+      assert.match(stderr, /error: kept_web: Swarm rolled it back: .*after its health check had failed/);
       assert.match(stderr, /The health check ended with exit code 1, and wrote:\n.* 404 Not Found/);
       assert.match(stderr, /web +1 of 1 +the previous version is back/);
       assert.match(stderr, /everswarm rollback kept/);

@@ -14,10 +14,12 @@ export interface Version {
 const PAGES = 'mkdir -p /www/cgi-bin; echo up > /www/up';
 const HOME = `${PAGES}; echo shop > /www/index.html`;
 const SERVE = 'httpd -f -h /www -p';
+/** Most real servers answer SIGTERM with exit code 0, which Swarm records as `complete` even after failed checks. */
+const SERVE_GRACEFULLY = `trap "exit 0" TERM; ${SERVE} 80 & wait`;
 const ERROR_PAGE = String.raw`printf '#!/bin/sh\nprintf "HTTP/1.0 500 Error\\r\\n\\r\\n"\n' > /www/cgi-bin/index.cgi`;
 
 /** A good version whose home page is an upload. */
-export const WITH_UPLOAD = `${PAGES}; ln -s /uploads/photo /www/index.html; exec ${SERVE} 80`;
+export const WITH_UPLOAD = `${PAGES}; ln -s /uploads/photo /www/index.html; ${SERVE_GRACEFULLY}`;
 
 /** Those before `crashes when it is healthy` never become healthy. */
 export const BAD_VERSIONS = {
@@ -29,7 +31,6 @@ export const BAD_VERSIONS = {
     command: 'echo loading; exec tail /dev/zero',
     deploy: { resources: { limits: { memory: '16M' } } },
   },
-  // As most servers do, it answers SIGTERM with exit code 0.
   'never listens': { command: 'trap "exit 0" TERM; echo "waiting for the database"; sleep 9999 & wait' },
   'fails its health check': { healthcheck: 'wget -qO- http://127.0.0.1/ready' },
   'crashes when it is healthy': { command: `${HOME}; ${SERVE} 80 & sleep 5; echo "lost the database" >&2; exit 1` },
@@ -50,7 +51,7 @@ export interface Shop {
 export function composeOf({ image, port, host }: Shop, release: string, version: Version = {}): string {
   const {
     tag = 'good',
-    command = `${HOME}; exec ${SERVE} 80`,
+    command = `${HOME}; ${SERVE_GRACEFULLY}`,
     healthcheck = 'wget -qO- http://127.0.0.1/up',
   } = version;
   const web = {

@@ -42,6 +42,8 @@ export interface SwarmView {
   redeployService(via: string, name: string, change: Parameters<typeof redeployService>[3]): Promise<LogEntry>;
   /** From now on its containers exit after this many milliseconds. `undefined`: they keep running again. */
   crashService(via: string, name: string, after: number | undefined): Promise<LogEntry>;
+  /** Each container turns unhealthy after so many milliseconds, and exits with 0. `crashService` ends that. */
+  failHealthCheck(via: string, name: string, after: number): Promise<LogEntry>;
   removeService(via: string, name: string): Promise<LogEntry>;
   createSecret(via: string, name: string): Promise<LogEntry>;
   createConfig(via: string, name: string): Promise<LogEntry>;
@@ -108,7 +110,10 @@ export function createSwarmView(world: World, machine: (instanceId: string) => M
         ...(ports && { ports: publish(ports, { services: without(raft.head.state.services, service.id) }) }),
       })),
     redeployService: (via, name, to) => redeployService(world, engine(via), name, to),
-    crashService: (via, name, after) => crashService(world, engine(via), name, after),
+    crashService: (via, name, after) =>
+      crashService(world, engine(via), name, { crashesAfter: after, isUnhealthy: false }),
+    failHealthCheck: (via, name, after) =>
+      crashService(world, engine(via), name, { crashesAfter: after, isUnhealthy: true }),
     removeService: (via, name) =>
       change(via, `service ${name}`, (before) => {
         const service = [...before.services.values()].find((one) => one.name === name);

@@ -43,8 +43,10 @@ export interface ListedService {
   readonly isStarting: boolean;
   /** False if the service has the label `everswarm.notify=false`. */
   readonly isWatched: boolean;
-  /** True if one of the service's tasks has just exited with 0, and Swarm has started it again at once. */
+  /** True if the service is no server, its tasks keep exiting with 0, and Swarm starts them again at once. */
   readonly repeats?: true;
+  /** True if tasks with a health check exit with 0. Only their own machine knows whether the check had failed. */
+  readonly mayBeUnhealthy?: true;
   /**
    * True if the service lacks tasks only because a machine went down a few seconds ago. Until then, all its tasks ran.
    */

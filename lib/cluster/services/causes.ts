@@ -34,13 +34,13 @@ export function chooseServiceCommand({ name, cause }: { readonly name: string; r
     case 'proxy':
       return 'everswarm doctor';
     case 'exits':
-    case 'unhealthy':
     case 'no-answer':
       return `everswarm logs ${name}`;
     case 'tasks-missing':
     case 'no-suitable-machine':
     case 'no-ip-address':
     case 'start-fails':
+    case 'unhealthy':
     case 'killed':
       return `everswarm services ${name}`;
   }

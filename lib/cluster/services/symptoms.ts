@@ -88,15 +88,24 @@ function describeMissingTasks(service: ListedService): ServiceSymptom {
   const count = `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}`;
   const lack = (cause: ServiceCause, detail: string) =>
     ({ kind: 'tasks', cause, why: `${count} (${detail})` }) as const;
-  if (service.isAbandoned)
-    return lack('not-restarted', 'its task has stopped, and its restart_policy lets Swarm start no other one');
+  if (service.isAbandoned) {
+    const stop = lastEnd === 'unhealthy' ? 'its task has failed the health check' : 'its task has stopped';
+    return lack('not-restarted', `${stop}, and its restart_policy lets Swarm start no other one`);
+  }
   if (service.lacksIpAddress) return lack('no-ip-address', NO_IP_ADDRESS);
   if (unplaced > 0) return lack('no-suitable-machine', `no machine is suitable for ${unplaced}`);
-  if (lastEnd === undefined || service.isStarting) return { kind: 'tasks', cause: 'tasks-missing', why: count };
+  const hasFailed = lastEnd !== undefined || service.mayBeUnhealthy;
+  if (!hasFailed || service.isStarting) return { kind: 'tasks', cause: 'tasks-missing', why: count };
   return lack(findFailureCause(service), `the last one failed: ${describeLastFailure(service)}`);
 }
 
-function findFailureCause({ lastEnd, failsOn = [] }: ListedService): ServiceCause {
+function isProbablyUnhealthy({ mayBeUnhealthy, lastEnd = 0 }: ListedService): boolean {
+  return mayBeUnhealthy === true && lastEnd === 0;
+}
+
+function findFailureCause(service: ListedService): ServiceCause {
+  const { lastEnd, failsOn = [] } = service;
+  if (isProbablyUnhealthy(service)) return 'unhealthy';
   if (failsOn.length > 0 || lastEnd === 'rejected' || lastEnd === undefined) return 'start-fails';
   if (lastEnd === KILLED) return 'killed';
   return lastEnd === 'unhealthy' ? 'unhealthy' : 'exits';
@@ -125,7 +134,9 @@ export const KILLED = 137;
 /** Explains exit code 137. Docker itself kills only unhealthy and unwanted tasks, which are reported in other ways. */
 export const NO_MEMORY = 'killed, probably because it ran out of memory';
 
-function describeLastFailure({ lastEnd, failsOn = [] }: ListedService): string {
+function describeLastFailure(service: ListedService): string {
+  const { lastEnd, failsOn = [] } = service;
+  if (isProbablyUnhealthy(service)) return 'exit code 0: stopped, probably because the health check fails';
   if (failsOn.length === 0) return describeTaskEnd(lastEnd);
   const where = `${NO_START} on ${shortList(failsOn)}`;
   return lastEnd === 'rejected' ? where : `${describeTaskEnd(lastEnd)}; ${where}`;

@@ -86,6 +86,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
     isStarting: flags.includes('s'),
     isWatched: !flags.includes('q'),
     ...(flags.includes('a') && { repeats: true }),
+    ...(flags.includes('h') && { mayBeUnhealthy: true }),
     ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('x') && { isAbandoned: true }),
     ...(flags.includes('w') && { wasJustWhole: true }),

@@ -55,7 +55,10 @@ async function explainService(
     }),
     examineTask(containers, task),
   ]);
-  return { service: service.name, reason, ...diagnoseTask({ service, task, lines, facts, inheritsCheck }), unexamined };
+  const diagnosis = diagnoseTask({ service, task, lines, facts, inheritsCheck });
+  // Swarm reports only the exit code 0 of a server that Docker has stopped for its health check.
+  const cause = task.state === 'complete' && diagnosis.healthCheck ? ', after its health check had failed' : '';
+  return { service: service.name, reason: reason + cause, ...diagnosis, unexamined };
 }
 
 /** If the last failed task of a service was killed, this asks its machine whether it lacked memory. Never throws. */

@@ -12,6 +12,7 @@ from everswarm.engine import read_engine
 from everswarm.interrupted import has_server_port, interrupted_tasks, is_meant_to_end
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
+from everswarm.reports.health_checks import declares_check, judge_completed_tasks
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
@@ -31,6 +32,17 @@ def state(task: Json) -> str:
     return str(task["Status"].get("State"))
 
 
+def lifetime(task: Json) -> int:
+    return seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"])
+
+
+def was_restarted(slot: list[Json], index: int) -> bool:
+    """Whether Swarm replaced this task at once. A deployment runs a task again too, but later or with another spec."""
+    if index == 0 or slot[index - 1]["Spec"] != slot[index]["Spec"]:
+        return False
+    return seconds(slot[index - 1]["CreatedAt"]) - seconds(slot[index]["UpdatedAt"]) <= 2
+
+
 @dataclass
 class Service:
     """Judges the slots of a service. A slot is the list of its tasks, the newest first."""
@@ -40,6 +52,8 @@ class Service:
     now: int
     # The ids of the tasks that a shutdown of their machine has ended with exit code 0.
     interrupted: set[str]
+    # By the id of a task that exited with 0: whether its health check had failed, if this machine knows that.
+    unhealthy: dict[str, bool]
 
     def delay(self) -> int:
         policy = self.listed["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
@@ -57,21 +71,25 @@ class Service:
         wanted = [task for task in slot if task["DesiredState"] in ("running", "complete")]
         return any(state(task) == "running" and self.is_up(task) for task in wanted)
 
+    def was_unhealthy(self, task: Json) -> bool:
+        return self.unhealthy.get(task.get("ID", ""), False)
+
+    def may_have_been_unhealthy(self, task: Json) -> bool:
+        return state(task) == "complete" and self.unhealthy.get(task.get("ID", ""), declares_check(task))
+
+    def is_stopped_server(self, task: Json) -> bool:
+        """A server exits with 0 when it is stopped, which doesn't mean that its work is done."""
+        is_server = has_server_port(self.listed) or self.may_have_been_unhealthy(task)
+        return is_server and not is_meant_to_end(self.listed)
+
     def failures(self, slot: list[Json]) -> list[Json]:
         def is_brief(task: Json) -> bool:
-            lived = seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"]) - self.delay()
-            return lived < BRIEF and self.delay() < BRIEF
-
-        def is_restarted(index: int) -> bool:
-            """A deployment runs a finished task again too, but later or with another spec."""
-            if index == 0 or slot[index - 1]["Spec"] != slot[index]["Spec"]:
-                return False
-            return seconds(slot[index - 1]["CreatedAt"]) - seconds(slot[index]["UpdatedAt"]) <= 2
+            return lifetime(task) - self.delay() < BRIEF and self.delay() < BRIEF
 
         return [
             task for index, task in enumerate(slot)
-            if state(task) in ("failed", "rejected")
-            or (state(task) == "complete" and is_brief(task) and is_restarted(index))
+            if state(task) in ("failed", "rejected") or self.was_unhealthy(task)
+            or (state(task) == "complete" and is_brief(task) and was_restarted(slot, index))
         ]
 
     def is_abandoned(self, slot: list[Json]) -> bool:
@@ -82,7 +100,7 @@ class Service:
         policy = newest["Spec"].get("RestartPolicy") or {}
         if state(newest) == "complete":
             is_stopped_server = policy.get("Condition") == "on-failure" and has_server_port(self.listed)
-            return is_stopped_server or newest.get("ID") in self.interrupted
+            return is_stopped_server or self.was_unhealthy(newest) or newest.get("ID") in self.interrupted
         # A drain has ended it, and has used up the last attempt.
         return state(newest) == "shutdown" and bool(policy.get("MaxAttempts"))
 
@@ -92,11 +110,14 @@ class Service:
             return not self.is_abandoned(slot)
         if len(slot) < 2 or state(slot[0]) in ENDED or state(slot[1]) != "complete" or slot[1] in self.failures(slot):
             return False
-        return self.now - seconds(slot[0]["CreatedAt"]) <= self.delay() + BRIEF
+        is_waiting = self.now - seconds(slot[0]["CreatedAt"]) <= self.delay() + BRIEF
+        return is_waiting and (self.delay() >= BRIEF or self.repeats(slot))
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
         if any(seconds(task["UpdatedAt"]) >= seconds(self.listed["UpdatedAt"]) for task in self.failures(slot)):
+            return False
+        if self.keeps_failing_checks(slot):
             return False
         lost = [task for task in slot[:2] if task.get("NodeID") and state(task) not in ENDED]
         return state(slot[0]) not in ENDED and all(self.is_up(task) or self.is_drained(task) for task in lost)
@@ -150,14 +171,21 @@ class Service:
         recent = [[task for task in self.failures(slot) if age(task) < FORGOTTEN][:3] for slot in slots]
         return max(filter(None, recent), key=rank, default=[])
 
-    def repeats(self, slot: list[Json]) -> bool:
-        """Whether a task has exited with 0 after a short run a short while ago, and the next has followed."""
-        if len(slot) < 2 or state(slot[0]) in ENDED or state(slot[1]) != "complete" or self.delay() >= BRIEF:
+    def has_just_exited(self, slot: list[Json], times: int) -> bool:
+        """Whether so many tasks in a row have exited with 0 after a short run, and the next has followed at once."""
+        if len(slot) <= times or state(slot[0]) in ENDED or self.delay() >= BRIEF:
             return False
-        began, ended = seconds(slot[1]["CreatedAt"]), seconds(slot[1]["UpdatedAt"])
-        # A deployment runs a finished task again too, but later or with another spec.
-        is_restarted = slot[0]["Spec"] == slot[1]["Spec"] and seconds(slot[0]["CreatedAt"]) - ended <= 2
-        return is_restarted and max(ended - began, self.now - ended) < FORGOTTEN
+        are_restarted = all(state(slot[at]) == "complete" and was_restarted(slot, at) for at in range(1, times + 1))
+        return are_restarted and max(lifetime(slot[1]), self.now - seconds(slot[1]["UpdatedAt"])) < FORGOTTEN
+
+    def keeps_failing_checks(self, slot: list[Json]) -> bool:
+        return self.has_just_exited(slot, 2) and self.may_have_been_unhealthy(slot[1])
+
+    def repeats(self, slot: list[Json]) -> bool:
+        """A single exit after more than a minute proves nothing, because a reboot ends a database in the same way."""
+        if not self.has_just_exited(slot, 1) or self.is_stopped_server(slot[1]):
+            return False
+        return lifetime(slot[1]) < 2 * BRIEF or self.has_just_exited(slot, 2)
 
     def lacks_address(self, task: Json) -> bool:
         is_wanted = task["DesiredState"] in ("ready", "running", "complete")
@@ -185,6 +213,7 @@ class Service:
             "j": SCHEDULE in labels or RUN in labels,
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
+            "h": any(map(self.may_have_been_unhealthy, failures[:1])) or any(map(self.keeps_failing_checks, lacking)),
             "n": lacks_address,
             "x": any(map(self.is_abandoned, lacking)),
             "w": self.was_just_whole(slots),
@@ -193,9 +222,10 @@ class Service:
         ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)
         changed = max(0, self.now - seconds(self.listed["UpdatedAt"]))
         starts = failed_starts(list(filter(self.is_up, tasks)), self.now)
+        end = end_of(failures[0], self.was_unhealthy(failures[0])) if failures else ""
         words = [
             spec["Name"], mode, wanted, running, done, unplaced, changed,
-            "".join(flag for flag, is_set in flags.items() if is_set), ages, end_of(failures[0]) if failures else "",
+            "".join(flag for flag, is_set in flags.items() if is_set), ages, end,
             *starts, *map(json_line, visits),
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
@@ -205,9 +235,9 @@ class Service:
         return urgency, " ".join(str(word) or "-" for word in words)
 
 
-def end_of(task: Json) -> str:
+def end_of(task: Json, was_unhealthy: bool) -> str:
     status = task["Status"]
-    if "unhealthy container" in str(status.get("Err")):
+    if was_unhealthy or "unhealthy container" in str(status.get("Err")):
         return "unhealthy"
     code = int((status.get("ContainerStatus") or {}).get("ExitCode", 0))
     return str(code) if 0 < code <= 255 or state(task) == "complete" else "rejected"
@@ -230,7 +260,9 @@ def main() -> None:
         tasks.setdefault(task.get("ServiceID", ""), []).append(task)
     now = int(time.time())
     interrupted = interrupted_tasks(services, all_tasks, list(nodes.values()))
-    judged = {one["ID"]: Service(one, nodes, now, interrupted) for one in services}
+    staying = [task for one in services if not is_meant_to_end(one) for task in tasks.get(one["ID"], [])]
+    unhealthy = judge_completed_tasks(staying)
+    judged = {one["ID"]: Service(one, nodes, now, interrupted, unhealthy) for one in services}
     visits: Json = {}
     if sites and any({ADDRESS, PRIVATE_ADDRESS} & {*labels_of(one)} for one in services):
         # Only now, because TLS takes long to load.

@@ -33,6 +33,7 @@ interface Given {
   readonly tasks: readonly Task[];
   readonly spec?: object;
   readonly delay?: number;
+  readonly hasCheck?: boolean;
 }
 
 const runs = (more: Partial<Task> = {}): Task => ({ state: 'running', desired: 'running', ages: [900, 890], ...more });
@@ -46,6 +47,8 @@ const rejected = (age: number, status = {}): Task => ({ state: 'rejected', ages:
 const failedStart = (age: number, runsElsewhere = false) => ({
   failedStarts: [{ nodeId: 'up', age, runsElsewhere, vxlans: [] }],
 });
+/** The manager can inspect the containers `sick` and `well`. */
+const local = (ContainerID: 'sick' | 'well') => ({ status: { ContainerStatus: { ContainerID, ExitCode: 0 } } });
 const replicas = (Replicas: number) => ({ Mode: { Replicated: { Replicas } } });
 const GLOBAL = { Mode: { Global: {} } };
 
@@ -57,7 +60,9 @@ async function listed(given: Readonly<Record<string, Given>>) {
   });
   const tasks = Object.entries(given).flatMap(([ServiceID, one]) =>
     one.tasks.map(({ state, ages, desired = 'shutdown', slot = 1, node = 'up', status }, Index) => ({
-      ...{ ServiceID, Version: { Index }, Spec: {}, CreatedAt: ago(ages[0]), UpdatedAt: ago(ages[1]) },
+      ...{ ServiceID, Version: { Index }, CreatedAt: ago(ages[0]), UpdatedAt: ago(ages[1]) },
+      ID: `${ServiceID}-${Index}`,
+      Spec: one.hasCheck ? { ContainerSpec: { Healthcheck: { Test: ['CMD', 'true'] } } } : {},
       ...{ DesiredState: desired, Status: { State: state, ...status } },
       ...(one.spec !== GLOBAL && { Slot: slot }),
       ...(node !== '' && { NodeID: node }),
@@ -67,10 +72,13 @@ async function listed(given: Readonly<Record<string, Given>>) {
   await made.serveEngine();
   for (const [name, list] of Object.entries({ services, tasks, nodes: NODES }))
     await made.put(name, JSON.stringify(list));
+  for (const [name, FailingStreak] of Object.entries({ sick: 3, well: 0 }))
+    await made.put(name, JSON.stringify({ Config: {}, State: { Health: { Status: 'unhealthy', FailingStreak } } }));
   await made.stub('systemctl', 'echo active');
   await made.stub(
     'curl',
     `case "$*" in */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
+      */sick/json) cat sick ;; */well/json) cat well ;;
       */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
   );
   const clock = `import time\ntime.time = lambda: ${NOW / 1000}\n`;
@@ -156,6 +164,22 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { wanted: 0, failures: [], repeats: true },
   ],
   'has-seeded-again': [{ tasks: [exits(0, [60, 20]), runs({ ages: [20, 14] })] }, { running: 1, repeats: true }],
+  'was-stopped-by-a-reboot': [
+    { tasks: [exits(0, [600, 2], local('well')), waits(2)] },
+    { wanted: 1, failures: [], isStarting: true },
+  ],
+  'exits-with-0-when-it-is-unhealthy': [
+    { tasks: [exits(0, [600, 2], local('sick')), waits(2)] },
+    { wanted: 1, failures: [2_000], lastEnd: 'unhealthy' },
+  ],
+  'was-unhealthy-and-is-not-restarted': [
+    { tasks: [exits(0, [600, 2], local('sick'))] },
+    { wanted: 1, isAbandoned: true },
+  ],
+  'may-be-unhealthy-on-another-machine': [
+    { hasCheck: true, tasks: [exits(0, [200, 101]), exits(0, [101, 2]), waits(2)] },
+    { wanted: 1, isStarting: false, mayBeUnhealthy: true },
+  ],
   'runs-each-hour': [
     { delay: 3600, tasks: [exits(0, [902, 900]), waits(900)] },
     { wanted: 0, done: 1 },

@@ -25,6 +25,7 @@ function lineOf(state: SwarmState, service: ServiceRecord, now: number): string 
   const isStarting = running < replicas && failedAt.every((at) => at < changedAt) && lostAt < changedAt;
   const flags = Object.entries({
     u: updater !== undefined,
+    h: service.isUnhealthy === true && failures.length > 0,
     s: isStarting,
     w: running < replicas && age(service.wholeUntil ?? -Infinity) <= 25,
     q: labels[NOTIFY_LABEL.key] === NOTIFY_LABEL.off || RUN_LABEL in labels,
@@ -41,7 +42,8 @@ function lineOf(state: SwarmState, service: ServiceRecord, now: number): string 
     );
     return [`${nodeId}:${Math.max(1, age(newest))}:${runsElsewhere && older.length > 0 ? 'e' : '-'}:${VXLAN_ID}`];
   });
-  const end = rejections.some(([, [newest]]) => newest === failedAt[0]) ? 'rejected' : 1;
+  const exitCode = service.isUnhealthy ? 0 : 1;
+  const end = rejections.some(([, [newest]]) => newest === failedAt[0]) ? 'rejected' : exitCode;
   const ends = failures.length === 0 ? ['-', '-'] : [failures.join(), end];
   return [name, 'replicated', replicas, running, 0, unplaced, age(changedAt), flags || '-', ...ends, ...starts].join(
     ' ',

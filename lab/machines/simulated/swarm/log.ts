@@ -127,6 +127,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly crashes?: readonly { readonly nodeId: string; readonly at: number }[] | undefined;
   /** Milliseconds after which each of its containers exits with 1. @default they keep running */
   readonly crashesAfter?: number | undefined;
+  /** True if they are stopped for failed health checks instead, and exit with 0 as most servers do. @default false */
+  readonly isUnhealthy?: boolean;
   /** When one of its replicas failed the last three times, the newest first. @default never */
   readonly failedAt?: readonly number[] | undefined;
   /** By node id: when the node rejected its last tasks, the newest first. A start there ends the list. @default never */

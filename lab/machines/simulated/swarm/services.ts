@@ -90,11 +90,16 @@ export function redeployService(
 }
 
 /** Lets a service's containers exit after some milliseconds, or no longer. Its spec stays. @throws SwarmError */
-export function crashService(world: World, via: Engine, name: string, after: number | undefined): Promise<LogEntry> {
+export function crashService(
+  world: World,
+  via: Engine,
+  name: string,
+  fault: Pick<ServiceRecord, 'crashesAfter' | 'isUnhealthy'>,
+): Promise<LogEntry> {
   return write(world, via, `service ${name}`, (before) => {
     const service = [...before.services.values()].find((one) => one.name === name);
     if (service === undefined) throw new SwarmError('NotFound', `no such service: ${name}`);
-    return changeService(before, service.id, { crashesAfter: after, changedAt: service.changedAt });
+    return changeService(before, service.id, { ...fault, changedAt: service.changedAt });
   });
 }
 
