@@ -42,7 +42,7 @@ export function hintForCommand(word: string, parent: string): string | undefined
  */
 function suggestCommand(word: string, parent: string): string | undefined {
   const isGroup = parent === '' || GROUPS.some((group) => group === parent);
-  const known = (isGroup ? [parent, '', ...GROUPS] : [parent]).flatMap(subcommandsOf);
+  const known = (isGroup ? [parent, '', ...GROUPS, 'volumes'] : [parent]).flatMap(subcommandsOf);
   const suggestion = (parent === '' ? COMPOSE_EQUIVALENTS.get(word) : undefined) ?? suggest(word, known.map(lastWord));
   const title = known.find((candidate) => lastWord(candidate) === suggestion);
   return title?.destroys ? undefined : title?.name;

@@ -74,8 +74,12 @@ function typeLines({ processor, fallbackTypes = [] }: SpecChoices, prices?: OwnP
   const first = PROCESSORS[processor];
   const line = `    instanceType: ${first}`;
   if (fallbackTypes.length === 0) return [line];
-  const price = (type: string) => `$${monthlyPrice(type, prices)?.toFixed(0)}`;
-  const cost = `${fallbackTypes.map(price).join(' or ')} a month instead of ${price(first)}`;
+  // Only the difference is named, because a bare instance's price would contradict what `init` has said of a machine.
+  const describeDifference = (type: string) => {
+    const more = Math.round((monthlyPrice(type, prices) ?? 0) - (monthlyPrice(first, prices) ?? 0));
+    return `$${Math.abs(more)} ${more < 0 ? 'less' : 'more'}`;
+  };
+  const cost = `${fallbackTypes.map(describeDifference).join(' or ')} a month`;
   return [line, `    fallbackTypes: [${fallbackTypes.join(', ')}] # only if EC2 has no ${first}: ${cost}`];
 }
 

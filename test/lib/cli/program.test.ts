@@ -122,6 +122,7 @@ describe('the command line', () => {
     const it = await createCliWorld();
     const wrong: readonly (readonly [readonly string[], RegExp])[] = [
       [['statsu'], /Did you mean status/],
+      [['backup'], /Did you mean volumes backup\?/],
       [['evnts'], /Did you mean cluster events\?/],
       [['cluster', 'status'], /Did you mean status\?/],
       [['stop', 'web'], /everswarm scale SERVICE=0/],

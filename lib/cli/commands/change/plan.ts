@@ -6,7 +6,7 @@ import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCustomPrices } from '../../system/own-prices.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { print } from '../../terminal/output.ts';
+import { print, printNotes } from '../../terminal/output.ts';
 import { costChangeLines } from '../../views/cost-view.ts';
 import { needsDeployment, previewLines, summarisePreview } from '../../views/preview-view.ts';
 import { refreshLines } from '../../views/services/data-view.ts';
@@ -67,9 +67,11 @@ export const planCommand: CommandDefinition = {
         ];
       },
     });
-    return needsDeployment(preview) || preview.refused.some(({ code }) => FAILING_REFUSALS.includes(code))
-      ? EXIT.failed
-      : EXIT.done;
+    const isRefused = preview.refused.some(({ code }) => FAILING_REFUSALS.includes(code));
+    if (!isRefused && !needsDeployment(preview)) return EXIT.done;
+    const why = isRefused ? 'a part of this change is refused' : 'only `npx cdk deploy` can apply this change';
+    printNotes(context, [`the exit code is ${EXIT.failed}, because ${why}`]);
+    return EXIT.failed;
   },
 };
 

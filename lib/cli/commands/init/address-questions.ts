@@ -81,7 +81,7 @@ export async function askZoneOrCertificate(
   }
   const { zoneInAccount, fallback, later } = await proposeProof(typed === undefined ? account : undefined, domain);
   const caddyObstacle = (options.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
-  const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy}`;
+  const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy} in all`;
   return await ask<DomainProof | typeof CADDY | undefined>({
     flag,
     flagValue: typed,

@@ -292,7 +292,7 @@ function askProcessor(
     hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${LOCAL_PROCESSOR}.` : ''}`,
     choices: ALL_PROCESSORS.map((architecture) => ({
       lead: architecture,
-      text: `${monthly(price(architecture))} for each machine (${PROCESSORS[architecture]})`,
+      text: `${monthly(price(architecture))} for each machine (${PROCESSORS[architecture]}), with disks and IP address`,
     })),
     fallback: chooseDefaultProcessor(interview),
     read: (answer) => parseProcessor(answer) ?? new RefusedAnswer(ALL_PROCESSORS.join(' or ')),

@@ -1,5 +1,6 @@
 import { counted } from '../../../base/text/words.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
+import { describeUnservedPorts } from '../../../services/compose/loopback-ports.ts';
 import { diskPrice, SAMPLE_DISK } from '../../../spec/cost/disk-items.ts';
 import { formatDollars } from '../../../spec/cost/dollars.ts';
 import { estimateCost } from '../../../spec/cost/estimate.ts';
@@ -83,6 +84,7 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
         ? []
         : wrapAfterLead('AWS      ', `${describeRecordedLocation(location)}, as cdk.json records`, columns)),
       ...(address === undefined ? [] : wrapAfterLead('Public   ', describeAddress(address), columns)),
+      ...listClosedPorts(address).flatMap((text) => wrapAfterLead('Closed   ', text, columns)),
       ...(created.length > 0 ? wrapAfterLead('Backups  ', describeBackups(outcome), columns) : []),
       ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
       ...notes.flatMap((note) => {
@@ -99,6 +101,15 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
 
 function describeAddress({ service, port, host }: NewAddress): string {
   return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
+}
+
+function listClosedPorts(address: NewAddress | undefined): readonly string[] {
+  if (address === undefined) return [];
+  const { name, ports } = address.service;
+  return describeUnservedPorts(
+    name,
+    ports.filter(({ target }) => target !== address.port).map(({ outside }) => outside),
+  );
 }
 
 function describeBackups({ spec, prices }: InitOutcome): string {

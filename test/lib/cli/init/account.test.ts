@@ -88,7 +88,7 @@ describe('the check of an account', () => {
     const { account, others } = await createAccount({ missingTypes: { 'us-east-1a': ['c6g.large'] } });
     const fallbackTypes = chooseFallbackTypes('arm64', await account.offeringsOf(CANDIDATES.arm64));
     const text = specFile({ name: 'shop', processor: 'arm64', machines: 1, fallbackTypes });
-    assert.match(text, /fallbackTypes: \[t4g.medium, c7g.large\] # .* \$25 or \$53 a month instead of \$12\n/);
+    assert.match(text, /fallbackTypes: \[t4g.medium, c7g.large\] # .* \$12 more or \$41 more a month\n/);
     assert.match(await others({ machines: 1, fallbackTypes: ['c6g.large'] }), /^problem machines: c6g.large is not/);
     for (const processor of ['arm64', 'amd64'] as const) {
       const all = { name: 'shop', processor, machines: 4, fallbackTypes: CANDIDATES[processor] };

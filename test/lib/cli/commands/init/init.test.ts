@@ -78,7 +78,7 @@ describe('init', () => {
     assert.equal(exit, 0, said);
     assert.match(
       said,
-      /without a load balancer, \$25 a month\n.*1 machine, about \$25 a month.*an A record.*https:\/\/shop/s,
+      /without a load balancer, \$25 a month in all\n.*1 machine, about \$25 a month.*an A record.*https:\/\/shop/s,
     );
     const example = (path: string) =>
       readFileSync(join(import.meta.dirname, '../../../../../examples/one-machine', path), 'utf8');
