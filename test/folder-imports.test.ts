@@ -127,7 +127,8 @@ describe('the folders of the product', () => {
       'lib/operate/disks/in-words.ts',
       'lib/operate/disks/backup-protection.ts',
       'lib/operate/events',
-      'lib/operate/overview/findings.ts',
+      'lib/operate/overview/headline.ts',
+      'lib/operate/overview/requested-states.ts',
       'lib/cluster/diagnosis',
       'lib/cluster/waits/waits.ts',
       'lib/controller/notify/message.ts',
@@ -241,6 +242,7 @@ const INNER_FILES_OF_CLI = {
     'swarm/terminal/tunnel',
   ],
   'to write the files of `init`': [
+    'compose/loopback-ports',
     'compose/mounts/evidence/ignore-file',
     'compose/read/merge',
     'compose/read/read-compose',

@@ -114,6 +114,8 @@ export interface CommandContext {
    * on the screen. It is true in a terminal, unless the user has passed `--verbose`.
    */
   readonly isBrief: boolean;
+  /** True with `--verbose`, which also repeats the notes of earlier plans. */
+  readonly isVerbose: boolean;
   readonly format: OutputFormat;
   /** Colours results, if standard output may have colours. */
   readonly paint: Paint;

@@ -14,7 +14,7 @@ import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
-import { note } from './terminal/output.ts';
+import { note, noteWithoutBrokenWords } from './terminal/output.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
 import { parseTypedDuration } from './terminal/times.ts';
@@ -90,6 +90,7 @@ function createContext(
     // Whether progress is shown in one line that overwrites itself, which only suits a person at a terminal. If the
     // text output goes into a pipe, as with `deploy | tee`, it is probably kept as a log, so every message is printed.
     isBrief: live.isOn && !verbose && (world.terminal.columns !== undefined || output !== 'table'),
+    isVerbose: verbose,
     format: output,
     paint: painter(world.terminal.color && output === 'table'),
     yes,
@@ -145,7 +146,7 @@ function printError(
   const isUnconfirmed = error instanceof CliError && exit === EXIT.unconfirmed;
   const lead = isUnconfirmed ? '' : paint('bad', 'error: ');
   for (const line of wrapAfterLead(lead, first, terminal.noteColumns)) terminal.note(line);
-  for (const line of rest) terminal.note(line);
+  for (const line of rest) noteWithoutBrokenWords({ terminal }, line);
   if (remedy) for (const line of wrapAfterLead('  ', hide(remedy), terminal.noteColumns)) terminal.note(line);
   return exit;
 }

@@ -16,6 +16,7 @@ export const SWARM_EVENT = {
   actionHeld: 'Action Held',
   clusterWhole: 'Cluster Whole',
   serviceDown: 'Service Down',
+  serviceStillDown: 'Service Still Down',
   serviceBack: 'Service Back',
   serviceWarning: 'Service Warning',
   jobFailed: 'Job Failed',
@@ -108,6 +109,8 @@ export interface SwarmEventDetail {
   readonly rule?: string;
   /** The first 50 services that `Service Down` or `Service Back` is about. */
   readonly services?: readonly ServiceNews[];
+  /** In `Service Down` and `Service Still Down`: the causes and what to do, as paragraphs for people. */
+  readonly advice?: readonly string[];
   readonly job?: JobNews;
   readonly warning?: WarningNews;
   /** How many services, or how many runs of the job, the event is about. */

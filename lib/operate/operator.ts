@@ -110,6 +110,7 @@ export async function logDecision(
     readonly mounts?: EventRecord['mounts'];
     readonly setback?: EventRecord['setback'];
     readonly next?: EventRecord['next'];
+    readonly failure?: EventRecord['failure'];
     readonly down?: EventRecord['down'];
   },
 ): Promise<void> {

@@ -103,7 +103,7 @@ describe('a reader of "Getting started", with the installed package', { skip: aw
   const isBack = (said: string): boolean => {
     const screen = said.slice(said.lastIndexOf(` in ${LAB_REGION.region}: `));
     const isShown = instances().some(({ instanceId }) => instanceId !== lost && screen.includes(instanceId));
-    return isShown && /^ in \S+ all services run, cluster whole/.test(screen);
+    return isShown && /^ in \S+ all services run, cluster healthy/.test(screen);
   };
 
   async function follow(command: string, signal: AbortSignal): Promise<string> {

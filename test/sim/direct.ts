@@ -119,6 +119,8 @@ const ANSWERS: Readonly<Record<string, (answer: XmlElement) => object>> = {
   GetEbsDefaultKmsKeyId: (answer) => ({ KmsKeyId: text(answer['kmsKeyId']) }),
   RebootInstances: () => ({}),
   RunInstances: (answer) => ({ Instances: elements(answer['instancesSet']).map(instance) }),
+  StartInstances: () => ({}),
+  StopInstances: () => ({}),
   TerminateInstances: () => ({}),
   CreateTags: () => ({}),
   DeleteTags: () => ({}),

@@ -108,11 +108,20 @@ export class MessageRules {
         for (const { at, notice } of isStored ? events : []) {
           const services = notice?.services ?? [];
           this.messages.push(`${notice?.type}: ${services.map(({ name }) => name).join(' ')}`);
-          for (const one of services) this.#heard(one, notice?.type === SWARM_EVENT.serviceDown, at);
+          for (const one of services) {
+            if (notice?.type === SWARM_EVENT.serviceStillDown) this.#heardAgain(one, at);
+            else this.#heard(one, notice?.type === SWARM_EVENT.serviceDown, at);
+          }
         }
         return isStored;
       },
     };
+  }
+
+  /** The call for a person must follow `Service Down`, and must be just as true. */
+  #heardAgain(news: ServiceNews, at: number): void {
+    if (!this.#told.delete(news.name)) this.#parts.report('no-false-message', `${news.name} is "still" down at first`);
+    this.#heard(news, true, at);
   }
 
   #heard({ name, kind, why }: ServiceNews, isDown: boolean, at: number): void {

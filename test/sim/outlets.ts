@@ -21,7 +21,12 @@ interface OutletParts {
   report(rule: string, what: string): void;
 }
 
-const MAILED: readonly string[] = [SWARM_EVENT.serviceDown, SWARM_EVENT.actionHeld];
+const MAILED: readonly string[] = [
+  SWARM_EVENT.serviceDown,
+  SWARM_EVENT.serviceStillDown,
+  SWARM_EVENT.serviceWarning,
+  SWARM_EVENT.actionHeld,
+];
 
 function messageFor(entry: PutEventsRequestEntry, findings: readonly ClusterFinding[]): NotifyMessage | undefined {
   const { Source, DetailType = '', Detail = '', Time } = entry;

@@ -52,11 +52,14 @@ export class Trial {
   readonly #files = ['compose.yaml'];
   #hasStored = false;
   #disks = 0;
+  /** The output of all commands so far, because a note appears only in the first plan that it applies to. */
+  #transcript = '';
 
   /** @param balancer the name of the cluster's load balancer, if it has one */
   constructor(app: App, bench: Bench, balancer: string | undefined) {
     const { stage, progress, directory, verbose } = bench;
     const onEnded = ({ transcript }: Ended): void => {
+      this.#transcript += transcript;
       this.#disks += transcript.match(/new disk for /g)?.length ?? 0;
       progress.say(
         `${app.name}: ${verbose ? transcript.replaceAll('\n', '\n    ') : transcript.split('\n', 1).join()}`,
@@ -166,7 +169,7 @@ export class Trial {
     if (client === undefined) return;
 
     const { sent, failures } = await client.stop();
-    const isAnnounced = announcesPause({ stdout, transcript }, server ?? '');
+    const isAnnounced = announcesPause({ stdout, transcript: this.#transcript }, server ?? '');
     this.failedRequests.set(column, `${failures.length} of ${sent}${isAnnounced ? ', announced' : ''}`);
     if (isSeamless && isAnnounced) this.#score.falseAlarms.push(`the plan announces a pause of ${server}`);
     if (sent > 0 && (failures.length === 0 || (isAnnounced && !isSeamless))) return;

@@ -94,7 +94,7 @@ async function breakSite(project: Project, outside: Outside): Promise<void> {
   const brokenAt = progress.seconds;
   assert.equal((await failing).code, 1);
   progress.say(`deploy ended ${Math.round(progress.seconds - brokenAt)} s after the first 503`);
-  assert.match((await project.everswarm('status')).text, /1 service in trouble.*status 503/);
+  assert.match((await project.everswarm('status')).text, /a release of \S+ has failed.*status 503/);
   assert.equal((await project.everswarm('rollback', '--yes')).code, 0);
 
   progress.heading('Deploying it with --rollback');

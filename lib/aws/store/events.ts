@@ -1,6 +1,7 @@
 /** The events that the cluster's DynamoDB table keeps in its log, and their schemas. */
 import * as z from 'zod';
 import { printableLine } from '../../base/text/printable.ts';
+import { RELEASE_FAILURE } from '../../cluster/services/failed-releases.ts';
 import { count, type Stored, time } from '../../cluster/stored.ts';
 import {
   type EventNotice,
@@ -41,6 +42,7 @@ const NOTICE: z.ZodType<EventNotice> = z.object({
   services: z
     .array(z.object({ name: cleanText, kind: z.enum(TROUBLE_KINDS), why: cleanText, since: z.string() }))
     .optional(),
+  advice: z.array(cleanText).optional(),
   job: z
     .object({
       name: cleanText,
@@ -103,6 +105,8 @@ export const EVENT = z.object({
   mounts: STACK_MOUNTS.optional(),
   /** For a failed `deploy` that has left services down: the command that is most likely to bring them back. */
   next: cleanText.optional(),
+  /** In a `deploy` event: how this release has failed, or the earlier release that this one tries to get over. */
+  failure: RELEASE_FAILURE.optional(),
   /** In an `outage` event, the full names of the services that are down. */
   down: z.array(cleanText).readonly().optional(),
   /**

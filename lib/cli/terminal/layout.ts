@@ -65,9 +65,25 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
     }
   }
   lines.push(line);
-  return lines.map((wrappedLine, index) =>
-    (index === 0 ? lead + wrappedLine : ' '.repeat(indent) + wrappedLine).trimEnd(),
+  return lines.flatMap((wrappedLine, index) => {
+    // A long name, such as an image's, moves to the left, because the terminal would otherwise break it.
+    const free = columns - widthOf(wrappedLine);
+    const margin = free >= 0 ? Math.min(indent, free) : indent;
+    const indented = (' '.repeat(margin) + wrappedLine).trimEnd();
+    if (index > 0 || lead.trim() === '') return indented;
+    return margin === indent ? (lead + wrappedLine).trimEnd() : [lead.trimEnd(), indented];
+  });
+}
+
+const NO_BREAK_SPACE = '\u00a0';
+
+/** Wraps like `wrapAfterLead`, but keeps each command in backticks on one line if it fits, so that people can copy it. */
+export function wrapAdvice(lead: string, text: string, columns: number | undefined): string[] {
+  const fits = (command: string) => widthOf(lead + command) < (columns ?? 0);
+  const joined = text.replace(/`[^`]*`/g, (command) =>
+    fits(command) ? command.replaceAll(' ', NO_BREAK_SPACE) : command,
   );
+  return wrapAfterLead(lead, joined, columns).map((line) => line.replaceAll(NO_BREAK_SPACE, ' '));
 }
 
 /**

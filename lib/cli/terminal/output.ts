@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { Mask } from '../../base/text/mask.ts';
 import { isRemark, type Note } from '../../base/text/remarks.ts';
-import { wrapAfterLead } from './layout.ts';
+import { wrapAdvice, wrapAfterLead } from './layout.ts';
 import { plainData } from './plain.ts';
 import { painter } from './style.ts';
 import type { OutputFormat, Terminal } from './terminal.ts';
@@ -73,4 +73,13 @@ export function printScope(
 /** Writes a wrapped line of progress. */
 export function note({ terminal }: OutputTarget, text: string): void {
   for (const line of wrapAfterLead('', text, terminal.noteColumns)) terminal.note(line);
+}
+
+/** Writes a text that has its own lines and indentation. A line is wrapped only where the terminal would break it. */
+export function noteWithoutBrokenWords({ terminal }: OutputTarget, text: string): void {
+  for (const line of text.split('\n')) {
+    const words = line.trimStart();
+    const margin = line.slice(0, line.length - words.length);
+    for (const part of wrapAdvice(margin, words, terminal.noteColumns)) terminal.note(part);
+  }
 }

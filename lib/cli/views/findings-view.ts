@@ -1,6 +1,9 @@
-import { type ClusterFinding, describeCause } from '../../cluster/diagnosis/finding.ts';
+import { describeCause } from '../../cluster/diagnosis/finding.ts';
 import { selectHeadlineFindings } from '../../operate/overview/findings.ts';
-import { wrapAfterLead } from '../terminal/layout.ts';
+import { chooseFindingTone, type OverviewHeadline, sortWorstFirst } from '../../operate/overview/headline.ts';
+import type { ClusterOverview } from '../../operate/overview/overview.ts';
+import { describeRequestedStates } from '../../operate/overview/requested-states.ts';
+import { wrapAdvice, wrapAfterLead } from '../terminal/layout.ts';
 import type { Paint, TextTone } from '../terminal/style.ts';
 
 interface FindingsLook {
@@ -12,31 +15,37 @@ interface FindingsLook {
 /** The most problems that `status` shows without `--all`, because more would push the machines off the screen. */
 const MAX_SHOWN = 3;
 
-const MARKS: Readonly<Record<ClusterFinding['severity'], { readonly mark: string; readonly tone: TextTone }>> = {
-  error: { mark: '✗', tone: 'bad' },
-  warning: { mark: '!', tone: 'busy' },
-  note: { mark: '…', tone: 'faint' },
+const MARKS: Readonly<Record<OverviewHeadline['tone'], { readonly mark: string; readonly tone: TextTone }>> = {
+  bad: { mark: '✗', tone: 'bad' },
+  unsure: { mark: '!', tone: 'busy' },
+  busy: { mark: '…', tone: 'busy' },
+  off: { mark: '·', tone: 'plain' },
+  good: { mark: '✓', tone: 'good' },
 };
+
+export function paintHeadline({ text, tone }: OverviewHeadline, paint: Paint): string {
+  return paint(MARKS[tone].tone, text);
+}
 
 /**
  * Formats the list of problems at the top of `everswarm status`. Each entry names a cause, its effect, and what the
- * user should do next. Returns no lines if nothing is wrong.
+ * user should do next. The states that a person has asked for follow.
  */
-export function findingLines(
-  findings: readonly ClusterFinding[],
-  { paint, columns, all }: FindingsLook,
-): readonly string[] {
-  const causes = selectHeadlineFindings(findings);
+export function findingLines(overview: ClusterOverview, { paint, columns, all }: FindingsLook): readonly string[] {
+  const causes = sortWorstFirst(selectHeadlineFindings(overview.findings));
   const shown = all ? causes : causes.slice(0, MAX_SHOWN);
   const lines = shown.flatMap((finding) => {
-    const { severity, effect, nextStep } = finding;
-    const { mark, tone } = MARKS[severity];
+    const { effect, nextStep } = finding;
+    const { mark, tone } = MARKS[chooseFindingTone(finding)];
     return [
       ...wrapAfterLead(`${paint(tone, mark)} `, `${describeCause(finding)} ${effect}`, columns),
-      ...wrapAfterLead('  → ', nextStep.text, columns),
+      ...wrapAdvice('  → ', nextStep.text, columns),
     ];
   });
   const hidden = causes.length - shown.length;
   if (hidden > 0) lines.push(paint('faint', `… and ${hidden} more (--all shows them)`));
+  lines.push(
+    ...describeRequestedStates(overview).flatMap((text) => wrapAfterLead(`${MARKS.off.mark} `, text, columns)),
+  );
   return lines.length === 0 ? [] : ['', ...lines, ''];
 }

@@ -56,13 +56,16 @@ export function summariseMachineState({ condition, node, state, keptFree }: Mach
 
 const NOTE_TONES: Readonly<Partial<Record<PlanNote['kind'], TextTone>>> = { held: 'busy', doing: 'plain' };
 
+/** The controller's actions are named in the imperative, so without a lead they would read like orders to the user. */
+const NOTE_LEADS = { held: 'postponed: ', doing: 'about to ', waiting: '' } as const;
+
 export function noteLines(
   lead: string,
   { kind, text }: PlanNote,
   paint: Paint,
   columns: number | undefined,
 ): readonly string[] {
-  const lines = wrapAfterLead(lead, kind === 'held' ? `held: ${text}` : text, columns);
+  const lines = wrapAfterLead(lead, `${NOTE_LEADS[kind]}${text}`, columns);
   return coloured(paint, NOTE_TONES[kind] ?? 'faint', lines);
 }
 

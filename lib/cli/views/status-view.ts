@@ -1,14 +1,15 @@
 import { counted, describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import type { AddressOverview } from '../../operate/addresses/address-overview.ts';
-import { answersInWords, describeAddressProblem, isAnswering } from '../../operate/addresses/in-words.ts';
+import { answersInWords, describeAddressProblem, listSilentAddresses } from '../../operate/addresses/in-words.ts';
+import { chooseOverviewHeadline, judgeMachines, type OverviewHeadline } from '../../operate/overview/headline.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
 import type { PlanNote } from '../../operate/overview/notes.ts';
 import type { ClusterOverview, GroupOverview } from '../../operate/overview/overview.ts';
+import { isClusterStopped, withoutScheduledChanges } from '../../operate/overview/requested-states.ts';
 import { describeGroupSize, unplacedInWords } from '../../operate/overview/size-in-words.ts';
-import { verdictOnServices } from '../../operate/services/in-words.ts';
 import { alignBothEnds, wrapAfterLead } from '../terminal/layout.ts';
 import type { Paint, TextTone } from '../terminal/style.ts';
-import { findingLines } from './findings-view.ts';
+import { findingLines, paintHeadline } from './findings-view.ts';
 import { coloured, machineTable, noteLines } from './machine-rows.ts';
 import { appLines, serviceStatusLines } from './services/service-status-view.ts';
 import { volumeStatusLines } from './services/volumes-view.ts';
@@ -30,22 +31,22 @@ export interface StatusLook {
  */
 const MAX_MACHINES = 20;
 
-export function statusLines(overview: ClusterOverview, viewOptions: StatusLook): readonly string[] {
-  const { paint, columns } = viewOptions;
+export function statusLines(complete: ClusterOverview, viewOptions: StatusLook): readonly string[] {
+  const { paint, columns, all } = viewOptions;
+  const overview = withoutScheduledChanges(complete);
   const optionsWithTime = { ...viewOptions, now: overview.at };
-  const services = [
-    ...appLines(overview.apps, optionsWithTime),
-    ...serviceStatusLines(overview.services, optionsWithTime),
-  ];
+  const title = formatTitle(complete, viewOptions);
+  const findings = findingLines(complete, viewOptions);
+  if (isClusterStopped(overview) && !all) return [...title, ...findings.slice(0, -1)];
+  const services = [...appLines(overview.apps, optionsWithTime), ...serviceStatusLines(overview, optionsWithTime)];
   const cluster = [...formatClusterState(overview, viewOptions), ''];
   // Whether the lines about services come before those about the cluster. They do, unless the Swarm has no quorum or
   // the controller is not active, because that may be the reason why services fail, and should be read first.
   const showsServicesFirst = overview.quorum.state === 'quorum' && overview.mode === 'active';
-  const findings = findingLines(overview.findings, viewOptions);
   const gap = findings.length === 0 ? [''] : [];
   const servicesAndCluster = showsServicesFirst ? [...gap, ...services, '', ...cluster] : [...cluster, ...services, ''];
   return [
-    ...formatTitle(overview, viewOptions),
+    ...title,
     ...findings,
     ...(services.length === 0 ? cluster : servicesAndCluster),
     ...formatMachines(overview, viewOptions),
@@ -64,19 +65,27 @@ export function statusLines(overview: ClusterOverview, viewOptions: StatusLook):
   ];
 }
 
+function describeMachines(overview: ClusterOverview): OverviewHeadline {
+  const { whole, asked } = overview;
+  // Without the machines' answers, a change and a fault look alike.
+  if (!asked && !whole) return { text: 'changing or degraded', tone: 'busy' };
+  const state = judgeMachines(overview);
+  return { text: asked ? state : `${state} at the last check`, tone: state === 'healthy' ? 'good' : 'busy' };
+}
+
 function formatTitle(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
-  const { cluster, spec, at, quorum, whole, asked } = overview;
-  const verdict = verdictOnServices(overview.services);
-  const isSilent = asked && quorum.state === 'unknown';
-  const wholeTone = verdict === undefined || verdict.tone === 'good' ? 'good' : 'plain';
-  const notWholeTone = quorum.state === 'lost' || quorum.state === 'split' ? 'bad' : 'busy';
-  const machines = whole
-    ? paint(wholeTone, asked ? 'whole' : 'whole at the last pass')
-    : paint(notWholeTone, isSilent ? 'state unknown' : 'not whole');
-  const state = verdict ? `${paint(verdict.tone, verdict.text)}, cluster ${machines}` : machines;
-  const title = `${paint('strong', cluster)} in ${region}: ${state}`;
-  const version = paint('faint', `spec ${spec.version}, ${formatAge(at - spec.committedAt)} old`);
-  return alignBothEnds(title, version, columns);
+  const { cluster, spec, at } = overview;
+  const headline = chooseOverviewHeadline(overview);
+  const machines = describeMachines(overview);
+  let state = paintHeadline(headline ?? machines, paint);
+  if (headline !== undefined && !headline.coversMachines) {
+    // Green beside a red headline would look like good news.
+    state += `, cluster ${headline.tone === 'good' ? paintHeadline(machines, paint) : machines.text}`;
+  }
+  const version = paint('faint', `swarm.yaml v${spec.version}, ${formatAge(at - spec.committedAt)} old`);
+  // The version is left out if it doesn't fit beside the headline.
+  const [title = ''] = alignBothEnds(`${paint('strong', cluster)} in ${region}: ${state}`, version, columns);
+  return wrapAfterLead('', title, columns);
 }
 
 function formatClusterState(overview: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
@@ -175,16 +184,19 @@ function formatPublicAddresses(
  * Formats the part about the load balancer in `everswarm status`: a summary, and a line for each service whose URL
  * doesn't answer or whose labels can't work.
  */
-function formatIngress({ ingress, elsewhere }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
+function formatIngress(
+  { ingress, elsewhere, findings }: ClusterOverview,
+  { paint, columns }: StatusLook,
+): readonly string[] {
   if (ingress === undefined) return [];
   const { balancer, addresses = [], problems } = ingress;
   const isSeen = balancer === undefined ? addresses.length > 0 : balancer.unseen === undefined;
-  const silent = isSeen ? addresses.filter((address) => !isAnswering(address)) : [];
+  const silent = isSeen ? listSilentAddresses(ingress, findings) : [];
   // Whether the section "Other" at the end of `everswarm status` has a note of the controller about this service. If
   // so, the service is not also listed below the load balancer as not answering.
   const isPlanned = ({ service }: AddressOverview): boolean => elsewhere.some(({ subject }) => subject === service);
   const place = isSeen && balancer ? ` at ${balancer.name}` : '';
-  const tone = isSeen && silent.length === 0 ? 'plain' : 'busy';
+  const tone = isSeen && listSilentAddresses(ingress).length === 0 ? 'plain' : 'busy';
   return [
     ...wrapAfterLead(`${paint('strong', 'ingress')}  `, `${paint(tone, answersInWords(ingress))}${place}`, columns),
     ...[

@@ -2,8 +2,11 @@
 
 import { formatAge } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
 import type { FindingSource } from './facts.ts';
 import { askToRun, SYMPTOM, toSentence } from './finding.ts';
+import { formatInstanceCommand } from './machine-states.ts';
+import { listQuorumLossSymptoms } from './swarm-findings.ts';
 
 /**
  * The controller runs every minute and reports at least every five. After this long without a report, it counts as
@@ -11,7 +14,43 @@ import { askToRun, SYMPTOM, toSentence } from './finding.ts';
  */
 export const SILENT_AFTER_MS = 7 * MINUTE;
 
-const NO_REPAIRS = 'Your services keep running, but a machine that fails is not repaired.';
+const NO_REPAIRS = 'Meanwhile, a machine that fails is not repaired.';
+
+/** EC2 gives a reason for each stop that nobody has asked for. */
+function isStoppedOnRequest({ state, ended }: InstanceSeen): boolean {
+  return (state === 'stopping' || state === 'stopped') && ended === undefined;
+}
+
+/** Reports calmly that a person has paused the controller and stopped all managers, for example for the night. */
+export const findStoppedCluster: FindingSource = (facts) => {
+  const { name, now, records, managerIds, instances } = facts.cluster;
+  const { pause } = records;
+  const stopped = instances.filter((instance) => instance.group !== undefined && isStoppedOnRequest(instance));
+  const names = stopped.map(({ id, logicalId }) => logicalId ?? id);
+  const [first] = stopped;
+  if (pause === undefined || first === undefined || managerIds.declared.size === 0) return [];
+  if (![...managerIds.declared].every((manager) => names.includes(manager))) return [];
+  const start = formatInstanceCommand('start-instances', first.zone, stopped);
+  return [
+    {
+      kind: 'cluster-stopped',
+      subject: name,
+      severity: 'note',
+      cause: `The cluster is stopped, and ${pause.by} paused it ${formatAge(now - pause.at)} ago (${pause.reason}).`,
+      effect: 'The disks keep their data.',
+      nextStep: {
+        by: 'person',
+        text: `To start the cluster, run \`${start}\`. Once that is done, run \`everswarm cluster resume\`.`,
+      },
+      symptoms: [
+        ...listQuorumLossSymptoms(facts),
+        ...names.map(SYMPTOM.machine),
+        SYMPTOM.hold('paused', name),
+        SYMPTOM.alarm('managers-silent'),
+      ],
+    },
+  ];
+};
 
 export const findPause: FindingSource = ({ cluster: { name, now, records } }) => {
   const { pause } = records;
@@ -27,7 +66,7 @@ export const findPause: FindingSource = ({ cluster: { name, now, records } }) =>
         'everswarm cluster resume',
         (command) => `Run ${command}, so that the controller repairs again.`,
       ),
-      symptoms: [],
+      symptoms: [SYMPTOM.hold('paused', name)],
     },
   ];
 };

@@ -4,13 +4,14 @@
  * above what it can explain.
  * Why: docs/decisions/0064-one-diagnosis.md
  */
-import { findPause, findSilentController } from './controller-findings.ts';
+import { findPause, findSilentController, findStoppedCluster } from './controller-findings.ts';
 import type { DiagnosisFacts, FindingSource, PossibleFinding } from './facts.ts';
 import type { ClusterFinding } from './finding.ts';
 import { findControllerHolds, findHeldMachines, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
 import { findDownMachines, findFailingLaunches, findFullManagerDisks, findStartFaults } from './machine-findings.ts';
+import { findFailedReleases } from './release-findings.ts';
 import { findAmisOnTrial, findBadAmis, findFailedRollouts } from './rollout-findings.ts';
-import { findDownServices, findFailedReleases, findServiceWarnings } from './service-findings.ts';
+import { findDownServices, findServiceWarnings } from './service-findings.ts';
 import {
   findExpiredCertificates,
   findLockedSwarm,
@@ -22,6 +23,7 @@ import { findAwaitedDisks, findFullVolumes, findMissingDisks, findOverdueBackups
 
 /** The functions that each look for one kind of problem. A cause must come before the problems that it explains. */
 const SOURCES: readonly FindingSource[] = [
+  findStoppedCluster,
   findExpiredCertificates,
   findLockedSwarm,
   findFullManagerDisks,
@@ -53,13 +55,16 @@ const SOURCES: readonly FindingSource[] = [
 export function diagnoseCluster(facts: DiagnosisFacts): readonly ClusterFinding[] {
   if (facts.cluster.records.mode === 'removing') return [];
   const findings = mergeIntoCauses(SOURCES.flatMap((find) => find(facts)));
-  const stoppages = [...findSilentController(facts), ...findPause(facts)];
-  const [stoppage] = stoppages;
+  const stop = findings.find(({ kind }) => kind === 'cluster-stopped');
+  const stoppages = [...findSilentController(facts), ...(stop === undefined ? findPause(facts) : [])];
+  const [stoppage = stop] = stoppages;
   if (stoppage === undefined) return findings;
   // While the controller is paused or doesn't run, it repairs nothing. So each problem with the advice "You need not do
-  // anything" gets the advice on how to start the controller instead.
+  // anything" gets the advice on how to start the controller instead. A running rollback needs no controller.
   const withCorrectedAdvice = findings.map((finding) =>
-    finding.nextStep.by === 'controller' ? { ...finding, nextStep: stoppage.nextStep } : finding,
+    finding.nextStep.by === 'controller' && finding.kind !== 'release-failed'
+      ? { ...finding, nextStep: stoppage.nextStep }
+      : finding,
   );
   return [...withCorrectedAdvice, ...stoppages];
 }

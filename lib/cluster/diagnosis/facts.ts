@@ -2,7 +2,9 @@ import { machineCount } from '../../spec/groups/groups.ts';
 import type { Cluster } from '../cluster.ts';
 import { volumesByService } from '../disks/volume-use.ts';
 import type { LostMachine } from '../machine.ts';
+import type { ServiceWarning } from '../resources/warnings.ts';
 import type { ServiceCause } from '../services/causes.ts';
+import type { StackFailure } from '../services/failed-releases.ts';
 import { type ClusterFinding, type FindingKind, SYMPTOM } from './finding.ts';
 
 /** All that a diagnosis needs. The controller and the command line both have these facts, so they come to one result. */
@@ -12,6 +14,12 @@ export interface DiagnosisFacts {
   readonly held: readonly HeldAction[];
   /** The services that don't work. */
   readonly services: readonly DiagnosedService[];
+  /** @default no release has failed */
+  readonly failedReleases?: readonly StackFailure[] | undefined;
+  /** The services that have no replicas. @default none */
+  readonly scaledToZero?: readonly string[] | undefined;
+  /** The warnings about memory, disk space and logs. @default those in the cluster's records */
+  readonly warnings?: readonly ServiceWarning[];
   /** The machines that ended without the controller's intention, and whose replacements don't work yet. */
   readonly lost: readonly LostMachine[];
   /** Since when too few managers have answered the controller. @default unknown */

@@ -2,6 +2,7 @@ import type { AlarmKey } from '../../base/names.ts';
 
 /** The kinds of problems that the diagnosis reports. DynamoDB and `-o json` have these names, so never rename one. */
 export type FindingKind =
+  | 'cluster-stopped'
   | 'certificate-expired'
   | 'swarm-locked'
   | 'swarm-state-lost'
@@ -51,7 +52,7 @@ export interface ClusterFinding {
 }
 
 export interface FindingStep {
-  /** Who has to act. With `controller`, the controller is repairing the trouble, and people need not do anything. */
+  /** Who has to act. With `controller`, the controller or a running rollback is at work, and people need not act. */
   readonly by: 'controller' | 'person';
   readonly text: string;
   /** The `everswarm` command that the text names, for the last line of a mail. */

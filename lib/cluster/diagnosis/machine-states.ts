@@ -4,6 +4,7 @@ import { type Group, isLive } from '../groups/groups.ts';
 import { type GroupMember, groupMembers } from '../groups/in-service.ts';
 import type { Health } from '../health/health.ts';
 import type { HeldSymptom } from '../held-rules.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
 import { computeMajority } from '../swarm/swarm-view.ts';
 import { describeWaitReason } from '../waits/waits.ts';
 
@@ -99,4 +100,10 @@ export function describeMissingVotes(cluster: Cluster): string {
   if (mayElectLeader(cluster)) return 'enough managers run, but they have not elected a leader';
   const absent = listManagers(cluster).filter((manager) => !canVote(manager));
   return shortList(absent.map(describeMachineState));
+}
+
+/** Formats a command of the AWS CLI. It names the Region of `zone`, because a mail's reader may have another default. */
+export function formatInstanceCommand(action: string, zone: string, instances: readonly InstanceSeen[]): string {
+  const region = zone.replace(/(?<=\d)\D.*/, '');
+  return `aws ec2 ${action} --region ${region} --instance-ids ${instances.map(({ id }) => id).join(' ')}`;
 }

@@ -67,7 +67,7 @@ export const findBadAmis: FindingSource = (facts) =>
       subject: group,
       severity: 'warning',
       cause: toSentence(`The new AMI ${imageId} has failed its test in the group ${group}, because ${why}`),
-      effect: 'Services on a machine with that AMI may be down. The cause is not in your app.',
+      effect: 'Services on a machine with that AMI may be down.',
       nextStep: chooseAmiStep(failed),
       symptoms: [
         ...listAmiSymptoms(facts, pinnedAt),

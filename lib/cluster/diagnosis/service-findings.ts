@@ -1,15 +1,18 @@
 /** Diagnoses failing services for which no other problem is the cause. */
 import { shortList } from '../../base/text/few.ts';
-import { chooseServiceCommand } from '../services/causes.ts';
-import { type DiagnosedService, type FindingSource, listServiceSymptoms, type PossibleFinding } from './facts.ts';
+import { activeWarnings } from '../resources/warnings.ts';
+import { chooseServiceCommand, type ServiceCause } from '../services/causes.ts';
+import { seemToShareStack } from '../services/scaled-to-zero.ts';
+import { type DiagnosedService, type FindingSource, listServiceSymptoms } from './facts.ts';
 import { askToRun, type FindingStep, SYMPTOM, toSentence } from './finding.ts';
 
 function chooseServiceStep(service: DiagnosedService): FindingStep {
   const step = (words: (command: string) => string) => askToRun(chooseServiceCommand(service), words);
   const undo = 'If a release has caused this, undo it with `everswarm rollback`.';
   switch (service.cause) {
-    case 'exits':
     case 'unhealthy':
+      return step((command) => `Read the health check's last output with ${command}. ${undo}`);
+    case 'exits':
     case 'no-answer':
       return step((command) => `Read the service's errors with ${command}. ${undo}`);
     case 'start-fails':
@@ -27,33 +30,20 @@ function chooseServiceStep(service: DiagnosedService): FindingStep {
   }
 }
 
-/**
- * Reports the services that a failed `everswarm deploy` has left down. The advice is the command that the deployment
- * recommended, because the deployment knew more about the failure than the services' logs show.
- */
-export const findFailedReleases: FindingSource = ({ cluster, services }) => {
-  const watched = cluster.records.watch?.services ?? [];
-  const leftDown = watched.filter(({ name }) => services.some((service) => service.name === name));
-  return [...Map.groupBy(leftDown, ({ rescue }) => rescue)].flatMap(
-    ([rescue, affectedServices]): readonly PossibleFinding[] => {
-      if (rescue === undefined) return [];
-      const names = affectedServices.map(({ name }) => name);
-      return [
-        {
-          kind: 'release-failed',
-          subject: shortList(names),
-          severity: 'warning',
-          cause: `The last release has failed, and has left ${shortList(names)} down.`,
-          effect: 'Swarm has not brought back a version that works.',
-          nextStep: askToRun(rescue, (command) => `Run ${command}, which shows its plan before it changes anything.`),
-          symptoms: [...names.map(SYMPTOM.service), SYMPTOM.alarm('requests-failing')],
-        },
-      ];
-    },
-  );
-};
+/** The causes that a missing database or another stopped dependency can have. */
+const CAUSES_IN_APP: readonly ServiceCause[] = ['exits', 'unhealthy', 'no-answer'];
 
-export const findDownServices: FindingSource = ({ services }) =>
+/** A service without replicas is no trouble, but it is the first suspect if another service of its stack fails. */
+function adviseOnService(service: DiagnosedService, scaledToZero: readonly string[]): FindingStep {
+  const step = chooseServiceStep(service);
+  const stopped = scaledToZero.filter((name) => seemToShareStack(name, service.name));
+  if (stopped.length === 0 || !CAUSES_IN_APP.includes(service.cause)) return step;
+  const need = `If ${service.name} needs ${shortList(stopped)}, which ${stopped.length === 1 ? 'has' : 'have'} no replicas`;
+  const scale = `everswarm scale ${stopped.map((name) => `${name}=1`).join(' ')}`;
+  return { ...step, text: `${need}, run \`${scale}\`. Otherwise find the error with \`${step.command}\`.` };
+}
+
+export const findDownServices: FindingSource = ({ services, scaledToZero = [] }) =>
   services.map((service) => ({
     kind: 'service-down',
     about: SYMPTOM.service(service.name),
@@ -61,20 +51,19 @@ export const findDownServices: FindingSource = ({ services }) =>
     severity: 'warning',
     cause: toSentence(`The service ${service.name} doesn't work: ${service.why}`),
     effect: `Requests and work that need ${service.name} may fail.`,
-    nextStep: chooseServiceStep(service),
+    nextStep: adviseOnService(service, scaledToZero),
     symptoms: [SYMPTOM.alarm('requests-failing')],
   }));
 
 const WARNING_EFFECTS = {
-  logs: 'Your services keep running.',
+  logs: 'Logging stops no service.',
   disk: 'On a full disk, no service on that machine can write files or start a task.',
 } as const;
 
 /** Reports services that use up a machine's memory or disk, as the cause of the other services' failures there. */
 export const findServiceWarnings: FindingSource = (facts) =>
-  (facts.cluster.records.watch?.warnings ?? [])
-    .filter(({ isOver }) => isOver !== true)
-    .map(({ kind, service, victims, why, remedy }) => ({
+  activeWarnings(facts.warnings ?? facts.cluster.records.watch?.warnings).map(
+    ({ kind, service, victims, why, remedy }) => ({
       kind: victims.length > 0 ? 'out-of-memory' : 'service-warning',
       subject: service,
       severity: 'warning',
@@ -85,4 +74,5 @@ export const findServiceWarnings: FindingSource = (facts) =>
           : WARNING_EFFECTS[kind === 'logs' ? 'logs' : 'disk'],
       nextStep: { by: 'person', text: remedy },
       symptoms: [...listServiceSymptoms(facts, ({ name }) => victims.includes(name)), SYMPTOM.warning(kind, service)],
-    }));
+    }),
+  );

@@ -16,6 +16,7 @@ import { askToRun, type FindingStep, leaveToController, SYMPTOM } from './findin
 import {
   type DeclaredMachine,
   describeMissingVotes,
+  formatInstanceCommand,
   hasLostQuorum,
   listManagers,
   mayElectLeader,
@@ -194,7 +195,7 @@ function adviseOnSilence(managers: ReturnType<typeof listManagers>): FindingStep
   const only = managers.length === 1 ? managers[0]?.instance : undefined;
   return askToRun('everswarm docs managers-silent', (manual) => {
     if (only === undefined) return `${SILENCE_ADVICE}, as ${manual} describes.`;
-    const reboot = `aws ec2 reboot-instances --region ${only.zone.replace(/(?<=\d)\D.*/, '')} --instance-ids ${only.id}`;
+    const reboot = formatInstanceCommand('reboot-instances', only.zone, [only]);
     return (
       `${SILENCE_ADVICE}. It may also have run out of memory. ` +
       `If it stays silent, reboot it, which pauses its services and keeps their disks: \`${reboot}\`.`

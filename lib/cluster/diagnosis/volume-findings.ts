@@ -80,6 +80,14 @@ export const findAwaitedDisks: FindingSource = (facts) =>
     ];
   });
 
+/** Names the stack, because a mail's reader may have several. */
+function formatDeployCommand(cluster: Cluster, volume: string): string {
+  const [user = ''] = findVolumeUsers(cluster, [volume]);
+  const [stack, ...rest] = user.split('_');
+  // A wrong name would deploy a second stack, so the stack of `shop_eu_db` is left to the project's folder.
+  return rest.length === 1 ? `everswarm deploy ${stack}` : 'everswarm deploy';
+}
+
 /** How full a volume's disk must be, in percent, to count as the cause when a service that uses the volume fails. */
 const FULL_PERCENT = 99;
 
@@ -101,7 +109,7 @@ export const findFullVolumes: FindingSource = (facts) =>
       cause: `The disk of the volume ${volume} ${state}.`,
       effect: `On a full disk, ${nameUsers(facts.cluster, volume)} cannot write any data.`,
       nextStep: askToRun(
-        'everswarm deploy',
+        formatDeployCommand(facts.cluster, volume),
         (command) => `${raise}, and run ${command}. The disk grows without a restart.`,
       ),
       symptoms: percent >= FULL_PERCENT ? [...diskSymptoms, ...listVolumeSymptoms(facts, [volume])] : diskSymptoms,

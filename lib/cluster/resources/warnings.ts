@@ -88,13 +88,7 @@ function findMemoryWarnings(kills: readonly MemoryKills[], machine: string): rea
   const victims = onFullMachine.map(({ service }) => service);
   const atOwnLimit = kills
     .filter(({ isAtOwnLimit }) => isAtOwnLimit)
-    .map((serviceKills): FoundWarning => {
-      return {
-        ...adviseOnOwnLimit(serviceKills),
-        victims: [serviceKills.service],
-        isQuiet: serviceKills.survived === 0,
-      };
-    });
+    .map((serviceKills): FoundWarning => ({ ...adviseOnOwnLimit(serviceKills), victims: [serviceKills.service] }));
   return advice === undefined ? atOwnLimit : [{ ...advice, victims }, ...atOwnLimit];
 }
 

@@ -50,10 +50,14 @@ export function judgeServices(before: readonly WatchedService[], check: Services
   const down = chooseServicesForEvent(notYetDown, check.now);
   const back = chooseServicesForEvent(alreadyDown, check.now);
 
-  const markNotified = ({ watched: { name, kind, cause, why, since } }: ServiceJudgement): WatchedService => {
-    const rescue = check.rescueCommands?.get(name);
-    return { name, kind, cause, why, since, toldAt: check.now, ...(rescue && { rescue }) };
-  };
+  const markNotified = ({ watched: { name, kind, cause, why, since } }: ServiceJudgement): WatchedService => ({
+    name,
+    kind,
+    cause,
+    why,
+    since,
+    toldAt: check.now,
+  });
   return {
     services: judgements
       .filter((judgement) => (judgement.isTransient ? down.has(judgement) : !back.has(judgement)))
@@ -136,13 +140,7 @@ function judgeSymptom(
   if (before?.toldAt !== undefined) {
     const checks =
       symptom.kind === 'crashes' && hasWorkedSinceLastCheck(service) ? countOneMoreCheck(before) : undefined;
-    // True if the service was deployed again after a failed release had left it down. The command that this release
-    // recommended (`rescue`) is then obsolete.
-    const isRedeployed = before.rescue !== undefined && service.changedFor < check.now - before.toldAt;
-    return {
-      watched: { ...before, ...symptom, worksSince: undefined, checks, ...(isRedeployed && { rescue: undefined }) },
-      readiness: 'notReady',
-    };
+    return { watched: { ...before, ...symptom, worksSince: undefined, checks }, readiness: 'notReady' };
   }
 
   // True if the service's earlier problem was a crash loop that ended before the current problem began. That is so if

@@ -47,8 +47,6 @@ export interface ServicesCheck {
   readonly isRollingOut: boolean;
   /** The services that a command such as `deploy` has waited for, and has found down. @default none */
   readonly reportedDown?: ReadonlySet<string>;
-  /** By service name: the command that the service's failed release has recommended. @default none */
-  readonly rescueCommands?: ReadonlyMap<string, string>;
   readonly now: Timestamp;
 }
 

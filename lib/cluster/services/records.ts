@@ -3,6 +3,7 @@ import { SERVICE_WARNING } from '../resources/warnings.ts';
 import { WATCHED_MACHINE } from '../starts/records.ts';
 import { count, type Stored, time } from '../stored.ts';
 import { TROUBLE_KINDS } from '../swarm-events.ts';
+import { STACK_FAILURE } from './failed-releases.ts';
 
 export type WatchedService = Stored<typeof WATCHED_SERVICE>;
 const WATCHED_SERVICE = z.object({
@@ -34,8 +35,10 @@ const WATCHED_SERVICE = z.object({
   isMoved: z.boolean().optional(),
   /** How many tasks the service should have had when its trouble began. Only set if it scales with its CPU use. */
   wanted: count.optional(),
-  /** The command that a failed release has recommended, if that release has left the service down. */
-  rescue: z.string().optional(),
+  /** True if people may have last heard that they need not do anything about this service. */
+  isLeftToController: z.boolean().optional(),
+  /** Since when such a service has needed a person after all. */
+  needsPersonSince: time.optional(),
   /** When the event `Service Down` named the service. `undefined` while the trouble may still end by itself. */
   toldAt: time.optional(),
   /**
@@ -77,6 +80,10 @@ export const WATCH = z.object({
    * @default none
    */
   known: KNOWN_SERVICES.optional(),
+  /** The failed releases that explain some of `services`. @default none */
+  failedReleases: z.array(STACK_FAILURE).optional(),
+  /** The services without replicas that some of `services` may need. @default none */
+  scaledToZero: z.array(z.string()).optional(),
   /** The machines on which tasks have failed to start. @default none */
   machines: z.array(WATCHED_MACHINE).optional(),
   /** The certificates of sites without a load balancer. @default none */

@@ -132,7 +132,12 @@ async function passAndReport(
   }
   if (result.asked) state.askedAt = clock.monotonic();
   if (remaining() > HAND_OVER_BEFORE_END) {
-    deps.watch?.start(result, () => keeper.isHeld(), side.fail, status?.findings);
+    deps.watch?.start(
+      result,
+      () => keeper.isHeld(),
+      side.fail,
+      () => recorder.status,
+    );
   }
   progress.actions += result.performed.length;
   const milliseconds = clock.monotonic() - startedAt;

@@ -5,6 +5,7 @@ import type { DiagnosedService } from '../../cluster/diagnosis/facts.ts';
 import type { ClusterFinding } from '../../cluster/diagnosis/finding.ts';
 import { awaitsManagerAnswers } from '../../cluster/disks/absent-homes.ts';
 import { readServiceCause } from '../../cluster/services/causes.ts';
+import type { WatchedService } from '../../cluster/services/records.ts';
 
 /**
  * At most this many diagnosed problems are stored, because the status must fit into one DynamoDB item, and a mail names
@@ -18,8 +19,8 @@ const MAX_SYMPTOMS = 150;
  * the cluster's problems. A service is listed even before people are notified about it, so that its cause is already
  * known when the mail is sent.
  */
-function listTroubledServices({ records }: Cluster): readonly DiagnosedService[] {
-  return (records.watch?.services ?? [])
+export function listTroubledServices(watched: readonly WatchedService[]): readonly DiagnosedService[] {
+  return watched
     .filter(({ kind, toldAt, worksSince }) => worksSince === undefined || (kind === 'crashes' && toldAt === undefined))
     .map((service) => ({
       name: service.name,
@@ -29,14 +30,27 @@ function listTroubledServices({ records }: Cluster): readonly DiagnosedService[]
     }));
 }
 
-function diagnosePass(cluster: Cluster, { held, machines, silentSince }: ClusterStatus): readonly ClusterFinding[] {
+/** Diagnoses the cluster from the controller's records. */
+export function diagnoseFromRecords(
+  cluster: Cluster,
+  status: ClusterStatus | undefined,
+  watch = cluster.records.watch,
+): readonly ClusterFinding[] {
+  const { services = [], failedReleases, scaledToZero, warnings = [] } = watch ?? {};
   return diagnoseCluster({
     cluster,
-    held,
-    services: listTroubledServices(cluster),
-    lost: machines?.lost ?? [],
-    silentSince,
-  })
+    held: status?.held ?? [],
+    services: listTroubledServices(services),
+    failedReleases,
+    scaledToZero,
+    warnings,
+    lost: status?.machines?.lost ?? [],
+    silentSince: status?.silentSince,
+  });
+}
+
+function diagnosePass(cluster: Cluster, status: ClusterStatus): readonly ClusterFinding[] {
+  return diagnoseFromRecords(cluster, status)
     .slice(0, MAX_FINDINGS)
     .map(({ detail: _, ...finding }) => ({ ...finding, symptoms: finding.symptoms.slice(0, MAX_SYMPTOMS) }));
 }

@@ -1,7 +1,8 @@
 import { OUTAGE_EVENT } from '../../aws/store/keys.ts';
 import type { Store } from '../../aws/store/store.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import type { ServicesCheck } from '../../cluster/services/judgement.ts';
+import type { DiagnosedService } from '../../cluster/diagnosis/facts.ts';
+import { listStackFailures, type StackFailure } from '../../cluster/services/failed-releases.ts';
 
 /**
  * When a command such as `everswarm deploy` fails and finds services down, it logs an event. This is how long the
@@ -11,18 +12,21 @@ import type { ServicesCheck } from '../../cluster/services/judgement.ts';
 const REPORT_LIFETIME = 130 * SECOND;
 const MAX_EVENTS = 200;
 
-/**
- * Reads which services a failed `deploy`, `rollback`, `restart` or `scale` has just found down, and what it advised.
- */
-export async function readReportedOutages(
-  store: Pick<Store, 'events'>,
-  now: Timestamp,
-): Promise<Required<Pick<ServicesCheck, 'reportedDown' | 'rescueCommands'>>> {
+/** The controller remembers at most this many failed releases, because each of its runs reads them. */
+const MAX_FAILED_RELEASES = 20;
+
+/** Reads which services a failed `deploy`, `rollback`, `restart` or `scale` has just found down. */
+export async function readReportedOutages(store: Pick<Store, 'events'>, now: Timestamp): Promise<ReadonlySet<string>> {
   const events = await store.events(MAX_EVENTS, now - REPORT_LIFETIME);
-  const outages = events.filter(({ name }) => name === OUTAGE_EVENT);
-  const rescueCommands = outages.flatMap(({ subject: stack, down = [] }) => {
-    const command = events.find(({ subject, next }) => subject === stack && next !== undefined)?.next;
-    return command === undefined ? [] : down.map((service) => [service, command] as const);
-  });
-  return { reportedDown: new Set(outages.flatMap(({ down = [] }) => down)), rescueCommands: new Map(rescueCommands) };
+  return new Set(events.flatMap(({ name, down = [] }) => (name === OUTAGE_EVENT ? down : [])));
+}
+
+/** Reads the failed releases that explain why these services fail. */
+export async function readFailedReleases(
+  store: Pick<Store, 'stackEvents'>,
+  troubled: readonly DiagnosedService[],
+  now: Timestamp,
+): Promise<readonly StackFailure[]> {
+  const failures = listStackFailures(await store.stackEvents(), troubled, now);
+  return failures.filter(({ services }) => services.length > 0).slice(0, MAX_FAILED_RELEASES);
 }

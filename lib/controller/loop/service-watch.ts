@@ -1,3 +1,4 @@
+import type { ClusterStatus } from '../../aws/store/status.ts';
 import type { Store } from '../../aws/store/store.ts';
 import { awaitAtMost, type Clock } from '../../base/clock.ts';
 import { EverswarmError } from '../../base/errors.ts';
@@ -5,27 +6,31 @@ import { type Milliseconds, SECOND } from '../../base/time.ts';
 import { buildSiteQuestion, type SiteQuestion, updateCertificates } from '../../cluster/addresses/sites.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import type { ClusterFinding } from '../../cluster/diagnosis/finding.ts';
-import { judgeWarnings, type MachineFindings, SERVICE_WARNING } from '../../cluster/resources/warnings.ts';
+import { judgeHandOvers } from '../../cluster/diagnosis/hand-over.ts';
+import { judgeWarnings, type MachineFindings } from '../../cluster/resources/warnings.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
 import { judgeServices, type ServicesVerdict } from '../../cluster/services/judge.ts';
 import type { ServicesCheck } from '../../cluster/services/judgement.ts';
 import { updateKnownServices } from '../../cluster/services/known.ts';
-import { SITE_CERTIFICATE, type WatchedService } from '../../cluster/services/records.ts';
+import type { WatchedService, WatchRecord } from '../../cluster/services/records.ts';
+import { listScaledToZero, seemToShareStack } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/symptoms.ts';
 import { findStartSuspects, judgeStartSuspect, needsStartTrial } from '../../cluster/starts/judge.ts';
-import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
+import type { WatchedMachine } from '../../cluster/starts/records.ts';
 import { leaderOf, toQuorumWitness } from '../../cluster/swarm/quorum.ts';
+import { canonicalJson } from '../../spec/canonical-json.ts';
 import { CHORE_TIMEOUT, type Chore, type ChoreInput, Chores } from './chores.ts';
 import { createServiceEvents } from './events/service-events.ts';
 import { createWarningEvent } from './events/warning-events.ts';
+import { diagnoseFromRecords, listTroubledServices } from './note-findings.ts';
 import { type FinishedPass, movesTasksOnPurpose } from './planned-moves.ts';
-import { readReportedOutages } from './reported-outages.ts';
+import { readFailedReleases, readReportedOutages } from './reported-outages.ts';
 import type { OnFailure } from './side-work.ts';
 
 export interface ServiceWatchOptions {
-  readonly store: Pick<Store, 'putWatch' | 'events'>;
+  readonly store: Pick<Store, 'putWatch' | 'events' | 'stackEvents'>;
   readonly clock: Clock;
   readonly correlationId?: string | undefined;
   list(via: string, signal: AbortSignal, sites?: SiteQuestion): Promise<Sighting<ServiceList>>;
@@ -77,7 +82,7 @@ export class ServiceWatch {
   #running: Promise<void> | undefined;
   #startedAt = -Infinity;
   #onFailure: OnFailure | undefined;
-  #diagnosis: readonly ClusterFinding[] = [];
+  #readStatus: (() => ClusterStatus | undefined) | undefined;
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
@@ -95,17 +100,17 @@ export class ServiceWatch {
 
   /**
    * Begins a check of the services if one is due. Returns at once, and never throws.
-   * @param diagnosis the cluster's last diagnosed problems, so that the event `Service Down` can advise on the cause
+   * @param readStatus returns the controller's newest status, which the diagnosis of a failing service needs
    */
   start(
     pass: FinishedPass,
     holdsLease: ChoreInput['holdsLease'],
     onFailure?: OnFailure,
-    diagnosis: readonly ClusterFinding[] = [],
+    readStatus?: () => ClusterStatus | undefined,
   ): void {
     const { cluster } = pass;
     this.#onFailure = onFailure;
-    this.#diagnosis = diagnosis;
+    this.#readStatus = readStatus;
     this.#chores.see(cluster, pass.plan?.waiting);
     const now = this.#options.clock.monotonic();
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
@@ -175,7 +180,7 @@ export class ServiceWatch {
       this.#askMonitors(cluster),
     ]);
     if (this.#isLate()) return;
-    const { revision = 0, services: before = [], machines: previousMachines = [] } = cluster.records.watch ?? {};
+    const { revision = 0, services: before = [] } = cluster.records.watch ?? {};
     const isRollingOut = movesTasksOnPurpose(pass);
     const hasDeadAddress = createDeadUrlCheck(cluster, balancer);
     const verdict = await this.#judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
@@ -186,23 +191,24 @@ export class ServiceWatch {
     const previousWarnings = cluster.records.watch?.warnings ?? [];
     const services = new Map(list.services.map((service) => [service.name, service]));
     const { warnings, due } = judgeWarnings(previousWarnings, { machines: findings, services, now });
-    const isSame =
-      serializeForComparison([verdict.services, machines, certificates, warnings]) ===
-      serializeForComparison([before, previousMachines, previousCertificates, previousWarnings]);
-    if (isListStored && isSame) return;
-    const newEvents = [
-      ...createServiceEvents(verdict, cluster.name, now, this.#diagnosis),
-      ...due.map((service) => createWarningEvent(service, now)),
-    ];
-    const events = newEvents.map((event) => ({ ...event, correlationId }));
-    const record = {
+    const checked = {
       revision: revision + 1,
       services: verdict.services,
+      ...(await this.#findSuspectedCauses(cluster, verdict, list)),
       ...(lastList && { known: lastList }),
       ...(machines.length > 0 && { machines }),
       ...(certificates.length > 0 && { certificates }),
       ...(warnings.length > 0 && { warnings }),
     };
+    const diagnosis = this.#diagnose(cluster, checked);
+    const { stillDown, services: watched } = judgeHandOvers(verdict.services, diagnosis, now);
+    const record = { ...checked, services: watched };
+    if (isListStored && serializeForComparison(record) === serializeForComparison(cluster.records.watch)) return;
+    const newEvents = [
+      ...createServiceEvents({ ...verdict, stillDown }, cluster.name, now, diagnosis),
+      ...due.map((service) => createWarningEvent(service, now)),
+    ];
+    const events = newEvents.map((event) => ({ ...event, correlationId }));
     const isStored = await store.putWatch(record, events);
     if (isStored && events.length > 0) onEvents();
   }
@@ -213,12 +219,36 @@ export class ServiceWatch {
    * notification due earlier. A healthy cluster never pays for that read.
    */
   async #judgeServices(before: readonly WatchedService[], check: ServicesCheck): Promise<ServicesVerdict> {
-    const { store, clock, onError } = this.#options;
     const verdict = judgeServices(before, check);
     if (verdict.services.every(({ toldAt }) => toldAt !== undefined)) return verdict;
-    const reading = readReportedOutages(store, check.now).catch((error: unknown) => void onError(error));
-    const reports = await awaitAtMost(reading, { clock, timeout: REPORTS_TIMEOUT, signal: this.#invocationEnd.signal });
-    return reports?.reportedDown.size ? judgeServices(before, { ...check, ...reports }) : verdict;
+    const reportedDown = await this.#awaitReports(readReportedOutages(this.#options.store, check.now));
+    return reportedDown?.size ? judgeServices(before, { ...check, reportedDown }) : verdict;
+  }
+
+  /** Finds the failed releases and the stopped services that may explain why services fail. */
+  async #findSuspectedCauses({ records }: Cluster, { services }: ServicesVerdict, list: ServiceList) {
+    const { store, clock } = this.#options;
+    const troubled = listTroubledServices(services);
+    const scaledToZero = listScaledToZero(list).filter((one) =>
+      troubled.some(({ name }) => seemToShareStack(name, one)),
+    );
+    const isStackInTrouble = troubled.some(({ name }) => name.includes('_'));
+    const read = isStackInTrouble ? await this.#awaitReports(readFailedReleases(store, troubled, clock.now())) : [];
+    const failedReleases = read ?? records.watch?.failedReleases ?? [];
+    return { ...(failedReleases.length > 0 && { failedReleases }), ...(scaledToZero.length > 0 && { scaledToZero }) };
+  }
+
+  /** The stored diagnosis is older than this check, so it would not know the services that have just gone down. */
+  #diagnose(cluster: Cluster, watch: WatchRecord): readonly ClusterFinding[] {
+    if (watch.services.length === 0) return [];
+    return diagnoseFromRecords(cluster, this.#readStatus?.(), watch);
+  }
+
+  /** Waits briefly for what commands have logged. Returns `undefined` if DynamoDB is slow or fails. */
+  #awaitReports<T>(reading: Promise<T>): Promise<T | undefined> {
+    const { clock, onError } = this.#options;
+    const result = reading.catch((error: unknown) => void onError(error));
+    return awaitAtMost(result, { clock, timeout: REPORTS_TIMEOUT, signal: this.#invocationEnd.signal });
   }
 
   /**
@@ -303,25 +333,7 @@ class ServicesUnknownError extends EverswarmError {
   override readonly name = 'ServicesUnknownError';
 }
 
-/** Serialises records with a fixed order of fields for comparing, because DynamoDB returns fields in any order. */
-function serializeForComparison(watched: readonly object[]): string {
-  const fields = [
-    'name',
-    'kind',
-    'cause',
-    'rescue',
-    'why',
-    'since',
-    'checks',
-    'seenAt',
-    'isMoved',
-    'toldAt',
-    'worksSince',
-  ];
-  return JSON.stringify(watched, [
-    ...fields,
-    ...Object.keys(WATCHED_MACHINE.shape),
-    ...Object.keys(SITE_CERTIFICATE.shape),
-    ...Object.keys(SERVICE_WARNING.shape),
-  ]);
+/** Serialises a verdict with a fixed order of fields for comparing, because DynamoDB returns fields in any order. */
+function serializeForComparison(record: WatchRecord = { services: [] }): string {
+  return canonicalJson({ ...record, revision: undefined, known: undefined });
 }

@@ -37,7 +37,7 @@ export function toSafeLine(text: string): string {
 }
 
 /** Chooses the command for the last line of a message. Returns `undefined` if there is no safe command to run. */
-export function chooseCommand({ command }: FindingStep, place: ClusterInRegion): string | undefined {
+export function chooseCommand({ command }: Pick<FindingStep, 'command'>, place: ClusterInRegion): string | undefined {
   if (command === undefined || !SAFE_COMMAND.test(command)) return undefined;
   return command.startsWith('everswarm docs ') ? command : addClusterFlags(command, place);
 }

@@ -49,7 +49,7 @@ const SEE_SERVICES = 'everswarm services';
 
 const SERVICES = z.object({
   source: z.literal(SWARM_EVENT_SOURCE),
-  'detail-type': z.enum([SWARM_EVENT.serviceDown, SWARM_EVENT.serviceBack]),
+  'detail-type': z.enum([SWARM_EVENT.serviceDown, SWARM_EVENT.serviceStillDown, SWARM_EVENT.serviceBack]),
   detail: z.object({
     id: ID,
     cluster: z.string(),
@@ -58,6 +58,7 @@ const SERVICES = z.object({
       .min(1)
       .max(MAX_NAMED_SERVICES),
     count: z.int(),
+    advice: z.array(z.string()).max(10).catch([]),
     next: NEXT.catch(SEE_SERVICES),
   }),
 });
@@ -139,15 +140,11 @@ export function createMessageForEvent(
   if (event['detail-type'] === SWARM_EVENT.actionHeld)
     return createPostponedActionMessage(event.detail, place, findings);
   if (event['detail-type'] === SWARM_EVENT.serviceWarning) return createWarningMessage(event.detail, place);
-  return isAboutJob(event) ? createJobMessage(event.detail, place) : createServiceMessage(event, place, findings);
+  return isAboutJob(event) ? createJobMessage(event.detail, place) : createServiceMessage(event, place);
 }
 
-function createServiceMessage(
-  event: z.output<typeof SERVICES>,
-  place: ClusterInRegion,
-  findings: Findings,
-): NotifyMessage {
-  const { id, services, next } = event.detail;
+function createServiceMessage(event: z.output<typeof SERVICES>, place: ClusterInRegion): NotifyMessage {
+  const { id, services, advice, next } = event.detail;
   const count = Math.max(event.detail.count, services.length);
   const subject = count === 1 ? `${services[0]?.name} is` : `${count} services are`;
   const titleStart = `${place.cluster}: ${subject}`;
@@ -156,26 +153,14 @@ function createServiceMessage(
     const lines = services.map(({ name, why, since }) => `${name}: ${why} (down since ${momentInWords(since)})`);
     return { ...common, title: `${titleStart} no longer down`, lines, next: undefined };
   }
-  const explained = services.map((service) => ({
-    ...service,
-    finding: findExplainingFinding(findings, SYMPTOM.service(service.name)),
-  }));
-  const causes = findings.filter(
-    (candidate) => candidate.kind !== 'service-down' && explained.some(({ finding }) => finding === candidate),
+  const steps = advice.map((text) => addClusterFlagsToVolumeMove(toSafeLine(text), place));
+  const states = services.map(
+    ({ name, why, since }) => `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}`,
   );
-  const advice = adviseOn(causes, place);
-  const lines = explained.map(({ name, why, since, finding }) => {
-    // True if the advice from the controller's stored diagnosis may be added to the line about this service. It is left
-    // out if the message would end with a different command from the EventBridge event, because the event is newer and
-    // may know better, for example after a failed release.
-    const mayAddStoredAdvice = advice !== undefined || next === SEE_SERVICES || next === finding?.nextStep.command;
-    const serviceAdvice =
-      finding?.kind === 'service-down' && mayAddStoredAdvice ? ` ${toSafeLine(finding.nextStep.text)}` : '';
-    return `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}${serviceAdvice}`;
-  });
-  if (advice === undefined)
-    return { ...common, title: `${titleStart} down`, lines, next: addClusterFlags(next, place) };
-  return { ...common, title: `${titleStart} down`, lines: [...advice.lines, ...lines], next: advice.next };
+  // A chat cuts off the end of a long message, so the advice comes before a list of services.
+  const lines = count === 1 ? [...states, ...steps] : [...steps, ...states];
+  const state = event['detail-type'] === SWARM_EVENT.serviceDown ? 'down' : 'still down, and you need to act';
+  return { ...common, title: `${titleStart} ${state}`, lines, next: chooseCommand({ command: next }, place) };
 }
 
 const WARNING_TITLES: Readonly<Record<WarningKind, string>> = {
@@ -253,14 +238,21 @@ function createAlarmMessage(
   const common = { id: `alarm/${key}/${state.timestamp}`, kind: 'alarm', more: 0 } as const;
   if (!begins) {
     const duration = formatAge(state.timestamp - previousState.timestamp);
+    const needsPerson = findings.some(({ nextStep }) => nextStep.by === 'person');
+    const step = needsPerson ? '`everswarm status` shows what is left to do.' : 'You need not do anything.';
     const lines = [
-      `The alarm began at ${momentInWords(previousState.timestamp)} and lasted ${duration}. You need not do anything.`,
+      `The alarm began at ${momentInWords(previousState.timestamp)} and lasted ${duration}. ${step}`,
       `This is no longer the case: ${what}`,
     ];
     return { ...common, title: `${place.cluster}: the alarm ${key} has ended`, lines, next: undefined };
   }
   const withoutCause = { lines: [what, firstStep.text], next: chooseCommand(firstStep, place) };
-  const { lines, next } = adviseOn(findAlarmCauses(findings, key), place) ?? withoutCause;
+  const causes = findAlarmCauses(findings, key);
+  const { lines, next } = adviseOn(causes, place) ?? withoutCause;
+  if (causes.length === 1 && causes[0]?.kind === 'cluster-stopped') {
+    const expected = `The alarm ${key} is expected while the cluster is stopped.`;
+    return { ...common, title: `${place.cluster}: paused and stopped`, lines: [...lines, expected], next };
+  }
   // Only the alarm's description knows whether the team has its own runbook.
   const [, runbook = `everswarm docs ${key}`] = configuration.description.split(RUNBOOK_LEAD);
   const closing = `The alarm has been on since ${momentInWords(state.timestamp)}.${RUNBOOK_LEAD}${runbook}`;

@@ -23,6 +23,8 @@ export interface AddressOverview {
    * @default false
    */
   readonly hasLeak?: true;
+  /** True if a person has scaled the service to 0, so that no answer is expected. @default false */
+  readonly isScaledToZero?: true;
   /**
    * A URL is `open` if requests reach its service, and `opening` while it still lacks its load balancer rule or its
    * first TLS certificate. It is `unknown` if that could not be checked.

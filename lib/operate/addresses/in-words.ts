@@ -1,4 +1,5 @@
 import type { AddressProblem } from '../../cluster/addresses/service-address.ts';
+import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../cluster/diagnosis/finding.ts';
 import type { AddressOverview } from './address-overview.ts';
 import type { IngressOverview } from './ingress-overview.ts';
 
@@ -12,8 +13,20 @@ export function answersInWords({ balancer, addresses }: IngressOverview): string
   if (addresses === undefined) return 'unknown, because no manager has listed the services';
   if (addresses.length === 0) return 'no service has an address';
   if (addresses.every(({ state }) => state === 'unknown')) return 'unknown';
-  const what = addresses.length === 1 ? 'address answers' : 'addresses answer';
-  return `${addresses.filter(isAnswering).length} of ${addresses.length} ${what}`;
+  const expected = addresses.filter(({ isScaledToZero }) => !isScaledToZero);
+  if (expected.length === 0) return 'no running service has an address';
+  const what = expected.length === 1 ? 'address answers' : 'addresses answer';
+  return `${expected.filter(isAnswering).length} of ${expected.length} ${what}`;
+}
+
+/** Lists the URLs that should answer and don't, except those whose service is the subject of one of the findings. */
+export function listSilentAddresses(
+  { addresses = [] }: IngressOverview,
+  findings: readonly ClusterFinding[] = [],
+): readonly AddressOverview[] {
+  const isExplained = ({ service, hasLeak }: AddressOverview) =>
+    !hasLeak && findExplainingFinding(findings, SYMPTOM.service(service)) !== undefined;
+  return addresses.filter((address) => !isAnswering(address) && !address.isScaledToZero && !isExplained(address));
 }
 
 export function isAnswering({ targets }: AddressOverview): boolean {

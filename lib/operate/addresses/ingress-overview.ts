@@ -9,6 +9,7 @@ import { describeVisit } from '../../cluster/addresses/sites.ts';
 import type { BalancerSeen, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
+import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { type AddressOverview, buildAddressOverview } from './address-overview.ts';
 
@@ -64,18 +65,25 @@ export function buildIngressOverview(
   const { dnsName: name, isInternal } = ingress;
   const routes = balancer.seen ? routesByService(balancer.value) : undefined;
   const visits = new Map((list?.seen ? list.value.services : []).map((service) => [service.name, service.visits]));
-  const addresses = requested?.addresses.map((address) =>
-    asVisitorsSeeIt(
-      buildAddressOverview(address, ingress, balancer),
-      routes?.get(address.serviceId),
-      visits.get(address.service),
-    ),
-  );
+  const scaledToZero = listScaledToZero(list?.seen ? list.value : undefined);
+  const addresses = requested?.addresses
+    .map((address) =>
+      asVisitorsSeeIt(
+        buildAddressOverview(address, ingress, balancer),
+        routes?.get(address.serviceId),
+        visits.get(address.service),
+      ),
+    )
+    .map((address) => (scaledToZero.includes(address.service) ? markAsScaledToZero(address) : address));
   return {
     balancer: { name, isInternal, unseen: balancer.seen ? undefined : balancer.reason },
     addresses: addresses?.toSorted((a, b) => compareText(a.urls[0] ?? '', b.urls[0] ?? '')),
     problems: [...(requested?.problems ?? []), ...findRedirectedHosts(requested?.addresses ?? [], ingress.redirects)],
   };
+}
+
+function markAsScaledToZero(address: AddressOverview): AddressOverview {
+  return address.hasLeak ? address : { ...address, isScaledToZero: true, reason: 'the service is scaled to 0' };
 }
 
 const REFUSES_CHECK =

@@ -1,13 +1,15 @@
 import type { EventRecord } from '../../aws/store/events.ts';
 import { describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import { SILENT_AFTER_MS } from '../../cluster/diagnosis/controller-findings.ts';
-import { answersInWords, isAnswering } from '../addresses/in-words.ts';
+import { answersInWords, listSilentAddresses } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { protectionsInWords } from '../disks/backup-protection.ts';
 import { isVolumeReady, volumesInWords } from '../disks/in-words.ts';
+import { chooseOverviewHeadline, judgeMachines, type OverviewHeadline } from '../overview/headline.ts';
 import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
+import { describeRequestedStates, isClusterStopped, withoutScheduledChanges } from '../overview/requested-states.ts';
 import { describeGroupSize } from '../overview/size-in-words.ts';
-import { isInTrouble, servicesInWords, verdictOnServices } from '../services/in-words.ts';
+import { isInTrouble, servicesInWords } from '../services/in-words.ts';
 import { type FindingCard, findingCards } from './finding-cards.ts';
 import { buildDashboardHistory, type DashboardHistory } from './history.ts';
 import type { LastReport } from './last-report.ts';
@@ -39,17 +41,18 @@ export interface ConsoleView {
   readonly theme: Viewer['theme'];
   readonly cluster: string;
   readonly notice: (ButtonNotice & { readonly sign: string }) | undefined;
-  /**
-   * The summary of the services' state, such as `All services run`, unless that state is unclear. It is shown before
-   * the headline about the machines.
-   */
-  readonly verdict: (ButtonNotice & { readonly sign: string }) | undefined;
+  /** The worst finding, or else a summary such as `All services run`. It comes before the headline about the machines. */
+  readonly verdict: (OverviewHeadline & { readonly sign: string }) | undefined;
   readonly headline: ButtonNotice & { readonly sign: string };
   /**
    * The diagnosed causes of the cluster's trouble (findings). The widget shows them above the services and machines
    * that they affect.
    */
   readonly findings: readonly FindingCard[];
+  /** One calm line for each state that a person has asked for, such as a service that is scaled to 0. */
+  readonly requested: readonly string[];
+  /** True if the cluster is paused and stopped, so that the state of its parts says nothing. */
+  readonly isStopped: boolean;
   readonly apps: readonly AppRow[];
   readonly facts: readonly { readonly label: string; readonly text: string; readonly tone: DashboardTone | 'plain' }[];
   readonly buttons: readonly OrderButton[];
@@ -83,6 +86,9 @@ export interface ViewOptions {
   readonly notice: ButtonNotice | undefined;
 }
 
+/** The widget's height in lines of the history, beside its fixed parts, and how many of them a finding's card takes. */
+const [FREE_LINES, LINES_OF_CARD, MIN_HISTORY_LINES] = [14, 5, 3];
+
 /** Builds everything that the widget shows. `events` must have the newest first. */
 export function buildConsoleView(
   overview: ClusterOverview,
@@ -93,7 +99,9 @@ export function buildConsoleView(
   const buttonContext = { cluster, mode, endpoint };
   const headline = chooseHeadline(overview);
   const controller = listControllerFacts(overview);
-  const isGoodDay = overview.whole && overview.findings.length === 0 && describeVerdict(overview)?.tone === 'good';
+  const shown = withoutScheduledChanges(overview);
+  const isStopped = isClusterStopped(overview);
+  const present = { ...overview, services: overview.services.list, maxLines: countHistoryLines(overview) };
   const when = `at ${formatViewerTime(at, viewer)} (${viewer.timeZone})`;
   return {
     theme: viewer.theme,
@@ -103,22 +111,25 @@ export function buildConsoleView(
     apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
     findings: findingCards(overview.findings),
+    requested: describeRequestedStates(overview),
+    isStopped,
     facts: [
       ...listServiceFacts(overview),
       ...listClusterFacts(overview),
       ...controller.filter(({ tone }) => tone !== 'plain'),
     ],
-    buttons: orderButtons(buttonContext),
+    // A controller that is resumed before the machines have started would replace them.
+    buttons: isStopped ? [] : orderButtons(buttonContext),
     reasonField: mode === 'active' || mode === 'recovering' ? REASON_FIELD : undefined,
     services: serviceTable(overview),
-    zones: zoneColumns(overview, buttonContext),
+    zones: zoneColumns(shown, buttonContext),
     strangers: buildForeignNodeLines(overview),
-    addresses: overview.ingress === undefined ? [] : addressTroubleLines(overview.ingress),
+    addresses: overview.ingress === undefined ? [] : addressTroubleLines(overview.ingress, overview.findings),
     volumes: volumeTroubleLines(overview),
     steps: stepLines(overview),
-    rollouts: rolloutLines(overview),
-    held: [...heldLines(overview), ...unplacedLines(overview)],
-    history: buildDashboardHistory(events, { ...overview, isGoodDay }, viewer),
+    rollouts: rolloutLines(shown),
+    held: [...heldLines(shown), ...unplacedLines(overview)],
+    history: buildDashboardHistory(events, present, viewer),
     footnotes: controller.filter(({ tone }) => tone === 'plain'),
     footer: asked
       ? `The machines answered ${when}`
@@ -126,11 +137,20 @@ export function buildConsoleView(
   };
 }
 
-function describeVerdict({ services }: ClusterOverview): ConsoleView['verdict'] {
-  const verdict = verdictOnServices(services);
+function describeVerdict(overview: ClusterOverview): ConsoleView['verdict'] {
+  const verdict = chooseOverviewHeadline(overview);
   if (verdict === undefined) return undefined;
   const { tone, text } = verdict;
-  return { tone, sign: SIGNS[tone], text: text.charAt(0).toUpperCase() + text.slice(1) };
+  return {
+    ...verdict,
+    sign: tone === 'unsure' ? '!' : SIGNS[tone],
+    text: text.charAt(0).toUpperCase() + text.slice(1),
+  };
+}
+
+/** How many lines the history may have, so that it ends inside the widget, whose height is fixed. */
+function countHistoryLines({ findings, apps, services }: ClusterOverview): number {
+  return Math.max(MIN_HISTORY_LINES, FREE_LINES - LINES_OF_CARD * findings.length - apps.length - services.list.length);
 }
 
 function listServiceFacts(overview: ClusterOverview): ConsoleView['facts'] {
@@ -142,7 +162,8 @@ function listServiceFacts(overview: ClusterOverview): ConsoleView['facts'] {
   return [{ label: 'services', text, tone: isDoubtful ? 'unsure' : 'good' }];
 }
 
-function chooseHeadline({ mode, whole, pause, recovery, lastPass, at, quorum }: ClusterOverview): ButtonNotice {
+function chooseHeadline(overview: ClusterOverview): ButtonNotice {
+  const { mode, pause, recovery, lastPass, at, quorum } = overview;
   if (mode === 'removing') return { tone: 'unsure', text: 'Being deleted' };
   if (mode === 'paused') {
     const by = pause === undefined ? '' : ` by ${pause.by}, ${formatAge(at - pause.at)} ago: ${pause.reason}`;
@@ -154,9 +175,11 @@ function chooseHeadline({ mode, whole, pause, recovery, lastPass, at, quorum }: 
   if (quorum.state === 'lost' || quorum.state === 'split') return { tone: 'bad', text: 'No quorum' };
   if (quorum.state === 'electing') return { tone: 'busy', text: 'Electing a leader' };
   if (quorum.state === 'unknown') return { tone: 'unsure', text: 'No answer' };
-  if (whole) return { tone: 'good', text: 'Whole' };
+  const state = judgeMachines(overview);
+  if (state === 'healthy') return { tone: 'good', text: 'Healthy' };
+  if (state === 'changing') return { tone: 'busy', text: 'Changing' };
   const since = lastPass?.notWholeSince;
-  return { tone: 'busy', text: since === undefined ? 'Not whole' : `Not whole for ${formatAge(at - since)}` };
+  return { tone: 'busy', text: since === undefined ? 'Degraded' : `Degraded for ${formatAge(at - since)}` };
 }
 
 /** The dashboard's colours for the quorum while its state is unknown, or while the managers elect a leader. */
@@ -166,14 +189,14 @@ const UNSETTLED_QUORUM_TONES: Readonly<Partial<Record<ClusterOverview['quorum'][
 };
 
 function chooseIngressTone(ingress: IngressOverview): DashboardTone {
-  if (ingress.addresses?.some((address) => address.state === 'open' && !isAnswering(address))) return 'bad';
+  if (listSilentAddresses(ingress).some(({ state }) => state === 'open')) return 'bad';
   if (addressTroubleLines(ingress).length > 0) return 'busy';
   const isUnknown = ingress.addresses === undefined || ingress.balancer?.unseen !== undefined;
   return isUnknown ? 'unsure' : 'good';
 }
 
 function chooseVolumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
-  if (volumes.some(({ state, isAlmostFull }) => state === 'held' || isAlmostFull)) return 'bad';
+  if (volumes.some(({ state }) => state === 'held')) return 'bad';
   if (volumes.some(({ state }) => state === 'unknown')) return 'unsure';
   return volumes.every(isVolumeReady) ? 'good' : 'busy';
 }

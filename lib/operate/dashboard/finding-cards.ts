@@ -1,15 +1,13 @@
 import { type ClusterFinding, describeCause } from '../../cluster/diagnosis/finding.ts';
 import { shortenMessageText } from '../../controller/notify/message.ts';
-import { selectHeadlineFindings } from '../overview/findings.ts';
-import { type DashboardTone, SIGNS } from './tones.ts';
+import { chooseFindingTone, type OverviewHeadline, sortWorstFirst } from '../overview/headline.ts';
 
 /**
  * A card at the top of the dashboard's widget about one diagnosed problem (a finding): its cause, its effect and what
  * to do.
  */
 export interface FindingCard {
-  readonly tone: DashboardTone;
-  readonly sign: string;
+  readonly tone: OverviewHeadline['tone'];
   readonly cause: string;
   readonly effect: string;
   readonly nextStep: readonly TextPart[];
@@ -31,12 +29,6 @@ const MAX_CARDS = 4;
  */
 const MAX_CAUSE_LENGTH = 600;
 
-const TONES: Readonly<Record<ClusterFinding['severity'], DashboardTone>> = {
-  error: 'bad',
-  warning: 'unsure',
-  note: 'busy',
-};
-
 /**
  * Splits advice into prose and commands, so that the dashboard can show the commands as code. The advice has its
  * commands in backticks.
@@ -45,14 +37,16 @@ function splitAtCommands(text: string): readonly TextPart[] {
   return text.split('`').map((part, index) => ({ text: part, isCode: index % 2 === 1 }));
 }
 
+/** Selects the findings that get a card, the worst first. */
+export function selectCardFindings(findings: readonly ClusterFinding[]): readonly ClusterFinding[] {
+  return sortWorstFirst(findings).slice(0, MAX_CARDS);
+}
+
 export function findingCards(findings: readonly ClusterFinding[]): readonly FindingCard[] {
-  return selectHeadlineFindings(findings)
-    .slice(0, MAX_CARDS)
-    .map(({ severity, cause, detail, effect, nextStep }) => ({
-      tone: TONES[severity],
-      sign: severity === 'warning' ? '!' : SIGNS[TONES[severity]],
-      cause: shortenMessageText(describeCause({ cause, detail }), MAX_CAUSE_LENGTH),
-      effect,
-      nextStep: splitAtCommands(nextStep.text),
-    }));
+  return selectCardFindings(findings).map((finding) => ({
+    tone: chooseFindingTone(finding),
+    cause: shortenMessageText(describeCause(finding), MAX_CAUSE_LENGTH),
+    effect: finding.effect,
+    nextStep: splitAtCommands(finding.nextStep.text),
+  }));
 }

@@ -5,7 +5,8 @@ import type { HeldNoted } from '../../aws/store/status.ts';
 import { counted } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
 import { type FoldedEvent, foldEvents, formatCountedTitle } from '../events/fold-events.ts';
-import { isControllerError, isHoldEvent, isReleaseEvent, isVerdictEvent } from '../events/kinds.ts';
+import { isControllerError, isHoldEvent, isReleaseEvent, isVerdictEvent, repeatsOutage } from '../events/kinds.ts';
+import type { ServiceOverview } from '../services/services-overview.ts';
 import { createDashboardLine, type DashboardLine, eventLine, formatViewerTime } from './lines.ts';
 import type { Viewer } from './widget-event.ts';
 
@@ -28,17 +29,14 @@ interface CurrentState {
   readonly at: number;
   readonly whole: boolean;
   readonly held: readonly Pick<HeldNoted, 'rule' | 'subject'>[];
-  /** True if all services run and nothing is wrong. @default false */
-  readonly isGoodDay?: boolean;
+  /** @default unknown */
+  readonly services?: readonly Pick<ServiceOverview, 'name' | 'why' | 'tasks'>[];
+  /** How many lines of each list fit into the widget. @default 6 */
+  readonly maxLines?: number;
 }
 
 const MAX_NEWEST_LINES = 6;
 const MAX_FOLDED_LINES = 20;
-/**
- * How many history lines the dashboard shows while nothing is wrong. They are more than usual, because no problem needs
- * the room above the history.
- */
-const MAX_NEWEST_ON_GOOD_DAY = 10;
 
 /**
  * Adds each stack's last release, if the events don't reach back to it.
@@ -63,19 +61,19 @@ export function buildDashboardHistory(
   const wholeAt = events.find(({ kind }) => kind === 'whole')?.at ?? 0;
   const isObstacle = (candidate: EventRecord) =>
     isHoldEvent(candidate) || (isControllerError(candidate) && candidate.at <= wholeAt);
-  const releases = markLiveReleases(foldEvents(events.filter(isReleaseEvent)), currentState);
+  const releases = markGoodReleases(foldEvents(events.filter(isReleaseEvent)), currentState);
   const others = events.filter(
     (candidate) => !isReleaseEvent(candidate) && !isObstacle(candidate) && !isNoise(candidate, events),
   );
   // The events that only say that all machines are healthy again, or no longer, are left out, because the dashboard's
   // headline already shows that.
-  const repairs = foldEvents(others, currentState.whole).filter(
+  const repairs = foldEvents(others.map(withoutAdvice), currentState.whole).filter(
     ({ event }) => event === undefined || !isVerdictEvent(event),
   );
   const toLine = (event: FoldedEvent) => buildFoldedLine(event, currentState.at, viewer);
   const obstacles = foldPastObstacles(events.filter(isObstacle), currentState).map(toLine);
   const label = obstacles.length === 1 ? 'past wait or error' : 'past waits and errors';
-  const maxLines = currentState.isGoodDay ? MAX_NEWEST_ON_GOOD_DAY : MAX_NEWEST_LINES;
+  const { maxLines = MAX_NEWEST_LINES } = currentState;
   return {
     releases: buildList(releases.map(toLine), maxLines),
     repairs: buildList(repairs.map(toLine), maxLines, buildFold(obstacles, label)),
@@ -84,26 +82,36 @@ export function buildDashboardHistory(
 
 /**
  * Whether the dashboard's history omits this event because it tells the viewer nothing. That holds for a person's
- * request to run the controller, which changes nothing. It also holds for the controller's switch to a new AMI, if the
+ * request to run the controller, which changes nothing, and for further reports of an outage that has its line.
+ * It also holds for the controller's switch to a new AMI, if the
  * event for the resulting version of `swarm.yaml` reports the same switch.
  */
 function isNoise({ kind, name, subject, at }: EventRecord, events: readonly EventRecord[]): boolean {
-  if (name === 'reconcile') return true;
+  if (name === 'reconcile' || repeatsOutage({ name })) return true;
   const isSameRefresh = (other: EventRecord) =>
     other.kind === 'spec' && other.name === name && other.subject === subject && Math.abs(other.at - at) < MINUTE;
   return kind === 'action' && name === 'refreshImage' && events.some(isSameRefresh);
 }
 
 /**
- * Gives a check mark to each stack's newest release in the dashboard's history, but only while all services run and
- * nothing is wrong. A release's event alone doesn't prove success, because it is logged before the outcome is known.
+ * Gives a check mark to the releases that have not failed. A stack's newest release gets one only while its services
+ * run, because its event is logged before the outcome is known.
  */
-function markLiveReleases(releases: readonly FoldedEvent[], { isGoodDay }: CurrentState): readonly FoldedEvent[] {
-  const isLast = (release: FoldedEvent) =>
-    release === releases.find(({ event }) => event?.subject === release.event?.subject);
-  const isLive = (release: FoldedEvent) =>
-    isGoodDay && release.event?.release !== undefined && release.tone === 'off' && isLast(release);
-  return releases.map((release) => (isLive(release) ? { ...release, tone: 'good' } : release));
+function markGoodReleases(releases: readonly FoldedEvent[], { services = [] }: CurrentState): readonly FoldedEvent[] {
+  const isGood = (release: FoldedEvent): boolean => {
+    const { event, tone } = release;
+    if (event?.release === undefined || tone !== 'off') return false;
+    if (release !== releases.find((other) => other.event?.subject === event.subject)) return true;
+    const own = services.filter(({ name }) => name.startsWith(`${event.subject}_`));
+    return own.length > 0 && own.every(({ why, tasks }) => why === undefined && tasks !== undefined);
+  };
+  return releases.map((release) => (isGood(release) ? { ...release, tone: 'good' } : release));
+}
+
+/** The advice in an event about services is left out, because the next step may be another one by now. */
+function withoutAdvice(event: EventRecord): EventRecord {
+  const next = event.notice?.services && event.notice.next;
+  return next === undefined ? event : { ...event, reason: event.reason.replace(`; run \`${next}\``, '') };
 }
 
 /**
@@ -126,7 +134,7 @@ function foldPastObstacles(events: readonly EventRecord[], { held }: CurrentStat
 function formatHeading(folded: FoldedEvent): string {
   const { kind, name, subject, release } = folded.event ?? {};
   if (release !== undefined) return `${subject} ${release.number}${release.commit ? ` (${release.commit})` : ''}`;
-  return kind === 'spec' && name === 'commit' ? 'new spec' : formatCountedTitle(folded);
+  return kind === 'spec' && name === 'commit' ? 'swarm.yaml changed' : formatCountedTitle(folded);
 }
 
 function buildList(lines: readonly DashboardLine[], maxLines: number, more: readonly Fold[] = []): HistoryList {

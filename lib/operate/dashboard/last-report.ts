@@ -21,7 +21,7 @@ export function buildLastReport(
   now: number,
 ): LastReport {
   const { whole, at, notWholeSince = at, held } = status;
-  const state = whole ? 'whole' : `not whole for ${formatAge(at - notWholeSince)}`;
+  const state = whole ? 'healthy' : `changing or degraded for ${formatAge(at - notWholeSince)}`;
   const { releases, repairs } = buildDashboardHistory(events, { at: now, whole: false, held }, viewer);
   return {
     said: `The controller reported ${formatAge(now - at)} ago that the cluster was ${state}.`,

@@ -5,7 +5,7 @@ import { MINUTE } from '../../base/time.ts';
 import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../cluster/diagnosis/finding.ts';
 import { describeWait } from '../../cluster/waits/waits.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
-import { describeAddressProblem, isAnswering } from '../addresses/in-words.ts';
+import { describeAddressProblem, listSilentAddresses } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { unusedInWords, unusedPriceInWords } from '../disks/in-words.ts';
 import { describeSlot, type EventTone, eventToneOf, isActionKind } from '../events/in-words.ts';
@@ -22,7 +22,7 @@ export interface DashboardLine {
   readonly sign: string;
   /**
    * The text that begins the dashboard line: the time of an event, or else a state, such as `next` for a coming action
-   * or `held` for a postponed one.
+   * or `waits` for a postponed one.
    */
   readonly when: string;
   readonly what: string;
@@ -77,7 +77,7 @@ export function heldLines({ held, findings = [] }: HoldsAndFindings): readonly D
   );
   return [...Map.groupBy(unexplained, ({ rule }) => rule)].slice(0, MAX_LINES).flatMap(([rule, all]) => {
     const lines = foldAllButFirst(
-      all.map(({ subject, reason }) => createDashboardLine('unsure', 'held', '', subject, reason)),
+      all.map(({ subject, reason }) => createDashboardLine('unsure', 'waits', '', subject, reason)),
     );
     const next = `everswarm docs held-${rule}`;
     return lines.map((line) => (line.why.includes(next) ? line : { ...line, next }));
@@ -105,8 +105,12 @@ export function buildForeignNodeLines({ strangers }: ClusterOverview): readonly 
 }
 
 /** Makes lines for URLs that don't answer, and for labels that can't give their service a URL. */
-export function addressTroubleLines({ addresses = [], problems }: IngressOverview): readonly DashboardLine[] {
-  const silent = addresses.filter((address) => !isAnswering(address));
+export function addressTroubleLines(
+  ingress: IngressOverview,
+  findings: readonly ClusterFinding[] = [],
+): readonly DashboardLine[] {
+  const { problems } = ingress;
+  const silent = listSilentAddresses(ingress, findings);
   return [
     ...silent.map(({ service, urls, state, reason = '' }) =>
       state === 'unknown'

@@ -1,16 +1,11 @@
 import { describeUnknownWithLastKnown } from '../../base/text/words.ts';
+import { findExplainingFinding, SYMPTOM } from '../../cluster/diagnosis/finding.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import type { AppOverview } from '../services/apps.ts';
-import {
-  deploymentInWords,
-  describeAppBackup,
-  isInTrouble,
-  nameOfApp,
-  newsInWords,
-  releaseInWords,
-} from '../services/in-words.ts';
+import { describeAppBackup, isInTrouble, nameOfApp, newsInWords, releaseInWords } from '../services/in-words.ts';
 import type { ServiceCondition, ServiceOverview } from '../services/services-overview.ts';
+import { selectCardFindings } from './finding-cards.ts';
 import { type DashboardTone, SIGNS } from './tones.ts';
 
 /** The table of services, the worst first. */
@@ -42,11 +37,13 @@ interface ServiceRow {
   readonly sign: string;
   readonly name: string;
   readonly tasks: string;
+  /** True if fewer tasks run than should, so that their number gets the row's colour. */
+  readonly lacksTasks: boolean;
   readonly news: string | undefined;
   /** The `everswarm` command that the dashboard suggests for finding out why the service is in trouble. */
   readonly next: string | undefined;
   readonly addresses: readonly AddressLink[];
-  readonly volumes: readonly { readonly name: string; readonly about: string }[];
+  readonly volumes: readonly { readonly name: string; readonly about: string; readonly isFull: boolean }[];
 }
 
 const MAX_ROWS = 500;
@@ -103,32 +100,34 @@ function buildLinks(urls: readonly string[], ingress: ClusterOverview['ingress']
 }
 
 /** Builds the table of services, or returns `undefined` if no service is known. */
-export function serviceTable({ services, volumes, ingress, at }: ClusterOverview): ServiceTable | undefined {
-  const { list, total = list.length, failedDeployments = [], restoredStacks = [], lastKnownAt = at } = services;
+export function serviceTable({ services, volumes, ingress, findings, at }: ClusterOverview): ServiceTable | undefined {
+  const { list, total = list.length, restoredStacks = [], lastKnownAt = at } = services;
   const disks = new Map(volumes.map((volume) => [volume.name, volume]));
+  const cards = selectCardFindings(findings);
   const rows = list.slice(0, MAX_ROWS).map((service): ServiceRow => {
     const tone = isInTrouble(service) && !service.isWatched ? 'unsure' : TONES[service.condition];
+    const hasCard = findExplainingFinding(cards, SYMPTOM.service(service.name)) !== undefined;
+    const { running = 0, wanted = 0 } = service.tasks ?? {};
     return {
       tone,
       sign: SIGNS[isInTrouble(service) ? 'bad' : tone],
       name: service.name,
       tasks: describeTasks(service, at - lastKnownAt),
-      news: newsInWords(service, at),
+      lacksTasks: running < wanted,
+      news: hasCard ? undefined : newsInWords(service, at),
       next: service.explainedBy === undefined ? service.next : undefined,
       addresses: buildLinks(service.urls, ingress),
       volumes: shortenList(service.volumes).map((name) => ({
         name,
         about: service.volumes.includes(name) ? describeDisk(disks.get(name)) : '',
+        isFull: disks.get(name)?.isAlmostFull === true,
       })),
     };
   });
-  const failed = [
-    ...failedDeployments.map((stack) => buildStackRow(stack, 'deployment failed', deploymentInWords(stack, at))),
-    ...restoredStacks.map((stack) => buildStackRow(stack, 'outdated', stack.why)),
-  ];
-  if (rows.length + failed.length === 0) return undefined;
+  const outdated = restoredStacks.map((stack) => buildStackRow(stack, 'outdated', stack.why));
+  if (rows.length + outdated.length === 0) return undefined;
   return {
-    rows: [...failed, ...rows],
+    rows: [...outdated, ...rows],
     more: Math.max(0, total - rows.length),
     hasAddresses: rows.some(({ addresses }) => addresses.length > 0),
     hasVolumes: rows.some((row) => row.volumes.length > 0),
@@ -136,7 +135,17 @@ export function serviceTable({ services, volumes, ingress, at }: ClusterOverview
 }
 
 function buildStackRow({ stack, next }: { stack: string; next: string }, tasks: string, news: string): ServiceRow {
-  return { tone: 'bad', sign: SIGNS.bad, name: stack, tasks, news, next, addresses: [], volumes: [] };
+  return {
+    tone: 'bad',
+    sign: SIGNS.bad,
+    name: stack,
+    tasks,
+    lacksTasks: false,
+    news,
+    next,
+    addresses: [],
+    volumes: [],
+  };
 }
 
 function describeTasks({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {

@@ -10,6 +10,7 @@ import type { CheckName, CheckResult, Finding } from './finding.ts';
 /** For each kind of problem that the cluster's diagnosis finds, the check under which `everswarm doctor` lists it. */
 const CHECKS_OF_KINDS: ReadonlyMap<string, CheckName> = new Map(
   Object.entries({
+    'cluster-stopped': 'controller',
     'certificate-expired': 'quorum',
     'swarm-locked': 'quorum',
     'swarm-state-lost': 'quorum',
@@ -79,8 +80,13 @@ export function withDiagnosis(
     const rootCauses = diagnosed.filter(
       (diagnosedFinding) => diagnosedFinding.check === result.check && !hasDetails(diagnosedFinding),
     );
-    const others = result.findings.map((finding) => deferToCause(finding, causes));
-    return { ...result, findings: [...rootCauses, ...others] };
+    // The check `services` is where a service's own failure is reported, so only the other checks defer to that.
+    const others = result.findings.map((finding) =>
+      deferToCause(finding, result.check === 'services' ? causes : diagnosis),
+    );
+    const problems = others.filter(({ explainedBy }) => explainedBy !== 'cluster-stopped');
+    const skipped = problems.length < others.length && { looked: false, said: 'the cluster is stopped' };
+    return { ...result, ...skipped, findings: [...rootCauses, ...problems] };
   });
 }
 

@@ -61,6 +61,8 @@ export interface DoctorFacts {
    * reported that
    */
   readonly diskUse?: ReadonlyMap<string, MachineDiskUse> | undefined;
+  /** By service: what its failing health check last wrote. @default no machine was asked */
+  readonly failedChecks?: ReadonlyMap<string, { readonly lines: readonly string[] } | undefined>;
   /** The result of checking the copies of the stored secrets. @default the secrets get no copies */
   readonly secrets?: CheckResult | undefined;
   /** The services that have an IAM role, or `undefined` if no manager has listed the services. */

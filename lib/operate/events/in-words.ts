@@ -1,4 +1,5 @@
 import type { EventRecord } from '../../aws/store/events.ts';
+import { WARNING_KINDS } from '../../cluster/swarm-events.ts';
 import type { ActionKind } from '../../controller/plan/action.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
 
@@ -69,6 +70,8 @@ export function formatEventTitle({ kind, name, subject: slot, notice, release }:
  */
 function formatServiceTitle(name: string, subject: string, serviceCount: number): string {
   if (name === 'down' || name === 'back') return serviceCount > 1 ? `services are ${name}` : `${subject} is ${name}`;
+  if (name === 'still-down') return `${serviceCount > 1 ? 'services are' : `${subject} is`} still down`;
+  if (WARNING_KINDS.some((kind) => kind === name)) return `warning about ${subject}`;
   return `job ${subject} ${name === 'job-failed' ? 'failed' : 'did not run'}`;
 }
 

@@ -1,5 +1,5 @@
 import type { EventRecord } from '../../aws/store/events.ts';
-import { STACK_EVENTS } from '../../aws/store/keys.ts';
+import { OUTAGE_EVENT, STACK_EVENTS } from '../../aws/store/keys.ts';
 import { HELD_RULES } from '../../cluster/held-rules.ts';
 import { isActionKind } from './in-words.ts';
 
@@ -22,4 +22,9 @@ export function isHoldEvent({ kind, name }: EventRecord): boolean {
 
 export function isControllerError({ kind, name }: EventRecord): boolean {
   return kind === 'error' || (kind !== 'action' && isActionKind(name));
+}
+
+/** True for a further report of an outage, which a failed release or the event `Service Down` has reported first. */
+export function repeatsOutage({ name }: Pick<EventRecord, 'name'>): boolean {
+  return name === OUTAGE_EVENT || name === 'still-down';
 }

@@ -1,6 +1,7 @@
 import { diagnoseCluster } from '../../cluster/diagnosis/diagnose.ts';
 import type { DiagnosedService } from '../../cluster/diagnosis/facts.ts';
 import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../cluster/diagnosis/finding.ts';
+import { listStackFailures, type StackFailure } from '../../cluster/services/failed-releases.ts';
 import type { ServiceOverview, ServicesOverview } from '../services/services-overview.ts';
 import type { ClusterSituation } from '../situation.ts';
 
@@ -14,13 +15,18 @@ function toDiagnosedService({ name, cause, why, since, isWatched }: ServiceOverv
 
 /** Diagnoses the cluster as the operator has just seen it. The controller runs the same diagnosis for the mails. */
 export function diagnoseSituation(
-  { cluster, plan, status }: ClusterSituation,
+  { cluster, plan, status, stacks = [] }: ClusterSituation,
   services: ServicesOverview,
 ): readonly ClusterFinding[] {
+  const troubled = services.list.flatMap(toDiagnosedService);
+  const isCurrent = (failure: StackFailure) =>
+    failure.services.length > 0 || services.failedDeployments?.some(({ stack }) => stack === failure.stack);
   return diagnoseCluster({
     cluster,
     held: plan.held,
-    services: services.list.flatMap(toDiagnosedService),
+    services: troubled,
+    failedReleases: listStackFailures(stacks, troubled, cluster.now).filter(isCurrent),
+    scaledToZero: services.scaledToZero,
     lost: status?.machines?.lost ?? [],
     silentSince: status?.silentSince,
     lastPassAt: status?.at,
@@ -40,11 +46,16 @@ export function withoutMisleadingAdvice(
     const cause = findExplainingFinding(causes, SYMPTOM.service(service.name));
     return cause === undefined ? service : { ...service, explainedBy: cause.kind };
   });
-  return { ...services, list };
+  const failedDeployments = services.failedDeployments?.map((failed) => {
+    const finding = causes.find(({ kind, subject }) => kind === 'release-failed' && subject === failed.stack);
+    const remedy = finding?.symptoms.length ? finding.nextStep.command : undefined;
+    return { ...failed, next: remedy ?? failed.next };
+  });
+  return { ...services, list, ...(failedDeployments && { failedDeployments }) };
 }
 
 /**
- * Selects the diagnosed problems (findings) for the top of `status` and of the dashboard. A service's own failure is
+ * Selects the diagnosed problems (findings) for the top of `status` and of `doctor`. A service's own failure is
  * left out, because the service's row shows it.
  */
 export function selectHeadlineFindings(findings: readonly ClusterFinding[]): readonly ClusterFinding[] {

@@ -12,6 +12,8 @@ export interface AppOverview {
    * The stack's last release. `undefined` if that release has failed, or if an earlier version of Everswarm made it.
    */
   readonly release: (NonNullable<EventRecord['release']> & { readonly at?: number | undefined }) | undefined;
+  /** If the last release has failed: its number, and the number of the release whose services the Swarm has now. */
+  readonly afterFailure?: { readonly failed: number; readonly running: number };
   /**
    * When the stack's data was last backed up, and whether a backup is overdue. With several disks, `at` is the oldest
    * of their latest backups, and `undefined` if a disk has no backup. The field is `undefined` if the stack has no
@@ -41,14 +43,18 @@ export function buildAppOverviews(
       const restored =
         event &&
         restoredStacks.find((restoredStack) => restoredStack.stack === event.subject && restoredStack.at >= event.at);
+      const { number: failed, runningRelease: running } = (!restored && !event?.release && event?.failure) || {};
       return {
+        ...(failed !== undefined && running !== undefined && { afterFailure: { failed, running } }),
         stack: event?.subject,
         urls: [...new Set(stackServices.flatMap(({ urls }) => urls))],
         release: restored ? restored.release : event?.release && { ...event.release, at: event.at },
         backup: disks.length === 0 ? undefined : { at, isOverdue: disks.some((disk) => disk.isBackupOverdue) },
       };
     })
-    .filter(({ urls, release, backup }) => urls.length > 0 || release !== undefined || backup !== undefined)
+    .filter(
+      ({ urls, release, afterFailure, backup }) => urls.length > 0 || (release ?? afterFailure ?? backup) !== undefined,
+    )
     .sort((a, b) => computeSortRank(a) - computeSortRank(b) || compareText(a.stack ?? '', b.stack ?? ''));
 }
 

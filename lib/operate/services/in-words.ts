@@ -1,6 +1,6 @@
 import { counted, describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import type { AppOverview } from './apps.ts';
-import type { FailedDeployment, ServiceOverview, ServicesOverview } from './services-overview.ts';
+import type { ServiceOverview, ServicesOverview } from './services-overview.ts';
 
 export function isInTrouble({ condition }: ServiceOverview): boolean {
   return condition === 'down' || condition === 'failing';
@@ -10,16 +10,14 @@ export function isInTrouble({ condition }: ServiceOverview): boolean {
  * Sums up the services' trouble for the first line of a status, such as `2 services in trouble`. Services whose label
  * `everswarm.notify` turns notifications off don't count.
  */
-export function alarmInWords({
+function alarmInWords({
   list,
-  failedDeployments = [],
   restoredStacks = [],
 }: ServicesOverview): { readonly text: string; readonly isBad: boolean } | undefined {
   const watched = list.filter(({ isWatched }) => isWatched);
-  const [troubled, failed] = [watched.filter(isInTrouble).length, failedDeployments.length];
+  const troubled = watched.filter(isInTrouble).length;
   const bad = [
     ...(troubled > 0 ? [`${counted(troubled, 'service')} in trouble`] : []),
-    ...(failed > 0 ? [counted(failed, 'failed deployment')] : []),
     ...(restoredStacks.length > 0 ? [counted(restoredStacks.length, 'outdated stack')] : []),
   ];
   if (bad.length > 0) return { text: bad.join(', '), isBad: true };
@@ -65,10 +63,6 @@ export function servicesInWords(
   return [...parts, ...(total > list.length ? [`${total - list.length} not listed`] : [])].join(', ') || undefined;
 }
 
-export function deploymentInWords({ at, why }: FailedDeployment, now: number): string {
-  return `${formatAge(now - at)} ago, ${why}`;
-}
-
 /** Describes a service's trouble, such as `down for 12 min: 0 of 2 tasks run`, or returns `undefined` without any. */
 export function newsInWords({ condition, why, since, isWatched }: ServiceOverview, now: number): string | undefined {
   if (condition === 'recovering') return 'works again';
@@ -83,7 +77,11 @@ export function nameOfApp({ stack }: AppOverview, all: readonly AppOverview[]): 
 }
 
 /** Describes an app's last release, such as `4 (7451f1e), 2 h ago`. */
-export function releaseInWords({ release }: AppOverview, now: number): string | undefined {
+export function releaseInWords({ release, afterFailure }: AppOverview, now: number): string | undefined {
+  if (afterFailure !== undefined) {
+    const { running, failed } = afterFailure;
+    return running === failed ? `${running}, which has failed` : `${running}, because release ${failed} has failed`;
+  }
   const when = release?.at === undefined ? '' : `, ${formatAge(now - release.at)} ago`;
   return release && `${release.number}${release.commit ? ` (${release.commit})` : ''}${when}`;
 }

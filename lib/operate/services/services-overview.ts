@@ -1,4 +1,3 @@
-import type { EventRecord } from '../../aws/store/events.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { HOUR, MINUTE, type Timestamp } from '../../base/time.ts';
 import { isSiteDown } from '../../cluster/addresses/site-verdict.ts';
@@ -7,6 +6,7 @@ import { volumesByService } from '../../cluster/disks/volume-use.ts';
 import { describeFailingJob } from '../../cluster/jobs/trouble.ts';
 import { chooseServiceCommand, type ServiceCause } from '../../cluster/services/causes.ts';
 import type { KnownServices } from '../../cluster/services/records.ts';
+import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
 import { listServiceHealth, listServiceTroubles, type ServiceHealth } from '../../cluster/services/troubles.ts';
 import { formatServiceUrls } from '../addresses/address-overview.ts';
@@ -27,6 +27,8 @@ export interface ServicesOverview {
   readonly lastKnownAt?: Timestamp;
   /** The services, the worst first. Without a manager's list, these are the services that the controller remembers. */
   readonly list: readonly ServiceOverview[];
+  /** The services that a person has scaled to 0. Left out if there are none. */
+  readonly scaledToZero?: readonly string[];
   /** The stacks whose last deployment has failed, the newest first. Left out if there are none. */
   readonly failedDeployments?: readonly FailedDeployment[];
   /**
@@ -145,9 +147,10 @@ export function buildServicesOverview(
   const judged = [...states.map(judge), ...remembered, ...jobs];
   const failedDeployments = stacks
     .filter(({ kind }) => kind === 'action-failed')
-    .map((event) => ({ stack: event.subject, at: event.at, why: event.reason, next: chooseNextCommand(event, judged) }))
+    .map(({ subject: stack, at, reason }) => ({ stack, at, why: reason, next: `everswarm releases ${stack}` }))
     .filter(({ stack, at }) => !isGone(stack) || cluster.now - at < FORGET_EMPTY_STACK_AFTER)
     .sort((a, b) => b.at - a.at);
+  const scaledToZero = listScaledToZero(listed);
   const urls = new Map(ingress?.addresses?.map((entry) => [entry.service, entry.urls]));
   const volumes = volumesByService(cluster);
   const lastKnownServices = listed === undefined ? cluster.records.watch?.known : undefined;
@@ -166,19 +169,10 @@ export function buildServicesOverview(
         volumes: volumes?.get(entry.name) ?? earlier.get(entry.name)?.volumes ?? [],
       }))
       .sort((a, b) => computeSortRank(a) - computeSortRank(b) || compareText(a.name, b.name)),
+    ...(scaledToZero.length > 0 && { scaledToZero }),
     ...(failedDeployments.length > 0 && { failedDeployments }),
     ...(restoredStacks.length > 0 && { restoredStacks }),
   };
-}
-
-/**
- * Chooses the command that `status` suggests after a failed deployment. While a service of the stack is in trouble, it
- * is the command that the deployment stored in its event (`next`). Otherwise it is the harmless `everswarm releases`,
- * because the stored command may restore older data.
- */
-function chooseNextCommand({ subject: stack, next }: EventRecord, services: readonly Verdict[]): string {
-  const hasTrouble = services.some(({ name, why, isJob }) => name.startsWith(`${stack}_`) && why && !isJob);
-  return next !== undefined && hasTrouble ? next : `everswarm releases ${stack}`;
 }
 
 function describeUnlistedService({ committed }: Cluster, known: KnownServices['services'][number]): ServiceOverview {
@@ -199,7 +193,8 @@ function computeSortRank({ condition, isWatched }: Verdict): number {
 
 const NO_TROUBLE = { why: undefined, since: undefined, next: undefined } as const;
 
-const REPEATS = 'it ends with exit code 0, and Swarm starts it again (`everswarm docs releases`)';
+const REPEATS =
+  'it ends with exit code 0, and Swarm starts it again. If it should run only once, set its restart_policy.condition to none';
 
 /**
  * The problem that is shown for a service whose URL has not passed the load balancer's first health checks. The

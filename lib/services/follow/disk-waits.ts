@@ -2,6 +2,7 @@ import type { ClusterStatus } from '../../aws/store/status.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { Records } from '../../cluster/records.ts';
+import { describeWait } from '../../cluster/waits/waits.ts';
 import { isOnlySlow } from '../../operate/disks/disk-orders.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { pauseWarning } from '../../operate/pause.ts';
@@ -63,6 +64,11 @@ export function createDiskWaitFinder(operator: Operator): () => Promise<DiskWait
   };
 }
 
+function describeDiskWait(volume: string, wait: ClusterStatus['waiting'][number]): string {
+  const text = describeWait(wait);
+  return text.includes(volume) ? text : `${volume} is ${text}`;
+}
+
 export function findDiskWait(
   volume: string,
   { held, waiting }: Pick<ClusterStatus, 'held' | 'waiting'>,
@@ -82,7 +88,7 @@ export function findDiskWait(
     return { why: `${subject}: ${hold.reason}`, isFinal: !isTransient && !isOnlySlow(hold, waiting), lacksDisk };
   }
   const wait = waiting.find((one) => one.subject === subject);
-  if (wait !== undefined) return { why: `${volume} waits for ${wait.what}`, isFinal: false, lacksDisk };
+  if (wait !== undefined) return { why: describeDiskWait(volume, wait), isFinal: false, lacksDisk };
   // Finds a machine that doesn't answer the controller, and for which the disk may be waiting. If the controller has no
   // record of the volume yet, any silent machine counts, because the controller may not even know that a service wants
   // the disk.

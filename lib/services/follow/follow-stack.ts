@@ -1,4 +1,5 @@
 import { awaitUnlessAborted, sleepUntilAborted } from '../../base/clock.ts';
+import { shortList } from '../../base/text/few.ts';
 import { type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { shortName } from '../docker/service-spec.ts';
@@ -154,7 +155,7 @@ export async function followStack(
     else runningSince = undefined;
     const missingUptime = Math.max(0, ...reading.all.map(({ missing }) => missing));
     if (runningSince !== undefined && missingUptime === 0) {
-      tellRunning(runningSince, following);
+      tellRunning(runningSince, reading, following);
       return createOutcome('running', reading, read);
     }
 
@@ -296,10 +297,21 @@ async function decideState(
   return kinds.every((kind) => kind === 'running') ? 'running' : 'waiting';
 }
 
-function tellRunning(runningSince: number, { person, stack, began, changed, only }: FollowState): void {
+function describeStopped(services: readonly ServiceState[]): string | undefined {
+  if (services.length === 0 || services.some(({ desired }) => desired > 0)) return undefined;
+  return `${shortList(services.map(({ name }) => name))} ${services.length === 1 ? 'has' : 'have'} stopped`;
+}
+
+function tellRunning(
+  runningSince: number,
+  { all }: StackReading,
+  { person, stack, began, changed, only }: FollowState,
+): void {
   if (!changed || only !== undefined) return;
   const seconds = Math.round((runningSince - began) / SECOND);
-  person.tell({ kind: 'progress', text: `${stack} runs after ${seconds} s.`, state: 'over' });
+  const lasting = all.map(({ service }) => service).filter(({ runsOnce, jobLabels }) => !runsOnce && !jobLabels);
+  const state = describeStopped(lasting) ?? `${stack} runs`;
+  person.tell({ kind: 'progress', text: `${state} after ${seconds} s.`, state: 'over' });
 }
 
 function createOutcome(

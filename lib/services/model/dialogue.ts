@@ -62,8 +62,8 @@ export interface ShownPlan {
   readonly cluster: string;
   readonly region: string;
   readonly release: Pick<NextRelease, 'isTooLarge'> | undefined;
-  /** The last deployment has already printed the same remarks (notes that only inform). @default false */
-  readonly hasOldRemarks?: boolean;
+  /** The notes that the last deployment has already printed. @default none */
+  readonly repeatedNotes?: readonly string[];
   /** For a rollback: a description of the running release that the rollback stops. */
   readonly stops?: string | undefined;
   /** For a rollback: the number of the release to which it returns. */

@@ -123,4 +123,6 @@ export interface WhatRuns extends Pick<StackPlan, 'stack'> {
   /** The names of the services that the deployment has left as they were. */
   readonly held: readonly string[];
   readonly rolledBack: StackPlan['rolledBack'] | undefined;
+  /** The full names of the services whose tasks run, but whose URL fails. @default none */
+  readonly silent?: readonly string[] | undefined;
 }

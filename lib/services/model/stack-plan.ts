@@ -85,6 +85,8 @@ export interface StackPlan {
   readonly orphans: readonly string[];
   /** What the Docker command line noted, e.g. options that Swarm ignores. */
   readonly notes: readonly string[];
+  /** Those of the notes that are about this very release, and are shown even if the last one had them. @default none */
+  readonly news?: readonly string[];
   /** The plan's messages that only inform and need no action (remarks), each with a code for its kind. @default none */
   readonly remarks?: readonly Remark[] | undefined;
   /** The warnings about what could lose data. */

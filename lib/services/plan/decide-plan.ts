@@ -186,7 +186,7 @@ function collectMessages(
   rulings: readonly Ruling[],
   services: readonly AdjustedService[],
   { source, answer, cluster, results }: GatheredFacts,
-): Pick<StackPlan, 'notes' | 'remarks' | 'warnings' | 'risks'> {
+): Pick<StackPlan, 'notes' | 'news' | 'remarks' | 'warnings' | 'risks'> {
   const texts = rulings.flatMap((ruling) => ('text' in ruling ? ruling.text : []));
   const fromTasks = rulings.filter(({ finding }) => finding.isFromTasks);
   return {
@@ -197,6 +197,10 @@ function collectMessages(
       ...describeUnresolvedImages(services, answer.facts),
       ...new Set(listRuledTexts(rulings, 'note')),
     ],
+    news: listRuledTexts(
+      rulings.filter(({ finding }) => finding.kind === 'news'),
+      'note',
+    ),
     remarks: [...(source.remarks ?? []), ...texts.filter(isRemark)],
     warnings: [
       ...correctIssuerWarnings(source.warnings ?? [], results.issuers ?? [], cluster.spec),

@@ -1,6 +1,4 @@
-import { isRemark, joinNotes, noteText } from '../../base/text/remarks.ts';
 import type { Bundle } from '../compose/bundle.ts';
-import { shortHash } from '../compose/mounts/paths.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { isRestoreDue } from '../model/data-return.ts';
@@ -10,7 +8,7 @@ import type { DeployOutcome } from '../model/outcome.ts';
 import type { StackPlanInput } from '../model/plan-input.ts';
 import { withIntent } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
+import { listWrittenServiceChanges } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { listSentLeakHashes } from '../project/judge-leaks.ts';
 import { checkSecretsVersion } from '../project/secrets/check-source.ts';
@@ -29,6 +27,7 @@ import { findRunningMigrations, readRunningMigrations, warnOfInterruptedRuns } f
 import { readPast } from './record/past.ts';
 import { listComingRuns, planRuns } from './record/plan-runs.ts';
 import type { ProbeVersion } from './record/settle.ts';
+import { hashLastingNotes, listRepeatedNotes } from './repeated-notes.ts';
 import { findUnfinishedRestore, refuseDuringRestore } from './stopped-for-restore.ts';
 
 type DeployPlanOptions = DeployOptions & { readonly probe: ProbeVersion };
@@ -92,7 +91,7 @@ async function planRelease(
     ),
     runs: [...past.forRelease.runs, ...runs.accepted, ...listComingRuns(plan, id, runOptions)],
     text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
-    ...hashRemarks(deployment, plan),
+    ...hashLastingNotes(plan, deployment.mask),
     hasNews: past.forRelease.hasNews || runs.accepted.length > 0,
   });
 
@@ -134,19 +133,11 @@ export async function showAndConfirmPlan(
   shown: Omit<ShownPlan, 'kind' | 'cluster' | 'region'>,
 ): Promise<void> {
   const { person, operator, region } = deployment;
-  const last = shown.plan.before.kept.find(({ about }) => about?.files !== undefined);
-  // The purely informative notes (remarks) count as already seen only if the last release had the same notes and
-  // succeeded. After a failure they are shown again, because one of them may explain it.
-  const hasOldRemarks = last?.end === 'good' && last.about?.remarks === hashRemarks(deployment, shown.plan).remarks;
-  person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, hasOldRemarks });
+  const repeatedNotes = listRepeatedNotes(shown.plan, deployment.mask);
+  person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, repeatedNotes });
   const { changes, openedHosts } = shown.plan;
   if (changes.length === 0 && shown.stops === undefined && !isRestoreDue(shown.data)) return;
   await person.confirm(openedHosts ? `This makes ${openedHosts.join(', ')} public. ${question}` : question);
-}
-
-function hashRemarks({ mask }: DeployContext, plan: StackPlan): { readonly remarks?: string } {
-  const text = joinNotes(plan).filter(isRemark).map(noteText).join('\n');
-  return text === '' ? {} : { remarks: shortHash(mask?.hide(text) ?? text) };
 }
 
 /** Shows the plan of a dry run. */

@@ -24,6 +24,7 @@ import { type KeptOrder, selectReleaseEventFields, serviceNeedsOf } from '../swa
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
 import { AddressCloser } from './address-closer.ts';
+import { carryFailureOver } from './ending/describe-failure.ts';
 import { noteDiskOwners } from './give-disk-owners.ts';
 import { findDisksToGrow, growDisks } from './grow-disks.ts';
 import { warnOfKeptFiles } from './kept-files.ts';
@@ -281,15 +282,14 @@ async function awaitWrites(
   );
 }
 
-async function logRelease(
-  { operator, about }: DeployContext,
-  { plan, ingress }: Planned,
-  reason: string,
-): Promise<void> {
+async function logRelease(deployment: DeployContext, { plan, ingress }: Planned, reason: string): Promise<void> {
+  const { operator, about } = deployment;
+  const failure = await carryFailureOver(deployment, plan.stack);
   const releaseFields = about && {
     correlationId: about.id,
     release: selectReleaseEventFields(about),
     mounts: listMountsAfterPlan(plan),
+    ...(failure && { failure }),
   };
   await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...releaseFields });
   await wakeControllerIfNeeded(operator, plan, ingress);

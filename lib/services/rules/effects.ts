@@ -28,6 +28,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   //                   deploy    rollback  undo      restore   restart   scale
   line:               ['line',   'line',   'line',   'line',   'line',   'line'],
   note:               ['note',   'note',   'note',   'note',   'note',   'note'],
+  news:               ['note',   'note',   'note',   'note',   'note',   'note'],
   warning:            ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
   dataNotYetAtRisk:   ['warn',   'omit',   'omit',   'omit',   'warn',   'warn'],
   unknownVersion:     ['warn',   'omit',   'omit',   'omit',   'omit',   'omit'],

@@ -16,7 +16,14 @@ interface FindingOrigin {
   readonly isFromTasks?: boolean;
 }
 
-export type PlanMessageKind = 'line' | 'note' | 'warning' | 'dataNotYetAtRisk' | 'unknownVersion' | 'closesHost';
+export type PlanMessageKind =
+  | 'line'
+  | 'note'
+  | 'news'
+  | 'warning'
+  | 'dataNotYetAtRisk'
+  | 'unknownVersion'
+  | 'closesHost';
 
 /** A finding that stops no command. */
 export interface PlanMessage extends FindingOrigin {
@@ -68,6 +75,8 @@ export interface SkipConsent {
 
 /** A line that the plan shows below a service, if it adds or changes that service. */
 export const asLine = (text: Note): PlanFinding => ({ kind: 'line', text });
+/** A note about what this very release does. Unlike other notes, it is shown again if the next release does the same. */
+export const asNews = (text: string): PlanFinding => ({ kind: 'news', text });
 export const asNote = (text: Note): PlanFinding => ({ kind: 'note', text });
 export const asWarning = (text: string): PlanFinding => ({ kind: 'warning', text });
 

@@ -116,11 +116,8 @@ export const RELEASE_METADATA = z.object({
   workingPages: z.record(z.string(), z.number()).optional(),
   /** For a deployment: a hash of the release's ID and the text of its Compose files. */
   files: z.string().optional(),
-  /**
-   * For a deployment: a hash of the plan's purely informative notes, so that the next deployment doesn't show the same
-   * notes again in a terminal.
-   */
-  remarks: z.string().optional(),
+  /** For a deployment: a hash of each of the plan's notes, so that the next deployment doesn't repeat them. */
+  notes: z.array(z.string()).optional(),
   /**
    * The services that this release starts on new, empty disks. The list also carries over such services from earlier
    * releases, as long as no command has seen them finish their first start.

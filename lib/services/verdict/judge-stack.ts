@@ -57,7 +57,8 @@ export async function judgeRelease(deployment: DeployContext, released: Released
     deployment,
     troubled.map((trouble) => withCheckOrigin(trouble, plan)),
   );
-  const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held }, outcome);
+  const silent = opened && troubled.flatMap(({ service, task }) => (task === undefined ? [] : [service.name]));
+  const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held, silent }, outcome);
   const down = listDownServices({ outcome, opened }, services, released.outages);
   return { ...failed, error, hasOutage, down, services, failures, held: stopped?.held };
 }

@@ -5,11 +5,12 @@ import { readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { STACK_POLL_MS } from '../follow/next-reading.ts';
 import { isRolledBack, judgeServiceProgress } from '../follow/progress.ts';
 import { isOverdue, type WaitLimit } from '../follow/stopping.ts';
+import type { WhatRuns } from '../model/outcome.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
-interface FailedChange extends WaitLimit, Pick<StackPlan, 'stack' | 'rolledBack'> {
+interface FailedChange extends WaitLimit, Pick<StackPlan, 'stack' | 'rolledBack'>, Pick<WhatRuns, 'silent'> {
   /** The services that were not updated, because the release failed before their turn. */
   readonly held: readonly string[] | undefined;
 }
@@ -21,7 +22,7 @@ interface FailedChange extends WaitLimit, Pick<StackPlan, 'stack' | 'rolledBack'
  */
 export async function tellWhatRuns(
   { clock, person, session }: DeployContext,
-  { stack, rolledBack, held = [], ...time }: FailedChange,
+  { stack, rolledBack, held = [], silent, ...time }: FailedChange,
   outcome: Pick<StackOutcome, 'services' | 'since'>,
 ): Promise<readonly ServiceState[]> {
   const { since } = outcome;
@@ -43,7 +44,7 @@ export async function tellWhatRuns(
     return undefined;
   };
   if (!signal.aborted) await pollUntil(checkRollbacks, { clock, interval: STACK_POLL_MS, signal });
-  if (services.length > 0) person.tell({ kind: 'whatRuns', stack, services, held, rolledBack });
+  if (services.length > 0) person.tell({ kind: 'whatRuns', stack, services, held, rolledBack, silent });
   return services;
 }
 

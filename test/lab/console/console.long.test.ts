@@ -41,7 +41,7 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
 
   it('shows the map of zones with the leader, and the graphs', async () => {
     await page.goto(deployed.address);
-    await headline(/Whole/);
+    await headline(/Healthy/);
     assert.deepEqual(await page.locator('.es-zone > h3').allInnerTexts(), ['us-east-1a', 'us-east-1b', 'us-east-1c']);
     assert.deepEqual(await page.locator('.es-leader').allInnerTexts(), ['leader']);
     assert.equal(await page.locator('.es-tile').count(), 5);
@@ -77,13 +77,14 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
   it('pauses the controller with the given reason, and resumes it', async () => {
     await page.locator('.es input[name=reason]').fill('moving <b>the</b> disks');
     await press('Pause', 'Yes');
-    await headline(/Paused by console, request .*: moving <b>the<\/b> disks/);
+    await headline(/Repairs are paused/);
+    assert.match(await textOf(page.locator('.es-finding')), /by console, request .*: moving <b>the<\/b> disks/);
     const line = page.locator('.es-lines tr', { hasText: 'moving <b>the</b> disks (by' });
     assert.match(await textOf(line.first()), /\(by console, request [0-9a-f-]{36}\)/);
     const { records } = await deployed.store.load();
     assert.equal(records.pause?.reason, 'moving <b>the</b> disks');
     await press('Resume', 'Yes');
-    await headline(/Whole|Not whole/);
+    await headline(/Healthy|Changing|Degraded/);
     assert.equal((await deployed.store.load()).records.pause, undefined);
   });
 
@@ -101,7 +102,7 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
       assert.fail(await textOf(page.locator('.es')));
     };
     await refreshed(async () => !/\bhealthy/.test(await textOf(place)));
-    await refreshed(async () => (await textOf(page.locator('.es h2'))).includes('Whole'));
+    await refreshed(async () => (await textOf(page.locator('.es h2'))).includes('Healthy'));
     assert.match(await textOf(place), /\bhealthy/);
     assert.ok(!(await textOf(place)).includes(victim.instanceId));
   });

@@ -22,7 +22,7 @@ test('the widget asks the machines, and uses the viewer’s theme', async () => 
   const { operator, asked, calls } = await createOperateWorld();
   const html = await show(operator);
   assert.match(html, /class="es dark"/);
-  assert.match(html, /✓ Whole/);
+  assert.match(html, /✓ Healthy/);
   assert.equal(asked.length > 0, true);
   assert.deepEqual(calls, [], 'it changes nothing');
 });
@@ -81,7 +81,7 @@ test('the widget has a Resume button after Pause, and a Pause button after Resum
   const { operator } = await createOperateWorld();
   await carryOutDashboardOrder(operator, { order: 'pause', reason: 'the audit' });
   const paused = await show(operator);
-  assert.match(paused, /Paused by ana@laptop.*the audit/);
+  assert.match(paused, /paused by ana@laptop.*the audit/);
   assert.match(paused, />Resume</);
   assert.doesNotMatch(paused, />Pause repairs</);
   await carryOutDashboardOrder(operator, { order: 'resume' });
@@ -116,7 +116,7 @@ test('the widget shows what the controller reported if EC2 can’t be read', asy
   const refused = new ObservationError('DescribeInstances', 'RequestLimitExceeded', 'no', cause);
   const html = await show({ ...operator, observe: () => Promise.reject(refused) });
   assert.match(html, /The cluster can&#x27;t be read: RequestLimitExceeded/);
-  assert.match(html, /reported 60 s ago that the cluster was not whole/);
+  assert.match(html, /reported 60 s ago that the cluster was changing or degraded/);
   assert.match(html, /10\.42\.0\.10 no &lt;capacity&gt;/);
 });
 

@@ -11,6 +11,7 @@ import { db, deployDb, killHome } from '../stories/volumes.ts';
 import { cut, isManager, isWorker } from '../victims.ts';
 import { mountedDisks } from '../volumes/failing-disks.ts';
 import type { World } from '../world.ts';
+import { APP_DAYS } from './app-days.ts';
 import type { Team } from './team.ts';
 
 /** One thing goes wrong in a cluster that runs the services `web` and `api`. */
@@ -355,4 +356,10 @@ const SERVICE_DAYS: readonly BadDay[] = [
   },
 ];
 
-export const BAD_DAYS: readonly BadDay[] = [...SWARM_DAYS, ...MACHINE_DAYS, ...VOLUME_DAYS, ...SERVICE_DAYS];
+export const BAD_DAYS: readonly BadDay[] = [
+  ...SWARM_DAYS,
+  ...MACHINE_DAYS,
+  ...VOLUME_DAYS,
+  ...SERVICE_DAYS,
+  ...APP_DAYS,
+];

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { METRIC } from '../../../lib/base/metrics.ts';
 import type { AlarmKey } from '../../../lib/base/names.ts';
+import type { Cluster } from '../../../lib/cluster/cluster.ts';
 import { SILENCE_ALARM_SECONDS } from '../../../lib/cluster/diagnosis/alarm-texts.ts';
+import type { MachineFinding } from '../../../lib/cluster/resources/findings.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import { elementsOf } from '../../lib/operate/dashboard/drawn.ts';
 import { isWholeWithin } from '../planted/scenario.ts';
@@ -29,12 +31,19 @@ export const BREACHES: Readonly<Partial<Record<AlarmKey, (world: World) => boole
 
 /** A whole cluster that runs `web` and `api`. */
 export async function startTeam(spec: ClusterSpec): Promise<Team> {
-  const world = await createWorld({ seed: 1, spec, overrides: { checksServices: true } });
+  const findings: MachineFinding[] = [];
+  const askMonitors = async ({ machines }: Cluster) =>
+    machines.slice(0, 1).map(({ instance: { id } }) => ({ instanceId: id, name: id, findings }));
+  const world = await createWorld({
+    seed: 1,
+    spec,
+    overrides: { checksServices: true, watch: (real) => ({ ...real, askMonitors }) },
+  });
   assert.ok(await isWholeWithin(world, 10 * MINUTE));
   for (const name of ['web', 'api']) void world.fleet.swarm.createService(viaLeader(world), { name, replicas: 2 });
   // A machine that is younger may still be booting, which excuses its silence.
   await world.clock.advance(6 * MINUTE);
-  return new Team(world);
+  return new Team(world, findings);
 }
 
 async function awaitMail(day: BadDay, team: Team): Promise<string> {
@@ -53,9 +62,9 @@ async function awaitMail(day: BadDay, team: Team): Promise<string> {
 }
 
 /** The text of the dashboard above its history, which rightly lists troubles that are over. */
-function readPage(html: string): string {
-  const present = html.slice(0, html.indexOf('<div class="es-history">')).replace(/<style>.*<\/style>/s, '');
-  return elementsOf(`${present}</div>`)[0]?.text ?? '';
+export function readPage(html: string): string {
+  const present = html.replace(/<div class="es-history">.*/s, '</div>').replace(/<style>.*<\/style>/s, '');
+  return elementsOf(present)[0]?.text ?? '';
 }
 
 /** Spoils the cluster, waits for the mail, and opens the other three views at the same moment. */
@@ -76,7 +85,7 @@ async function awaitGoodDay(team: Team): Promise<void> {
     await team.world.clock.advance(MINUTE);
     if ((await team.world.store.status())?.whole !== true && waited < LONGEST_WAIT - MINUTE) continue;
     last = (await team.type('everswarm status')).text;
-    if (/all services run, cluster whole/.test(last) && !last.includes('→')) return;
+    if (/all services run, cluster healthy/.test(last) && !last.includes('→')) return;
   }
   assert.fail(`The next step has not ended the trouble:\n${last}`);
 }

@@ -4,6 +4,7 @@ import type { FiringAlarm } from '../../../lib/aws/alarms.ts';
 import { type AlarmKey, alarmName } from '../../../lib/base/names.ts';
 import { ALARM_EVENT } from '../../../lib/base/notify-names.ts';
 import { runCli } from '../../../lib/cli/run.ts';
+import type { MachineFinding } from '../../../lib/cluster/resources/findings.ts';
 import { formatMail } from '../../../lib/controller/notify/message.ts';
 import { createMessageForEvent } from '../../../lib/controller/notify/message-of-event.ts';
 import { selectFreshFindings } from '../../../lib/controller/notify/stored-findings.ts';
@@ -35,10 +36,13 @@ export function createSimOperator(world: World): Operator {
 /** The people who run a simulated cluster, with the real command line, the real dashboard and their mails. */
 export class Team {
   readonly world: World;
+  /** What the first machine's monitor reports, because simulated machines have no kernel. */
+  readonly monitored: MachineFinding[];
   readonly #operator: Operator;
   readonly #alarms: FiringAlarm[] = [];
 
-  constructor(world: World) {
+  constructor(world: World, monitored: MachineFinding[] = []) {
+    this.monitored = monitored;
     this.world = world;
     this.#operator = createSimOperator(world);
   }

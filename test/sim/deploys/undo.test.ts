@@ -35,17 +35,23 @@ describe('the undo of `deploy --rollback`', () => {
 });
 
 describe('a migration that damages the data', () => {
-  it('ends with the command that restores it, which `status` names until the restore has succeeded', async () => {
+  it('is blamed on the release that a person made, and the restore is offered last', async () => {
     const damaging = { number: 2, flaw: 'migration-damages', notes: [NOTES] } as const;
     const steps = [deploy({ number: 1, notes: [NOTES] }), deploy(damaging, '--rollback --timeout 70s')];
     const world = await simulate(scriptedStory({ steps, hasStep: false }));
-    const [state, offer, command] = world.commands.at(-1)?.lines.slice(-3) ?? [];
+    const [state, fix, offer, command] = world.commands.at(-1)?.lines.slice(-4) ?? [];
+    assert.match(fix ?? '', /run `everswarm deploy` again/);
     assert.match(state ?? '', /started the migration migrate.* The rollback has not succeeded: .* Now web is down\.$/);
     assert.match(offer ?? '', /To restore shop_notes as well, repeat --restore/);
     assert.equal(command, `  everswarm ${RESTORE}`);
     const { store } = world.aws;
     assert.deepEqual((await store.events(20)).find(({ name }) => name === 'outage')?.down, ['shop_web']);
-    assert.equal((await store.stackEvents())[0]?.next, `everswarm ${RESTORE}`);
+    const failures = (await store.events(20)).flatMap(({ failure }) => failure ?? []).toReversed();
+    assert.deepEqual(
+      failures.map(({ number, migration, rollback, command }) => [number, migration, rollback, command]),
+      ['begun', 'written', 'failed'].map((rollback) => [2, 'finished', rollback, undefined]),
+    );
+    assert.deepEqual([failures.at(-1)?.runningRelease, failures.at(-1)?.restore?.command], [1, `everswarm ${RESTORE}`]);
 
     world.type({ words: RESTORE.split(' '), stack: 'shop' });
     await world.rest();

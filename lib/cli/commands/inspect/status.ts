@@ -24,8 +24,8 @@ export const ASK_OPTION = {
 export const status: CommandDefinition = {
   detail: [
     'It reads EC2 and asks the managers itself, so it is correct even while the controller is down.',
-    'It exits with 3 if the cluster is not whole. Whole is about the machines: a service in trouble changes the ' +
-      'first line, but not the exit code.',
+    'It exits with 3 while a machine is missing, unhealthy or waiting for a change, or the controller is paused. ' +
+      'A service in trouble changes the first line, but not the exit code.',
   ],
   options: [
     { flags: '-w, --watch', what: 'keep refreshing until interrupted, and show the latest events' },

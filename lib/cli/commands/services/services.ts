@@ -8,6 +8,7 @@ import type { Operator } from '../../../operate/operator.ts';
 import { readWarnings, warningData } from '../../../operate/services/read-warnings.ts';
 import { loadSpecAndRecords, readMachines } from '../../../operate/situation.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
+import { type FailedCheck, findLastFailedCheck, listEndedTasks } from '../../../services/commands/failed-checks.ts';
 import { isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { listReleases } from '../../../services/commands/list-releases.ts';
 import { formatScalingAsJson, readScalingReasons } from '../../../services/commands/replicas/read-reasons.ts';
@@ -27,6 +28,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { fitTable, wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { ingressLines } from '../../views/services/address-view.ts';
+import { quotedLines } from '../../views/services/failure-view.ts';
 import { newestLines } from '../../views/services/releases-view.ts';
 import { scalingLines } from '../../views/services/scaling-view.ts';
 import { warningLines } from '../../views/services/warnings-view.ts';
@@ -84,11 +86,12 @@ async function showServices(
   const [only] = chosen;
   const names = new Set(chosen.map((service) => service.name));
   const isSingleService = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;
-  const [ingress, reasons, failing, killed, warnings] = await Promise.all([
+  const [ingress, reasons, failing, killed, failedCheck, warnings] = await Promise.all([
     ingressReader.finish(addressed),
     readScalingReasons(operator, chosen),
     readFailingJobs(operator, chosen),
     isSingleService ? explainKilledTask(containers, only) : undefined,
+    isSingleService ? findLastFailedCheck(containers, only) : undefined,
     readWarnings(operator, [...names]),
   ]);
   // The controller's stored warnings that are printed. If a machine has just reported why it killed a task of this
@@ -103,12 +106,14 @@ async function showServices(
       ...formatScalingAsJson(service, reasons),
       release: findNewestRelease(service.stack),
       killed,
+      failedCheck,
       ...warningData(warnings, service.name),
     })),
     lines: () => [
       ...(isSingleService
         ? formatServiceDetails(only, at, context)
         : formatServiceTable(chosen, { runs, failing }, context)),
+      ...formatFailedCheck(failedCheck, context),
       ...formatFailingJobs(failing, context),
       ...formatStoppedServices(chosen, context),
       ...(killed === undefined ? [] : ['', ...wrapAfterLead('', killed, context.terminal.columns)]),
@@ -119,6 +124,17 @@ async function showServices(
     ],
   });
   return chosen.every(({ running, desired }) => running >= desired) ? EXIT.done : EXIT.notWhole;
+}
+
+function formatFailedCheck(check: FailedCheck | undefined, { paint, terminal }: CommandContext): readonly string[] {
+  if (check === undefined) return [];
+  const title = `The last of these tasks failed its health check, which ended with exit code ${check.exitCode}`;
+  const ending = check.lines.length === 0 ? ' and wrote nothing.' : ' and wrote:';
+  return [
+    '',
+    ...wrapAfterLead('', title + ending, terminal.columns),
+    ...quotedLines(check.lines, paint, terminal.columns),
+  ];
 }
 
 type FailingJobs = ReadonlyMap<string, FailingJob>;
@@ -208,7 +224,7 @@ function formatServiceDetails(
   const count = runsOnce ? `runs once, ${describeRunProgress(service)}` : `${running} of ${counted(desired, 'task')}`;
   const state = paint(running >= desired ? 'good' : 'bad', count);
   const current = tasks.filter(({ wanted, isOutdated }) => wanted || (runsOnce && !isOutdated));
-  const former = tasks.filter(({ wanted, error }) => !wanted && error !== undefined).slice(0, MAX_FORMER_TASKS);
+  const former = listEndedTasks(service).slice(0, MAX_FORMER_TASKS);
   const row = ({ slot, state: taskState, address, changedAt, image: taskImage }: TaskState): readonly string[] => [
     slot,
     taskState,
@@ -221,15 +237,21 @@ function formatServiceDetails(
   );
   const header = ['TASK', 'STATE', 'MACHINE', 'SINCE', ''];
   return [
-    `${paint('strong', name)}: ${state}, ${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,
+    ...wrapAfterLead(
+      `${paint('strong', name)}: ${state}, `,
+      `${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,
+      terminal.columns,
+    ),
     ...(update === undefined || service.runsOnce
       ? []
       : wrapAfterLead('', update.message || `update ${update.state}`, terminal.columns)),
     '',
     ...fitTable(header, current.map(row), terminal.columns, [4, 3], '  '),
     ...[...waits].flatMap((why) => wrapAfterLead('  waiting: ', why, terminal.columns)),
-    ...(former.length === 0 ? [] : ['', 'Former tasks that failed']),
-    ...former.flatMap(({ changedAt, address, error = '' }) =>
+    ...(former.length === 0
+      ? []
+      : ['', `Former tasks that ${former.every(({ error }) => error) ? 'failed' : 'ended'}`]),
+    ...former.flatMap(({ changedAt, address, error = 'exit code 0' }) =>
       wrapAfterLead(`  ${formatAge(now - changedAt)}  ${address ?? ''}  `, error, terminal.columns),
     ),
   ];

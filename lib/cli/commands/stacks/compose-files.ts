@@ -31,7 +31,7 @@ export const STACK_OPERAND = {
 
 export const VERBOSE_OPTION = {
   flags: '--verbose',
-  what: 'print the whole plan and each step, as without a terminal',
+  what: 'print each step, and the whole plan with the notes of earlier plans',
 } as const;
 
 export const MAKE_PUBLIC_OPTION = {

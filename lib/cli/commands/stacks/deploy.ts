@@ -59,7 +59,7 @@ export const deploy: CommandDefinition = {
     { flags: '--no-wait', what: "don't wait until the services run and answer, only for what others need" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h; it also ends a release step [10m]' },
     { flags: '--rollback', what: 'if this release fails, return to what ran before it' },
-    { ...VERBOSE_OPTION, what: "print Docker's output, the whole plan and each step, as without a terminal" },
+    { ...VERBOSE_OPTION, what: "print Docker's output, each step, and the whole plan with the notes of earlier plans" },
   ],
   changes: true,
   examples: [

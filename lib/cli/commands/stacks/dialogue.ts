@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { isRemark, type Note } from '../../../base/text/remarks.ts';
+import { type Note, noteText } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
 import { SECOND } from '../../../base/time.ts';
 import type { Dialogue, DialogueMessage, ShownPlan } from '../../../services/model/dialogue.ts';
@@ -9,12 +9,12 @@ import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
 import { readCustomPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
-import { wrapAfterLead } from '../../terminal/layout.ts';
-import { printNotes, printWarnings } from '../../terminal/output.ts';
+import { wrapAdvice, wrapAfterLead } from '../../terminal/layout.ts';
+import { noteWithoutBrokenWords, printNotes, printWarnings } from '../../terminal/output.ts';
 import { painter } from '../../terminal/style.ts';
 import { clockTime } from '../../terminal/times.ts';
 import { failureReportLines, unchangedLines } from '../../views/services/failure-report-view.ts';
-import { failureLines, quotedLines, whatRunsLines } from '../../views/services/failure-view.ts';
+import { failureLines, QuotedOutput, quotedLines, whatRunsLines } from '../../views/services/failure-view.ts';
 import { dataReturnLines, offerLines } from '../../views/services/restore-view.ts';
 import { stackPlanLines, stackPlanNotes } from '../../views/services/stack-plan-view.ts';
 import { volumePlanLines } from '../../views/services/volume-plan-view.ts';
@@ -35,9 +35,10 @@ const createBriefProgress = (context: CommandContext) => (context.isBrief ? new 
  */
 export function createCommandTools(context: CommandContext, brief = createBriefProgress(context)): CommandTools {
   const { world, connect } = context;
+  const quotes = new QuotedOutput();
   const person: Dialogue = {
     tell(message) {
-      if (!brief?.takes(message)) context.terminal.together(() => show(context, message));
+      if (!brief?.takes(message)) context.terminal.together(() => show(context, message, quotes));
     },
     confirm: (question) => confirm(context, question),
     interruption: (grace = RELEASE_GRACE) => world.interruption(grace),
@@ -93,10 +94,10 @@ function createMaskedDocker(
   };
 }
 
-function show(context: CommandContext, message: string | DialogueMessage): void {
+function show(context: CommandContext, message: string | DialogueMessage, quotes: QuotedOutput): void {
   const { terminal, paint, world } = context;
   const viewOptions = { columns: terminal.noteColumns, now: world.clock.now() };
-  if (typeof message === 'string') terminal.note(message);
+  if (typeof message === 'string') noteWithoutBrokenWords(context, message);
   else if (message.kind === 'plan') showPlan(context, message);
   else if (message.kind === 'volumePlan')
     showBeforeQuestion(context, volumePlanLines(message.plan, paint, terminal.columns));
@@ -104,7 +105,7 @@ function show(context: CommandContext, message: string | DialogueMessage): void 
   else if (message.kind === 'unchanged') context.endWith(unchangedLines(viewOptions));
   else if (message.kind === 'notes') printNotes(context, message.notes);
   else if (message.kind === 'warnings') printWarnings(context, message.warnings);
-  else for (const line of messageLines(context, message)) terminal.note(line);
+  else for (const line of messageLines(context, message, quotes)) terminal.note(line);
 }
 
 function messageLines(
@@ -113,11 +114,17 @@ function messageLines(
     DialogueMessage,
     { readonly kind: 'plan' | 'volumePlan' | 'failureReport' | 'unchanged' | 'notes' | 'warnings' }
   >,
+  quotes: QuotedOutput,
 ): readonly string[] {
   const paint = painter(noteColor);
   switch (message.kind) {
-    case 'text':
-      return [...wrapAfterLead(message.lead, message.text, columns), ...quotedLines(message.quoted ?? [], paint)];
+    case 'text': {
+      const { lead, text, quoted = [] } = message;
+      const output = quotes.repeats(quoted)
+        ? [paint('faint', '  (the same as above)')]
+        : quotedLines(quoted, paint, columns);
+      return [...wrapAdvice(lead, text, columns), ...output];
+    }
     case 'builds': {
       const { builds } = message;
       const promise = yes ? '' : ' No service changes before you approve the plan.';
@@ -136,16 +143,16 @@ function messageLines(
     case 'outputEnd':
       return [];
     case 'progress':
-      return [message.text];
+      return wrapAfterLead('', message.text, columns);
     case 'volumeNews': {
       const now = world.clock.now();
       const volume = paint(NEWS_TONES[message.state], `${message.volume}:`);
       return wrapAfterLead(`${paint('faint', clockTime(now, now))}  ${volume} `, message.text, columns);
     }
     case 'failures':
-      return message.failures.flatMap((failure) => failureLines(failure, paint, columns));
+      return message.failures.flatMap((failure) => failureLines(failure, paint, columns, quotes));
     case 'whatRuns':
-      return whatRunsLines(message, paint);
+      return whatRunsLines(message, paint, columns);
   }
 }
 
@@ -172,7 +179,7 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
     for (const line of stackPlanLines(plan, title, viewOptions)) terminal.out(line);
   }
   showBeforeQuestion(context, dataReturnLines(shown.data, { paint, columns: terminal.columns, now }));
-  const isWorthShowing = (note: Note): boolean => !(isBrief && shown.hasOldRemarks && isRemark(note));
+  const isWorthShowing = (note: Note): boolean => context.isVerbose || !shown.repeatedNotes?.includes(noteText(note));
   printNotes(context, stackPlanNotes(plan).filter(isWorthShowing));
   printWarnings(context, [
     ...plan.warnings,

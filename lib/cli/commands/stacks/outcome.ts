@@ -1,8 +1,11 @@
+import { shortList } from '../../../base/text/few.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { formatTimetableAsJson, listPlannedJobs } from '../../../services/commands/jobs/planned-jobs.ts';
 import { splitShownCommand } from '../../../services/compose/values/command-words.ts';
+import { replicasOf } from '../../../services/docker/spec-parts.ts';
 import type { DeployOutcome, FollowedAddress } from '../../../services/model/outcome.ts';
 import { listPlannedReleaseSteps } from '../../../services/plan/release-steps.ts';
+import { isScheduled } from '../../../services/swarm/specs/job-template.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -66,7 +69,10 @@ function formatLastLines(outcome: DeployOutcome, { live, paint }: CommandContext
   const answering = addresses.filter(({ answers }) => answers);
   const [url, ...others] = answering.flatMap(({ urls }) => urls);
   const line = `${paint('good', '✓')} ${result}`;
-  if (url === undefined) return [`${line}.`];
+  const stopped = plan.changes.flatMap(({ name, spec }) =>
+    spec && replicasOf(spec) === 0 && !isScheduled(spec) ? name : [],
+  );
+  if (url === undefined) return [stopped.length === 0 ? `${line}.` : `${line}. Stopped: ${shortList(stopped)}.`];
   if (others.length === 0) return [`${line}: ${paint('strong', url)}`];
   return [`${line}:`, ...urlLines(answering, paint).map((urlLine) => `  ${urlLine}`)];
 }

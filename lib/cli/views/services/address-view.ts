@@ -59,11 +59,13 @@ export function ingressLines(
 }
 
 /** How many of the load balancer's targets are healthy, such as `3 of 3`. */
-function describeTargetHealth({ state, targets }: AddressOverview): string {
+function describeTargetHealth({ state, targets, isScaledToZero }: AddressOverview): string {
+  if (isScaledToZero) return 'stopped';
   return targets === undefined ? state : `${targets.healthy} of ${targets.all}`;
 }
 
-function chooseHealthTone({ targets }: AddressOverview): TextTone {
+function chooseHealthTone({ targets, isScaledToZero }: AddressOverview): TextTone {
+  if (isScaledToZero) return 'faint';
   if (targets === undefined) return 'busy';
   if (targets.healthy === 0) return 'bad';
   return targets.healthy < targets.all ? 'busy' : 'good';

@@ -3,12 +3,36 @@ import { shortName } from '../../../services/docker/service-spec.ts';
 import { isLeftOver, isRolledBack } from '../../../services/follow/progress.ts';
 import type { ServiceExplanation, WhatRuns } from '../../../services/model/outcome.ts';
 import { describeRunProgress, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
-import { table, wrapAfterLead } from '../../terminal/layout.ts';
+import { fitTable, wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint } from '../../terminal/style.ts';
+import type { PreviewLook } from '../preview-view.ts';
 
 /** Formats a program's output as a quotation, with repeated lines folded. */
-export function quotedLines(outputLines: readonly string[], paint: Paint): readonly string[] {
-  return foldRepeatedLines(outputLines).map((line) => `  ${paint('faint', '│')} ${line}`);
+export function quotedLines(outputLines: readonly string[], paint: Paint, columns?: number): readonly string[] {
+  return foldRepeatedLines(outputLines).flatMap((line) => {
+    const text = line.trimStart();
+    return wrapAfterLead(`  ${paint('faint', '│')} ${line.slice(0, line.length - text.length)}`, text, columns);
+  });
+}
+
+/** Remembers the output that a command has quoted, so that a warning, an error and a rollback don't all repeat it. */
+export class QuotedOutput {
+  readonly #seen = new Set<string>();
+
+  /** Whether all these lines have been shown before. From now on, they count as shown. */
+  repeats(lines: readonly string[]): boolean {
+    const isRepeated = lines.length > 0 && lines.every((line) => this.#seen.has(line));
+    for (const line of lines) this.#seen.add(line);
+    return isRepeated;
+  }
+
+  /** Formats output below a title such as `The task wrote`. */
+  format(title: string, lines: readonly string[], { paint, columns }: PreviewLook): readonly string[] {
+    if (lines.length === 0) return [`  ${title} nothing.`];
+    return this.repeats(lines)
+      ? [`  ${title} the same as above.`]
+      : [`  ${title}:`, ...quotedLines(lines, paint, columns)];
+  }
 }
 
 /**
@@ -19,10 +43,14 @@ export function failureLines(
   explanation: ServiceExplanation,
   paint: Paint,
   columns: number | undefined,
+  quotes = new QuotedOutput(),
 ): readonly string[] {
   const { service, reason, causes = [], healthCheck, lines, unexamined } = explanation;
+  if (quotes.repeats([JSON.stringify([service, reason, healthCheck, [...new Set(lines)]])])) {
+    return ['', `${paint('bad', 'error:')} ${service} still fails in the same way`];
+  }
   const quoted = (title: string, outputLines: readonly string[]) =>
-    outputLines.length === 0 ? [`  ${title} nothing.`] : [`  ${title}:`, ...quotedLines(outputLines, paint)];
+    quotes.format(title, outputLines, { paint, columns });
   const check = `The health check ended with exit code ${healthCheck?.exitCode}, and wrote`;
   return [
     '',
@@ -40,17 +68,24 @@ export function failureLines(
  * Formats the table "What runs now" after a failed deployment, which shows whether each service runs its new version or
  * a previous one.
  */
-export function whatRunsLines({ stack, services, held, rolledBack }: WhatRuns, paint: Paint): readonly string[] {
+export function whatRunsLines(
+  { stack, services, held, rolledBack, silent = [] }: WhatRuns,
+  paint: Paint,
+  columns?: number,
+): readonly string[] {
   const rows = services.flatMap((service) => {
     const name = shortName(service.name, stack);
     if (held.includes(name)) return [[name, describeTaskCount(service), 'not updated', service.image]];
+    if (silent.includes(service.name)) {
+      return [[name, describeTaskCount(service), paint('bad', "runs, but its URL doesn't work"), service.image]];
+    }
     const isBack = isRolledBack(service) && !rolledBack?.has(service.id);
     return versionRows(service, isBack, paint).map((row, index) => [index === 0 ? name : '', ...row]);
   });
   const present = new Set(services.map(({ name }) => shortName(name, stack)));
   const absent = held.filter((name) => !present.has(name)).map((name) => [name, '', 'not started', '']);
   const [header = [], ...rest] = [...rows, ...absent];
-  return ['', 'What runs now:', ...table(header, rest, '  '), ''];
+  return ['', 'What runs now:', ...fitTable(header, rest, columns, [3], '  '), ''];
 }
 
 function describeTaskCount(service: ServiceState): string {

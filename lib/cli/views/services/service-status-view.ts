@@ -1,8 +1,9 @@
 import { shortList } from '../../../base/text/few.ts';
 import type { Timestamp } from '../../../base/time.ts';
+import { type ClusterFinding, findExplainingFinding, SYMPTOM } from '../../../cluster/diagnosis/finding.ts';
+import type { ClusterOverview } from '../../../operate/overview/overview.ts';
 import type { AppOverview } from '../../../operate/services/apps.ts';
 import {
-  deploymentInWords,
   describeAppBackup,
   isInTrouble,
   nameOfApp,
@@ -11,7 +12,7 @@ import {
   servicesInWords,
 } from '../../../operate/services/in-words.ts';
 import type { ServiceOverview, ServicesOverview } from '../../../operate/services/services-overview.ts';
-import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
+import { wrapAdvice, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { Paint, TextTone } from '../../terminal/style.ts';
 
 interface ViewOptions {
@@ -47,12 +48,8 @@ export function appLines(apps: readonly AppOverview[], { paint, columns, all, no
  * Formats the services for `status`: a summary line, then each service that has a problem or is changing, the worst
  * first. Empty if there are no services.
  */
-export function serviceStatusLines(services: ServicesOverview, viewOptions: ViewOptions): readonly string[] {
-  return [
-    ...newsLines(services, viewOptions),
-    ...deploymentLines(services, viewOptions),
-    ...restoredLines(services, viewOptions),
-  ];
+export function serviceStatusLines(overview: ClusterOverview, viewOptions: ViewOptions): readonly string[] {
+  return [...newsLines(overview, viewOptions), ...restoredLines(overview.services, viewOptions)];
 }
 
 function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, columns }: ViewOptions): readonly string[] {
@@ -64,21 +61,24 @@ function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, colum
   return [`${paint('strong', 'stacks')}    ${items.length} outdated`, ...wrapList(items, columns)];
 }
 
-function deploymentLines({ failedDeployments = [] }: ServicesOverview, viewOptions: ViewOptions): readonly string[] {
-  const { paint, columns, all, now } = viewOptions;
-  const [newest] = failedDeployments;
-  if (newest === undefined) return [];
-  const items = failedDeployments
-    .slice(0, all ? undefined : MAX_NAMED)
-    .map((deployment) => ({ lead: paint('bad', `✗ ${deployment.stack}`), text: deploymentInWords(deployment, now) }));
-  return [
-    `${paint('strong', 'deployments')}  ${failedDeployments.length} failed`,
-    ...wrapList(items, columns),
-    ...wrapAfterLead('  → ', `Run \`${newest.next}\`.`, columns),
-  ];
+/** A single service gets the whole advice of the diagnosis. Several get only its commands, to keep the list short. */
+function describeNextStep(
+  services: readonly ServiceOverview[],
+  findings: readonly ClusterFinding[],
+): string | undefined {
+  const [first, ...others] = services.filter(
+    ({ explainedBy, next }) => explainedBy === undefined && next !== undefined,
+  );
+  if (first === undefined) return undefined;
+  const finding = others.length === 0 ? findExplainingFinding(findings, SYMPTOM.service(first.name)) : undefined;
+  const commands = new Set([first, ...others].map(({ next }) => `\`${next}\``));
+  return finding?.nextStep.text ?? `Run ${[...commands].join(' and ')}.`;
 }
 
-function newsLines(services: ServicesOverview, { paint, columns, all, now }: ViewOptions): readonly string[] {
+function newsLines(
+  { services, findings }: ClusterOverview,
+  { paint, columns, all, now }: ViewOptions,
+): readonly string[] {
   const summary = servicesInWords(services, now);
   if (summary === undefined) return [];
   const news = services.list.flatMap((service) => {
@@ -91,15 +91,15 @@ function newsLines(services: ServicesOverview, { paint, columns, all, now }: Vie
     return { lead: paint(tone, `${mark} ${service.name}`), text };
   });
   const hiddenCount = news.length - named.length;
-  const unexplained = named.filter(({ service }) => service.explainedBy === undefined);
-  const commands = [...new Set(unexplained.flatMap(({ service }) => service.next ?? []))].map(
-    (command) => `\`${command}\``,
+  const step = describeNextStep(
+    named.map(({ service }) => service),
+    findings,
   );
   return [
     ...wrapAfterLead(`${paint('strong', 'services')}  `, summary, columns),
     ...wrapList(items, columns),
     ...(hiddenCount === 0 ? [] : [paint('faint', `  … and ${hiddenCount} more (--all shows them)`)]),
-    ...(commands.length === 0 ? [] : wrapAfterLead('  → ', `Run ${commands.join(' and ')}.`, columns)),
+    ...(step === undefined ? [] : wrapAdvice('  → ', step, columns)),
   ];
 }
 

@@ -122,6 +122,7 @@ export class SwarmNotify extends Construct {
         source: [SWARM_EVENT_SOURCE, ALARM_EVENT.source, TEST_EVENT.source],
         detailType: [
           SWARM_EVENT.serviceDown,
+          SWARM_EVENT.serviceStillDown,
           SWARM_EVENT.serviceBack,
           SWARM_EVENT.serviceWarning,
           SWARM_EVENT.jobFailed,

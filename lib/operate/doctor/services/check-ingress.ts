@@ -4,7 +4,7 @@ import { DAY } from '../../../base/time.ts';
 import { findExpiringCertificates } from '../../../cluster/addresses/sites.ts';
 import { SYMPTOM } from '../../../cluster/diagnosis/finding.ts';
 import { formatDnsRecord, listMissingRecords } from '../../addresses/dns-records.ts';
-import { answersInWords, describeAddressProblem, isAnswering } from '../../addresses/in-words.ts';
+import { answersInWords, describeAddressProblem, listSilentAddresses } from '../../addresses/in-words.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
@@ -31,7 +31,7 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
   }
   const { balancer, addresses = [], problems } = ingress;
   const unseen = balancer?.unseen;
-  const silent = unseen === undefined ? addresses.filter((address) => !isAnswering(address) && !address.hasLeak) : [];
+  const silent = unseen === undefined ? listSilentAddresses(ingress).filter(({ hasLeak }) => !hasLeak) : [];
   const leaking = addresses.filter(({ hasLeak }) => hasLeak);
   return {
     check: 'ingress',

@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { counted } from '../../../base/text/words.ts';
 import { findExplainingFinding, SYMPTOM } from '../../../cluster/diagnosis/finding.ts';
-import { deploymentInWords, isInTrouble, newsInWords, servicesInWords } from '../../services/in-words.ts';
+import { isInTrouble, newsInWords, servicesInWords } from '../../services/in-words.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
@@ -13,14 +13,22 @@ const MAX_NAMED_SERVICES = 10;
  */
 const MAX_SERVICES = 300;
 
+function quoteCheck(check: { readonly lines: readonly string[] } | undefined): string {
+  if (check === undefined) return '';
+  return `. The last failed health check wrote ${check.lines.length === 0 ? 'nothing' : `"${check.lines.join(' ')}"`}.`;
+}
+
 /** Services in trouble and failed deployments are warnings, because the exit code of `doctor` is about the cluster. */
-export function checkServices({ overview: { services, at, findings: diagnosis } }: DoctorFacts): CheckResult {
+export function checkServices({
+  overview: { services, at, findings: diagnosis },
+  failedChecks,
+}: DoctorFacts): CheckResult {
   const troubled = services.list.filter(isInTrouble);
   const findings = troubled.slice(0, MAX_NAMED_SERVICES).map(
     (service): Finding => ({
       check: 'services',
       severity: service.isWatched ? 'warning' : 'note',
-      what: `${service.name} is ${newsInWords(service, at)}`,
+      what: `${service.name} is ${newsInWords(service, at)}${quoteCheck(failedChecks?.get(service.name))}`,
       remedy:
         findExplainingFinding(diagnosis, SYMPTOM.service(service.name))?.nextStep.text ?? `Run \`${service.next}\`.`,
       symptom: SYMPTOM.service(service.name),
@@ -34,10 +42,6 @@ export function checkServices({ overview: { services, at, findings: diagnosis } 
       what: `${counted(others.length, 'more service')} in trouble: ${shortList(others.map(({ name }) => name))}`,
       remedy: 'Run `everswarm status --all`.',
     });
-  }
-  for (const failed of services.failedDeployments?.slice(0, MAX_NAMED_SERVICES) ?? []) {
-    const what = `${failed.stack}: ${deploymentInWords(failed, at)}`;
-    findings.push({ check: 'services', severity: 'warning', what, remedy: `Run \`${failed.next}\`.` });
   }
   for (const { stack, why, next } of services.restoredStacks ?? []) {
     findings.push({

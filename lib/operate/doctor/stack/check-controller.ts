@@ -5,6 +5,7 @@ import { MINUTE } from '../../../base/time.ts';
 import { WAKE_CONTROLLER } from '../../../cluster/diagnosis/controller-findings.ts';
 import { findAlarmCauses, SYMPTOM } from '../../../cluster/diagnosis/finding.ts';
 import { AWAITS_CONSENT } from '../../../cluster/held-rules.ts';
+import { waitsForWindow } from '../../overview/requested-states.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 import { typeFindings } from '../machines/check-types.ts';
@@ -100,7 +101,7 @@ export function checkRollouts({ overview }: DoctorFacts): CheckResult {
     return [
       {
         check: 'rollouts',
-        severity: 'warning',
+        severity: waitsForWindow({ rule }) ? 'note' : 'warning',
         symptom: SYMPTOM.hold(rule, subject),
         what: `${subject}: ${reason}`,
         remedy: `See \`everswarm docs held-${rule}\`.`,

@@ -1,7 +1,17 @@
 import { withDeployedLineEnds } from '../../../spec/flavors/deployed-line-ends.ts';
+import type { FieldChange } from '../../preview/change-preview.ts';
 import { listSpecChanges } from '../../preview/changes.ts';
+import { changeRefusals } from '../../preview/refusals.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
+
+function chooseRemedy(changes: readonly FieldChange[]): string {
+  const refusals = changeRefusals(changes);
+  const impossible = refusals.find(({ code }) => code === 'fixed');
+  if (impossible !== undefined) return impossible.remedy;
+  if (refusals.length > 0) return 'Correct the file, or apply it with `npx cdk deploy`.';
+  return 'The next `cdk deploy` applies the file. Correct the file, or apply it now with `everswarm cluster apply`.';
+}
 
 /** Compares the local `swarm.yaml` with the configuration that the cluster has stored. */
 export function checkDeclaration({ declared, cluster, overview }: DoctorFacts): CheckResult {
@@ -17,6 +27,7 @@ export function checkDeclaration({ declared, cluster, overview }: DoctorFacts): 
   const differences = changes.map(
     ({ path, from, to }) => `${path.replace(/^groups\./, '')} is ${from}, but ${to} in the file`,
   );
+  const remedy = chooseRemedy(changes);
   const findings: Finding[] =
     changes.length === 0
       ? []
@@ -25,8 +36,7 @@ export function checkDeclaration({ declared, cluster, overview }: DoctorFacts): 
             check: 'declaration',
             severity: 'warning',
             what: `the file differs from version ${committed.version}: ${differences.join('; ')}`,
-            remedy:
-              'The next `cdk deploy` applies the file. Correct the file, or apply it now with `everswarm cluster apply`.',
+            remedy,
           },
         ];
   return { check: 'declaration', said: `the file matches version ${committed.version}`, looked: true, findings };

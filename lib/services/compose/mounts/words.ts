@@ -26,6 +26,8 @@ export function describeMount(
 ): string | undefined {
   if (fate.kind === 'refused') return undefined;
   if (fate.kind === 'machine') return `${target} is the machine's own ${source.path}`;
+  // A file that the machines lack gets a note, which says more.
+  if (fate.kind === 'skipped' && fate.why === 'not on machines') return undefined;
   if (fate.kind === 'skipped')
     return `${target} is the image's own${source.name === target ? '' : `, without ${source.name}`}`;
   // A folder for logs or caches (`scratch`) is described later, because only the deployment's plan knows whether

@@ -19,14 +19,7 @@ import { isTransientSessionError, withAnyManager } from '../../swarm/session.ts'
 import type { WriteLog } from '../../swarm/write-log.ts';
 import { type Lockable, withReleaseLock } from '../lock.ts';
 import { logFailure, logSuccess, reportOutage } from './log-end.ts';
-import {
-  adviseAfterUndo,
-  type CommandFailure,
-  chooseRescueCommand,
-  inspectStack,
-  isOvertaken,
-  type UndoResult,
-} from './next-steps.ts';
+import { adviseAfterUndo, type CommandFailure, inspectStack, isOvertaken, type UndoResult } from './next-steps.ts';
 import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
 
 /** What a command does after a failure. */
@@ -117,13 +110,19 @@ async function endWithFailure(
   const undoes = undo !== undefined && ending.isFailure && !isOvertaken(failure);
   let nextSteps: readonly NextStep[] = [inspectStack(stack)];
   let undone: UndoResult | undefined;
+  const facts = { end: ending.end, outcome: failure.outcome, writes, target: planned.shown?.to };
+  const record = (steps?: readonly NextStep[]) =>
+    release && logFailure(deployment, { ...facts, release, nextSteps: steps });
   try {
-    await reportOutage(deployment, stack, down);
     if (!undoes && !isOvertaken(failure)) nextSteps = await advise(failure, writes);
-    const next = down.length > 0 ? chooseRescueCommand(nextSteps) : undefined;
-    if (release !== undefined) await logFailure(deployment, release, { ...ending, outcome: failure.outcome, next });
-    undone = undoes ? await undo() : undefined;
-    if (undone !== undefined) nextSteps = adviseAfterUndo(undone, stack, writes.migrations.length > 0);
+    // The failure comes first, because the report of the outage wakes the controller, whose mail describes the failure.
+    await record(undoes ? undefined : nextSteps);
+    await reportOutage(deployment, stack, down);
+    if (!undoes) return undefined;
+    undone = await undo();
+    nextSteps = adviseAfterUndo(undone, stack, writes.migrations.length > 0);
+    // A rollback that was refused has logged nothing, so the views would keep saying that it is running.
+    if (undone.outcome === undefined && !isOvertaken(undone)) await record(nextSteps);
     return undone;
   } finally {
     const undoWrites = summarizeWrites(log.entries.slice(entries.length), stack);
@@ -136,7 +135,7 @@ async function endWithFailure(
       down: (undone?.outcome === undefined ? down : listDownServices(undone.outcome)).map((name) =>
         shortName(name, stack),
       ),
-      undo: undone && { writes: undoWrites, result: describeUndo(undone) },
+      undo: undone && { writes: undoWrites, result: describeUndo(undone, failure) },
       nextSteps,
     };
     // The automatic rollback of `deploy --rollback` (`undo`) prints no report, because the report of the failed
@@ -154,8 +153,11 @@ function listRolledBack({ outcome }: CommandFailure, stack: string): readonly st
   return (outcome?.services ?? []).filter(isRolledBack).map(({ name }) => shortName(name, stack));
 }
 
-function describeUndo({ error, outcome }: UndoResult): UndoReport['result'] {
-  if (error !== undefined || outcome === undefined) return { kind: 'failed', reason: errorMessage(error) };
+function describeUndo({ error, outcome }: UndoResult, failure: CommandFailure): UndoReport['result'] {
+  if (error !== undefined || outcome === undefined) {
+    const isSame = errorMessage(error) === errorMessage(failure.error);
+    return { kind: 'failed', reason: isSame ? 'it has ended with the same error' : errorMessage(error) };
+  }
   const hasIdleService = outcome.services.some(({ desired, jobLabels }) => desired === 0 && jobLabels === undefined);
   return { kind: 'succeeded', hasIdleService, held: outcome.held ?? [] };
 }

@@ -3,11 +3,12 @@ import { OUTAGE_EVENT } from '../../../aws/store/keys.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { logDecision } from '../../../operate/operator.ts';
 import { startPass } from '../../../operate/reconcile-now.ts';
-import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
+import type { DeployOutcome } from '../../model/outcome.ts';
 import type { NextRelease } from '../../model/planned.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { selectReleaseEventFields } from '../../swarm/about.ts';
 import type { CommandEnd } from '../../swarm/release-end.ts';
+import { buildReleaseFailure, type FailedReleaseFacts } from './describe-failure.ts';
 
 /**
  * Makes sure that the event log has an event for a successful release, because `everswarm status` shows a failed
@@ -30,27 +31,24 @@ export async function logSuccess({ operator }: DeployContext, release: NextRelea
   });
 }
 
-interface FailedEnd {
-  readonly end: CommandEnd;
-  readonly outcome: StoppedOutcome | undefined;
-  /** The command that is most likely to bring the stack back. */
-  readonly next: string | undefined;
-}
-
 const FAILURE_VERBS: Readonly<Partial<Record<CommandEnd, string>>> = {
   timeout: 'timed out',
   interrupted: 'was interrupted',
 };
 
-export async function logFailure({ operator }: DeployContext, { stack, about }: NextRelease, failed: FailedEnd) {
-  const { end, outcome, next } = failed;
+export async function logFailure(deployment: DeployContext, facts: FailedReleaseFacts) {
+  const { end, outcome } = facts;
+  const { stack, about } = facts.release;
+  const failure = await buildReleaseFailure(deployment, facts);
+  const next = failure.down.length > 0 ? failure.command : undefined;
   // The event names only the failed services, and not their errors, because an error may quote a command or a
   // container's output, and so a secret.
   const troubled = (outcome?.failures ?? []).map(({ service }) => service);
   const place = troubled.length === 0 ? '' : ` at ${shortList(troubled)}`;
-  const reason = `release ${about.number} ${FAILURE_VERBS[end] ?? 'failed'}${place}`;
+  const name = about.command === 'undo' ? `the rollback of release ${failure.number}` : `release ${about.number}`;
+  const reason = `${name} ${FAILURE_VERBS[end] ?? 'failed'}${place}`;
   const event = { name: 'deploy', subject: stack, reason, correlationId: about.id, ...(next && { next }) };
-  await logDecision(operator, { ...event, kind: 'action-failed' });
+  await logDecision(deployment.operator, { ...event, failure, kind: 'action-failed' });
 }
 
 /**

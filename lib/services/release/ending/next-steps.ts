@@ -102,8 +102,10 @@ export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: bo
   if (isUnfinished(undo) || undo.hasBetterTarget)
     return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...offerRestore(undo.offers)];
   // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
-  // cause, and restoring it is the first suggestion.
-  return undo.offers.length > 0 ? offerRestore(undo.offers) : [inspectStack(stack), { kind: 'fix' }];
+  // cause, but a corrected deployment comes before a restore, because it loses no writes.
+  return undo.offers.length > 0
+    ? [{ kind: 'fix' }, ...offerRestore(undo.offers)]
+    : [inspectStack(stack), { kind: 'fix' }];
 }
 
 /** The commands that can follow a rollback. */
@@ -123,7 +125,7 @@ export function adviseAfterRollback(
   if (isUnfinished(failure) || failure.outcome === undefined) return [{ kind: 'repeat', command }];
   const otherVersion: NextStep =
     further === undefined ? { kind: 'fix' } : { kind: 'rollBackFurther', command: further };
-  return [...offerRestore(offers), otherVersion];
+  return [otherVersion, ...offerRestore(offers)];
 }
 
 export function adviseAfterRestartOrScale(
@@ -141,14 +143,11 @@ export function adviseAfterRestartOrScale(
   ];
 }
 
-/**
- * Picks from the suggested steps the command that is most likely to bring a stack back up, which `everswarm status` and
- * `doctor` then show. Returns `undefined` if no step has such a command.
- */
+/** Picks the suggested command that the diagnosis offers before a corrected deployment, if there is one. */
 export function chooseRescueCommand(steps: readonly NextStep[]): string | undefined {
   const commands = steps.flatMap((step) => {
-    if (step.kind === 'restore') return step.offers[0]?.command ?? [];
-    return step.kind === 'fix' || step.kind === 'inspect' ? [] : (step.command ?? []);
+    if (step.kind === 'restore' || step.kind === 'fix') return [];
+    return step.kind === 'inspect' || step.kind === 'rollBackFurther' ? [] : (step.command ?? []);
   });
   return commands[0];
 }

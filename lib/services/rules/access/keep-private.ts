@@ -19,7 +19,7 @@ import {
   withAccessOf,
   withAdmitted,
 } from '../../swarm/specs/private-host.ts';
-import { asLine, asNote, asWarning, type PlanFindings } from '../findings.ts';
+import { asLine, asNews, asWarning, type PlanFindings } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { findUnapprovedPlaces, formatMakePublicFlags } from './check-access.ts';
 import { findValidKey } from './ended-keys.ts';
@@ -128,7 +128,7 @@ function restrictAccess(
   return {
     spec: restricted,
     findings: [
-      ...(former.key === undefined || former.key === key ? [] : [asNote(describeEndedKey(name, key))]),
+      ...(former.key === undefined || former.key === key ? [] : [asNews(describeEndedKey(name, key))]),
       ...[...(added.length === 0 ? [] : [rangeWarning]), ...warnIfClosed(name, restricted)].map(asWarning),
     ],
   };

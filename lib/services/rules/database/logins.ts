@@ -7,7 +7,7 @@
 import { shortHash } from '../../compose/mounts/paths.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { type DiskRecords, findUsedDiskId } from '../../model/plan-input.ts';
-import { asNote, asWarning, type PlanFindings } from '../findings.ts';
+import { asNews, asWarning, type PlanFindings } from '../findings.ts';
 import { mayStartServer } from '../inventory/database-folder.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
@@ -45,7 +45,7 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     const setting = readFirstStartVariable(spec, database, suffix);
     if (setting === undefined || planned[index] === last[index]) return [];
     if (planned[index] === first?.[index]) {
-      return asNote(
+      return asNews(
         `${name} gets its earlier ${setting.variable} back. ` +
           `If you have changed that in the database since, change it back there`,
       );

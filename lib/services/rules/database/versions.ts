@@ -2,6 +2,7 @@ import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '
 import type { DataFormat } from '../../docker/data-formats.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import { asNote, asWarning, type PlanFindings } from '../findings.ts';
+import { readTaggedVersion } from '../inventory/disk-tags.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext, ServiceCheck } from '../rule.ts';
@@ -18,11 +19,21 @@ export function checkDatabaseVersions(service: PlannedService, state: PlannedSta
   if (change === undefined) return aboutTag;
   const tagNotes = aboutTag.filter(({ kind }) => kind === 'note');
   if (hasKnownVersions(change)) return [...tagNotes, ...checkKnownVersionChange(service.name, change, state)];
-  const keepsVersion = change.to !== undefined && change.to === change.from;
+  const keepsVersion =
+    change.to !== undefined && change.to === (change.from ?? findCopiedVersion(service, change, state));
   // A warning about a tag such as `latest` already says that the version is unknown.
   if (keepsVersion || aboutTag.length > tagNotes.length) return aboutTag;
   const kind = mountsVolume(service.current, change.volume) ? 'warning' : 'unknownVersion';
   return [...tagNotes, { kind, text: describeUnknownVersion(service.name, change) }];
+}
+
+/** A copy that a service opens for the first time has the version that the tag of its backup names. */
+function findCopiedVersion({ current }: PlannedService, { volume }: DatabaseChange, { cluster }: PlannedState) {
+  const { disks = [], snapshots = [] } = cluster.volumes ?? {};
+  if (mountsVolume(current, volume) || snapshots instanceof Error) return undefined;
+  const disk = disks.find((one) => one.volume === volume && one.isCurrent && one.lastUse === undefined);
+  const tag = snapshots.find(({ id }) => id === disk?.snapshotId)?.lastUse;
+  return tag && readTaggedVersion(tag);
 }
 
 function hasKnownVersions(change: DatabaseChange): change is KnownChange {

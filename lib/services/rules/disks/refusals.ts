@@ -44,7 +44,7 @@ function checkDiskSettings(service: WrittenService, disk: DiskMount): VolumeTrou
   const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
   if (multiTaskConflict !== undefined) {
     if (isShared) return describeCrowdedHome(service);
-    const remedy = `one replica${suggestSharedLabel(service, disk)}. ${giveUp}`;
+    const remedy = `one replica${suggestSharedLabel(service, disk)}`;
     return { found: `has a disk, which serves one task, but ${short} ${multiTaskConflict}`, remedy };
   }
   if (kind === 'other') {

@@ -62,12 +62,21 @@ function formatTagFields(fields: TagFields): string | undefined {
   return isAllowed && text.length <= MAX_TAG_LENGTH ? text : undefined;
 }
 
+function parseTagFields(tag: string) {
+  return new Map(tag.split(' ').map((field) => [field.split('=')[0], field.split('=')[1]?.split('+')]));
+}
+
+/** Reads the version of the database on a disk from its tag, whichever stack has used the disk. */
+export function readTaggedVersion(tag: string): string | undefined {
+  return parseTagFields(tag).get('version')?.[0];
+}
+
 /**
  * Parses the AWS tag that says how a disk was last used.
  * @returns `undefined` if the tag is about another stack, or makes no sense
  */
 export function readDiskTag(stack: string, volume: string, tag: string): InventoryRecord | undefined {
-  const fields = new Map(tag.split(' ').map((field) => [field.split('=')[0], field.split('=')[1]?.split('+')]));
+  const fields = parseTagFields(tag);
   const list = (name: string) => fields.get(name)?.filter((value) => ALLOWED_VALUE.test(value));
   const [owner, env, service, path, subpath, image, program, server, folder, version] =
     'stack env service path subpath image program server folder version'.split(' ').map((name) => list(name)?.[0]);

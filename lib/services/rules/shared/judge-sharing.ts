@@ -1,7 +1,8 @@
 import { shortList } from '../../../base/text/few.ts';
 import { isForUploads } from '../../compose/mounts/evidence/signs.ts';
-import { containerOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { containerOf, imageOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
+import { isBuiltFor } from '../../docker/stand-in.ts';
 import { hasAddress } from '../../swarm/addressed-service.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
@@ -180,6 +181,8 @@ export function suggestSharing(service: PlannedService, context: RuleContext): P
   const { name, spec } = service;
   const mounts = unsharedMounts(outlineOf(spec));
   if (!getsServerTasks(service, context) || !hasAddress(spec) || mounts.length === 0) return [];
+  // Only its makers know whether an app keeps an index or a queue among its files, as Gitea does.
+  if (!isBuiltFor(imageOf(spec), spec.Name ?? '')) return [];
   const usesSqlite = (containerOf(spec).Env ?? []).some((one) => /sqlite/i.test(one));
   const isForFiles = ({ volume, target, kind, isExternal }: VolumeMount): boolean =>
     kind === 'disk' &&

@@ -11,7 +11,7 @@ import { isNotBuilt } from '../../docker/stand-in.ts';
 import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import { hasServerPort, runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
 import { findUntouchedServices, isOfStack } from '../disks/services.ts';
-import { asNote, asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
+import { asNews, asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder, readProgramCommand } from '../inventory/database-folder.ts';
 import { imageNameOf, listDataDiskMounts, subpathOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
@@ -167,7 +167,7 @@ function describeRename({ use, owner }: ExpectedData, { name }: PlannedService, 
 }
 
 function noteDroppedData({ volume, use }: UsedVolume, { name }: PlannedService): PlanFinding {
-  return asNote(`${name} starts without the data that ${use.service} once had, which stays in ${volume}`);
+  return asNews(`${name} starts without the data that ${use.service} once had, which stays in ${volume}`);
 }
 
 /**

@@ -11,7 +11,7 @@ import { withoutDigest } from '../../docker/spec-parts.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import { runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
 import { changesSpecPart } from '../defaults.ts';
-import { asNote } from '../findings.ts';
+import { asNews, asNote } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import type { PlannedService, ServiceCheck, ServiceRule } from '../rule.ts';
 
@@ -45,11 +45,11 @@ export const explainMovedTag: ServiceCheck = (service, context) => {
       ? 'the tag latest is always pulled'
       : `${name} has followed its tag so far, and is no database`;
     const remedy = `To keep the running image, write \`image: ${imageOf(current)}\``;
-    return [asNote(`${name} gets a newer build of ${tag} despite its pull_policy, because ${why}. ${remedy}`)];
+    return [asNews(`${name} gets a newer build of ${tag} despite its pull_policy, because ${why}. ${remedy}`)];
   }
   if (!isDatabase(spec) || changesSpecPart('tasks', { current, spec: withRunningImage(service) }, context)) return [];
   const remedy = `${isLatest(spec) ? 'name a version in the tag, and ' : ''}add \`pull_policy: missing\` to ${name}`;
-  return [asNote(`${name} restarts only because ${tag} has a newer build. To choose that moment yourself, ${remedy}`)];
+  return [asNews(`${name} restarts only because ${tag} has a newer build. To choose that moment yourself, ${remedy}`)];
 };
 
 /** Whether the registry has another image under the running tag. A build, or a digest in the files, is no such move. */

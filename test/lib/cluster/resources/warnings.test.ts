@@ -51,10 +51,10 @@ describe('warnings about services', () => {
     assert.deepEqual(check(11, undefined).shown, []);
   });
 
-  it('send a message for killed child processes, which nothing else would report', () => {
+  it('send one message for kills at the own limit, whether or not the task survives', () => {
     const check = watch();
-    assert.deepEqual(check(0, [AT_LIMIT]), { shown: ['memory-limit db'], sent: [] });
-    assert.deepEqual(check(1, [{ ...AT_LIMIT, survived: 1 }]).sent, ['memory-limit db']);
+    assert.deepEqual(check(0, [AT_LIMIT]), { shown: ['memory-limit db'], sent: ['memory-limit db'] });
+    assert.deepEqual(check(1, [{ ...AT_LIMIT, survived: 1 }]).sent, []);
   });
 
   it('send no message only if the culprit and its victims have all opted out', () => {

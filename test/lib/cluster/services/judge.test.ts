@@ -75,14 +75,6 @@ describe('the verdict on a service', () => {
     assert.deepEqual(events, ['', '', 'staging_web,wild_web']);
   });
 
-  it('names the command that a failed release has recommended', () => {
-    const reported = {
-      reportedDown: new Set(['web']),
-      rescueCommands: new Map([['web', 'everswarm rollback shop --restore']]),
-    };
-    assert.match(heard(1, () => ({ running: 0, ...reported })).join(), /run `everswarm rollback shop --restore`$/);
-  });
-
   it('stays the same if the reason changes', () => {
     const found = (minute: number): Found =>
       [{ running: 1 }, { hasDeadAddress: () => true }, failing(every(18))(minute)][Math.floor(minute / 4)];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type ClusterFinding, SYMPTOM } from '../../../../lib/cluster/diagnosis/finding.ts';
+import { createServiceEvents } from '../../../../lib/controller/loop/events/service-events.ts';
 import { formatMail } from '../../../../lib/controller/notify/message.ts';
 import { createMessageForEvent } from '../../../../lib/controller/notify/message-of-event.ts';
 import { selectFreshFindings } from '../../../../lib/controller/notify/stored-findings.ts';
@@ -16,15 +17,17 @@ const BAD_AMI: ClusterFinding = {
   symptoms: [SYMPTOM.service(WEB.name)],
 };
 
-const mailWith = (finding: ClusterFinding) =>
-  formatMail(
-    createMessageForEvent(serviceEvent({ next: `everswarm logs ${WEB.name}` }), PLACE, [finding]) ?? assert.fail(),
-  ).text;
+function mailWith(finding: ClusterFinding): string {
+  const down = [{ name: WEB.name, kind: 'crashes', cause: 'exits', why: 'it crashes', since: 0 }] as const;
+  const [event] = createServiceEvents({ services: down, down, back: [] }, PLACE.cluster, 0, [finding]);
+  const { advice = [], next = '' } = event?.notice ?? {};
+  return formatMail(createMessageForEvent(serviceEvent({ advice, next }), PLACE) ?? assert.fail()).text;
+}
 
 describe('the mail about a service that is down', () => {
-  it('begins with the cause, and has no advice for the symptom', () => {
+  it('names the cause, and has no advice for the symptom', () => {
     const text = mailWith(BAD_AMI);
-    assert.match(text, /\n\nThe new AMI has failed\. Services are down\.\nDo nothing\.\n.*shop_web/);
+    assert.match(text, /\nThe new AMI has failed\. Services are down\.\nDo nothing\. You get another message/);
     assert.doesNotMatch(text, /everswarm logs/);
   });
 

@@ -35,7 +35,7 @@ function event(kind: EventRecord['kind'], name: string, secondsAgo: number): Eve
 describe('the widget of a whole cluster', () => {
   test('shows the managers by zone and address, and labels the leader', async () => {
     const { view } = await drawn(wholeCluster());
-    assert.deepEqual([view.headline.text, view.headline.tone], ['Whole', 'good']);
+    assert.deepEqual([view.headline.text, view.headline.tone], ['Healthy', 'good']);
     assert.deepEqual(
       view.zones.map(({ zone }) => zone),
       ZONES,
@@ -186,7 +186,7 @@ test('the widget reports an election, not a lost quorum, while the managers elec
     const overview = buildClusterOverview({ cluster: input, plan, asked: true, status });
     return buildConsoleView(overview, [], { viewer, endpoint: ENDPOINT, notice: undefined }).headline;
   };
-  assert.equal(headline(cluster.probes).text, 'Whole');
+  assert.equal(headline(cluster.probes).text, 'Healthy');
   relist(cluster, (node) => (node.raft === undefined ? node : down(node)));
   assert.deepEqual(headline(cluster.probes), { tone: 'busy', text: 'Electing a leader', sign: '…' });
 });

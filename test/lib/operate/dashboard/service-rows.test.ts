@@ -51,6 +51,13 @@ describe("the widget's app", () => {
     assert.match(view.volumes.find(({ tone }) => tone === 'bad')?.why ?? '', /fails to lock \(denied\)/);
   });
 
+  it('lets the worst finding set the headline, although all services run', async () => {
+    const cluster = serving();
+    cluster.records.backupCheck = { at: NOW, volumes: { [`volume:${DATA}`]: { since: 1 } } };
+    const { view } = await drawn(cluster, { services: [LISTED.healthy('shop_db')] });
+    assert.deepEqual([view.verdict?.text, view.verdict?.tone], ['A backup is overdue', 'bad']);
+  });
+
   it('warns of a backup that is missing or overdue', async () => {
     const warningWith = async (backups: { since: number; newest?: number }) => {
       const cluster = serving();
@@ -65,6 +72,14 @@ describe("the widget's app", () => {
 });
 
 describe("the widget's services", () => {
+  it('are no trouble if they are scaled to 0, and neither are their addresses', async () => {
+    const cluster = withIngress(wholeCluster());
+    report(cluster, [], { addressed: [addressed('shop_web', { host: 'shop.example.com' })] });
+    const { view, html } = await drawn(cluster, { services: [LISTED.stopped('shop_web')] });
+    assert.deepEqual([view.requested, view.addresses, view.findings], [['shop_web is scaled to 0.'], [], []]);
+    assert.doesNotMatch(html, /class="bad"/);
+  });
+
   it('have their tasks, addresses and volumes', async () => {
     const cluster = withIngress(wholeCluster());
     report(cluster, [], { addressed: [addressed('shop_web', { host: 'shop.example.com' })] });
@@ -78,22 +93,21 @@ describe("the widget's services", () => {
     assert.equal(view.verdict?.text, '1 service in trouble', 'the load balancer lacks the address');
     const cells = [
       ['✕', 'shop_web', '2 of 2', 'http://shop.example.com/', ''],
-      ['', "failing: its address doesn't answer yet→everswarm logs shop_web"],
       ['✓', 'shop_db', '2 of 2', '', 'shop_datano disk'],
       ['–', 'shop_migrate', 'done', '', ''],
     ];
-    assert.deepEqual(textsOf(html, 'td').slice(0, 17), cells.flat());
+    assert.deepEqual(textsOf(html, 'td').slice(0, 15), cells.flat());
   });
 
-  it('come before "Whole" in the headline, and before 200 others in the table, if they are in trouble', async () => {
+  it('come before "Healthy" in the headline, and before 200 others in the table, if they are in trouble', async () => {
     const cluster = wholeCluster();
     cluster.records.watch = { services: [reported('web')] };
     const others = Array.from({ length: 200 }, (_, number) => LISTED.healthy(`preview-${number}_web`));
     const { view, html } = await drawn(cluster, { services: [...others, LISTED.crashing('web')] });
-    assert.match(textsOf(html, 'h2')[0] ?? '', /^✕ 1 service in trouble.*Whole$/);
+    assert.match(textsOf(html, 'h2')[0] ?? '', /^✕ 1 service in trouble.*Healthy$/);
     const [first] = view.services?.rows ?? [];
     assert.deepEqual([first?.name, first?.next, view.services?.rows.length], ['web', 'everswarm logs web', 201]);
-    assert.match(first?.news ?? '', /^down for 12 min: /);
+    assert.equal(html.match(/fail again and again/g)?.length, 1, 'only the card describes the trouble');
     assert.ok(html.length < 60_000, String(html.length));
   });
 

@@ -142,7 +142,7 @@ describe('status, volumes, doctor, the dashboard and the metrics', () => {
     recorded(cluster, {});
     cluster.volumes.push(diskSeen('vol-old'));
     const { status, list, doctor, metrics } = await shown(cluster);
-    for (const text of [status, list]) assert.match(text, /held: disk: the disk vol-old has its name/);
+    for (const text of [status, list]) assert.match(text, /postponed: disk: the disk vol-old has its name/);
     assert.match(doctor[0] ?? '', /^disks error: .* disk of shop_data .* vol-old has its name/);
     assert.deepEqual(metrics, { WaitingVolumes: 1 });
   });

@@ -219,6 +219,9 @@ describe('everswarm doctor', () => {
     const declared = { ...spec, groups: { ...spec.groups, workers: { ...workers, instanceType: 'm7g.large' } } };
     const differs = (await findings(healthyCluster(), { declared })).find(({ check }) => check === 'declaration');
     assert.match(differs?.what ?? '', /workers\.instanceType is t4g\.small, but m7g\.large in the file/);
+    assert.match(differs?.remedy ?? '', /everswarm cluster apply/);
+    const withBackups = { ...spec, volumes: { backup: { every: '12h', keep: 3 } } } as const;
+    await expect('declaration warning', /apply it with `npx cdk deploy`/, healthyCluster(), { declared: withBackups });
   });
 
   it('marks a check as skipped if it lacks the data', async () => {

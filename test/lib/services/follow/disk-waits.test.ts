@@ -14,7 +14,10 @@ function withObstacle(localOn?: readonly string[]) {
 describe('a deployment that waits for a disk', () => {
   it("repeats the controller's wait for this volume only", () => {
     const status = { held: [], waiting: [{ subject, what: 'a disk in a' }] };
-    assert.equal(findDiskWait('shop_data', status, withObstacle())?.why, 'shop_data waits for a disk in a');
+    assert.equal(
+      findDiskWait('shop_data', status, withObstacle())?.why,
+      'waiting for EC2 to create a disk for volume shop_data in a',
+    );
     assert.equal(findDiskWait('shop_logs', status, withObstacle()), undefined);
   });
 

@@ -135,7 +135,10 @@ describe('everswarm status', () => {
       "  └ shop_api: 10.42.0.10 doesn't answer GET / within 4 s",
       '',
     ]);
-    assert.match(out.join('\n'), /shop_web: have the load balancer send it requests: the service has a new address/);
+    assert.match(
+      out.join('\n'),
+      /shop_web: about to have the load balancer send it requests: the service has a new address/,
+    );
   });
 
   it('says why AWS does not describe the load balancer', async () => {

@@ -27,7 +27,7 @@ describe('everswarm status', () => {
     const it = await createCliWorld(undefined, { columns: 80 });
     const { exit, out } = await it.run('status');
     assert.equal(exit, 0);
-    assert.match(out[0] ?? '', /^demo in eu-west-1: whole +spec 1, \d+ min old$/);
+    assert.match(out[0] ?? '', /^demo in eu-west-1: healthy +swarm\.yaml v1, \d+ min old$/);
     assert.equal(out[1], '3 of 3 managers, one may fail; 10.42.0.10 leads');
     assert.match(lineWith(out, M1), /10\.42\.0\.10 +i-\w+ +1a +leader +ready +current +30 min/);
     assert.match(lineWith(out, W1), /1a +worker +ready +current/);
@@ -66,9 +66,9 @@ describe('everswarm status', () => {
     const it = await createCliWorld(cluster, { columns: 80 });
     const { exit, out } = await it.run('status');
     assert.equal(exit, 3);
-    assert.match(out[0] ?? '', /: not whole/);
+    assert.match(out[0] ?? '', /: the machine 10.42.2.10 is down/);
     const at = out.findIndex((line) => /10\.42\.2\.10 +- +1c +- +missing/.test(line));
-    assert.match(out[at + 1] ?? '', /└ launch a machine: 10\.42\.2\.10 has no machine/);
+    assert.match(out[at + 1] ?? '', /└ about to launch a machine: 10\.42\.2\.10 has no machine/);
     assert.match(out.join('\n'), /managers {2}2 of 3 ready/);
   });
 
@@ -161,7 +161,7 @@ describe('everswarm status', () => {
     assert.match(text, /The controller has not reported yet/);
     assert.match(text, /workers {2}2 of 2 ready, 2 machines to replace/);
     assert.match(text, /1a +worker +drained +outdated/);
-    assert.doesNotMatch(text, /held: paused/);
+    assert.doesNotMatch(text, /postponed: paused/);
   });
 
   it('names strangers in the Swarm, managers first', async () => {

@@ -26,7 +26,7 @@ describe('everswarm status --watch', () => {
     for (const lines of drawn) {
       assert.ok(lines.length <= 12);
       assert.ok(lines.every((line) => widthOf(line) <= 60));
-      assert.match(lines[0] ?? '', /^demo in eu-west-1: whole/);
+      assert.match(lines[0] ?? '', /^demo in eu-west-1: healthy/);
     }
     assert.ok(written.startsWith('\u001b[?1049h\u001b[?25l'));
     assert.ok(written.endsWith('\u001b[?25h\u001b[?1049l'));

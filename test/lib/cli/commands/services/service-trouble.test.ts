@@ -34,8 +34,8 @@ describe('everswarm status with services', () => {
   it('counts them in one line if all is well', async () => {
     const it = await clusterWith([LISTED.healthy('web'), LISTED.done('migrate'), LISTED.stopped('old')]);
     const { out } = await it.run('status');
-    assert.equal(titleOf(out), 'demo in eu-west-1: whole');
-    assert.deepEqual(out.slice(1, 4), ['', 'services  1 healthy, 1 done, 1 stopped', '']);
+    assert.equal(titleOf(out), 'demo in eu-west-1: healthy');
+    assert.deepEqual(out.slice(1, 6), ['', '· old is scaled to 0.', '', 'services  1 healthy, 1 done, 1 stopped', '']);
   });
 
   it('begins with each app: its address, its release and its last backup', async () => {
@@ -72,7 +72,7 @@ describe('everswarm status with services', () => {
       return it.run('status', ...flags);
     };
     const { exit, out } = await statusAfter(['running', 'failed', 'failed', 'succeeded']);
-    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 1 service in trouble, cluster whole']);
+    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 1 service in trouble, cluster healthy']);
     assert.deepEqual(out.slice(3, 5), [
       '  ✗ report  failing: its last 2 runs failed (exit code 3)',
       '  → Run `everswarm logs report`.',
@@ -87,23 +87,23 @@ describe('everswarm status with services', () => {
     const failed = { at, kind: 'action-failed', name: 'deploy', reason: 'release 4 failed', fence: undefined } as const;
     await it.store.log(['shop', 'gone'].map((subject) => ({ ...failed, subject })));
     const { exit, out } = await it.run('status');
-    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 1 failed deployment, cluster whole']);
-    assert.deepEqual(out.slice(3, 6), [
-      'deployments  1 failed',
-      '  ✗ shop  2 h ago, release 4 failed',
-      '  → Run `everswarm releases shop`.',
+    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: a release of shop has failed, cluster healthy']);
+    assert.deepEqual(out.slice(2, 4), [
+      '! The last release of shop has failed. That was 2 h ago, and its changes may not be live.',
+      '  → Deploy a corrected version with `everswarm deploy shop`, which keeps the data.',
     ]);
-    assert.match((await it.run('doctor')).out.join('\n'), /shop: 2 h ago, release 4 failed/);
+    assert.match((await it.run('doctor')).out.join('\n'), /The last release of shop has failed/);
     await it.store.log([{ ...failed, subject: 'shop', kind: 'action' }]);
-    assert.equal(titleOf((await it.run('status')).out), 'demo in eu-west-1: all services run, cluster whole');
+    assert.equal(titleOf((await it.run('status')).out), 'demo in eu-west-1: all services run, cluster healthy');
   });
 
-  it('names the way back of a failed deployment only while its stack has trouble', async () => {
+  it('offers a restore after a failed deployment only while its stack has trouble', async () => {
     const next = 'everswarm rollback shop --restore shop_data';
     const namesIt = async (listed: string) => {
       const it = await clusterWith([listed]);
       const failed = { kind: 'action-failed', name: 'deploy', subject: 'shop', reason: '', fence: undefined } as const;
-      await it.store.log([{ ...failed, at: it.clock.now(), next }]);
+      const at = it.clock.now();
+      await it.store.log([{ ...failed, at, failure: { at, down: [], restore: { command: next, takenAt: at } } }]);
       return (await it.run('status')).out.join(' ').includes(next);
     };
     assert.equal(await namesIt(LISTED.crashing('shop_web')), true);
@@ -114,7 +114,7 @@ describe('everswarm status with services', () => {
     const listed = [LISTED.healthy('db'), LISTED.crashing('api'), LISTED.crashing('web'), LISTED.starting('new')];
     const it = await clusterWith(listed, [reported('web'), reported('db'), reported('removed')]);
     const { exit, out } = await it.run('status');
-    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 2 services in trouble, cluster whole']);
+    assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 2 services in trouble, cluster healthy']);
     assert.deepEqual(out.slice(2, 9), [
       'services  2 in trouble, 1 starting, 1 recovering',
       `  ✗ web  down for 12 min: ${CRASHES}`,
@@ -130,7 +130,7 @@ describe('everswarm status with services', () => {
 
   it('shows a service that Swarm repeats, but not as trouble', async () => {
     const { out } = await (await clusterWith(['seed replicated 1 1 0 0 100 a - -'])).run('status');
-    assert.equal(titleOf(out), 'demo in eu-west-1: whole');
+    assert.equal(titleOf(out), 'demo in eu-west-1: healthy');
     assert.match(
       out.join('\n'),
       /services {2}1 repeating\n {2}… seed {2}repeating: it ends with exit code 0, and Swarm/,
@@ -140,13 +140,13 @@ describe('everswarm status with services', () => {
   it('excuses a start for ten minutes', async () => {
     const title = async (seconds: number) =>
       titleOf((await (await clusterWith([LISTED.starting('web', seconds)])).run('status')).out);
-    assert.match(await title(590), /: 1 service starting, cluster whole$/);
-    assert.match(await title(610), /: 1 service in trouble, cluster whole$/);
+    assert.match(await title(590), /: 1 service starting, cluster healthy$/);
+    assert.match(await title(610), /: 1 service in trouble, cluster healthy$/);
   });
 
   it('names a service that opts out of messages, but not in the first line', async () => {
     const { out } = await (await clusterWith([LISTED.crashing('preview', 'q')])).run('status');
-    assert.equal(titleOf(out), 'demo in eu-west-1: whole');
+    assert.equal(titleOf(out), 'demo in eu-west-1: healthy');
     assert.equal(out[3], `  ✗ preview  failing: ${CRASHES}; no mail is sent, because of its label everswarm.notify`);
   });
 
@@ -154,7 +154,7 @@ describe('everswarm status with services', () => {
     const watched = [reported('web'), reported('db', { worksSince: NOW })];
     const news = ['  ✗ web  down for 12 min: 0 of 2 tasks run', '  … db   works again'];
     const { out } = await (await clusterWith([], watched)).run('status', '--no-ask');
-    assert.match(out[0] ?? '', /: 1 service in trouble, cluster whole at the last pass/);
+    assert.match(out[0] ?? '', /: 1 service in trouble, cluster healthy at the last check/);
     assert.ok(out.join('\n').includes(["services  at the controller's last check", ...news].join('\n')));
 
     const cluster = healthyCluster();
@@ -192,6 +192,14 @@ describe('everswarm doctor with services', () => {
     const listed = Array.from({ length: 301 }, (_, number) => LISTED.starting(`shop_${number}`));
     const { out } = await (await clusterWith(listed, [])).run('doctor');
     assert.match(out.join(' '), /there are 301 services; with more than 300/);
+  });
+
+  it('sums up the checks that pass at a terminal, and lists them with --all', async () => {
+    const it = await clusterWith([LISTED.healthy('web')], [], { columns: 100 });
+    const brief = (await it.run('doctor')).out.join('\n');
+    const rows = (await it.run('doctor', '--all')).out.filter((line) => line.includes('✓ ok'));
+    assert.match(brief, new RegExp(`✓ ${rows.length} checks passed: services, `));
+    assert.doesNotMatch(brief, /✓ ok/);
   });
 
   it('names those in trouble first, and exits with 0', async () => {

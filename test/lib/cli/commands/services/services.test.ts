@@ -67,6 +67,18 @@ describe('everswarm services', () => {
     assert.doesNotMatch(await shown(false), /memory/);
   });
 
+  it('lists a server that has exited with 0, and quotes its health check if that had failed', async () => {
+    const stopped = task('web', 'complete', { desired: 'shutdown', container: 'c'.repeat(64) });
+    const shown = async (exitCode: number) => {
+      const examine = async () => containerFacts({ healthChecks: [{ exitCode, output: 'no queue' }] });
+      const state = () => ({ services: [service('web')], tasks: [task('web'), stopped] });
+      const it = await createServicesWorld({ state }, { containers: { examine } });
+      return (await it.run('services', 'shop_web')).out.join('\n');
+    };
+    assert.match(await shown(1), /Former tasks that ended\n.*exit code 0\n\n.*failed its health check.*\n +│ no queue/);
+    assert.doesNotMatch(await shown(0), /health check/);
+  });
+
   it('suggests a name after a typing error', async () => {
     const it = await createServicesWorld({ state: () => TWO });
     const { exit, notes } = await it.run('services', 'shop_wbe');

@@ -142,4 +142,17 @@ describe('`deploy` in a terminal', () => {
     it.use('web: { image: "web:3", restart: always, pid: host, privileged: true }');
     assert.match(await said(), /`privileged` is left out/);
   });
+
+  it('names a mount that is left out once, and only in the first plan', async () => {
+    const web = (tag: number) =>
+      `web: { image: "web:${tag}", restart: always, volumes: ["/etc/timezone:/etc/timezone:ro"] }`;
+    const it = await project(web(1));
+    const countMentions = async () => {
+      const { out, notes } = await it.deploy();
+      return [...out, ...notes].filter((line) => line.includes('/etc/timezone')).length;
+    };
+    assert.equal(await countMentions(), 1);
+    it.use(web(2));
+    assert.equal(await countMentions(), 0);
+  });
 });

@@ -43,7 +43,10 @@ describe('a deployment with a volume', () => {
   it('says what its disk waits for, and ends when the controller holds for a person', async () => {
     const it = await createWorld((seconds) => (seconds < 90 ? WAITING : HELD));
     const { exit, text, seconds } = await it.deploy();
-    assert.match(text, /new disk for shop_data.*shop_data waits for a disk in eu-west-1a.*i-1 has a local volume/s);
+    assert.match(
+      text,
+      /new disk for shop_data.*create a disk for volume shop_data in eu-west-1a.*i-1 has a local volume/s,
+    );
     assert.equal(exit, 1);
     assert.ok(seconds >= 90 && seconds < 110, `${seconds}`);
     assert.ok(it.calls.includes('InvokeCommand'));
@@ -87,7 +90,10 @@ describe('a deployment with a volume', () => {
     };
     const it = await createWorld((seconds) => (seconds < 5 ? WAITING : HELD), spec, { runOnce });
     const { exit, text } = await it.deploy();
-    assert.match(text, /db: shop_data waits for a disk.*can't run .\/migrate: volume shop_data: i-1 has a local/s);
+    assert.match(
+      text,
+      /db: waiting for EC2 to create a disk.*can't run .\/migrate: volume shop_data: i-1 has a local/s,
+    );
     assert.equal(exit, 1);
   });
 

@@ -110,8 +110,8 @@ describe('everswarm deploy', () => {
     assert.ok(!it.actions().includes('unused'), 'a rollback may need the former secrets');
     const events = (await it.run('events')).out.map((line) => line.slice(line.indexOf('  ') + 2));
     assert.deepEqual(events, [
-      '✗ warning outage shop: a command found shop_web down (by ana@laptop)',
       '✗ deploy shop failed: release 1 failed at shop_web (by ana@laptop)',
+      '✗ warning outage shop: a command found shop_web down (by ana@laptop)',
     ]);
     assert.equal((await it.store.stackEvents())[0]?.kind, 'action-failed');
   });

@@ -24,7 +24,7 @@ async function update(check: Healthcheck | undefined) {
   });
   it.web.answer = () => ({ status: it.clock.monotonic() < 80_000 ? 503 : 200, server: undefined });
   const { exit, notes } = await it.deploy();
-  assert.match(notes.join('\n'), /│ no such table/);
+  assert.equal(notes.filter((line) => line.includes('│ no such table')).length, 1);
   assert.match(notes.join('\n'), /everswarm rollback shop/);
   return exit;
 }

@@ -6,7 +6,7 @@ import { listOwnedDisks } from '../../../../../lib/services/rules/inventory/owne
 import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
-import { mount, specOf } from '../disks/samples.ts';
+import { diskOf, factsWith, mount, specOf } from '../disks/samples.ts';
 
 /** @param images the one that it gets, and the one that it has */
 async function judged(fields: string, [image = 'a', present]: readonly string[] = []) {
@@ -109,6 +109,17 @@ describe('another image for a database', () => {
     ],
     ['is nothing for an application', 'shop:15', 'shop:16', OF_15, SILENT],
   ];
+  it("doesn't warn of another stack's backup whose tag names the same version", async () => {
+    const warningsFor = async (version: string) => {
+      const backup = { id: 'snap-1', volume: 'live_data', lastUse: `stack=live version=${version}` };
+      const disks = [diskOf({ snapshotId: backup.id, isRestored: true })];
+      const volumes = factsWith({ disks, snapshots: [Object(backup)] });
+      return (await plan([db('postgres:17')], { ...major('17'), volumes })).warnings;
+    };
+    assert.equal(await warningsFor('17'), '');
+    assert.match(await warningsFor('16'), /Another major version/);
+  });
+
   for (const [what, from, to, scene, expected, more] of cases) {
     it(what, async () => {
       const { problems, warnings } = await plan([db(to, more)], {

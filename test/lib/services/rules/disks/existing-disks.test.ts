@@ -61,7 +61,7 @@ describe('a volume with a disk', () => {
   });
 
   const refused = [
-    [specOf('db', [DATA], { [REPLICAS]: 2 }), /db has 2 replicas. Use one replica.*volumes delete shop_data/],
+    [specOf('db', [DATA], { [REPLICAS]: 2 }), /db has 2 replicas. Use one replica$/],
     [specOf('db', [DATA], { Mode: { Global: {} } }), /db is global/],
     [specOf('db', [mount('data-{{.Task.Slot}}')]), /data-.*, where it has its data in shop_data/],
     [specOf('db', [mount('shop_data', DISPOSABLE)]), /can't become disposable/],

@@ -13,7 +13,7 @@ const SHARED = { 'everswarm.data': 'shared' };
 const uploads = (labels = {}) => ({ ...mount('shop_uploads', labels), Target: '/app/uploads' });
 const [PLAIN, UPLOADS, DATA] = [uploads(), uploads(SHARED), mount('shop_data')];
 const APP = {
-  [`${CONTAINER}.Image`]: 'acme/shop:1',
+  [`${CONTAINER}.Image`]: 'acme/built:shop_web',
   [`${CONTAINER}.Healthcheck`]: { Test: ['CMD', 'true'], Interval: 2e9 },
   'Labels.everswarm.host': 'shop.example.com',
 };
@@ -145,7 +145,8 @@ describe('the label of a shared volume', () => {
     const container = containerSeen({ unnamed: { '/app/uploads': [written('/app/uploads/app.db', '/app/uploads')] } });
     const silent = await Promise.all([
       plan([web([PLAIN])], { running: specs }),
-      plan([web([PLAIN], { [`${CONTAINER}.Image`]: 'acme/shop:2' })], { running: specs, container }),
+      plan([web([PLAIN], { [`${CONTAINER}.Image`]: 'acme/rebuilt:shop_web' })], { running: specs, container }),
+      plan([web([PLAIN], { [`${CONTAINER}.Image`]: 'gitea/gitea:1' })]),
       plan([specOf('worker', [PLAIN])]),
       plan([web([DATA], { [`${CONTAINER}.Env`]: ['DATABASE_URL=file:./data/shop.db'] })]),
       plan([web([{ ...DATA, Target: '/var/lib/grafana' }])]),

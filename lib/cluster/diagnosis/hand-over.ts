@@ -1,0 +1,41 @@
+/** Notices when a service that is down has been left to the controller, and now needs a person (Safety 25). */
+
+import type { Milliseconds, Timestamp } from '../../base/time.ts';
+import { ALERT_TIMES } from '../services/judgement.ts';
+import type { WatchedService } from '../services/records.ts';
+import { type ClusterFinding, findExplainingFinding, SYMPTOM } from './finding.ts';
+
+export interface HandOverVerdict {
+  readonly services: readonly WatchedService[];
+  /** The services for the event `Service Still Down`. */
+  readonly stillDown: readonly WatchedService[];
+}
+
+/** Notes who has the next step for a service that people know to be down. */
+function noteNextActor(service: WatchedService, cause: ClusterFinding | undefined, now: Timestamp): WatchedService {
+  const { needsPersonSince = now, ...rest } = service;
+  if (service.toldAt === undefined) return service;
+  if (cause?.nextStep.by === 'controller') return { ...rest, isLeftToController: true };
+  // After `Service Down`, `checks` counts the checks in which the service has worked.
+  const isFailing = cause !== undefined && service.checks === undefined;
+  return service.isLeftToController && isFailing ? { ...rest, needsPersonSince } : rest;
+}
+
+export function judgeHandOvers(
+  watched: readonly WatchedService[],
+  findings: readonly ClusterFinding[],
+  now: Timestamp,
+): HandOverVerdict {
+  const findCause = ({ name }: WatchedService) => findExplainingFinding(findings, SYMPTOM.service(name));
+  const services = watched.map((service) => noteNextActor(service, findCause(service), now));
+  // After a repair, a service needs time to start. After a failed rollback, the command has already waited for that.
+  const isDueWithin = (margin: Milliseconds) => (service: WatchedService) =>
+    service.needsPersonSince !== undefined &&
+    (findCause(service)?.kind === 'release-failed' || now + margin - service.needsPersonSince >= ALERT_TIMES.calm);
+  const stillDown = services.some(isDueWithin(0)) ? services.filter(isDueWithin(ALERT_TIMES.together)) : [];
+  const handOver = ({ isLeftToController: _, needsPersonSince: __, ...service }: WatchedService) => service;
+  return {
+    services: services.map((service) => (stillDown.includes(service) ? handOver(service) : service)),
+    stillDown,
+  };
+}

@@ -1,0 +1,97 @@
+/** Sums up a failed release for the diagnosis, which `status`, `doctor`, the dashboard and the mails show. */
+
+import { type ReleaseFailure, readReleaseFailure } from '../../../cluster/services/failed-releases.ts';
+import { shortName } from '../../docker/service-spec.ts';
+import { isRolledBack } from '../../follow/progress.ts';
+import type { NextStep, WriteSummary } from '../../model/failure-report.ts';
+import type { StoppedOutcome } from '../../model/outcome.ts';
+import type { NextRelease } from '../../model/planned.ts';
+import { runSideWork } from '../../model/side-work.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import type { ReleaseMetadata } from '../../swarm/about.ts';
+import type { CommandEnd } from '../../swarm/release-end.ts';
+import { describeRunProgress } from '../../swarm/stack-state.ts';
+import { chooseRescueCommand } from './next-steps.ts';
+import { listWrittenServices } from './summarize-writes.ts';
+
+export interface FailedReleaseFacts {
+  readonly release: NextRelease;
+  readonly end: CommandEnd;
+  readonly outcome: StoppedOutcome | undefined;
+  readonly writes: WriteSummary;
+  /** The number of the release to which a rollback returns. */
+  readonly target: number | undefined;
+  /** What the command advises, or `undefined` if its automatic rollback begins now. */
+  readonly nextSteps: readonly NextStep[] | undefined;
+}
+
+const isRollback = ({ from }: ReleaseMetadata) => from !== undefined;
+
+/**
+ * Reads the failure that a rollback, or a `restart` or `scale` during an outage, tries to get over. The views keep
+ * naming that release, because it is the cause.
+ */
+async function readEarlierFailure(
+  deployment: DeployContext,
+  stack: string,
+  about: ReleaseMetadata,
+): Promise<ReleaseFailure | undefined> {
+  if (!isRollback(about) && !about.isByHand) return undefined;
+  const loss = "can't read whether the previous release has failed";
+  const events = await runSideWork(deployment, loss, () => deployment.operator.store.stackEvents());
+  const last = events?.find(({ name, subject }) => name === 'deploy' && subject === stack);
+  if (last === undefined || (last.kind !== 'action-failed' && last.correlationId !== about.id)) return undefined;
+  const failure = readReleaseFailure(last);
+  return isRollback(about) || failure?.down.length ? failure : undefined;
+}
+
+/** Returns the earlier failure for the event of a release that has changed the services, and now waits for them. */
+export async function carryFailureOver(deployment: DeployContext, stack: string): Promise<ReleaseFailure | undefined> {
+  const { about } = deployment;
+  if (about === undefined) return undefined;
+  const earlier = await readEarlierFailure(deployment, stack, about);
+  return earlier && isRollback(about) ? { ...earlier, rollback: 'written' } : earlier;
+}
+
+function judgeMigration({ release: { about }, writes, outcome }: FailedReleaseFacts): ReleaseFailure['migration'] {
+  if (writes.migrations.length === 0) return undefined;
+  // A release step that fails ends the command without an outcome.
+  const migrations = outcome?.services.filter(({ name }) => about.migrations.includes(name));
+  return migrations?.every((service) => describeRunProgress(service) === 'done') ? 'finished' : 'started';
+}
+
+function findRunningRelease({ release, writes, outcome, target }: FailedReleaseFacts): number | undefined {
+  const { stack, about } = release;
+  if (isRollback(about)) return outcome && target;
+  const returned = (outcome?.services ?? []).filter(isRolledBack).map(({ name }) => name);
+  const withoutEffect = [...returned, ...about.migrations].map((name) => shortName(name, stack));
+  return listWrittenServices(writes).every((name) => withoutEffect.includes(name)) ? about.replaces : about.number;
+}
+
+function describeWayOut({
+  release,
+  nextSteps,
+}: FailedReleaseFacts): Pick<ReleaseFailure, 'command' | 'rollback' | 'restore'> {
+  if (nextSteps === undefined) return { rollback: 'begun' };
+  const command = chooseRescueCommand(nextSteps);
+  const [offer] = nextSteps.flatMap((step) => (step.kind === 'restore' ? step.offers : []));
+  return {
+    command,
+    rollback: isRollback(release.about) && command === undefined ? 'failed' : undefined,
+    restore: offer && { command: offer.command, takenAt: offer.takenAt },
+  };
+}
+
+export async function buildReleaseFailure(
+  deployment: DeployContext,
+  facts: FailedReleaseFacts,
+): Promise<ReleaseFailure> {
+  const { stack, about } = facts.release;
+  const { clock } = deployment.operator;
+  const earlier = await readEarlierFailure(deployment, stack, about);
+  const state = { at: clock.now(), down: facts.outcome?.down ?? earlier?.down ?? [] };
+  if (earlier !== undefined && about.isByHand) return { ...earlier, ...state };
+  const isUnfinished = facts.end !== 'failed' && state.down.length === 0;
+  const cause = earlier ?? { number: about.number, isUnfinished, migration: judgeMigration(facts) };
+  return { ...cause, ...state, runningRelease: findRunningRelease(facts), ...describeWayOut(facts) };
+}
