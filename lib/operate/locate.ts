@@ -45,6 +45,6 @@ export async function locateCluster(
 }
 
 const NOT_FOUND_ADVICE =
-  'If the cluster exists, check AWS_PROFILE and AWS_REGION, or --profile and --region. ' +
-  'Only if nobody has created it yet, run `npx cdk deploy` first. ' +
+  'Check AWS_PROFILE and AWS_REGION, or --profile and --region. ' +
+  'If you have not created the cluster yet, see `everswarm docs getting-started`. ' +
   'If you have removed the cluster, `everswarm cluster leftovers` lists what still costs money.';

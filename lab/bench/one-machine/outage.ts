@@ -68,7 +68,7 @@ async function play(stage: Stage, project: Project, directory: string): Promise<
   progress.say(`cdk deploy: ${outputs['YourMachine']}`);
   assert.match(outputs['YourMachine'] ?? '', /^NOT IN EFFECT YET/);
   for (const { text } of await Promise.all(['status', 'plan', 'doctor'].map((one) => project.everswarm(one))))
-    assert.match(text, /a new configuration waits/);
+    assert.match(text, /a new configuration waits/i);
   await replace(stage, project);
 
   progress.heading('A configuration that fails to boot');
