@@ -25,7 +25,7 @@ export function planNodeLabels(cluster: ClusterWithQuorum, draft: Draft): void {
   }
   if (sets.size === 0) return;
   const ordered = [...sets.values()].sort((a, b) => compareText(a.hash, b.hash));
-  const reason = 'their node labels differ from the spec';
+  const reason = 'their node labels differ from swarm.yaml';
   draft.act({ kind: 'labelNodes', sets: ordered, via: cluster.swarm.via, reason });
 }
 
