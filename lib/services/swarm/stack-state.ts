@@ -7,7 +7,6 @@ import { describeReplicaProblem, type ReplicaWish } from '../../cluster/replicas
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
 import { OperateError } from '../../operate/errors.ts';
-import type { Operator } from '../../operate/operator.ts';
 import { type DeployedMount, readDeployedMounts } from '../compose/mounts/labels.ts';
 import { type OriginMarks, readMarks } from '../compose/read/origin.ts';
 import {
@@ -22,9 +21,9 @@ import {
 } from '../docker/service-spec.ts';
 import { replicasOf, withoutDigest } from '../docker/spec-parts.ts';
 import { toAddressedService } from './addressed-service.ts';
-import { readState, type StoredService, stateRequest } from './manager.ts';
+import { readState, type StoredService } from './manager.ts';
 import type { StateWait } from './requests.ts';
-import { type ManagerSession, withSession } from './session.ts';
+import type { ManagerSession } from './session.ts';
 import { hasCheck, staysUp } from './specs/check-settings.ts';
 import { type CheckState, describeHealthCheck } from './specs/check-state.ts';
 import { isJob, runsOnce } from './specs/condition.ts';
@@ -138,11 +137,6 @@ export interface ServicesRead {
   readonly at: Timestamp;
   /** Lets the next request wait for a change (`StateWait`). @default the manager can't wait, or was not asked to */
   readonly fingerprint?: string;
-}
-
-/** Reads all services in a session of its own, with one SSM command. @throws what `withSession` throws */
-export function readAllServices(operator: Operator): Promise<ServicesRead> {
-  return withSession(operator, readServices, { reads: [stateRequest()] });
 }
 
 /** Reads the services of a stack, or all. @throws SessionError, OperateError */

@@ -5,7 +5,8 @@ import { findStacksOfProject, identifyProject, type ProjectIdentity } from '../.
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
-import { readAllServices, type ServicesRead } from '../../../services/swarm/stack-state.ts';
+import { readAllServices } from '../../../services/swarm/all-services.ts';
+import type { ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
