@@ -47,6 +47,8 @@ const TROUBLESHOOTING = 'troubleshooting';
 const MIN_SHARE_OF_BEST_SCORE = 0.1;
 /** The share of an unknown word's letters that may be mistyped. */
 const MAX_TYPO_SHARE = 0.2;
+/** A longer term is pasted text. Looking for typos in it would take memory by the square of its length. */
+const MAX_TYPED_LENGTH = 40;
 /**
  * Matches the places where the search splits Markdown into excerpts: the end of a sentence, or the beginning of a
  * paragraph, a list item or a table row.
@@ -74,7 +76,7 @@ export function findUnknownWords(typed: string): readonly string[] {
 /** Only a term that the manual lacks is taken for unfinished or mistyped, or else "restore" would find "restart". */
 function createQuery(term: string): Query {
   const isKnown = loadIndex().engine.search(term).length > 0;
-  return isKnown ? term : { queries: [term], prefix: true, fuzzy: MAX_TYPO_SHARE };
+  return isKnown || term.length > MAX_TYPED_LENGTH ? term : { queries: [term], prefix: true, fuzzy: MAX_TYPO_SHARE };
 }
 
 function weighSection(id: number): number {

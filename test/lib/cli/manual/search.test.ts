@@ -33,6 +33,10 @@ describe('the search in the manual', () => {
     assert.equal(placesOf('cloudflaer tunel')[0], 'one-machine#cloudflare-tunnel');
   });
 
+  it('still answers beside a huge pasted word', () => {
+    assert.deepEqual(placesOf(`cloudflare ${'x1'.repeat(50_000)}`), placesOf('cloudflare'));
+  });
+
   it('ignores signs, and reads no target of a link', () => {
     assert.ok(placesOf('(strict)').includes('addresses#your-domain'));
     for (const word of ['', '.*.*', '([', '\\']) assert.deepEqual(placesOf(word), [], word);
