@@ -7,9 +7,9 @@ const WORD = /[\p{L}\d]+(?:[-_.][\p{L}\d]+)*/gu;
 /** The words of a question that say nothing about its topic. */
 const FILLERS: ReadonlySet<string> = new Set(
   (
-    'a about after an and any are at be before by can cannot cant do does doesnt dont each for from get go has have how ' +
-    'i if in into is isnt it me much my not of on or other our should that the there this to use we what when ' +
-    'where which why with wont work working works you your'
+    'a about after an and any are at be before by can cannot cant do does doesnt dont each for from get go has ' +
+    'have how i if in into is isnt it me much my not of on or other our should that the there this to use we ' +
+    'what when where which why with wont work working works you your'
   ).split(' '),
 );
 
