@@ -4,7 +4,9 @@ import { volumesByService } from '../disks/volume-use.ts';
 import type { LostMachine } from '../machine.ts';
 import type { ServiceWarning } from '../resources/warnings.ts';
 import type { ServiceCause } from '../services/causes.ts';
+import { CAUSES_IN_APP } from '../services/causes.ts';
 import type { StackFailure } from '../services/failed-releases.ts';
+import { seemToShareStack } from '../services/scaled-to-zero.ts';
 import { type ClusterFinding, type FindingKind, SYMPTOM } from './finding.ts';
 
 /** All that a diagnosis needs. The controller and the command line both have these facts, so they come to one result. */
@@ -90,12 +92,16 @@ export function findVolumeUsers(cluster: Cluster, volumes: readonly string[]): r
 }
 
 /**
- * Returns a key such as `volume:shop_data` for each of these volumes, and for each failing service that uses one. A
+ * Returns a key such as `volume:shop_data` for each of these volumes, and for each failing service that needs one. A
  * diagnosed problem lists these keys as its consequences (`symptoms`), so that they aren't reported separately.
  */
 export function listVolumeSymptoms(facts: DiagnosisFacts, volumes: readonly string[]): readonly string[] {
   const users = findVolumeUsers(facts.cluster, volumes);
-  return [...volumes.map(SYMPTOM.volume), ...listServiceSymptoms(facts, ({ name }) => users.includes(name))];
+  // An app fails while its stack's database is down. If it still fails afterwards, it gets a finding of its own then.
+  const mayNeedUser = ({ name, cause }: DiagnosedService) =>
+    name.includes('_') && CAUSES_IN_APP.includes(cause) && users.some((user) => seemToShareStack(user, name));
+  const services = listServiceSymptoms(facts, (service) => users.includes(service.name) || mayNeedUser(service));
+  return [...volumes.map(SYMPTOM.volume), ...services];
 }
 
 /** Lists the volumes whose disks belong on the machine with this fixed IP address (logical ID). */

@@ -1,7 +1,7 @@
 /** Diagnoses failing services for which no other problem is the cause. */
 import { shortList } from '../../base/text/few.ts';
 import { activeWarnings } from '../resources/warnings.ts';
-import { chooseServiceCommand, type ServiceCause } from '../services/causes.ts';
+import { CAUSES_IN_APP, chooseServiceCommand } from '../services/causes.ts';
 import { seemToShareStack } from '../services/scaled-to-zero.ts';
 import { type DiagnosedService, type FindingSource, listServiceSymptoms } from './facts.ts';
 import { askToRun, type FindingStep, SYMPTOM, toSentence } from './finding.ts';
@@ -29,9 +29,6 @@ function chooseServiceStep(service: DiagnosedService): FindingStep {
       return step((command) => `Run ${command}, which shows what keeps the tasks from starting.`);
   }
 }
-
-/** The causes that a missing database or another stopped dependency can have. */
-const CAUSES_IN_APP: readonly ServiceCause[] = ['exits', 'unhealthy', 'no-answer'];
 
 /** A service without replicas is no trouble, but it is the first suspect if another service of its stack fails. */
 function adviseOnService(service: DiagnosedService, scaledToZero: readonly string[]): FindingStep {

@@ -26,6 +26,9 @@ export const SERVICE_CAUSES = [
 
 export type ServiceCause = (typeof SERVICE_CAUSES)[number];
 
+/** The ways in which a service fails if its database, or another service that it needs, is down. */
+export const CAUSES_IN_APP: readonly ServiceCause[] = ['exits', 'unhealthy', 'no-answer'];
+
 /** The command that says more about a service's trouble. The service's own logs help only if its program has run. */
 export function chooseServiceCommand({ name, cause }: { readonly name: string; readonly cause: ServiceCause }): string {
   switch (cause) {
