@@ -5,7 +5,7 @@ import { MINUTE, NOW, wholeCluster } from '../../../support/cluster.ts';
 import { answered } from '../../../support/cluster-answers.ts';
 import { withIngress } from '../../../support/ingress.ts';
 import { report } from '../../../support/services.ts';
-import { DATA, serving } from '../../controller/plan/disks/with-disk.ts';
+import { DATA, recorded, serving, wishing } from '../../controller/plan/disks/with-disk.ts';
 import { LISTED, reported } from '../listed-services.ts';
 import { drawn, elementsOf } from './drawn.ts';
 
@@ -56,6 +56,16 @@ describe("the widget's app", () => {
     cluster.records.backupCheck = { at: NOW, volumes: { [`volume:${DATA}`]: { since: 1 } } };
     const { view } = await drawn(cluster, { services: [LISTED.healthy('shop_db')] });
     assert.deepEqual([view.verdict?.text, view.verdict?.tone], ['A backup is overdue', 'bad']);
+  });
+
+  it('gets no advice of its own while its database waits for its disk, but another stack does', async () => {
+    const cluster = wishing();
+    recorded(cluster, {});
+    const services = ['shop_db', 'shop_web', 'blog_web'].map((name) => LISTED.crashing(name));
+    const { view } = await drawn(cluster, { services });
+    const advice = JSON.stringify(view.findings);
+    assert.match(advice, /everswarm logs blog_web/);
+    assert.doesNotMatch(advice, /everswarm logs shop_web/);
   });
 
   it('warns of a backup that is missing or overdue', async () => {
