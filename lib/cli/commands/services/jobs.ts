@@ -1,10 +1,10 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
+import { readAllServices } from '../../../services/commands/all-services.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { createJobOverviews, formatJobAsJson, type JobOverview } from '../../../services/commands/jobs/job-overview.ts';
 import { findRunsWithoutJob, isRunUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { JOBS_PAUSED_WARNING } from '../../../services/rules/settings/check-jobs.ts';
-import { readAllServices } from '../../../services/swarm/all-services.ts';
 import type { ServiceState } from '../../../services/swarm/stack-state.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

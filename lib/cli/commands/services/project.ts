@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { hasVolume, readDiskSituation } from '../../../operate/disks/disk-situation.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import { readAllServices } from '../../../services/commands/all-services.ts';
 import { findStacksOfProject, identifyProject, type ProjectIdentity } from '../../../services/commands/own-stacks.ts';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
-import { readAllServices } from '../../../services/swarm/all-services.ts';
 import type { ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';

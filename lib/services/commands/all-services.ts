@@ -1,7 +1,7 @@
 import type { Operator } from '../../operate/operator.ts';
-import { stateRequest } from './manager.ts';
-import { withSession } from './session.ts';
-import { readServices, type ServicesRead } from './stack-state.ts';
+import { stateRequest } from '../swarm/manager.ts';
+import { withSession } from '../swarm/session.ts';
+import { readServices, type ServicesRead } from '../swarm/stack-state.ts';
 
 /**
  * Reads all services in a session of its own, with one SSM command. It is not in `stack-state.ts`, because
