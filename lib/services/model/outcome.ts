@@ -95,6 +95,8 @@ export interface FollowedAddress extends AddressOverview {
   readonly isVisited?: true;
   /** The HTTP status of the service's own answer, if that answer fails the release. */
   readonly errorStatus?: number;
+  /** The `reason` without its remedy, for the lines during the wait. Only the final error has the remedy. */
+  readonly symptom?: string;
   /** Describes a status from 400 to 499 that doesn't fail the release, such as that of a login. */
   readonly clientError?: string;
   /** The load balancer got no answer from the service. */

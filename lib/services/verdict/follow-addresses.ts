@@ -173,9 +173,9 @@ function tellNewReasons(
   addresses: readonly FollowedAddress[],
   lastReasons: Map<string, string>,
 ): void {
-  for (const { service, reason = '', answers, isExcused } of addresses) {
+  for (const { service, reason = '', symptom = reason, answers, isExcused } of addresses) {
     if (!answers && !isExcused && lastReasons.get(service) !== reason)
-      person.tell({ kind: 'progress', text: `${service}: ${reason}` });
+      person.tell({ kind: 'progress', text: `${service}: ${symptom}` });
     lastReasons.set(service, reason);
   }
 }

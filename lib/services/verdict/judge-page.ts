@@ -8,15 +8,18 @@ import type { FollowedAddress } from '../model/outcome.ts';
 import type { WorkingPages } from '../swarm/about.ts';
 
 export type AnsweredPage = Pick<SiteVisit, 'host' | 'path' | 'isLoop'> & { readonly answer: number };
-type PageVerdict = Pick<FollowedAddress, 'answers' | 'errorStatus' | 'clientError'> & { readonly reason?: string };
+type PageVerdict = Pick<FollowedAddress, 'answers' | 'errorStatus' | 'clientError' | 'symptom'> & {
+  readonly reason?: string;
+};
 
 const BAD_REQUEST = 400;
 const NOT_FOUND = 404;
 const LOGIN_STATUSES: ReadonlySet<number> = new Set([401, 403]);
 
 const HOST_ADVICE = "Check that the app accepts this host name, as in Django's ALLOWED_HOSTS";
+const LOOP_SYMPTOM = 'the service redirects this page to itself';
 const LOOP =
-  'the service redirects this page to itself, probably because it takes the request for plain HTTP. Let the app ' +
+  `${LOOP_SYMPTOM}, probably because it takes the request for plain HTTP. Let the app ` +
   "trust the header X-Forwarded-Proto, as with Django's SECURE_PROXY_SSL_HEADER. An nginx in front of the app must " +
   'pass that header on, with `proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto;`. Only a server that ' +
   `speaks TLS itself needs the label ${ADDRESS_LABELS.protocol}: https`;
@@ -38,14 +41,16 @@ export function judgePage(page: AnsweredPage, workingPages: WorkingPages = {}): 
   const { host, path, answer, isLoop } = page;
   const found = `it answers GET ${path.split('?')[0]} for ${host} with status ${answer}`;
   const failed = { answers: false, errorStatus: answer };
-  if (hasVisitFailed(page)) return { ...failed, reason: isLoop ? LOOP : found };
+  if (isLoop) return { ...failed, symptom: LOOP_SYMPTOM, reason: LOOP };
+  if (hasVisitFailed(page)) return { ...failed, reason: found };
   if (answer < BAD_REQUEST) return { answers: true };
 
   const advice = answer === BAD_REQUEST ? `. ${HOST_ADVICE}` : '';
   const before = workingPages[hashPage(page)];
   if (before === undefined || !hasStoppedWorking(before, answer)) return { answers: true, clientError: found + advice };
   const otherPage = `If the new status is right, choose another page with a label such as ${ADDRESS_LABELS.health}: /health`;
-  return { ...failed, reason: `${found}, but with ${before} before the release${advice}. ${otherPage}` };
+  const symptom = `${found}, but with ${before} before the release`;
+  return { ...failed, symptom, reason: `${symptom}${advice}. ${otherPage}` };
 }
 
 /** A login may have hidden that a page never existed, so a 404 counts only after a real answer. */

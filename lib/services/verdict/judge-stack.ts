@@ -131,11 +131,11 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
       since,
       hasSeveralServices: services.length > 1,
       startTimeoutOf: (name) => (hasServed(options.plan.before, name) ? chooseStartTimeout(options.plan) : Infinity),
-      async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer' }) {
+      async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer', symptom = reason }) {
         const service = services.find((one) => one.name === name);
         const isUnknown = ingress === undefined && state === 'unknown';
         const isDown = !(answers || isStuck || isUnknown || state === 'opening');
-        if (service) await options.watchOutage(service, isDown ? reason : undefined);
+        if (service) await options.watchOutage(service, isDown ? symptom : undefined);
       },
       async runsStill() {
         const read = await readStack(session, stack);

@@ -46,6 +46,7 @@ describe('a page that worked before a release', () => {
       const ended = await run('deploy shop --rollback', after);
       assert.deepEqual([ended.exit, ended.status], [exit, exit === 0 ? after : before], ended.said);
       assert.match(ended.said, new RegExp(`with status ${after}`));
+      assert.equal(ended.said.split('everswarm.health').length - 1, exit, 'a failure names its remedy once');
     });
   }
 
