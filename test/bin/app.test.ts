@@ -15,7 +15,7 @@ test('the app creates the stack Everswarm-demo, and bundles each function with t
     const code = readFileSync(join(out, bundle, 'index.mjs'), 'utf8');
     // The controller has about three million. The limit notices a large import by mistake.
     assert.ok(code.length < 3_500_000, `${code.length} characters`);
-    assert.match(code, /export\s*\{[^}]*\bas handler\b/);
+    assert.match(code, /export\s*\{[^}]*\bhandler\s*[,}]/);
   }
   // A second synthesis must give the same template, or every deployment would change something.
   const again = await synth('second');
