@@ -67,7 +67,7 @@ describe('what people see of hourly backups, locks and copies', () => {
   const shown = (line: string) => showCommand(disk, line);
 
   it('has the age, the lock and the copy in each command', async () => {
-    for (const line of ['status', 'volumes', 'volumes shop_data', 'doctor']) {
+    for (const line of ['status', 'volumes', 'volumes shop_data', 'doctor --all']) {
       const expected = /20 min ago.* a backup is locked until 2026-01-12; copy in us-west-2 from 14 h ago, locked/;
       assert.match(await shown(line), expected, line);
     }
