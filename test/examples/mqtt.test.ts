@@ -24,8 +24,17 @@ test('devices reach the broker through a load balancer of its own, which admits 
   });
 });
 
-test('the page about other protocols shows the load balancer of the example', async () => {
-  const read = (path: string) => readFile(new URL(`../../${path}`, import.meta.url), 'utf8');
-  const [, block = ''] = /```ts\n(.*?)```/s.exec(await read('docs/apps/other-protocols.md')) ?? [];
-  assert.ok(block.length > 0 && (await read('examples/mqtt/app.ts')).includes(block));
+test('the code on the page about other protocols gives a load balancer', async () => {
+  const page = await readFile(new URL('../../docs/apps/other-protocols.md', import.meta.url), 'utf8');
+  const [, block = ''] = /```js\n(.*?)```/s.exec(page) ?? [];
+  const app = `
+    import { readFileSync } from 'node:fs';
+    import { App, Stack } from 'aws-cdk-lib';
+    import { parseSpec, SelfHealingSwarm } from 'everswarm';
+    const stack = new Stack(new App(), 'Devices', { suppressTemplateIndentation: true });
+    stack.swarm = new SelfHealingSwarm(stack, 'Swarm', { spec: parseSpec(readFileSync('swarm.yaml', 'utf8')) });
+    ${block}`;
+  const template = await synthesisedExample({ name: 'mqtt', app }, 'Devices');
+  template.hasResourceProperties('AWS::ElasticLoadBalancingV2::Listener', { Port: 1883, Protocol: 'TCP' });
+  template.hasResourceProperties('AWS::EC2::SecurityGroupIngress', { FromPort: 1883 });
 });

@@ -32,7 +32,7 @@ describe('the example one-machine', () => {
     const page = await readFile(pathOf('docs/apps/one-machine.md'), 'utf8');
     const estimates = [estimateCost(spec, new Map(), [1]), estimateCost({ ...spec, ingress: {} }, new Map())];
     assert.deepEqual(
-      page.match(/\$\d+\.\d\d/g),
+      page.replace(/```.*?```/gs, '').match(/\$\d+\.\d\d/g),
       estimates.map(({ month }) => `$${month.toFixed(2)}`),
     );
   });

@@ -14,16 +14,19 @@ const ACCOUNT = { CDK_DEFAULT_ACCOUNT: '111122223333', CDK_DEFAULT_REGION: 'eu-w
 /**
  * Runs the app of an example as a user does. Returns the template of its stack.
  *
+ * @param example the example's name, or its name with code that runs in the place of its `app.ts`
  * @param known what the CDK has looked up in the account, as in `cdk.context.json`
  */
 export async function synthesisedExample(
-  name: string,
+  example: string | { readonly name: string; readonly app: string },
   stack: string,
   known: Readonly<Record<string, unknown>> = {},
 ): Promise<Template> {
   const out = await mkdtemp(join(tmpdir(), 'everswarm-example-'));
   try {
-    const words = ['--conditions=everswarm-source', 'app.ts'];
+    const [name, ...program] =
+      typeof example === 'string' ? [example, 'app.ts'] : [example.name, '--input-type=module', '--eval', example.app];
+    const words = ['--conditions=everswarm-source', ...program];
     const context = JSON.stringify({ 'aws:cdk:disable-asset-staging': true, ...known });
     const env = { CDK_OUTDIR: out, CDK_CONTEXT_JSON: context, CDK_VALIDATION: 'false', ...ACCOUNT };
     const { code, stderr } = await run(process.execPath, words, { cwd: join(examples, name), env });
