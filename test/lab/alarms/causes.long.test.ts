@@ -110,7 +110,8 @@ describe('alarms', () => {
     });
 
     it('report a new configuration with which EC2 launches no machine', async () => {
-      const fix = cluster.refuse('RunInstances', 'Unsupported');
+      // A refused dry run would hold the rollout before any launch can fail.
+      const fix = cluster.refuse('RunInstances', 'Unsupported', { allowsDryRuns: true });
       assert.equal(await cluster.deploy(withGroup(cluster.spec, 'workers', { instanceType: 't4g.large' })), 'SUCCESS');
       await untilAlarm('rollout-failed', 5);
       fix();

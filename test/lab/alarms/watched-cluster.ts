@@ -184,10 +184,12 @@ export async function createWatchedCluster({ first, ...options }: Options = {}) 
       return () => Object.assign(instance, { profile });
     },
     /** Makes EC2 refuse the functions' calls of this action. Returns a function that undoes this. */
-    refuse: (action: string, code: string) =>
-      region.intercept((call) =>
-        call.action === action && call.principal?.kind === 'function' ? new ServiceError(code, 'not today') : undefined,
-      ),
+    refuse: (action: string, code: string, { allowsDryRuns = false } = {}) =>
+      region.intercept((call) => {
+        if (call.action !== action || call.principal?.kind !== 'function') return undefined;
+        const isAllowed = allowsDryRuns && new URLSearchParams(call.request.body).get('DryRun') === 'true';
+        return isAllowed ? undefined : new ServiceError(code, 'not today');
+      }),
     /** Lets the controller repeat all failed launches at once, as `everswarm reconcile` does. */
     async retryLaunches(): Promise<void> {
       const { records } = await store.load();
