@@ -172,7 +172,7 @@ async function prepareNextReading(
   following: FollowState,
 ): Promise<StateWait> {
   const { clock, signal, steer } = following;
-  // `steer` may have added services that have not been judged yet.
+  // Services that were waiting for their `depends_on` may just have been deployed, so the next reading comes soon.
   const hasNewServices = listAwaitedServices(read, following).length > all.length;
   const wait = createWait(following, hasNewServices ? STACK_POLL_MS : chooseWait(all, steer !== undefined));
   if (read.fingerprint !== undefined) return { ...wait, after: { clock: read.at, fingerprint: read.fingerprint } };

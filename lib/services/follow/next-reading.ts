@@ -7,7 +7,7 @@ import { type Milliseconds, SECOND } from '../../base/time.ts';
 import type { FollowedService } from './progress.ts';
 
 export const STACK_POLL_MS = SECOND;
-/** The wait while a service lacks tasks. Warnings and time limits for that service can be this much late. */
+/** How long a manager may delay its report while a service lacks tasks. Warnings and timeouts can be that late. */
 export const STARTING_WAIT_MS = 5 * SECOND;
 /** The wait while only Swarm's update must end. It must stay far below the 45 s for which a stack's lock lasts. */
 const UPDATING_WAIT_MS = 15 * SECOND;

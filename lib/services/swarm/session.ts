@@ -55,7 +55,7 @@ export interface ManagerSession {
   hasLostPlan?(): boolean;
   /** The milliseconds since the session last sent a request. @default unknown */
   idleFor?(): number;
-  /** Whether the time is still running that a manager was given to wait for a stack's next change. @default false */
+  /** True until the timeout of the last request that lets a manager wait for a stack to change. @default false */
   isWatching?(): boolean;
   /** The instance IDs of the Swarm's running machines when the session first connected. @default unknown */
   readonly machines?: readonly string[];
