@@ -39,6 +39,8 @@ export class MessageRules {
   readonly #addressed = new Set<string>();
   /** The services that people believe to be down, and why. */
   readonly #told = new Map<string, ServiceNews['kind']>();
+  /** The services that were called "still down", with the circumstances of that message while they are unchanged. */
+  readonly #handedOver = new Map<string, string>();
   #last: SwarmState | undefined;
   #lastLed: SwarmState | undefined;
   /** Since when the Swarm has a leader. Without one, no task is started or fails. */
@@ -61,6 +63,8 @@ export class MessageRules {
     const state = this.#parts.truth.state();
     if (state === undefined || this.#last === undefined) this.#ledSince = now;
     if (state === undefined) this.#noteLostTasks(now);
+    for (const [name, then] of this.#handedOver)
+      if (then !== this.#circumstancesOf(name)) this.#handedOver.delete(name);
     if (state === this.#last) return;
     this.#last = state;
     if (state === undefined) return;
@@ -118,10 +122,24 @@ export class MessageRules {
     };
   }
 
-  /** The call for a person must follow `Service Down`, and must be just as true. */
+  /** The call for a person must follow `Service Down`, must be just as true, and needs a reason to come again. */
   #heardAgain(news: ServiceNews, at: number): void {
     if (!this.#told.delete(news.name)) this.#parts.report('no-false-message', `${news.name} is "still" down at first`);
+    const circumstances = this.#circumstancesOf(news.name);
+    if (this.#handedOver.get(news.name) === circumstances) {
+      this.#parts.report('no-doubled-message', `people hear again that ${news.name} is still down`);
+    }
     this.#heard(news, true, at);
+    this.#handedOver.set(news.name, circumstances);
+  }
+
+  /** What a further repair or release would change: the machines, the nodes, or the service itself. */
+  #circumstancesOf(name: string): string {
+    const { truth } = this.#parts;
+    const state = truth.state();
+    const nodes = [...(state?.nodes.values() ?? [])].map((node) => [node.id, node.version, node.state]);
+    const service = [...(state?.services.values() ?? [])].find((one) => one.name === name);
+    return JSON.stringify([truth.live().map(({ id }) => id), nodes, service?.changedAt]);
   }
 
   #heard({ name, kind, why }: ServiceNews, isDown: boolean, at: number): void {
@@ -130,6 +148,7 @@ export class MessageRules {
     if (this.#told.has(name) === isDown) report('no-doubled-message', `people hear again that ${name} is ${word}`);
     if (isDown) this.#told.set(name, kind);
     else this.#told.delete(name);
+    this.#handedOver.delete(name);
     const spells = this.#spells.get(name) ?? [];
     const downFor = (within: number) =>
       spells.reduce((sum, { from, until }) => sum + Math.max(0, Math.min(until, at) - Math.max(from, at - within)), 0);

@@ -1,6 +1,6 @@
 import type { ListedService } from '../../../lib/cluster/seen/service-list.ts';
 import type { WatchedService } from '../../../lib/cluster/services/records.ts';
-import { deploysAgainAndAgain, flaps, listFails } from '../stories/messages.ts';
+import { deploysAgainAndAgain, flaps, listFails, staysDown } from '../stories/messages.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 /** Bugs in the messages about services. */
@@ -40,6 +40,13 @@ export const messageBugs: readonly PlantedBug[] = [
     caughtBy: ['no-doubled-message'],
     scenario: flaps,
     plant: changedRecord((one) => ({ ...one, toldAt: undefined })),
+  },
+  {
+    name: 'forgets-its-hand-over',
+    breaks: 'the controller says again and again that a service is still down',
+    caughtBy: ['no-doubled-message'],
+    scenario: staysDown,
+    plant: changedRecord((one) => ({ ...one, isLeftToController: true })),
   },
   {
     name: 'excuses-forever',

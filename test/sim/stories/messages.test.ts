@@ -6,7 +6,7 @@ import { expectMessages } from '../crashes.ts';
 import type { Overrides } from '../overrides.ts';
 import { isWholeWithin, type Scenario } from '../planted/scenario.ts';
 import { specOf, withWorkers } from '../spec.ts';
-import { DOWN_AND_BACK, deploysAgainAndAgain, flaps, listFails, messageStory } from './messages.ts';
+import { DOWN_AND_BACK, deploysAgainAndAgain, flaps, listFails, messageStory, staysDown } from './messages.ts';
 import { MINUTE, viaLeader } from './story.ts';
 
 const WEB = { name: 'web', replicas: 1 };
@@ -17,6 +17,7 @@ const holds = async (story: Scenario, overrides: Overrides = {}) => assert.deepE
 describe('people hear of services', () => {
   it('once down and once back, although the service flaps', () => holds(flaps));
   it('nothing while no manager lists them', () => holds(listFails));
+  it('only one message while a service stays down', () => holds(staysDown));
   it('within ten minutes, although deployments never end', () => holds(deploysAgainAndAgain));
 
   it('nothing of three short troubles within a quarter of an hour', () =>

@@ -96,6 +96,13 @@ export const flaps = messageStory(DOWN_AND_BACK, async (shop) => {
   await shop.wait(6);
 });
 
+/** A service crashes for a quarter of an hour, and nobody does anything. */
+export const staysDown = messageStory(['Service Down: web'], async (shop) => {
+  await shop.create(WEB);
+  shop.crash('web');
+  await shop.wait(15);
+});
+
 /** No manager lists the services for a while, during a crash loop. */
 export const listFails: Scenario = (seed, overrides) => {
   let fails = false;
