@@ -11,6 +11,8 @@ if [ "$1" = postgres ] && [ ! -s "$PGDATA/PG_VERSION" ]; then
   initdb --auth=trust --no-locale --encoding=UTF8 --no-instructions --username="$PGUSER"
   echo "listen_addresses = '*'" >> "$PGDATA/postgresql.conf"
   echo 'host all all all scram-sha-256' >> "$PGDATA/pg_hba.conf"
+  # A backup can follow within seconds, and would have zeros in the place of lines that are not flushed.
+  sync "$PGDATA/postgresql.conf" "$PGDATA/pg_hba.conf"
   pg_ctl --wait --options "-c listen_addresses=''" start
   database=${POSTGRES_DB:-$PGUSER}
   [ "$database" = postgres ] || psql --command "create database $database" postgres
