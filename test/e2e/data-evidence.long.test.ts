@@ -134,6 +134,7 @@ describe('what real engines tell about data', { skip: await unfitHost(), concurr
     const manual = await readFile(new URL('../../docs/apps/volumes.md', import.meta.url), 'utf8');
     const section = manual.split('\n## ').find((one) => one.startsWith('Upgrade a database')) ?? '';
     const commands = section.replaceAll('guestbook', 'shop').match(/(?<=^ *everswarm ).+/gm) ?? [];
+    assert.equal(commands.length, 6, 'the manual has other steps than this test follows');
     const [stop, dump, change, load, start, back] = commands;
     const follow = async (command = '') => {
       if (!command.startsWith('exec ')) return void (await expect(0, project, `${command} --yes`));
