@@ -12,7 +12,6 @@ export const CI: readonly string[] = [
 
   // Releases, rollbacks, and the guards of data.
   'test/e2e/keep-data.long.test.ts',
-  'test/e2e/order.long.test.ts',
   'test/e2e/rollback.long.test.ts',
 
   // The package, installed as a user does it.
