@@ -138,9 +138,12 @@ describe('what Compose would keep, on real engines', { skip: await unfitHost(), 
     await rename(project.folder, moved.folder);
     assert.match(await expect(0, moved, 'deploy --dry-run'), /seems to run as server already/);
     await rename(moved.folder, project.folder);
+    const withEmptyDisk = compose({ db: { volumes: ['other:/pg'] } }, plain);
+    const renamed = await deploy(2, withEmptyDisk, 'deploy --dry-run');
+    assert.match(renamed, /would start db without server_store, where pg has its data of \/pg/);
     await deploy(0, compose({ backup }), 'deploy --prune --compose-profile ops');
-    const returned = await deploy(2, compose({ db: { volumes: ['other:/pg'] } }, plain), 'deploy --dry-run');
-    assert.match(returned, /would start db without server_store, where pg has its data of \/pg/);
+    const addedLater = await deploy(0, withEmptyDisk, 'deploy --dry-run');
+    assert.match(addedLater, /db starts without the data that pg once had, which stays in server_store/);
   });
 
   it("shows a backup service its folder, and deletes a preview's disposable volume", async () => {
