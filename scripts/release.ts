@@ -7,6 +7,8 @@ import { freezeDocuments } from './freeze-documents.ts';
 
 const CHANGELOG = 'CHANGELOG.md';
 const VERSION_FILE = 'lib/base/version.ts';
+/** The pages that name the package's file, whose name contains the version. */
+export const INSTALL_PAGES = ['README.md', 'docs/start/install.md', 'examples/README.md'];
 const UNRELEASED = '## Unreleased\n';
 
 export interface ReleaseState {
@@ -65,6 +67,9 @@ async function main(): Promise<boolean> {
   writeFileSync(CHANGELOG, datedChangelog(changelog, version, date));
   run('npm', 'version', version, '--no-git-tag-version', '--allow-same-version');
   writeFileSync(VERSION_FILE, readFileSync(VERSION_FILE, 'utf8').replace(/= '.*'/, `= '${version}'`));
+  for (const page of INSTALL_PAGES) {
+    writeFileSync(page, readFileSync(page, 'utf8').replaceAll(/everswarm-\d[\w.-]*\.tgz/g, `everswarm-${version}.tgz`));
+  }
   freezeDocuments(process.cwd(), version);
   run('git', 'add', '--all');
   run('git', 'commit', '--message', `Release ${version}`);

@@ -10,7 +10,7 @@ import { terminalDocument } from '../../lib/aws/ssm/documents/terminal-document.
 import { DOCUMENTS } from '../../lib/base/names.ts';
 import { EVERSWARM_VERSION } from '../../lib/base/version.ts';
 import { freezeDocuments } from '../../scripts/freeze-documents.ts';
-import { datedChangelog, releaseProblems } from '../../scripts/release.ts';
+import { datedChangelog, INSTALL_PAGES, releaseProblems } from '../../scripts/release.ts';
 import { run } from '../support/command.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -45,7 +45,7 @@ describe('a release', () => {
   it('has one number in the package, the source and the steps to install it', async () => {
     const read = (file: string) => readFile(join(ROOT, file), 'utf8');
     assert.equal(JSON.parse(await read('package.json')).version, EVERSWARM_VERSION);
-    for (const page of ['README.md', 'docs/start/install.md', 'examples/README.md']) {
+    for (const page of INSTALL_PAGES) {
       assert.ok((await read(page)).includes(`everswarm-${EVERSWARM_VERSION}.tgz`), page);
     }
   });
@@ -63,7 +63,7 @@ describe('a release', () => {
       run(process.execPath, [join(ROOT, 'scripts/release.ts'), ...words], { cwd, env });
     try {
       await git('init', '--initial-branch=main');
-      for (const file of ['package.json', 'package-lock.json', 'lib/base/version.ts']) {
+      for (const file of ['package.json', 'package-lock.json', 'lib/base/version.ts', ...INSTALL_PAGES]) {
         await cp(join(ROOT, file), join(cwd, file));
       }
       await writeFile(join(cwd, 'CHANGELOG.md'), CHANGELOG);
@@ -80,7 +80,8 @@ describe('a release', () => {
       assert.equal(await git('describe'), 'v99.0.0');
       assert.equal(await git('status', '--porcelain'), '');
       assert.equal(JSON.parse(await readFile(join(cwd, 'package.json'), 'utf8')).version, '99.0.0');
-      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^5 files changed, 7 insertions\(\+\), 4 deletions/);
+      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^8 files changed, 10 insertions\(\+\), 7 deletions/);
+      assert.match(await readFile(join(cwd, 'README.md'), 'utf8'), /--global \.\/everswarm-99\.0\.0\.tgz /);
       assert.match(await readFile(join(cwd, 'lib/base/version.ts'), 'utf8'), /= '99\.0\.0';/);
       const terminals = releasedDocuments('shop', 'terminal', cwd).map(({ content }) => content);
       assert.deepEqual(terminals, [terminalDocument('shop').content, '{}']);
