@@ -172,7 +172,7 @@ async function prepareNextReading(
   following: FollowState,
 ): Promise<StateWait> {
   const { clock, signal, steer } = following;
-  // Services that were waiting for their `depends_on` may just have been deployed, so the next reading comes soon.
+  // If a service has just been deployed because its `depends_on` is now met, wait only briefly, to show it soon.
   const hasNewServices = listAwaitedServices(read, following).length > all.length;
   const wait = createWait(following, hasNewServices ? STACK_POLL_MS : chooseWait(all, steer !== undefined));
   if (read.fingerprint !== undefined) return { ...wait, after: { clock: read.at, fingerprint: read.fingerprint } };

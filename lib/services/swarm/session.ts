@@ -55,7 +55,10 @@ export interface ManagerSession {
   hasLostPlan?(): boolean;
   /** The milliseconds since the session last sent a request. @default unknown */
   idleFor?(): number;
-  /** True until the timeout of the last request that lets a manager wait for a stack to change. @default false */
+  /**
+   * True while the manager may still be waiting for a stack to change, which this session has asked it to do.
+   * @default false
+   */
   isWatching?(): boolean;
   /** The instance IDs of the Swarm's running machines when the session first connected. @default unknown */
   readonly machines?: readonly string[];
