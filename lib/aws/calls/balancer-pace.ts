@@ -21,8 +21,10 @@ const MAX_BURST = 30;
 export class BalancerPace {
   readonly #clock: Clock;
   readonly #all: TokenBucket;
-  readonly #registrations = new TokenBucket(20, 4);
-  readonly #changes = new TokenBucket(20, 3);
+  // Each burst leaves one second's refill unused. Calls take different times to arrive, so AWS may see two bursts closer
+  // together than they were sent.
+  readonly #registrations = new TokenBucket(16, 4);
+  readonly #changes = new TokenBucket(17, 3);
 
   /** @param perSecond this program's share of the 10 calls a second that AWS allows the account */
   constructor(clock: Clock, perSecond: number) {
