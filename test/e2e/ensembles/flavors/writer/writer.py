@@ -25,20 +25,21 @@ class Etcd:
     def __init__(self, members):
         self.members = members
 
-    def call(self, action, values):
+    def call(self, action, values, timeout):
         body = json.dumps({name: base64.b64encode(value).decode() for name, value in values.items()}).encode()
         try:
-            with urllib.request.urlopen(f"http://{self.members[0]}:2379/v3/kv/{action}", body, timeout=2) as answer:
+            url = f"http://{self.members[0]}:2379/v3/kv/{action}"
+            with urllib.request.urlopen(url, body, timeout=timeout) as answer:
                 return json.load(answer)
         except OSError:
             self.members.append(self.members.pop(0))
             raise
 
     def write(self, number):
-        self.call("put", {"key": b"n%08d" % number, "value": b"x"})
+        self.call("put", {"key": b"n%08d" % number, "value": b"x"}, timeout=2)
 
     def written(self):
-        found = self.call("range", {"key": b"n", "range_end": b"o"}).get("kvs", [])
+        found = self.call("range", {"key": b"n", "range_end": b"o"}, timeout=30).get("kvs", [])
         return {int(base64.b64decode(one["key"])[1:]) for one in found}
 
 
