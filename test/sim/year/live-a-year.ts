@@ -66,7 +66,9 @@ export async function liveAYear(seed: number): Promise<Year> {
   let published = 0;
   while (world.now() < YEAR && violations.length === 0) {
     const isWhole = lambda.running.size === 0 && (await store.status())?.whole === true && truth.flaws().length === 0;
-    const isQuiet = isWhole && !messageRules.isBusy;
+    // A refresh may be starting. A quiet step would leave it without the schedule until the window has closed.
+    const hasWindowJustOpened = untilWindow(clock.now()) > 7 * DAY - 3 * MINUTE;
+    const isQuiet = isWhole && !messageRules.isBusy && !hasWindowJustOpened;
     const step = isQuiet ? Math.min(QUIET_STEP, untilWindow(clock.now())) : MINUTE;
     if (isQuiet && db.deployed !== undefined) holders.add(db.diskWithData?.attachment?.instanceId);
     else if (isQuiet && world.now() >= YEAR / 2) {
@@ -106,7 +108,7 @@ export async function liveAYear(seed: number): Promise<Year> {
   return { violations, flaws: truth.flaws(), ...counts, ...(await watch.result()) };
 }
 
-/** Milliseconds until the next Sunday at 03:01 UTC, when the window for the refresh of homes has just opened. */
+/** Milliseconds until the next Sunday at 03:01 UTC, when the window for refreshes has just opened. */
 function untilWindow(now: number): number {
   const sunday = Date.UTC(2026, 0, 4, 3, 1);
   return 7 * DAY - ((now - sunday) % (7 * DAY));
