@@ -1,22 +1,22 @@
-// Divides the third tier into one slice for each night of the week. A slice has one topic, so that it can also follow a
+// Divides the third tier into slices, of which each night runs one. A slice has one topic, so that it can also follow a
 // change of that topic, and should take about one CPU hour. A run prints the cost of its files.
 
 /** A file belongs to the first slice with a pattern for its path. */
 const PATTERNS = {
+  guests: [/^test\/guest\//],
   machines: [
-    /^test\/(guest|lab\/machines|lib\/aws|templates)\//,
+    /^test\/(lab\/machines|lib\/aws|templates)\//,
     /^test\/e2e\/(installed-software|mesh|monitor|network|simulated-reports|usage)\./,
   ],
-  repairs: [
-    /^test\/e2e\/(ami-.*|bad-day|by-hand|docker-releases|ebs-key|ensembles|false-alarms|full|half-dead|heal|impact)\./,
-    /^test\/e2e\/(refresh.*|refused-launch|slow-manager|throttled|workers)\./,
-  ],
+  repairs: [/^test\/e2e\/(bad-day|by-hand|false-alarms|full|half-dead|heal|refused-launch|slow-manager|throttled)\./],
+  rollouts: [/^test\/e2e\/(ami-.*|docker-releases|ebs-key|ensembles|impact|refresh.*|workers)\./],
   data: [
     /^test\/(lab\/volumes|sim\/deploys)\//,
     /^test\/e2e\/[\w-]*(data|disasters|disks|mounts|outlive|volume)[\w-]*\./,
   ],
   releases: [/^test\/e2e\/[\w-]*(apps|build|compose|deploy|everyday|images|order|releases|rollback|start|verdicts)\./],
   services: [/^test\/e2e\//],
+  seeds: [/^test\/sim\/(campaign\.|planted\/)/],
   simulation: [/^test\/sim\//],
   tools: [/^/],
 } as const;

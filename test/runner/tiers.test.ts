@@ -22,10 +22,10 @@ describe('the tiers', () => {
 });
 
 describe('the slices', () => {
-  it('run every file once in a week of nights, and something in each night', () => {
+  it('run every file once in ten nights, and something in each night', () => {
     const files = globSync('test/**/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
-    const week = [1, 2, 3, 4, 5, 6, 7].map((day) => chooseSlice('today', new Date(Date.UTC(2027, 0, day, 2))));
-    const nights = week.map((slice) => files.filter((file) => sliceOf(file) === slice));
+    const chosen = Array.from({ length: 10 }, (_, day) => chooseSlice('today', new Date(Date.UTC(2027, 0, day, 2))));
+    const nights = chosen.map((slice) => files.filter((file) => sliceOf(file) === slice));
     assert.deepEqual(nights.flat().sort(), files.sort());
     assert.ok(nights.every(({ length }) => length > 0));
   });
