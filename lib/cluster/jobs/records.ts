@@ -93,7 +93,7 @@ const JOB = z.object({
    * machine that was launched before this time is outside the Swarm.
    */
   forgottenAt: time.optional(),
-  /** Since when a due run waits for the drain or the replacement of a machine. @default no run waits */
+  /** Since when the job's runs must wait for a planned drain or replacement. @default they needn't */
   deferredSince: time.optional(),
   /** The due time of the last run that has started late because of such a wait. @default none */
   deferredDue: time.optional(),

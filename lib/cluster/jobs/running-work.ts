@@ -84,7 +84,13 @@ export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: Ser
   return waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2;
 }
 
-/** True from the start of a planned replacement until the services of the machine's disks run again. */
+/** True while the controller prepares to take a working machine away. The repair of a dead machine has no such step. */
+export function isPreparingMaintenance(cluster: Cluster, waits: readonly Wait[]): boolean {
+  if (waits.some(({ kind }) => kind === 'jobStartsDeferred' || kind === 'workEnded')) return true;
+  return cluster.instances.some((instance) => isLive(instance) && hasBegunOperation(cluster, instance.id, 'rolling'));
+}
+
+/** True from the start of a replacement until the services of the machine's disks run again. */
 function areSharedServicesPaused(cluster: Cluster, list: ServiceList): boolean {
   const machines = cluster.instances.filter(
     (instance) => instance.logicalId !== undefined && pausesSharedServices(cluster, instance),

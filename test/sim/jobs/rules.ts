@@ -20,6 +20,9 @@ const LATE_COMMANDS = 4 * MINUTE;
 /** The last three, the last failed one, the present one, and those whose start may still come again. */
 const MOST_SERVICES = 10;
 
+/** How long after a machine was last due for a planned replacement its services may still be paused. */
+const PLANNED_PAUSE = 5 * MINUTE;
+
 /** The names under which a campaign counts. */
 export const JOB_COUNTS = { runs: 'jobs runs', doubled: 'jobs doubled' } as const;
 
@@ -42,6 +45,8 @@ export class JobRules {
   calls = 0;
   readonly #parts: Parts;
   readonly #live = new Set<Run>();
+  /** The full minutes that may lie in the pause of a planned replacement. */
+  readonly #plannedMinutes = new Set<number>();
   #started = 0;
   #recordLostAt: number | undefined;
   #last: SwarmState | undefined;
@@ -92,10 +97,24 @@ export class JobRules {
     const state = truth.state();
     if (state !== undefined && state !== this.#last) this.ledger.see(state, swarm.clock.now());
     this.#last = state;
+    this.#notePlannedPause();
     for (const run of this.#live) if (run.execution?.exit !== undefined) this.#ended(run, run.execution);
     if (swarm.executions.size === this.#started) return;
     for (const execution of [...swarm.executions.values()].slice(this.#started)) this.#began(execution);
     this.#started = swarm.executions.size;
+  }
+
+  #notePlannedPause(): void {
+    const { truth, swarm } = this.#parts;
+    if (this.ledger.periods.length === 0 || !truth.live().some((one) => truth.isOutdated(one))) return;
+    const now = swarm.clock.now();
+    for (const minute of minutesBetween(now - MINUTE, now + PLANNED_PAUSE)) this.#plannedMinutes.add(minute);
+  }
+
+  /** One later run makes up for all that fall due during a planned replacement, so those are not missed. */
+  #isMadeUp(job: string, due: number): boolean {
+    const hasLaterRun = this.ledger.runs.some((run) => run.job === job && run.due > due && run.execution !== undefined);
+    return this.#plannedMinutes.has(due) && hasLaterRun;
   }
 
   #began(execution: Execution): void {
@@ -175,7 +194,7 @@ export class JobRules {
       if (!notifies || end < Infinity) continue;
       for (const due of minutesBetween(Math.max(knowableFrom, since) + SKEW, until)) {
         if (!isDue(expression, due) || this.ledger.runsFor(job, due).some(({ execution }) => execution)) continue;
-        if (!this.news.isTold({ job, due }))
+        if (!this.news.isTold({ job, due }) && !this.#isMadeUp(job, due))
           report('no-missed-message', `people don't hear that ${titleOf({ job, due })} never started`);
       }
     }

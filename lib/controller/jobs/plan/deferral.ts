@@ -14,17 +14,23 @@ export interface Deferral {
 
 /** Call this only while no run of the job is going on, because a due time during a run is skipped as usual. */
 export function deferRuns(job: JobRecord, schedule: Schedule, context: JobPlanContext): Deferral {
-  const { now, maxDuration = Infinity, outageSince = Infinity } = context;
+  const { now, maxDuration = Infinity, outageSince = Infinity, isMaintenance = false } = context;
   const { startedAt = 0, endedAt = startedAt } = job.runs.find((run) => run.startedAt !== undefined) ?? {};
   const isLimited = Math.max(0, endedAt - startedAt) >= maxDuration;
   const pending = listPendingDueTimes(schedule, job.decidedUntil, now);
   const [first] = pending;
-  if (first === undefined) return { job: isLimited ? job : withoutDeferral(job), mustWait: false };
   const { deferredSince = now } = job;
+  if (first === undefined) {
+    // Note the pause before a run is due, because its later steps look like a repair, whose missed runs are reported.
+    if (isMaintenance && maxDuration === 0) return { job: { ...job, deferredSince }, mustWait: false };
+    return { job: isLimited ? job : withoutDeferral(job), mustWait: false };
+  }
   const wasInOutage = first >= outageSince - JOB_LIMITS.lateness && now - first > JOB_LIMITS.lateness;
   // A run that was overdue before the wait began has another cause, which people must hear of.
-  const beginsToWait = isLimited && now - first <= JOB_LIMITS.lateness;
-  if (!beginsToWait && job.deferredSince === undefined && !wasInOutage) return { job, mustWait: isLimited };
+  const beginsToWait = isMaintenance && isLimited && now - first <= JOB_LIMITS.lateness;
+  if (!beginsToWait && job.deferredSince === undefined && !wasInOutage) {
+    return { job, mustWait: isLimited && now - first < JOB_LIMITS.deferral };
+  }
 
   const why = 'a machine was being replaced, and the next run makes up for it';
   const superseded = pending.slice(0, -1);

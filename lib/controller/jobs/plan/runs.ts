@@ -29,6 +29,8 @@ export interface JobPlanContext {
   readonly oldestStray?: Timestamp | undefined;
   /** During maintenance, a job starts only if its last run took less than this (`limitNewRuns`). @default no limit */
   readonly maxDuration?: Milliseconds | undefined;
+  /** True if a wait that begins now is planned, so that people need no message about it. @default false */
+  readonly isMaintenance?: boolean | undefined;
   /** When the planned outage of the only manager began, if it has only just ended. @default there was none */
   readonly outageSince?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
