@@ -93,7 +93,7 @@ const JOB = z.object({
    * machine that was launched before this time is outside the Swarm.
    */
   forgottenAt: time.optional(),
-  /** Since when the job's runs must wait for a planned drain or replacement. @default they needn't */
+  /** When the job began to wait for a planned drain or replacement. @default the job is not waiting */
   deferredSince: time.optional(),
   /** The due time of the last run that has started late because of such a wait. @default none */
   deferredDue: time.optional(),

@@ -71,23 +71,30 @@ export function isWaitForWork({ kind }: { readonly kind?: string | undefined }):
   return kind === 'workEnded' || kind === 'jobRunsEnded';
 }
 
+interface RunLimit {
+  /** A job may start only if its last run took less than this. */
+  readonly maxDuration: Milliseconds;
+  /** True while the controller prepares to remove a working machine. False during a repair. */
+  readonly isMaintenance: boolean;
+}
+
 /**
- * Limits which jobs may start now: only those whose last run took less than the returned time.
+ * Limits which jobs may start now.
  *
  * While a drain waits for work, a job may start if it needs less than half of the time that the drain has waited for
  * one piece of work. So an hourly job keeps running beside a long backup, but jobs can't take turns forever.
  * @param waits what the controller's newest plan waits for
  */
-export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: ServiceList): Milliseconds {
-  if (waits.some(({ kind }) => kind === 'jobStartsDeferred') || areSharedServicesPaused(cluster, list)) return 0;
+export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: ServiceList): RunLimit {
+  if (waits.some(({ kind }) => kind === 'jobStartsDeferred')) return { maxDuration: 0, isMaintenance: true };
   const waited = waits.filter(({ kind }) => kind === 'workEnded').map(({ since }) => cluster.now - since);
-  return waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2;
+  const isMaintenance = waited.length > 0 || cluster.instances.some((one) => isInPlannedReplacement(cluster, one));
+  if (areSharedServicesPaused(cluster, list)) return { maxDuration: 0, isMaintenance };
+  return { maxDuration: waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2, isMaintenance };
 }
 
-/** True while the controller prepares to take a working machine away. The repair of a dead machine has no such step. */
-export function isPreparingMaintenance(cluster: Cluster, waits: readonly Wait[]): boolean {
-  if (waits.some(({ kind }) => kind === 'jobStartsDeferred' || kind === 'workEnded')) return true;
-  return cluster.instances.some((instance) => isLive(instance) && hasBegunOperation(cluster, instance.id, 'rolling'));
+function isInPlannedReplacement(cluster: Cluster, instance: InstanceSeen): boolean {
+  return isLive(instance) && hasBegunOperation(cluster, instance.id, 'rolling');
 }
 
 /** True from the start of a replacement until the services of the machine's disks run again. */
@@ -96,8 +103,8 @@ function areSharedServicesPaused(cluster: Cluster, list: ServiceList): boolean {
     (instance) => instance.logicalId !== undefined && pausesSharedServices(cluster, instance),
   );
   return machines.some((instance) => {
-    const { id, logicalId = '', launchedAt } = instance;
-    if (isLive(instance) && hasBegunOperation(cluster, id, 'rolling')) return true;
+    const { logicalId = '', launchedAt } = instance;
+    if (isInPlannedReplacement(cluster, instance)) return true;
     const isNew = cluster.now - launchedAt < LIMITS.move;
     if (isLive(instance) && !isNew) return false;
     const volumes = volumesAt(cluster.records, logicalId);

@@ -21,7 +21,7 @@ export function deferRuns(job: JobRecord, schedule: Schedule, context: JobPlanCo
   const [first] = pending;
   const { deferredSince = now } = job;
   if (first === undefined) {
-    // Note the pause before a run is due, because its later steps look like a repair, whose missed runs are reported.
+    // Record now that this wait is planned. Once the old machine has ended, the replacement looks like a repair.
     if (isMaintenance && maxDuration === 0) return { job: { ...job, deferredSince }, mustWait: false };
     return { job: isLimited ? job : withoutDeferral(job), mustWait: false };
   }

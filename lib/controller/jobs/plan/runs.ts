@@ -29,7 +29,7 @@ export interface JobPlanContext {
   readonly oldestStray?: Timestamp | undefined;
   /** During maintenance, a job starts only if its last run took less than this (`limitNewRuns`). @default no limit */
   readonly maxDuration?: Milliseconds | undefined;
-  /** True if a wait that begins now is planned, so that people need no message about it. @default false */
+  /** True while the controller prepares a planned drain or replacement. @default false */
   readonly isMaintenance?: boolean | undefined;
   /** When the planned outage of the only manager began, if it has only just ended. @default there was none */
   readonly outageSince?: Timestamp | undefined;
