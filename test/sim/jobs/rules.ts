@@ -1,6 +1,7 @@
 import type { Execution } from '../../../lab/machines/simulated/swarm/executions.ts';
 import type { SwarmState } from '../../../lab/machines/simulated/swarm/log.ts';
 import type { World as SwarmWorld } from '../../../lab/machines/simulated/swarm/world.ts';
+import type { Instance } from '../../../lab/region/ec2/model.ts';
 import type { Store } from '../../../lib/aws/store/store.ts';
 import type { JobsRecord } from '../../../lib/cluster/jobs/records.ts';
 import type { Coverage } from '../coverage.ts';
@@ -20,7 +21,7 @@ const LATE_COMMANDS = 4 * MINUTE;
 /** The last three, the last failed one, the present one, and those whose start may still come again. */
 const MOST_SERVICES = 10;
 
-/** How long after a machine was last due for a planned replacement its services may still be paused. */
+/** How long after the planned drain of a machine its services may still be paused. */
 const PLANNED_PAUSE = 5 * MINUTE;
 
 /** The names under which a campaign counts. */
@@ -106,9 +107,17 @@ export class JobRules {
 
   #notePlannedPause(): void {
     const { truth, swarm } = this.#parts;
-    if (this.ledger.periods.length === 0 || !truth.live().some((one) => truth.isOutdated(one))) return;
+    if (this.ledger.periods.length === 0 || !truth.live().some((one) => this.#isBeingReplaced(one))) return;
     const now = swarm.clock.now();
     for (const minute of minutesBetween(now - MINUTE, now + PLANNED_PAUSE)) this.#plannedMinutes.add(minute);
+  }
+
+  /** The only manager may be replaced without a drain. */
+  #isBeingReplaced(instance: Instance): boolean {
+    const { truth } = this.#parts;
+    const node = truth.state()?.nodes.get(truth.engine(instance.id)?.disk.swarm?.nodeId ?? '');
+    const isOnlyManager = node?.role === 'manager' && truth.managerIds().length === 1;
+    return (node?.availability === 'drain' || isOnlyManager) && truth.isOutdated(instance);
   }
 
   /** One later run makes up for all that fall due during a planned replacement, so those are not missed. */
