@@ -43,6 +43,8 @@ export interface VolumeOverview {
   readonly isAlmostFull: boolean;
   /** The services that use the volume, or `undefined` if no manager could list them. */
   readonly services: readonly string[] | undefined;
+  /** A service that can't start while nothing has mounted the disk. The cause may be the service or the disk. */
+  readonly failingService?: string;
   /** When the volume's newest backup began, in milliseconds since the epoch (see `withLiveBackups`). */
   readonly backedUpAt: number | undefined;
   readonly isBackupOverdue: boolean;
@@ -81,6 +83,7 @@ export function buildVolumeOverviews(cluster: Cluster, notes: PlanNotes): readon
       const { volume, record, seen, home, link, order } = disk;
       const volumeNotes = notes.about([volumeSubject(volume)]);
       const services = listServicesUsingVolume(cluster, volume);
+      const failingService = findFailingService(cluster, disk, services);
       const files = filesLeft(disk);
       const percent = percentUsed(disk);
       const lastKnownDisk = judgeDiskOffer(cluster, disk) === 'unknown' ? lastKnownDiskOf(cluster, disk) : undefined;
@@ -96,6 +99,7 @@ export function buildVolumeOverviews(cluster: Cluster, notes: PlanNotes): readon
         ...(files !== undefined && { filesLeft: files }),
         isAlmostFull: isAlmostFull(disk),
         services,
+        ...(failingService !== undefined && { failingService }),
         backedUpAt: cluster.records.backupCheck?.volumes[diskBackupKey(volume)]?.newest,
         isBackupOverdue: overdue.has(volume),
         protection: recordedProtection(cluster, volume),
@@ -116,18 +120,18 @@ function judgeState(
   if (notes.some(({ kind }) => kind === 'held')) return 'held';
   if (cluster.observation.probes === undefined || offer === 'unknown') return 'unknown';
   if (offer === 'missing' || record.state !== 'used' || record.change?.isStopping === true) return 'waiting';
-  if (mayFailToMount(cluster, disk, services)) return 'waiting';
+  if (findFailingService(cluster, disk, services) !== undefined) return 'waiting';
   return services?.length === 0 ? 'unused' : 'ready';
 }
 
 /**
- * Whether Docker may be failing to mount a volume's disk: no container has mounted the disk, and a service that uses it
- * fails to start on the disk's machine. These indirect signs are needed because the machine reports no fault for such a
- * disk (Safety 41).
+ * Finds a service that fails to start on the machine of an offered disk which no container has mounted. That is the only
+ * sign of a disk that Docker can't mount, because the machine reports no fault for such a disk (Safety 41).
  */
-function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services: readonly string[] = []): boolean {
-  const failing = records.watch?.machines?.find(({ instanceId }) => instanceId === machine?.id)?.services ?? [];
-  return link?.use === undefined && services.some((service) => failing.includes(service));
+function findFailingService(cluster: Cluster, disk: Disk, services: readonly string[] = []): string | undefined {
+  if (disk.link?.use !== undefined || judgeDiskOffer(cluster, disk) === 'missing') return undefined;
+  const failing = cluster.records.watch?.machines?.find(({ instanceId }) => instanceId === disk.machine?.id)?.services;
+  return services.find((service) => failing?.includes(service));
 }
 
 /**

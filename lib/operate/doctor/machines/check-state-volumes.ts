@@ -46,7 +46,7 @@ export function diskFindings({ cluster, overview }: DoctorFacts): readonly Findi
  * Reports a volume's disk that isn't ready, or that the controller can't provide (state `held`). Full, failing and
  * missing disks are reported by the cluster's diagnosis instead.
  */
-function reportUnreadyDisk({ name, state, notes }: VolumeOverview): Omit<Finding, 'check'>[] {
+function reportUnreadyDisk({ name, state, notes, failingService }: VolumeOverview): Omit<Finding, 'check'>[] {
   const symptom = SYMPTOM.volume(name);
   const findNoteText = (kind: string) => notes.find((note) => note.kind === kind)?.text;
   if (state === 'held') {
@@ -54,6 +54,11 @@ function reportUnreadyDisk({ name, state, notes }: VolumeOverview): Omit<Finding
     return [{ severity: 'error', symptom, what, remedy: 'Follow `everswarm docs held-disk`.' }];
   }
   if (state !== 'waiting') return [];
+  if (failingService !== undefined) {
+    const what = `the disk of ${name} is not mounted, and ${failingService} can't start`;
+    const remedy = `\`everswarm services ${failingService}\` shows whether the service or the disk is the cause.`;
+    return [{ severity: 'warning', symptom, what, remedy }];
+  }
   const what = `the disk of ${name} is not ready: ${findNoteText('waiting') ?? 'waiting for the controller'}`;
   const remedy = `The services that use ${name} start when its disk is ready. See \`everswarm volumes\`.`;
   return [{ severity: 'warning', symptom, what, remedy }];

@@ -71,7 +71,10 @@ describe('status, volumes, doctor, the dashboard and the metrics', () => {
     const cluster = backedUp(1);
     const home = { instanceId: M1, services: [DB.name], vxlans: [], finding: 'none', since: NOW } as const;
     cluster.records.watch = { services: [], machines: [home] };
-    assert.match((await shown(cluster)).status, /volumes 0 of 1 ready/);
+    const { status, doctor } = await shown(cluster);
+    assert.match(status, /volumes 0 of 1 ready/);
+    assert.match(JSON.stringify(doctor), new RegExp(`is not mounted, and ${DB.name} can't start`));
+    assert.doesNotMatch(JSON.stringify(doctor), /waiting for the controller/);
     report(cluster, M1, claim(1));
     assert.match((await shown(cluster)).status, /volumes 1 of 1 ready/);
   });
