@@ -128,7 +128,7 @@ export function checkMachines(facts: DoctorFacts): CheckResult {
     );
   }
   const drained = shown.filter(
-    ({ node, keptFree }) => (node?.availability === 'drain' && !keptFree) || node?.availability === 'pause',
+    ({ node, keptFree }) => !keptFree && (node?.availability === 'drain' || node?.availability === 'pause'),
   );
   if (drained.length > 0) {
     const names = shortList(drained.map(nameOf));

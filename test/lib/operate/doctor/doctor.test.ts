@@ -29,12 +29,11 @@ describe('everswarm doctor', () => {
     assert.deepEqual([found?.check, found?.severity, more], ['workloads', 'note', []]);
     assert.match(found?.remedy ?? '', /`workloads: false` in the group managers/);
     changeGroup(cluster, 'managers', { workloads: false });
-    relist(cluster, (node) => (node.role === 'manager' ? { ...node, availability: 'drain', drainedByUs: true } : node));
-    const others = await allFindings(cluster);
-    assert.ok(
-      !others.some(({ check }) => check === 'workloads' || check === 'machines'),
-      'the drained managers are declared so',
-    );
+    for (const availability of ['pause', 'drain'] as const) {
+      relist(cluster, (node) => (node.role === 'manager' ? { ...node, availability, drainedByUs: true } : node));
+      const others = await allFindings(cluster);
+      assert.ok(!others.some(({ check }) => check === 'workloads' || check === 'machines'), availability);
+    }
   });
 
   it('asks every machine, and names silent ones unless they are still booting', async () => {
