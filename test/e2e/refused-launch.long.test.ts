@@ -45,7 +45,8 @@ describe('the first deployment in an account', { concurrency: true }, () => {
         await bootstrap(endpoint, () => {});
         await assert.rejects(deployStack({ endpoint, assembly, onLine: () => {} }), (error) => {
           assert.ok(error instanceof CdkError);
-          assert.match(error.message, says);
+          // Node.js shows only the start of a long text, and the cause is near the end.
+          assert.match(error.message.replaceAll(/^.*(_IN_PROGRESS|_COMPLETE) .*\n/gm, ''), says);
           if (!error.message.includes('LaunchRefused')) return true;
           const [, group = ''] = /aws logs tail --region \S+ (\S+)/.exec(error.message) ?? [];
           const kept = lab.services.logs.store.find(group)?.lines.map(({ message }) => message) ?? [];
