@@ -74,6 +74,7 @@ services:
         open('/listens', 'w').close()
         leaving.wait()
         while asked.wait(3): asked.clear()
+        os._exit(0)  # During Python's own shutdown, connections stay open but get no answer.
     healthcheck: { test: [CMD, sh, -c, test -e /listens], interval: 2s, start_period: 1m }
     stop_grace_period: 1m
     ports: ["${port}"]
