@@ -10,6 +10,8 @@ import { runCampaign } from './campaign.ts';
 const FROM = 5;
 const LAST_IN_CI = 25;
 const LAST = Math.max(LAST_IN_CI, ...variants(400));
+/** The runner takes a test for hung after 12 minutes, and all seeds together need longer. */
+const SEEDS_PER_TEST = 50;
 
 /**
  * Actions that a few hundred seeds may not reach: they are rare (one in 200 seeds or more), or need a command that the
@@ -33,15 +35,23 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'unmarkVolume',
 ]);
 
-/** Only the whole campaign must reach every action, because the seeds that this needs vary with each change. */
-const EXPECTED_ACTIONS = variants(...keysOf(ACTIONS).filter((kind) => !RARE.has(kind)));
+const reached = new Set<string>();
 
-it(`the controller breaks no rule under faults: seeds ${FROM} to ${LAST}`, async () => {
-  const wanted = LAST - FROM + 1;
-  const { failures, seeds, coverage } = await runCampaign({ from: FROM, seeds: wanted, mostFailures: 3 });
-  const shown = failures.map(({ seed, violations }) => `npm run sim -- --seed ${seed}: ${violations[0]?.rule}`);
-  assert.deepEqual(shown, []);
-  assert.equal(seeds, wanted);
-  const missed = EXPECTED_ACTIONS.filter((kind) => !coverage.counts.has(`action ${kind}`));
-  assert.deepEqual(missed, []);
-});
+for (let from = FROM; from <= LAST; from += SEEDS_PER_TEST) {
+  const wanted = Math.min(SEEDS_PER_TEST, LAST - from + 1);
+  it(`the controller breaks no rule under faults: seeds ${from} to ${from + wanted - 1}`, async () => {
+    const { failures, seeds, coverage } = await runCampaign({ from, seeds: wanted, mostFailures: 3 });
+    for (const name of coverage.counts.keys()) reached.add(name);
+    const shown = failures.map(({ seed, violations }) => `npm run sim -- --seed ${seed}: ${violations[0]?.rule}`);
+    assert.deepEqual(shown, []);
+    assert.equal(seeds, wanted);
+  });
+}
+
+// Only the whole campaign must reach every action, because the seeds that this needs vary with each change.
+if (LAST > LAST_IN_CI) {
+  it('the seeds above reach every action that is not rare', () => {
+    const missed = keysOf(ACTIONS).filter((kind) => !RARE.has(kind) && !reached.has(`action ${kind}`));
+    assert.deepEqual(missed, []);
+  });
+}

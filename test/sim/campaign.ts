@@ -51,7 +51,7 @@ export interface BatchResult {
   readonly longest: CampaignResult['longest'];
 }
 
-const BATCH = 25;
+const BATCH = 2;
 /**
  * A world creates much garbage. A larger young generation collects it in fewer steps, which makes runs a sixth faster.
  */
