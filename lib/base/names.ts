@@ -120,6 +120,9 @@ export const SERVICE_LABELS = {
 /** A service that sets this label to `false` causes no `Service Down` notification (docs/reference/events.md). */
 export const NOTIFY_LABEL = { key: 'everswarm.notify', on: 'true', off: 'false' } as const;
 
+/** A service that sets this label to `false` keeps Linux's own TCP settings (docs/apps/connections.md). */
+export const KEEPALIVE_LABEL = { key: 'everswarm.keepalive', on: 'true', off: 'false' } as const;
+
 /** Labels with which people run a service on a schedule (docs/apps/jobs.md). */
 export const JOB_LABELS = {
   /** The label with the job's schedule: five fields, as in a crontab. */

@@ -226,6 +226,8 @@ export interface MachineProbe {
   readonly software?: SoftwareState;
   /** Why the machine can't send its containers' logs to CloudWatch; `undefined` if it can, or doesn't have to. */
   readonly unsentLogs: string | undefined;
+  /** Why the machine's monitor can't turn on TCP keepalive for the tasks (Safety 47). @default nothing has failed */
+  readonly keepaliveFailure?: string;
   /** The program that gives containers their credentials. @default the machine serves no roles */
   readonly roles?: RolesProbe;
   /** Free bytes of `/var/lib/docker`. */

@@ -41,6 +41,7 @@ import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { checkScaling, keepAutoscaledReplicas } from './settings/keep-scaled-replicas.ts';
 import { keepVariableValues } from './settings/keep-variable-values.ts';
 import { outlastRepairs } from './settings/outlast-repairs.ts';
+import { passKeepaliveLabel } from './settings/pass-keepalive-label.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
@@ -87,6 +88,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { check: checkScaling },
   { adjust: recordEnvReading, commands: DEPLOY },
   { adjust: markPullPolicy, commands: DEPLOY },
+  { adjust: passKeepaliveLabel, commands: DEPLOY },
   { adjust: giveRole },
   { check: checkRoleInFiles, commands: DEPLOY },
   { adjust: keepVariableValues, commands: DEPLOY },

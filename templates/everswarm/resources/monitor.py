@@ -1,7 +1,7 @@
 """Runs on each machine with tasks, as the unit everswarm-monitor. The document `monitor` installs it.
 
 It ranks the processes for the kernel's OOM killer, asks for a kill when the machine stalls, records the kills, measures
-the logs, and starts the cleanup when the disk fills up.
+the logs, starts the cleanup when the disk fills up, and turns on TCP keepalive for the tasks' connections.
 
 Usage: monitor.py <socket of the engine> <run directory> <state directory> <the engine's data>
 """
@@ -18,6 +18,7 @@ import threading
 import time
 from typing import Optional
 
+from everswarm.connections.keepalive import watch_connections
 from everswarm.engine import connect_engine, read_engine, with_query
 from everswarm.resources.containers import ENGINE_TIMEOUT, read_text
 from everswarm.resources.early_kill import EarlyKill
@@ -125,7 +126,12 @@ def main() -> None:
     starts, disk = ContainerStarts(), DiskWatch(run_directory, docker_directory)
     log_meter = LogMeter(run_directory, docker_directory)
     # These must not wait for the engine, which stalls together with the machine.
-    threads = [threading.Thread(target=work, args=[kernel], daemon=True) for work in (watch_pressure, watch_commands)]
+    watches = [
+        lambda: watch_pressure(kernel),
+        lambda: watch_commands(kernel),
+        lambda: watch_connections(kernel.proc, run_directory, lambda: reader.containers.values()),
+    ]
+    threads = [threading.Thread(target=watch, daemon=True) for watch in watches]
     for thread in threads:
         thread.start()
     # If a thread has failed, the monitor ends, and systemd starts it again.

@@ -22,6 +22,7 @@ from everswarm.terminal.streams import Streams
 # Only a longer wait needs a reason.
 PATIENCE = 3
 # How the labels begin with which a service asks for disks.
+KEEPALIVE = "everswarm.keepalive"
 DISK = "everswarm.disk."
 # The engine passes on the output from this log. Other drivers change bytes or can't be read.
 LOG = {"Name": "local", "Options": {"max-size": "1g", "max-file": "2", "compress": "false"}}
@@ -79,7 +80,7 @@ def spec_for_once(spec, request):
         "TTY": request["tty"],
         "OpenStdin": request["input"],
         "Healthcheck": {"Test": ["NONE"]},
-        "Labels": {},
+        "Labels": {name: value for name, value in (task["ContainerSpec"].get("Labels") or {}).items() if name == KEEPALIVE},
     }
     if is_piped(request):
         task["ContainerSpec"] = as_waiting_shell(task["ContainerSpec"])

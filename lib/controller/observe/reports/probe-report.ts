@@ -53,6 +53,7 @@ const FACTS = [
   'boot',
   'missing',
   'logs',
+  'keepalive',
   'roles',
   'free',
   'used',
@@ -97,6 +98,7 @@ function parseProbe(text: string): { probe: MachineProbe; more: PagedList | unde
   const clock = parseWholeNumber('clock', fact('clock')) * SECOND;
   const disks = facts.optional('disks');
   const roles = facts.optional('roles');
+  const keepaliveFailure = printableIfPresent(facts.optional('keepalive'));
   const used = facts.optional('used');
   const rootFree = facts.optional('root-free');
   const probe = {
@@ -107,6 +109,7 @@ function parseProbe(text: string): { probe: MachineProbe; more: PagedList | unde
     boot: parseBootState(fact('boot')),
     missingPackages: printableIfPresent(facts.optional('missing')),
     unsentLogs: printableIfPresent(facts.optional('logs')),
+    ...(keepaliveFailure && { keepaliveFailure }),
     ...(roles !== undefined && { roles: parseRolesLine(roles) }),
     freeBytes: fact('free') === 'none' ? undefined : parseWholeNumber('free', fact('free')),
     ...(used !== undefined && { usedBytes: parseWholeNumber('used', used) }),

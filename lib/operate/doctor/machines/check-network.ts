@@ -1,3 +1,4 @@
+import { shortList } from '../../../base/text/few.ts';
 import { isNetworkRule } from '../../../cluster/held-rules.ts';
 import {
   adviseOnFullNetwork,
@@ -11,10 +12,10 @@ import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
 /**
- * Reports machines whose tasks could not reach other machines' tasks when the controller last checked, and overlay
- * networks that are running out of IP addresses.
+ * Reports machines whose tasks could not reach other machines' tasks when the controller last checked, machines
+ * that can't turn on TCP keepalive, and overlay networks that are running out of IP addresses.
  */
-export function checkNetwork({ overview, networks = [], isSessionDenied }: DoctorFacts): CheckResult {
+export function checkNetwork({ overview, answers, networks = [], isSessionDenied }: DoctorFacts): CheckResult {
   const held = overview.held.filter(({ rule }) => isNetworkRule(rule));
   const unreached = held.map(
     ({ rule, subject, reason }): Finding => ({
@@ -32,8 +33,20 @@ export function checkNetwork({ overview, networks = [], isSessionDenied }: Docto
       ? 'too few managers answer'
       : `tasks reach the tasks on other machines, and find services by name${skipped}`,
     looked: overview.lastPass !== undefined && !isUnknown,
-    findings: [...unreached, ...networks.flatMap(reportIpAddressShortage)],
+    findings: [...unreached, ...reportKeepaliveFailures(answers), ...networks.flatMap(reportIpAddressShortage)],
   };
+}
+
+function reportKeepaliveFailures(answers: DoctorFacts['answers']): readonly Finding[] {
+  const failing = answers.filter(({ keepaliveFailure }) => keepaliveFailure !== undefined);
+  return [...Map.groupBy(failing, ({ keepaliveFailure }) => keepaliveFailure)].map(([reason, machines]) => ({
+    check: 'network',
+    severity: 'warning',
+    what: `${shortList(machines.map(({ instanceId }) => instanceId))} can't turn on TCP keepalive for tasks: ${reason}`,
+    remedy:
+      'Services keep running, but may hang after another machine has died. ' +
+      'See `everswarm docs connections if-doctor-warns`.',
+  }));
 }
 
 /**

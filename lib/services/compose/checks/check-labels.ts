@@ -1,4 +1,11 @@
-import { ADDRESS_LABELS, NOTIFY_LABEL, PRIVATE_LABELS, RELEASE_LABEL, ROLE_LABEL } from '../../../base/names.ts';
+import {
+  ADDRESS_LABELS,
+  KEEPALIVE_LABEL,
+  NOTIFY_LABEL,
+  PRIVATE_LABELS,
+  RELEASE_LABEL,
+  ROLE_LABEL,
+} from '../../../base/names.ts';
 import { NAME } from '../../../spec/read/fields.ts';
 import { labelsIn } from '../labels.ts';
 import type { ComposeProblems } from '../problems.ts';
@@ -13,7 +20,7 @@ type Service = readonly [name: string, service: Tree];
  * expects.
  */
 export function checkLabels(tree: TreeFields, problems: ComposeProblems): void {
-  for (const check of [checkAddress, checkRelease, checkNotify, checkRole]) {
+  for (const check of [checkAddress, checkRelease, checkNotify, checkKeepalive, checkRole]) {
     for (const service of fieldsOf(tree.fields.get('services'))) check(service, problems);
   }
 }
@@ -39,14 +46,36 @@ function checkRelease([name, service]: Service, problems: ComposeProblems): void
   if ('found' in split) problems.add(label.place, path, text || undefined, split.found, split.remedy);
 }
 
-function checkNotify([name, service]: Service, problems: ComposeProblems): void {
-  const { key, on, off } = NOTIFY_LABEL;
-  reportMisplaced([name, service], { keys: [key], effect: 'the controller would not see it' }, problems);
-  const label = labelsIn(fieldAt(service, 'deploy', 'labels')).get(key);
+function checkNotify(service: Service, problems: ComposeProblems): void {
+  reportMisplaced(service, { keys: [NOTIFY_LABEL.key], effect: 'the controller would not see it' }, problems);
+  checkSwitch(service, { ...NOTIFY_LABEL, purpose: 'to get no messages about this service' }, problems);
+}
+
+function checkKeepalive(service: Service, problems: ComposeProblems): void {
+  const label = { ...KEEPALIVE_LABEL, purpose: "to keep Linux's own TCP settings" };
+  checkSwitch(service, label, problems);
+  // The machines read this label from the containers, so it works there too.
+  checkSwitch(service, { ...label, field: ['labels'] }, problems);
+}
+
+/** A label that is either on or off. */
+interface SwitchLabel {
+  readonly key: string;
+  readonly on: string;
+  readonly off: string;
+  /** Why somebody would turn the label off, for error messages. */
+  readonly purpose: string;
+  /** The service's field that has the label. @default `deploy.labels` */
+  readonly field?: readonly string[];
+}
+
+function checkSwitch([name, service]: Service, switchLabel: SwitchLabel, problems: ComposeProblems): void {
+  const { key, on, off, purpose, field = ['deploy', 'labels'] } = switchLabel;
+  const label = labelsIn(fieldAt(service, ...field)).get(key);
   const text = label && textOf(label);
   if (label === undefined || text === on || text === off) return;
-  const path = ['services', name, 'deploy', 'labels', key];
-  const remedy = `"${off}" to get no messages about this service, or "${on}"`;
+  const path = ['services', name, ...field, key];
+  const remedy = `"${off}" ${purpose}, or "${on}"`;
   problems.add(label.place, path, text || undefined, `is neither "${on}" nor "${off}"`, remedy);
 }
 

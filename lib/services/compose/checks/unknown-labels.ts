@@ -6,6 +6,7 @@
 import {
   ADDRESS_LABELS,
   JOB_LABELS,
+  KEEPALIVE_LABEL,
   NOTIFY_LABEL,
   PRIVATE_LABELS,
   RELEASE_LABEL,
@@ -27,6 +28,7 @@ const KNOWN_NAMES: readonly string[] = [
   ...Object.values(JOB_LABELS),
   ...Object.values(REPLICA_LABELS),
   ...Object.values(SERVICE_LABELS).map(({ key }) => key),
+  KEEPALIVE_LABEL.key,
   NOTIFY_LABEL.key,
   RELEASE_LABEL,
   ROLE_LABEL,

@@ -1,0 +1,1 @@
+"""Ends the TCP connections of tasks whose other end has vanished."""

@@ -1,0 +1,91 @@
+"""Lets a task's connection fail within three minutes after its other end has vanished (Safety 47).
+
+Why: docs/decisions/0099-the-monitor-turns-keepalive-on.md
+"""
+
+import contextlib
+import os
+import pathlib
+import time
+from typing import Callable, Iterable
+
+from everswarm.connections.socket_program import restart_keepalive, turn_keepalive_on
+from everswarm.network.namespaces import network_namespace
+from everswarm.resources.containers import read_text
+from everswarm.swarm import Json
+
+OPT_OUT_LABEL = "everswarm.keepalive"
+ROUND_SECONDS = 5
+TIMERS = {
+    # With Linux's nine probes, a quiet connection fails after 138 s. More probes would slow down the apps that set
+    # only their own interval, as Go does.
+    "net.ipv4.tcp_keepalive_time": 30,
+    "net.ipv4.tcp_keepalive_intvl": 12,
+    # Keepalive pauses while data is unacknowledged. That data is last resent after about 52 s, and fails after 105 s.
+    "net.ipv4.tcp_retries2": 8,
+}
+
+
+def write_timers(container: Json) -> None:
+    """Sets the defaults of the calling thread's network namespace, except those from the service's own `sysctls`."""
+    chosen = {name.replace("/", ".") for name in container["HostConfig"].get("Sysctls") or {}}
+    for name in TIMERS.keys() - chosen:
+        pathlib.Path("/proc/sys", *name.split(".")).write_text(str(TIMERS[name]))
+
+
+class Keepalive:
+    """Visits the tasks again and again, because most clients never turn keepalive on, and some turn it off."""
+
+    def __init__(self, proc: str) -> None:
+        self.proc = proc
+        self.ids_with_timers: set[str] = set()
+
+    def run_round(self, containers: Iterable[Json]) -> str:
+        """Returns why a task could not be protected, or an empty text."""
+        wanted = [one for one in containers if one["Config"]["Labels"].get(OPT_OUT_LABEL) != "false"]
+        self.ids_with_timers &= {one["Id"] for one in wanted}
+        failure = ""
+        for container in wanted:
+            try:
+                self.protect(container)
+            # No error here may end the monitor, which also protects the memory and the disk.
+            except Exception as error:
+                failure = str(error) or repr(error)
+        return failure
+
+    def protect(self, container: Json) -> None:
+        process = f"{self.proc}/{container['State']['Pid']}"
+        try:
+            namespace = open(f"{process}/ns/net", "rb")
+        except (FileNotFoundError, ProcessLookupError):
+            return
+        with namespace:
+            # The kernel may have given the number of an ended process to another program.
+            has_ended = container["Id"] not in read_text(f"{process}/cgroup")
+            is_host_network = os.path.samestat(os.fstat(namespace.fileno()), os.stat("/proc/thread-self/ns/net"))
+            if has_ended or is_host_network:
+                return
+            with network_namespace(namespace):
+                if container["Id"] in self.ids_with_timers:
+                    turn_keepalive_on()
+                else:
+                    write_timers(container)
+                    restart_keepalive()
+                    self.ids_with_timers.add(container["Id"])
+
+
+def record_failure(run_directory: str, failure: str) -> None:
+    """The probe reports this file, so that `everswarm doctor` can show the failure."""
+    file = pathlib.Path(run_directory, "keepalive-failure")
+    with contextlib.suppress(OSError):
+        if not failure:
+            file.unlink(missing_ok=True)
+        elif failure != read_text(str(file)):
+            file.write_text(failure, encoding="utf-8")
+
+
+def watch_connections(proc: str, run_directory: str, list_containers: Callable[[], Iterable[Json]]) -> None:
+    keepalive = Keepalive(proc)
+    while True:
+        record_failure(run_directory, keepalive.run_round(list_containers()))
+        time.sleep(ROUND_SECONDS)
