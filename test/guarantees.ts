@@ -101,4 +101,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     rules: ['what-stops-comes-back', 'only-copy-stays'],
     tests: ['stands in front of every step', 'the refresh ends no manager'],
   },
+  47: { tests: ['ends a connection whose other end has vanished', 'keeps the timers that the app or its sysctls'] },
 };

@@ -3,6 +3,7 @@ import { after, before, describe, it } from 'node:test';
 import { shellQuote } from '../../lib/base/text/shell-words.ts';
 import { parseProbeReport } from '../../lib/controller/observe/reports/probe-report.ts';
 import { parseUsageReport } from '../../lib/controller/observe/reports/usage-report.ts';
+import { describeConnections } from './connections.ts';
 import { Guest, unfitForGuests } from './guest.ts';
 import { awaitServices, createServices, psql, readWarnings, renderUserData, runDocument } from './manager.ts';
 import { describeMemory } from './memory.ts';
@@ -54,6 +55,7 @@ describe("an ARM machine with Debian's own kernel", { skip: await unfitForGuests
     assert.deepEqual(await readWarnings(guest), []);
   });
 
+  describeConnections(guest);
   describeMemory(guest);
 
   it('keeps its node, disk, ports and monitor through a reboot', async () => {

@@ -22,3 +22,9 @@ export function withoutOwnNetwork(): string | false {
   const { status } = spawnSync('unshare', ['--map-root-user', '--net', 'sh', '-c', trial]);
   return unless(status === 0, 'network namespaces with IPv6 for this user');
 }
+
+/** A BPF iterator needs the real root user, and the kernel's description of its types. */
+export function withoutSocketIterators(): string | false {
+  const { status } = spawnSync('unshare', ['--net', 'test', '-r', '/sys/kernel/btf/vmlinux']);
+  return unless(status === 0, "root's rights on a kernel with BTF");
+}

@@ -22,8 +22,8 @@ from everswarm.terminal.streams import Streams
 # Only a longer wait needs a reason.
 PATIENCE = 3
 # How the labels begin with which a service asks for disks.
-KEEPALIVE = "everswarm.keepalive"
 DISK = "everswarm.disk."
+KEEPALIVE = "everswarm.keepalive"
 # The engine passes on the output from this log. Other drivers change bytes or can't be read.
 LOG = {"Name": "local", "Options": {"max-size": "1g", "max-file": "2", "compress": "false"}}
 

@@ -102,6 +102,13 @@ describe('probe', () => {
     assert.equal((await probed(runnerOf(made))).unsentLogs, 'AccessDeniedException: no');
   });
 
+  it('reports why tasks get no TCP keepalive, in one line', async () => {
+    await using made = await manager(3);
+    assert.equal((await probed(runnerOf(made))).keepaliveFailure, undefined);
+    await made.put('run/keepalive-failure', 'the kernel refuses\nboot failed');
+    assert.equal((await probed(runnerOf(made))).keepaliveFailure, 'the kernel refuses');
+  });
+
   it('counts the tasks that have not ended on drained nodes, with their longest grace period', async () => {
     for (const nodes of [10, 101]) {
       await using made = await manager(nodes);

@@ -141,6 +141,11 @@ describe('everswarm doctor', () => {
       /can't send its containers' logs: AccessDenied/,
       change(healthyCluster(), M2, { unsentLogs }),
     );
+    await expect(
+      'network warning',
+      /can't turn on TCP keepalive for tasks: the monitor has stopped/,
+      change(healthyCluster(), M2, { keepaliveFailure: 'the monitor has stopped' }),
+    );
     const unmounted = await findings(change(healthyCluster(), M2, { volumeMounted: false }));
     assert.deepEqual(
       unmounted.map(({ check, severity }) => `${check} ${severity}`),

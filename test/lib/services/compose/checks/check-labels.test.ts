@@ -50,3 +50,12 @@ describe('the label everswarm.notify', () => {
     assert.match((await problemsWith('labels: { everswarm.notify: "false" }')).join(), /is a label of the containers/);
   });
 });
+
+describe('the label everswarm.keepalive', () => {
+  it('is true or false, on the service or on its containers', async () => {
+    for (const place of ['deploy: { labels: { everswarm.keepalive: ? } }', 'labels: { everswarm.keepalive: ? }']) {
+      assert.deepEqual(await problemsWith(place.replace('?', 'false')), []);
+      assert.match((await problemsWith(place.replace('?', 'off'))).join(), /is neither "true" nor "false"$/);
+    }
+  });
+});
