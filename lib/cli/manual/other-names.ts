@@ -172,7 +172,7 @@ const FORMER_NAMES: Names = {
   'service-internals#sessions': 'services#how-it-works',
   'ports#connect-to-a-database-from-your-computer':
     'ports#bring-a-port-to-your-computer connect-to-the-database-or-copy-it',
-  'ports#if-idle-connections-hang': 'services#keep-idle-connections-alive',
+  'connections#what-stays-open-and-what-ends': 'ports#if-idle-connections-hang services#keep-idle-connections-alive',
   'compose-files#names-networks-and-ports': 'ports#when-a-port-for-127001-is-open',
   jobs: 'jobs#see-what-ran jobs#what-else-the-service-can-have',
   replicas: 'services#spread-tasks-over-the-zones',
