@@ -7,7 +7,8 @@ HEADER = struct.Struct("=4x5I")
 # Each type begins with the offset of its name, and a word that has its kind and the number of its members.
 TYPE = struct.Struct("=II4x")
 
-INT, ARRAY, STRUCT, UNION, ENUM, FUNC, FUNC_PROTO, VAR, DATASEC, DECL_TAG, ENUM64 = 1, 3, 4, 5, 6, 12, 13, 14, 15, 17, 19
+INT, ARRAY, STRUCT, UNION, ENUM = 1, 3, 4, 5, 6
+FUNC, FUNC_PROTO, VAR, DATASEC, DECL_TAG, ENUM64 = 12, 13, 14, 15, 17, 19
 BYTES_AFTER_TYPE = {INT: 4, ARRAY: 12, VAR: 4, DECL_TAG: 4}
 BYTES_PER_MEMBER = {STRUCT: 12, UNION: 12, ENUM: 8, FUNC_PROTO: 8, DATASEC: 12, ENUM64: 12}
 
