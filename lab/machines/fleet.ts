@@ -19,11 +19,8 @@ export interface Fleet {
   boot(order: LaunchRequest): Promise<void>;
   /** Starts a stopped machine again, with the same order and root disk. */
   start(instanceId: string): Promise<void>;
-  /**
-   * `kill` cuts the power, also during a clean stop. `clean` lets systemd shut down, within a time limit. Resolves when
-   * nothing runs. The root disk stays.
-   */
-  stop(instanceId: string, how: 'clean' | 'kill'): Promise<void>;
+  /** Resolves when nothing runs. The root disk stays. */
+  stop(instanceId: string, how: StopMode): Promise<void>;
   reboot(instanceId: string): Promise<void>;
   /** Whether the machine answers on its network interface. EC2's instance status check asks this. */
   isReachable(instanceId: string): boolean;
@@ -61,6 +58,14 @@ export interface Fleet {
   /** Removes all machines, volumes and networks. */
   destroy(): Promise<void>;
 }
+
+/**
+ * How a machine stops.
+ * - `clean`: systemd shuts down. If that takes too long, the power is cut.
+ * - `quick`: stands in for a clean stop where time matters. All processes end at once, and their connections close.
+ * - `kill`: the power is cut, also during a clean stop. The machine sends no further packet, so no peer is told.
+ */
+export type StopMode = 'clean' | 'quick' | 'kill';
 
 /** The file of a real snapshot, or the disk of a simulated one. */
 export type SnapshotData = string | Disk;

@@ -1,3 +1,5 @@
+import type { StopMode } from '../machines/fleet.ts';
+
 /**
  * The AWS behaviour that the region imitates on request: latency, eventual consistency, lost events, throttling and
  * quotas. By default, and with real machines, it imitates none of it. The simulation enables it.
@@ -86,9 +88,9 @@ export interface RegionSettings {
    * with both answers (`permissions/ec2-launch.ts`).
    */
   readonly iamSeesTemplates: boolean;
-  /** How TerminateInstances and StopInstances stop a machine: like a power cut, or through systemd. */
-  readonly terminateHow: 'clean' | 'kill';
-  readonly stopHow: 'clean' | 'kill';
+  /** How TerminateInstances and StopInstances stop a machine, unless the request skips the shutdown. */
+  readonly terminateHow: StopMode;
+  readonly stopHow: StopMode;
   /** How long an instance role's credentials are valid. */
   readonly credentialsMilliseconds: number;
   /** The session of an assumed role ends no later than this, also if the caller asks for more. AWS allows 12 hours. */
@@ -132,7 +134,7 @@ export const DEFAULT_SETTINGS: RegionSettings = {
   missingTypes: {},
   ebsKeyDenied: false,
   iamSeesTemplates: true,
-  terminateHow: 'kill',
+  terminateHow: 'quick',
   stopHow: 'clean',
   credentialsMilliseconds: 6 * 3_600_000,
   longestSessionMilliseconds: 12 * 3_600_000,

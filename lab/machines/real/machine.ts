@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LaunchRequest } from '../fleet.ts';
+import type { LaunchRequest, StopMode } from '../fleet.ts';
 import type { Image } from '../image/image.ts';
 import { type CgroupLayout, createCgroups, innerMounts, removeCgroups } from './cgroups.ts';
 import { enterCommand } from './enter-command.ts';
@@ -39,6 +39,10 @@ export class MachineStateError extends Error {
 const POWER_OFF_SIGNAL = 34 + 4;
 const KILL_LIMIT_MILLISECONDS = 15_000;
 
+function endsWithin(running: Running, milliseconds: number): Promise<boolean> {
+  return Promise.race([running.ended.then(() => true), sleep(milliseconds, false, { ref: false })]);
+}
+
 /**
  * One real machine: a systemd in its own namespaces, on a root disk that outlives each boot. Calls run one after the
  * other, in the order in which they came.
@@ -49,7 +53,7 @@ export class Machine {
   /** Returns the volumes that the machine has when it boots. */
   readonly #devices: () => readonly AttachedDevice[];
   #running: Running | undefined;
-  #stopping: Running | undefined;
+  #interruptShutdown: (() => void) | undefined;
   #crashed: Running | undefined;
   #endMemoryUpdates: (() => void) | undefined;
   #network: 'up' | 'down' = 'up';
@@ -82,8 +86,8 @@ export class Machine {
   }
 
   /** `kill` also ends a clean stop that has not finished. */
-  stop(how: 'clean' | 'kill'): Promise<void> {
-    if (how === 'kill' && this.#stopping) signal(this.#stopping.init, 'SIGKILL');
+  stop(how: StopMode): Promise<void> {
+    if (how === 'kill') this.#interruptShutdown?.();
     return this.#inTurn(() => this.#stop(how));
   }
 
@@ -244,20 +248,32 @@ fi
     next.catch((error) => process.emitWarning(`${this.#order.instanceId}: ${String(error)}`));
   }
 
-  async #stop(how: 'clean' | 'kill'): Promise<void> {
+  async #stop(how: StopMode): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    this.#stopping = running;
     if (running) {
-      if (how === 'clean') {
-        if (running !== this.#crashed) signal(running.init, POWER_OFF_SIGNAL);
-        await Promise.race([running.ended, sleep(this.#site.cleanStopMilliseconds, undefined, { ref: false })]);
-      } else await dropUnflushedWrites(running.init);
-      signal(running.init, 'SIGKILL');
-      await Promise.race([running.ended, sleep(KILL_LIMIT_MILLISECONDS, undefined, { ref: false })]);
+      const isOff = how !== 'kill' && (await this.#shutDown(running, how));
+      if (!isOff) await this.#cutPower(running);
     }
-    this.#stopping = undefined;
     await this.#clear();
+  }
+
+  /** Ends the processes while the network is up, so that their connections close. Returns whether they have ended. */
+  async #shutDown(running: Running, how: 'clean' | 'quick'): Promise<boolean> {
+    if (how === 'quick') signal(running.init, 'SIGKILL');
+    else if (running !== this.#crashed) signal(running.init, POWER_OFF_SIGNAL);
+    const interrupted = new Promise<boolean>((resolve) => {
+      this.#interruptShutdown = () => resolve(false);
+    });
+    return Promise.race([endsWithin(running, this.#site.cleanStopMilliseconds), interrupted]);
+  }
+
+  async #cutPower(running: Running): Promise<void> {
+    // The network goes first. The kernel outlives the machine, and would tell each peer that its connection has closed.
+    await disconnectMachine(this.#site.name, this.#order.instanceId);
+    await dropUnflushedWrites(running.init);
+    signal(running.init, 'SIGKILL');
+    await endsWithin(running, KILL_LIMIT_MILLISECONDS);
   }
 
   /** Removes everything that a boot created. The root disk stays. */

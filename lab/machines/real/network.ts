@@ -9,6 +9,16 @@ import { attempt, run } from './run.ts';
 export const LINK_LOCAL = '169.254.169.254';
 
 const BRIDGE = 'vpc0';
+/** A bridge without a MAC address borrows that of a port, so the death of one machine would disturb the others. */
+const BRIDGE_MAC = '0e:00:00:00:00:01';
+
+/**
+ * Returns the command of `ip` that lets packets to a dead machine get lost, as between subnets on AWS. By default, the
+ * kernel reports "no route to host" after three ARP requests. The short queue keeps old packets from the successor.
+ */
+function loseUnansweredPackets(device: string): string {
+  return `ntable change name arp_cache dev ${device} mcast_probes 3600 queue 3`;
+}
 
 /** Creates the VPC's namespace with its bridge. The host's own network does not change. */
 export async function createVpc(name: string): Promise<void> {
@@ -16,11 +26,10 @@ export async function createVpc(name: string): Promise<void> {
   await run('ip', ['netns', 'add', vpc]);
   const lines = [
     'link set lo up',
-    `link add ${BRIDGE} type bridge forward_delay 0`,
+    `link add ${BRIDGE} address ${BRIDGE_MAC} type bridge forward_delay 0`,
     `addr add ${LINK_LOCAL}/32 dev ${BRIDGE}`,
     `link set ${BRIDGE} up`,
-    // Packets to a dead machine get lost, as on AWS. With fewer probes, connections to it would fail after 3 seconds.
-    `ntable change name arp_cache dev ${BRIDGE} ucast_probes 15 mcast_probes 15`,
+    loseUnansweredPackets(BRIDGE),
   ];
   await run('ip', ['-n', vpc, '-batch', '-'], { input: lines.join('\n') });
 }
@@ -46,6 +55,7 @@ export async function createMachineNetwork(name: string, order: LaunchRequest): 
     `link set eth0 address ${order.macAddress} up`,
     `addr add ${order.privateIp}/${prefix} dev eth0`,
     `route add ${LINK_LOCAL}/32 dev eth0`,
+    loseUnansweredPackets('eth0'),
   ];
   await run('ip', ['-n', namespace, '-batch', '-'], { input: inside.join('\n') });
   await forgetNeighbour(vpc, order.privateIp);

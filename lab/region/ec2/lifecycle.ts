@@ -1,3 +1,4 @@
+import type { StopMode } from '../../machines/fleet.ts';
 import { arn } from './action.ts';
 import { takeRoom } from './capacity.ts';
 import { defaultKey, keyArn } from './default-key.ts';
@@ -147,7 +148,7 @@ export function terminate(world: Ec2World, instance: Instance, how: Termination 
   });
 }
 
-async function shutDown(world: Ec2World, instance: Instance, how: 'clean' | 'kill'): Promise<void> {
+async function shutDown(world: Ec2World, instance: Instance, how: StopMode): Promise<void> {
   const { shutdownMilliseconds, lastRunMilliseconds } = world.settings;
   await pause(world, Math.min(shutdownMilliseconds, lastRunMilliseconds));
   await powerOff(world, instance, how);
@@ -155,7 +156,7 @@ async function shutDown(world: Ec2World, instance: Instance, how: 'clean' | 'kil
 }
 
 /** Stops the machine, if it runs, and detaches its volumes. */
-async function powerOff(world: Ec2World, instance: Instance, how: 'clean' | 'kill'): Promise<void> {
+async function powerOff(world: Ec2World, instance: Instance, how: StopMode): Promise<void> {
   if (instance.machine === 'on') {
     await world.fleet.stop(instance.id, how);
     machineDown(world, instance);
@@ -186,7 +187,7 @@ function finishTermination(world: Ec2World, instance: Instance): void {
   changeState(world, instance, 'terminated');
 }
 
-export function stop(world: Ec2World, instance: Instance, how: 'clean' | 'kill' = world.settings.stopHow): void {
+export function stop(world: Ec2World, instance: Instance, how: StopMode = world.settings.stopHow): void {
   if (instance.state !== 'running') return;
   instance.stateReason = CLIENT_SHUTDOWN;
   instance.endedAt = world.context.clock.now();

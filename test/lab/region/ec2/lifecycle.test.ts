@@ -15,7 +15,7 @@ describe('an instance', () => {
     assert.equal(answer.TerminatingInstances?.[0]?.CurrentState?.Name, 'shutting-down');
     await lab.region.idle();
     assert.deepEqual(states(lab), ['pending', 'running', 'shutting-down', 'terminated']);
-    assert.deepEqual(lab.fleet.log.slice(-2), [`stop ${id} kill`, `release ${id}`]);
+    assert.deepEqual(lab.fleet.log.slice(-2), [`stop ${id} quick`, `release ${id}`]);
     assert.equal((await lab.ec2.describeVolumes({})).Volumes?.length, 0);
     assert.equal((await lab.ec2.describeNetworkInterfaces({})).NetworkInterfaces?.length, 0);
     const seen = given((await lab.ec2.describeInstances({ InstanceIds: [id] })).Reservations?.[0]?.Instances?.[0]);

@@ -1,4 +1,4 @@
-import type { Fleet, LaunchRequest } from '../../../../lab/machines/fleet.ts';
+import type { Fleet, LaunchRequest, StopMode } from '../../../../lab/machines/fleet.ts';
 import type { Host } from '../../../../lab/machines/host.ts';
 import { onTerminal, RealTerminal } from '../../../../lab/machines/real/terminal.ts';
 
@@ -46,7 +46,7 @@ export class FakeFleet implements Fleet {
     machine.on = true;
   }
 
-  async stop(instanceId: string, how: 'clean' | 'kill'): Promise<void> {
+  async stop(instanceId: string, how: StopMode): Promise<void> {
     this.log.push(`stop ${instanceId} ${how}`);
     if (how === 'kill') this.#killed.get(instanceId)?.();
     else if (this.hangs.has(instanceId)) {

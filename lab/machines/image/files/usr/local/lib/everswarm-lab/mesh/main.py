@@ -11,6 +11,7 @@ import os
 import subprocess
 import sys
 
+from connections import forget_connections
 from forwarding import keep_forwarding
 from gossip import Gossip
 from services import NAMESPACES, Engine, networks
@@ -20,11 +21,13 @@ PAUSE_SECONDS = 1
 SHORT_PAUSE_SECONDS = 0.3
 TIMEOUT_SECONDS = 5
 
-# The first run in a namespace creates the chain and leads all packets through it.
+# The first run in a namespace creates the chain and leads all packets through it. As with IPVS, only a SYN gets a task,
+# so the namespace itself answers the packets of a forgotten connection with a reset.
 PREPARE = """
 if iptables -w -t nat -N MESH 2> /dev/null; then
   echo 1 > /proc/sys/net/ipv4/ip_forward
   iptables -w -t nat -I PREROUTING -j MESH
+  iptables -w -t nat -I PREROUTING -p tcp ! --syn -j ACCEPT
   iptables -w -t nat -A POSTROUTING -j MASQUERADE
 fi
 """
@@ -116,6 +119,12 @@ def replace_rules(engine, network, services):
         run(for_virtual_addresses(services), network.path)
 
 
+def vanished_addresses(previous, services):
+    """Returns the addresses of the tasks that the engine no longer lists, even if a new task has the same address."""
+    listed = {endpoint for one in services for endpoint in one.endpoints}
+    return {address for one in previous for _, address in one.endpoints - listed}
+
+
 def main():
     engine = Engine("engine", timeout=TIMEOUT_SECONDS)
     known, applied = {}, {}
@@ -131,6 +140,7 @@ def main():
                     gossip.tell(stopping, network.peers)
                 if applied.get(key) != services:
                     replace_rules(engine, network, services)
+                    forget_connections(network.path, vanished_addresses(applied.get(key, []), services))
                     applied[key] = services
         heard = gossip.listen(SHORT_PAUSE_SECONDS if heard else PAUSE_SECONDS)
     keep_forwarding(NAMESPACES)

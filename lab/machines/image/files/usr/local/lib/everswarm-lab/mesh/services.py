@@ -1,6 +1,5 @@
 """Reads which services the engine knows on its overlay networks, and where their tasks are."""
 
-import ctypes
 import http.client
 import json
 import os
@@ -9,10 +8,9 @@ import socket
 import struct
 from typing import NamedTuple
 
+from namespaces import inside
+
 NAMESPACES = "/run/docker/netns"
-# setns(2)
-CLONE_NEWNET = 0x40000000
-LIBC = ctypes.CDLL(None, use_errno=True)
 RESOLVER = ("127.0.0.11", 53)
 RESOLVER_SECONDS = 2
 
@@ -21,7 +19,10 @@ class Service(NamedTuple):
     virtual_address: str
     # Pairs: the port of the tasks, and the published one.
     ports: tuple
+    # The addresses of the tasks that get new connections.
     tasks: tuple
+    # The name and address of each task that keeps its connections. A task that is shutting down does.
+    endpoints: frozenset
 
 
 class Engine(http.client.HTTPConnection):
@@ -91,7 +92,8 @@ class Network:
             tasks = sorted(task["EndpointIP"] for task in left)
             # Each is "Target: 80, Publish: 8080".
             ports = sorted({tuple(map(int, re.findall(r"\d+", port))) for port in one["Ports"] or []})
-            found.append(Service(one["VIP"], tuple(ports), tuple(tasks)))
+            endpoints = frozenset((task["Name"], task["EndpointIP"]) for task in one["Tasks"])
+            found.append(Service(one["VIP"], tuple(ports), tuple(tasks), endpoints))
         return found
 
     def resolve(self, name):
@@ -117,21 +119,8 @@ class Network:
 
 def socket_in(namespace):
     """Returns a socket for the engine's resolver in another network namespace."""
-    own, other = os.open("/proc/self/ns/net", os.O_RDONLY), os.open(namespace, os.O_RDONLY)
-    try:
-        enter(other)
-        try:
-            found = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-            found.settimeout(RESOLVER_SECONDS)
-            found.connect(RESOLVER)
-            return found
-        finally:
-            enter(own)
-    finally:
-        os.close(own)
-        os.close(other)
-
-
-def enter(namespace):
-    if LIBC.setns(namespace, CLONE_NEWNET) != 0:
-        raise OSError(ctypes.get_errno(), "setns")
+    with inside(namespace):
+        found = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    found.settimeout(RESOLVER_SECONDS)
+    found.connect(RESOLVER)
+    return found
