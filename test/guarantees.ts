@@ -70,7 +70,7 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
       'lets a first start continue after a timeout',
     ],
   },
-  34: { tests: ['the host name of a service with a disk'] },
+  34: { tests: ['the host name of a service with a disk', 'data under a host name'] },
   35: { tests: ['leaves the newer code stopped after a timeout', 'leaves neither restart nor scale a way'] },
   36: {
     tests: [

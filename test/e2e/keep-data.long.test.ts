@@ -85,7 +85,7 @@ describe('the data of a service on real engines', { skip: await unfitHost() }, (
     assert.equal(command, 'volumes keep vault_db:/srv/store/data');
     assert.doesNotMatch(await everswarm(0, `${command} --yes`), /warning/);
     const kept = await everswarm(0, 'exec vault_db cat /etc/hostname /srv/store/data/log /srv/store/data/orders');
-    assert.match(kept, /^db stopped root:/);
+    assert.match(kept, /^db\.task stopped root:/);
   });
 
   // CI ends here. `mounted-data` and `volumes` show the rest, too.

@@ -23,6 +23,8 @@ const DISK_USE = z.object({
   image: text.optional(),
   /** A hash of the service's command, and of the folder from which its image is built. @default both are unknown */
   program: z.string().optional(),
+  /** True if the service's host name ends in `.task`, so that it gets that name again. @default false */
+  hasTaskSuffix: z.boolean().optional(),
   /** The paths inside the disk that are hidden by other mounts, or by `VOLUME`s of the image. @default none */
   covered: z.array(text).optional(),
   /**

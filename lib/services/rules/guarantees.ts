@@ -29,6 +29,7 @@ import { copyAgainAfterRestore, copyCommand, mountFilesWithoutDisk } from './dis
 import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
 import { checkAmbiguousNames } from './requests/ambiguous-names.ts';
 import { noteInheritedCheck } from './requests/inherited-check.ts';
+import { noteTaskAddressBehindProxy } from './requests/task-address.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
@@ -143,6 +144,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { adjust: addWhenDue(safeUpdates) },
   { check: announcePause },
   { check: noteInheritedCheck, commands: DEPLOY },
+  { check: noteTaskAddressBehindProxy, commands: DEPLOY },
   { check: checkIdentity },
   { check: checkProcessor },
 ];

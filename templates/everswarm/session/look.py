@@ -157,7 +157,8 @@ def has_host_folder(mount: Found, hostname: str, signs: dict[str, str]) -> bool:
         return path.count("/") < 3 and not re.search(signs["scratch"], mount["Destination"] + path)
 
     listed = entries(mount["Source"], "", enters) if enters("") else iter([])
-    # A name such as `db` is too common alone.
+    # A name such as `db` is too common alone. RabbitMQ leaves out the suffix that `deploy` adds.
+    hostname = hostname.removesuffix(".task")
     sign = hostname if re.fullmatch("[0-9a-f]{12}", hostname) else "@" + hostname
     return any(stat.S_ISDIR(status.st_mode) and sign in path for path, _, status in listed)
 

@@ -66,11 +66,11 @@ def spec_for_once(spec, request):
     networks = [{**one, "Aliases": None} for one in joined]
     own = {"User": request["user"], "Dir": request["directory"]}
     task["Networks"] = networks
-    # `deploy` gives a service its own name as host name. In another task, that would lead away from the service.
+    # `deploy` gives `db` the host name `db.task` or `db`. In another task, both lead `db` away from the service.
     stack = (spec.get("Labels") or {}).get("com.docker.stack.namespace", "")
     names = [spec["Name"], *(alias for one in joined for alias in one.get("Aliases") or [])]
     dashed = [re.sub(r"[_.]", "-", spec["Name"][len(stack) + 1:])] if wishes else []
-    if task["ContainerSpec"].get("Hostname") in names + dashed:
+    if task["ContainerSpec"].get("Hostname") in [name + suffix for name in names + dashed for suffix in ("", ".task")]:
         task["ContainerSpec"] = {**task["ContainerSpec"], "Hostname": ""}
     task["ContainerSpec"] = {
         **task["ContainerSpec"],

@@ -57,7 +57,7 @@ export const WITHOUT_ORIGIN: Seams = { marks: () => undefined };
 
 /** No service gets a host name, unless its file has one. */
 export const WITHOUT_HOST_NAMES = changedSpecs((spec) =>
-  spec.Name?.endsWith(`_${containerOf(spec).Hostname}`) ? withValue(spec, HOSTNAME, undefined) : spec,
+  spec.Name?.endsWith(`_${containerOf(spec).Hostname?.split('.')[0]}`) ? withValue(spec, HOSTNAME, undefined) : spec,
 );
 
 /** The plan takes the mounts of other stacks for read-only. */

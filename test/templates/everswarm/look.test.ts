@@ -13,7 +13,10 @@ request, engine = json.load(sys.stdin)
 print(json.dumps(look(request, engine.get, ["false"])))`;
 
 /** Looks into a container that has just started. Paths begin with `own/`, `unnamed/` (/srv/store) or `disk/` (/disk). */
-async function lookAt(files: Record<string, string>, { old = [] as string[], paths = [] as string[] } = {}) {
+async function lookAt(
+  files: Record<string, string>,
+  { old = [] as string[], paths = [] as string[], hostname = '0123456789ab' } = {},
+) {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-look-'));
   const at = (name: string) => join(folder.path, name);
   for (const [name, text] of Object.entries({ 'own/.a': '', 'unnamed/.a': '', 'disk/.a': '', ...files })) {
@@ -35,7 +38,7 @@ async function lookAt(files: Record<string, string>, { old = [] as string[], pat
       Image: 'i',
       Created: time(-600),
       State: { StartedAt: time(0) },
-      Config: { Hostname: '0123456789ab' },
+      Config: { Hostname: hostname },
     },
     Mounts: [volume('unnamed', '/srv/store'), volume('disk', '/disk')],
     HostConfig: { Mounts: [{ Source: 'disk' }] },
@@ -125,6 +128,13 @@ describe('the look into a container', () => {
   it("finds a folder with the host's name, but no file", async () => {
     const files = { 'disk/mnesia/rabbit@0123456789ab/a': 'x', 'unnamed/0123456789ab.err': 'x' };
     assert.deepEqual((await lookAt(files)).byHostName, ['/disk']);
+  });
+
+  it('finds that folder with and without the suffix of the host name', async () => {
+    for (const name of ['mq', 'mq.task']) {
+      const { byHostName } = await lookAt({ [`disk/mnesia/rabbit@${name}/a`]: 'x' }, { hostname: 'mq.task' });
+      assert.deepEqual(byHostName, ['/disk']);
+    }
   });
 
   it("follows no link to the machine's files", async () => {

@@ -3,6 +3,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
+import { ignoresTaskSuffix, inferHostNameInUse, resolvesToOwnTask } from '../../docker/host-names.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
@@ -180,6 +181,18 @@ export function describeHostNameRisk(name: string, { hostname, path }: { hostnam
   };
 }
 
+/** Whether the next task finds the data that the running task has stored under its host name. */
+function findsDataAgain(
+  { hostname, path }: { hostname: string; path: string },
+  current: ServiceSpec,
+  next: ServiceSpec,
+): boolean {
+  const nextName = containerOf(next).Hostname ?? '';
+  if (nextName === hostname) return true;
+  const differsBySuffix = resolvesToOwnTask(hostname, nextName) || resolvesToOwnTask(nextName, hostname);
+  return differsBySuffix && [current, next].every((spec) => ignoresTaskSuffix(spec, path));
+}
+
 /** Safety 34: refuses to change the host name of a service that stores its data under that name. */
 export function judgeHostName(
   { name, current, spec }: ServiceBeforeEnd,
@@ -190,15 +203,15 @@ export function judgeHostName(
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
   const before = containerOf(current).Hostname;
   const after = containerOf(spec).Hostname;
-  const hostNameInUse = findHostNameInUse(
-    change.tasks,
-    disks.map(({ target }) => target),
-  );
+  const folders = disks.map(({ target }) => target);
+  const isInspected = change.tasks.some(({ container }) => container !== undefined);
+  const inferred = isInspected ? inferHostNameInUse(current, folders) : undefined;
+  const hostNameInUse = findHostNameInUse(change.tasks, folders) ?? inferred;
   const volume = disks.find(({ target }) => target === hostNameInUse?.path)?.volume;
   if (
     hostNameInUse === undefined ||
     volume === undefined ||
-    after === hostNameInUse.hostname ||
+    findsDataAgain(hostNameInUse, current, spec) ||
     (after && after === before)
   )
     return [];

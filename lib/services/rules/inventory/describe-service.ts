@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import type { DatabaseOnDisk, DiskUse } from '../../../aws/store/inventory.ts';
 import type { ServiceBuild } from '../../compose/build/recipe.ts';
 import { normalizeMountPath, pathBelow, shortHash } from '../../compose/mounts/paths.ts';
+import { hasTaskSuffix } from '../../docker/host-names.ts';
 import { containerOf, imageOf, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
@@ -81,6 +82,7 @@ export function describeUse(service: InventoryService, mount: VolumeMount, previ
     subpath: subpathOf(spec, mount) || undefined,
     image: imageNameOf(spec),
     program,
+    ...(hasTaskSuffix(spec) && { hasTaskSuffix: true }),
     covered: [...new Set(others.filter((other) => pathBelow(path, other)))].sort(),
     isDropped: previous?.isDropped ?? false,
   };

@@ -3,7 +3,7 @@
  * this knowledge outlives the record in the DynamoDB table, and even the Region (docs/decisions/0066).
  */
 
-import type { InventoryRecord, RememberedDisk } from '../../../aws/store/inventory.ts';
+import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/store/inventory.ts';
 import type { StackInventory } from '../../model/inventory.ts';
 import type { DiskFound, VolumeFacts } from '../../model/volume-facts.ts';
 
@@ -30,6 +30,7 @@ export function writeDiskTag(stack: string, disk: RememberedDisk, record: Invent
   const { service, path, subpath, image, program, isDropped, covered } = use ?? {};
   const required = {
     ...{ stack, env: record.envReading, service, path, subpath, image, program, covered },
+    host: use?.hasTaskSuffix ? 'task' : undefined,
     dropped: isDropped ? 'true' : undefined,
     ...{ server, folder, version, abandoned: isAbandoned ? 'true' : undefined },
   };
@@ -71,6 +72,15 @@ export function readTaggedVersion(tag: string): string | undefined {
   return parseTagFields(tag).get('version')?.[0];
 }
 
+/** Reads a disk's last use from its tag, or from the backup that it was made of, whichever stack has used it. */
+export function listTaggedUses(volume: string, facts: VolumeFacts | undefined): readonly DiskUse[] {
+  const disk = facts?.disks.find((one) => one.volume === volume && one.isCurrent);
+  const backups = facts === undefined || facts.snapshots instanceof Error ? [] : facts.snapshots;
+  const tag = disk?.lastUse ?? backups.find(({ id }) => id === disk?.snapshotId)?.lastUse ?? UNKNOWN;
+  const [stack = ''] = parseTagFields(tag).get('stack') ?? [];
+  return readDiskTag(stack, volume, tag)?.disks[0]?.uses ?? [];
+}
+
 /**
  * Parses the AWS tag that says how a disk was last used.
  * @returns `undefined` if the tag is about another stack, or makes no sense
@@ -82,10 +92,11 @@ export function readDiskTag(stack: string, volume: string, tag: string): Invento
     'stack env service path subpath image program server folder version'.split(' ').map((name) => list(name)?.[0]);
   if (owner !== stack || (service === undefined) !== (path === undefined)) return undefined;
   const details = { subpath, image, program, isDropped: fields.has('dropped'), covered: list('covered') };
+  const hostName = fields.has('host') && { hasTaskSuffix: true };
   const isAbandoned = fields.has('abandoned') || undefined;
   const disk = {
     volume,
-    uses: service && path ? [{ service, path, ...details }] : [],
+    uses: service && path ? [{ service, path, ...details, ...hostName }] : [],
     databases: server && folder ? [{ server, folder, version, isAbandoned }] : undefined,
   };
   const services = (list('services') ?? []).map((name) => ({ name }));

@@ -19,6 +19,7 @@ import { asLine, asWarning, type DataAdvice, formatDataAdvice } from '../finding
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import type { TaskChange } from '../task-change.ts';
 import { predictTaskChange } from '../task-change.ts';
+import { chooseDiskHostName } from './disk-host-name.ts';
 
 /** Whether a service has a disk and is meant to stay up, unlike a job or a migration. */
 export function servesDisk(spec: ServiceSpec): boolean {
@@ -113,7 +114,7 @@ function calculateOwnStartLimit(spec: ServiceSpec, { asked, image, rollsBack }: 
 }
 
 function addStartPeriodAndHostName(service: PlannedService, context: RuleContext): RuleResult {
-  const { name, spec, current } = service;
+  const { spec, current } = service;
   if (!servesDisk(spec)) return {};
   const change = predictTaskChange(service, context);
   const { asked, image, rollsBack } = change;
@@ -133,11 +134,10 @@ function addStartPeriodAndHostName(service: PlannedService, context: RuleContext
   // such as Java fail if it doesn't.
   if (usesHostNetwork(specWithStartPeriod))
     return { spec: specWithStartPeriod, startLimit, findings: lines.map(asLine) };
-  // templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step.
-  const hostname = name.replaceAll(/[_.]/g, '-');
+  const { hostname, findings } = chooseDiskHostName(service, context);
   return {
     spec: withValue(specWithStartPeriod, HOSTNAME, hostname),
     startLimit,
-    findings: [...lines, remark('keepsHostName', `keeps the host name ${hostname}`)].map(asLine),
+    findings: [...lines.map(asLine), ...findings],
   };
 }

@@ -1,6 +1,12 @@
 import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { findHostsInCommand, withHost } from '../../compose/order/hosts.ts';
 import {
+  MAX_HOST_NAME_LENGTH,
+  resolvesToOwnTask,
+  storesFullHostName,
+  withTaskSuffix,
+} from '../../docker/host-names.ts';
+import {
   containerOf,
   HOSTNAME,
   nameOf,
@@ -17,8 +23,6 @@ import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 const LOOPBACK = '127.0.0.1';
-/** The longest host name that Linux accepts. */
-const MAX_HOST_NAME_LENGTH = 64;
 
 /** Lists the DNS names of a service, which resolve only once a task is healthy. Names in `extra_hosts` are left out. */
 function listDnsNames({ name, spec }: PlannedService): readonly string[] {
@@ -44,8 +48,8 @@ function withCheckOnLoopback(spec: ServiceSpec, name: string): ServiceSpec {
 }
 
 /**
- * Lets a health check reach its own task by the service's name, as under Compose. The name becomes the container's host
- * name, which leads to the task's own IP address, so a server that listens there stays reachable.
+ * Lets a health check reach its own task by the service's name, as under Compose. With a host name such as `db.task`,
+ * `db` leads to the task's own IP address inside the container, so a server that listens there stays reachable.
  */
 export const ownNameInHealthCheck: ServiceDefault = {
   waitsFor: 'tasks',
@@ -54,8 +58,8 @@ export const ownNameInHealthCheck: ServiceDefault = {
     const image = evidence.images.get(service.name);
     const name = findOwnNameInCheck(service, image);
     const hostname = containerOf(current).Hostname ?? '';
-    const isNeeded =
-      healthTestOf(spec, image) === undefined ? listDnsNames(service).includes(hostname) : name === hostname;
+    const possibleNames = healthTestOf(spec, image) === undefined ? listDnsNames(service) : [name];
+    const isNeeded = possibleNames.some((one) => one !== undefined && resolvesToOwnTask(one, hostname));
     if (isNeeded && !containerOf(spec).Hostname) return withValue(spec, HOSTNAME, hostname);
     const changed = name === undefined ? spec : withCheckOnLoopback(spec, name);
     return `${healthCheckOf(changed).Test}` === `${healthCheckOf(current).Test}` ? changed : spec;
@@ -68,11 +72,12 @@ function answerOwnName(service: PlannedService, { evidence }: RuleContext): Rule
   const { spec, current } = service;
   const name = findOwnNameInCheck(service, image);
   const hostname = containerOf(spec).Hostname;
-  if (name === undefined || name === hostname) return {};
+  if (name === undefined || resolvesToOwnTask(name, hostname)) return {};
   // A running service with a disk keeps its host name, because programs may store their data under that name.
   if (!hostname && !(current !== undefined && servesDisk(current))) {
-    const lines = [`has the host name ${name}, because its health check asks for that`];
-    return { spec: withValue(spec, HOSTNAME, name), findings: lines.map(asLine) };
+    const chosen = storesFullHostName(spec) ? name : withTaskSuffix(name);
+    const lines = [`has the host name ${chosen}, because its health check asks for ${name}`];
+    return { spec: withValue(spec, HOSTNAME, chosen), findings: lines.map(asLine) };
   }
   const test = healthCheckOf(spec).Test ?? [];
   if (`${withHost(test, name, LOOPBACK)}` !== `${test}`) {

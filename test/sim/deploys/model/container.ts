@@ -1,4 +1,4 @@
-import { HOST, type Image } from './images.ts';
+import { HOST, type Image, SHORT_HOST } from './images.ts';
 
 /** What a database has. */
 export interface Database {
@@ -54,7 +54,7 @@ export function mountFor({ mounts }: Container, path: string): Mounted {
 
 /** @param file as in `Image.data` */
 export function pathOf({ hostname }: Container, file: string): string {
-  return file.replace(HOST, hostname);
+  return file.replace(SHORT_HOST, hostname.replace(/\..*/, '')).replace(HOST, hostname);
 }
 
 export function read(container: Container, path: string): ReadonlySet<number> | undefined {

@@ -18,6 +18,8 @@ export interface Image {
 }
 
 export const HOST = 'HOST';
+/** Stands for the host name up to its first dot. */
+export const SHORT_HOST = `SHORT_${HOST}`;
 
 const POSTGRES_17: Image = {
   volumes: ['/var/lib/postgresql/data'],
@@ -39,7 +41,7 @@ const POSTGRES_18: Image = {
 const RABBITMQ: Image = {
   volumes: ['/var/lib/rabbitmq'],
   command: 'rabbitmq-server',
-  data: [`/var/lib/rabbitmq/mnesia/rabbit@${HOST}/schema.DAT`],
+  data: [`/var/lib/rabbitmq/mnesia/rabbit@${SHORT_HOST}/schema.DAT`],
   scratch: ['/var/log/rabbitmq/rabbit.log'],
 };
 

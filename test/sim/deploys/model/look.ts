@@ -72,7 +72,8 @@ function containerSeen({ hostname, image, mounts }: Container, paths: readonly s
   const unnamed = volumes.filter(
     ({ store, isReadOnly }) => (store.kind === 'unnamed' || paths.includes(store.name)) && !isReadOnly,
   );
-  const sign = /^[0-9a-f]{12}$/.test(hostname) ? hostname : `@${hostname}`;
+  const name = hostname.replace(/\.task$/, '');
+  const sign = /^[0-9a-f]{12}$/.test(name) ? name : `@${name}`;
   const hasHostFolder = ({ store }: Mounted): boolean =>
     [...store.files.keys()].some((file) => foldersOf(file).slice(0, 3).join().includes(sign));
   const isFilled = (path: string): boolean => {

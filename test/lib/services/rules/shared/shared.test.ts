@@ -39,7 +39,7 @@ describe('a service whose volume is shared', () => {
     assert.equal(problems + warnings, '');
     assert.deepEqual(guardsOf(specs[0]), SEVERAL);
     assert.deepEqual(specs[0]?.TaskTemplate?.Placement?.Constraints, ['node.labels.everswarm.disk.shop_uploads==here']);
-    assert.equal(containerOf(specs[0]).Hostname, 'web');
+    assert.equal(containerOf(specs[0]).Hostname, 'web.task');
     assert.deepEqual((await plan([web([UPLOADS], THREE)], { running: specs })).changes, []);
   });
 

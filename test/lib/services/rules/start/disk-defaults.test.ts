@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
+import { writeDiskTag } from '../../../../../lib/services/rules/inventory/disk-tags.ts';
 import { at, type Values } from '../../json-paths.ts';
 import { CONTAINER, deployed, imageSeen, plan } from '../data/samples.ts';
-import { mount, specOf } from '../disks/samples.ts';
+import { FIRST, factsWith, mount, recordsOf, specOf } from '../disks/samples.ts';
 
 const [SECOND, LONG] = [1e9, 1800e9];
 const Test = ['CMD', 'ready'];
@@ -54,10 +55,65 @@ describe('the start of a service with a disk', () => {
 describe('the host name of a service with a disk', () => {
   const named = db(undefined, { [`${CONTAINER}.Hostname`]: 'rabbit' });
 
-  it("is the service's name or the file's, and stays", async () => {
-    assert.equal(hostOf(await deployed([specOf('shop_my_db', [mount('shop_data')])])), 'my-db');
+  it("is the service's name with a suffix, or the file's, and stays", async () => {
+    assert.equal(hostOf(await deployed([specOf('shop_my_db', [mount('shop_data')])])), 'my-db.task');
     const running = await deployed([named]);
     assert.equal(hostOf(await deployed([db({ Test })], { running })), 'rabbit');
+  });
+
+  it('has no suffix if Linux would refuse its length', async () => {
+    const hostFor = async (length: number) =>
+      hostOf(await deployed([specOf('a'.repeat(length), [mount('shop_data')])]));
+    assert.deepEqual([await hostFor(59), await hostFor(60)], [`${'a'.repeat(59)}.task`, 'a'.repeat(60)]);
+  });
+
+  it('has no suffix for a program that stores the whole name', async () => {
+    const hostWith = async (field: string, value: string | string[]) =>
+      hostOf(await deployed([db(undefined, { [`${CONTAINER}.${field}`]: value })]));
+    assert.equal(await hostWith('Env', ['RABBITMQ_USE_LONGNAME=true']), 'db');
+    assert.equal(await hostWith('Env', ['RABBITMQ_USE_LONGNAME=false']), 'db.task');
+    assert.equal(await hostWith('Args', ['--replSet', 'rs0']), 'db');
+    assert.equal(await hostWith('Image', 'tdengine/tdengine:3'), 'db');
+  });
+
+  /** Plans `db` in a new cluster, on a disk that was restored from a backup with this tag. */
+  function planAfterRestore(lastUse: string, volume = 'shop_data') {
+    const disk = { id: 'vol-1', volume: 'shop_data', sizeGiB: 1, zone: 'a', createdAt: 0, attachedAt: FIRST };
+    const volumes = factsWith({
+      records: recordsOf({ shop_data: FIRST }),
+      disks: [{ ...disk, isCurrent: true, isRestored: true, snapshotId: 'snap-1' }],
+      snapshots: [{ id: 'snap-1', volume, takenAt: 0, lastUse }],
+    });
+    return plan([db()], { volumes });
+  }
+
+  it('has no suffix on a backup of 0.4.0, even from another stack', async () => {
+    for (const stack of ['shop', 'live']) {
+      const { specs } = await planAfterRestore(`stack=${stack} service=db path=/data`, `${stack}_data`);
+      assert.equal(hostOf(specs), 'db');
+    }
+  });
+
+  it('has the suffix again on a backup that was taken with it', async () => {
+    const { nextRecord } = (await plan([db()])).whole;
+    assert.ok(nextRecord?.disks[0]);
+    const { specs, notes } = await planAfterRestore(writeDiskTag('shop', nextRecord.disks[0], nextRecord));
+    assert.deepEqual([hostOf(specs), notes.includes('hostname')], ['db.task', false]);
+  });
+
+  it('comes with the line for the former name if the past of a disk is unknown', async () => {
+    const { specs, notes } = await planAfterRestore('unknown');
+    assert.equal(hostOf(specs), 'db.task');
+    assert.match(notes, /add `hostname: db`/);
+    assert.doesNotMatch((await plan([db()])).notes, /hostname/);
+  });
+
+  it("can't change for RabbitMQ, even if an older cluster doesn't report its folder", async () => {
+    const mounts = [{ ...mount('shop_data'), Target: '/var/lib/rabbitmq' }];
+    const broker = (more = {}) => specOf('mq', mounts, { [`${CONTAINER}.Image`]: 'rabbitmq:4', ...more });
+    const running = await deployed([broker()]);
+    const { problems } = await plan([broker({ [`${CONTAINER}.Hostname`]: 'other' })], { running });
+    assert.match(problems, /`hostname: "mq.task"`/);
   });
 
   it("is not given to a job, on the machine's network, or without a disk", async () => {
