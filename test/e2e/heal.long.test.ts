@@ -26,30 +26,27 @@ describe(`a deployed cluster on ${FLEET} machines`, () => {
     });
   }
 
-  // In CI, test/sim/adversary has such a worker.
-  for (const title of variants('replaces a worker that lies, and not the healthy worker that it reports as down')) {
-    it(title, {
-      skip: FLEET === 'simulated' && 'simulated machines have no root user; test/sim/adversary covers them',
-    }, async () => {
-      const { stage, progress } = get();
-      const before = (await stage.machines.all()).filter(({ state }) => state === 'running').map(({ id }) => id);
-      const [liar, victim] = await stage.machines.running('workers');
-      assert.ok(liar !== undefined && victim !== undefined);
-      await lieAbout(stage, liar.id, victim.id);
-      const isThere = async () => (await stage.machines.running('workers')).some(({ id }) => id === liar.id);
-      // The controller observes a suspicious machine for a minute.
-      await waitForController(
-        stage,
-        progress.until('the lying worker is terminated', 480, async () => ((await isThere()) ? undefined : true)),
-      );
-      await waitUntilWhole(stage, 'another worker has replaced it', progress);
-      const after = new Set((await stage.machines.all()).flatMap(({ id, state }) => (state === 'running' ? [id] : [])));
-      assert.deepEqual(
-        before.filter((id) => !after.has(id)),
-        [liar.id],
-      );
-    });
-  }
+  it('replaces a worker that lies, and not the healthy worker that it reports as down', {
+    skip: FLEET === 'simulated' && 'simulated machines have no root user; test/sim/adversary covers them',
+  }, async () => {
+    const { stage, progress } = get();
+    const before = (await stage.machines.all()).filter(({ state }) => state === 'running').map(({ id }) => id);
+    const [liar, victim] = await stage.machines.running('workers');
+    assert.ok(liar !== undefined && victim !== undefined);
+    await lieAbout(stage, liar.id, victim.id);
+    const isThere = async () => (await stage.machines.running('workers')).some(({ id }) => id === liar.id);
+    // The controller observes a suspicious machine for a minute.
+    await waitForController(
+      stage,
+      progress.until('the lying worker is terminated', 480, async () => ((await isThere()) ? undefined : true)),
+    );
+    await waitUntilWhole(stage, 'another worker has replaced it', progress);
+    const after = new Set((await stage.machines.all()).flatMap(({ id, state }) => (state === 'running' ? [id] : [])));
+    assert.deepEqual(
+      before.filter((id) => !after.has(id)),
+      [liar.id],
+    );
+  });
 
   it('survives the loss of all managers at once, with its service and its secret', async () => {
     const { stage, payload, progress } = get();

@@ -8,7 +8,7 @@ import { runCampaign } from './campaign.ts';
 
 /** `campaign.test.ts` runs the seeds before this one. */
 const FROM = 5;
-const LAST_IN_CI = 25;
+const LAST_IN_CI = 65;
 const LAST = Math.max(LAST_IN_CI, ...variants(400));
 /** The runner takes a test for hung after 12 minutes, and all seeds together need longer. */
 const SEEDS_PER_TEST = 50;
