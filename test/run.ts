@@ -12,7 +12,7 @@ import { cachedBundles } from '../lib/infra/bundles/functions.ts';
 import { batches } from './runner/batches.ts';
 import { BUDGET, compare, LAST_RUNS, readTable, updateTable } from './runner/budget.ts';
 import { PassedFiles } from './runner/passed-files.ts';
-import { runInQueues } from './runner/queues.ts';
+import { measureComputer, runInQueues } from './runner/queues.ts';
 import { describeFailure, Results, rerunCommand } from './runner/results.ts';
 import { runBatch } from './runner/run-batch.ts';
 import { chooseSlice, SLICES, sliceOf } from './slices.ts';
@@ -85,7 +85,7 @@ for (const each of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(each, () => inter
 
 const all = batches(files, (file) => readFileSync(file, 'utf8'));
 const results = new Results();
-await runInQueues(all, async (batch, niced) => {
+await runInQueues(all, measureComputer(), async (batch, niced) => {
   if (signal.aborted) return;
   // The reports of several batches would mix, so each one is printed at its end. Failures are printed at once.
   const output: string[] = [];

@@ -154,27 +154,38 @@ describe('the test runner', { concurrency: true }, () => {
     );
   });
 
-  it('runs each batch once, and at most two labs and one other batch that waits at a time', async () => {
-    const kinds = ['computes', 'waits', 'waits long', 'lab'] as const;
-    const all = Array.from({ length: 10 }, () => kinds.map((kind): Batch => ({ name: kind, files: [], kind }))).flat();
-    const [ran, running] = [[] as Batch[], new Set<Batch>()];
-    const most = { labs: 0, waiting: 0 };
-    await runInQueues(all, async (batch, niced) => {
-      assert.equal(niced, batch.kind === 'computes');
-      if (!niced) running.add(batch);
-      most.labs = Math.max(most.labs, [...running].filter(({ kind }) => kind === 'lab').length);
-      most.waiting = Math.max(most.waiting, running.size);
-      await setImmediate();
-      running.delete(batch);
-      ran.push(batch);
+  for (const { waiting, ...computer } of [
+    { cores: 1, memoryGiB: 4, waiting: 3 },
+    { cores: 2, memoryGiB: 64, waiting: 3 },
+    { cores: 8, memoryGiB: 64, waiting: 9 },
+    { cores: 8, memoryGiB: 12, waiting: 5 },
+  ]) {
+    const size = `${computer.cores} cores and ${computer.memoryGiB} GiB`;
+    it(`runs each batch once, and on ${size} ${waiting} that wait at a time, of which two are labs`, async () => {
+      const kinds = ['computes', 'waits', 'waits long', 'lab'] as const;
+      const all = Array.from({ length: 10 }, () =>
+        kinds.map((kind): Batch => ({ name: kind, files: [], kind })),
+      ).flat();
+      const [ran, running] = [[] as Batch[], new Set<Batch>()];
+      const most = { labs: 0, waiting: 0 };
+      await runInQueues(all, computer, async (batch, niced) => {
+        assert.equal(niced, batch.kind === 'computes');
+        if (!niced) running.add(batch);
+        most.labs = Math.max(most.labs, [...running].filter(({ kind }) => kind === 'lab').length);
+        most.waiting = Math.max(most.waiting, running.size);
+        await setImmediate();
+        running.delete(batch);
+        ran.push(batch);
+      });
+      assert.deepEqual([ran.length, new Set(ran).size, most], [40, 40, { labs: 2, waiting }]);
     });
-    assert.deepEqual([ran.length, new Set(ran).size, most], [40, 40, { labs: 2, waiting: 3 }]);
-  });
+  }
 
   it('runs the largest lab beside no other', async () => {
     const steps: string[] = [];
     await runInQueues(
       batches(['test/e2e/heal.test.ts', 'test/e2e/addresses.long.test.ts'], () => 'await unfitHost()'),
+      { cores: 8, memoryGiB: 64 },
       async ({ files }) => {
         steps.push(`${files} begins`);
         await setImmediate();
