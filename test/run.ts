@@ -3,6 +3,7 @@
 // - `npm test -- <part of a path> [<part of a name>]`: the tests in matching files, including the long ones.
 //   With `--ci`, only what CI runs of them. `--no-variants` leaves out the cases of `support/variants.ts`.
 // - `npm run test:all -- --slice <name>`: a slice of `slices.ts`.
+// `--verbose` lists every test, with its output, and the costs. That is the default for a single file.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -12,6 +13,7 @@ import { cachedBundles } from '../lib/infra/bundles/functions.ts';
 import { batches } from './runner/batches.ts';
 import { BUDGET, compare, LAST_RUNS, readTable, updateTable } from './runner/budget.ts';
 import { PassedFiles } from './runner/passed-files.ts';
+import { Progress } from './runner/progress.ts';
 import { measureComputer, runInQueues } from './runner/queues.ts';
 import { describeFailure, Results, rerunCommand } from './runner/results.ts';
 import { runBatch } from './runner/run-batch.ts';
@@ -24,6 +26,7 @@ import { isLong, runsIn, type Tier } from './tiers.ts';
 
 /** After so many seconds, a test hangs. */
 const PATIENCE = { short: 180, long: 720 };
+const PROGRESS_INTERVAL_MS = 60_000;
 const PASSED = 'node_modules/.cache/everswarm-tests/passed';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -34,6 +37,7 @@ const { values, positionals } = parseArgs({
     all: { type: 'boolean', default: false },
     slice: { type: 'string' },
     variants: { type: 'boolean', default: true },
+    verbose: { type: 'boolean' },
   },
   allowNegative: true,
   allowPositionals: true,
@@ -66,7 +70,7 @@ if (tier !== 'all' || !values.variants) process.env[NO_VARIANTS_VARIABLE] = 'tru
 // The state has all that decides what a file tests.
 const passed =
   values.all && name === undefined
-    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), values, path, unmetNeed]))
+    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), tier, slice, values.variants, path, unmetNeed]))
     : undefined;
 const open = chosen.filter((file) => !passed?.has(file));
 const files = (open.length > 0 ? open : chosen).toSorted();
@@ -85,32 +89,38 @@ for (const each of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(each, () => inter
 
 const all = batches(files, (file) => readFileSync(file, 'utf8'));
 const results = new Results();
+const verbose = values.verbose ?? chosen.length === 1;
+const progress = new Progress({ batchCount: all.length, verbose, write: (text) => process.stdout.write(text) });
+if (!verbose) console.log(`Test files to run: ${files.length}. Add --verbose to see every test and the costs.`);
+const progressTimer = setInterval(() => progress.showRunning(), PROGRESS_INTERVAL_MS);
 await runInQueues(all, measureComputer(), async (batch, niced) => {
   if (signal.aborted) return;
-  // The reports of several batches would mix, so each one is printed at its end. Failures are printed at once.
-  const output: string[] = [];
+  const report = progress.begin(batch.name);
   const notePassed = passed?.follow(batch.files);
   await runBatch(batch, {
     name,
     niced,
+    verbose,
     signal,
     // A niced test may wait long for a processor while the long tests run.
     patience: (niced ? files : batch.files).some(isLong) ? PATIENCE.long : PATIENCE.short,
-    onOutput: (text) => (all.length === 1 ? process.stdout.write(text) : output.push(text)),
+    onOutput: report.onOutput,
     onMessage(message) {
       results.add(message);
       if (!signal.aborted) notePassed?.(message);
-      if (message.kind === 'failed' && all.length > 1) console.log(describeFailure(message));
+      report.onMessage(message);
     },
   });
-  process.stdout.write(output.join(''));
+  report.end({ isInterrupted: signal.aborted });
 });
+clearInterval(progressTimer);
 
 const { failures } = results;
 const hasPassed = failures.length === 0 && !signal.aborted && (results.tests > 0 || files.length < chosen.length);
 const spending = results.spending(all, performance.now() / 1000);
 const tables = all.length > 1 ? [results.slowest(), results.costs(all)] : [results.slowest()];
-for (const lines of [...tables, results.totals(spending.seconds)]) console.log(['', ...lines].join('\n'));
+for (const lines of [...(verbose ? tables : []), results.totals(spending.seconds)])
+  console.log(['', ...lines].join('\n'));
 if (tier !== 'all' && path === undefined && slice === undefined) {
   const budget = readTable(BUDGET)[tier];
   if (budget !== undefined) console.log(compare(spending, budget).join('\n'));
@@ -121,8 +131,8 @@ if (unmetNeed !== undefined && all.some(({ kind }) => kind === 'lab' || kind ===
   console.log(`No test ran on real machines, because they need ${unmetNeed}.`);
 }
 console.log([...results.skipped(), ''].join('\n'));
-// The report of a single batch has just listed its failed tests.
-for (const failure of failures) if (all.length > 1 || failure.name === undefined) console.log(describeFailure(failure));
+// The lines of later batches may have pushed a failure off the screen.
+if (all.length > 1) for (const failure of failures) console.log(describeFailure(failure));
 if (failures.length > 0) {
   console.log(`To run a failed test alone:\n${failures.map((each) => `  ${rerunCommand(each)}\n`).join('')}`);
 }

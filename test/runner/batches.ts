@@ -33,7 +33,7 @@ const HAS_MACHINES = /\b(unfitHost|unfitForGuests|canRunRealMachines|sharedClust
 
 const LARGE = /^test\/e2e\/(addresses|full)\./;
 
-/** The longest batches begin first, so that no processor is idle at the end. A run prints its slowest files. */
+/** The longest batches begin first, so that no processor is idle at the end. `--verbose` prints the slowest files. */
 const FIRST = [
   /^test\/e2e\/(deploy|heal)\./,
   /^test\/e2e\/(ensembles|docker-releases)\./,

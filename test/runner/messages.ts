@@ -32,6 +32,9 @@ export interface Cost {
 /** The file descriptor for messages. Each one is a line of JSON. */
 export const CHANNEL = 3;
 
+/** Tells the process of a batch whether its report lists every test: `true` or `false`. */
+export const VERBOSE_VARIABLE = 'EVERSWARM_TEST_VERBOSE';
+
 /** The name of the tests that the runner adds between the files. No report shows them. */
 export const OWN_TEST = 'a step of the test runner';
 

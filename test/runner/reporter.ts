@@ -1,14 +1,21 @@
 import { relative } from 'node:path';
 import { Readable } from 'node:stream';
 import { spec, type TestEvent } from 'node:test/reporters';
-import { describeError, OWN_TEST, tell } from './messages.ts';
+import { describeError, OWN_TEST, tell, VERBOSE_VARIABLE } from './messages.ts';
 
 /** Node's totals of one process. The runner prints those of all processes. */
 const TOTAL = /^(tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) [\d.]+$/;
 
-/** Prints Node's usual report of a batch, and tells the runner about each test as it ends. */
+/** Tells the runner about each test as it ends. Prints Node's usual report, or only the diagnostics in it. */
 export default async function* report(source: AsyncIterable<TestEvent>): AsyncGenerator<unknown> {
-  yield* Readable.from(shown(source)).compose(new spec());
+  if (process.env[VERBOSE_VARIABLE] === 'true') {
+    yield* Readable.from(shown(source)).compose(new spec());
+    return;
+  }
+  for await (const { type, data } of shown(source)) {
+    // A diagnostic is also Node's only report of an error that is thrown after its test has ended.
+    if (type === 'test:diagnostic') yield `ℹ ${data.message}\n`;
+  }
 }
 
 async function* shown(source: AsyncIterable<TestEvent>): AsyncGenerator<TestEvent> {

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import type { Batch } from './batches.ts';
 import { CpuMeter } from './cpu-meter.ts';
 import { endWithDescendants, removeLabsOf } from './leftovers.ts';
-import { CHANNEL, type Message, OWN_TEST } from './messages.ts';
+import { CHANNEL, type Message, OWN_TEST, VERBOSE_VARIABLE } from './messages.ts';
 
 export interface BatchOptions {
   /** Runs only the tests with this text in their name. */
@@ -14,6 +14,8 @@ export interface BatchOptions {
   /** After this many seconds in one test, the batch ends. A busy computer gets more. */
   readonly patience: number;
   readonly niced: boolean;
+  /** Whether the output lists every test, besides what the tests print. */
+  readonly verbose: boolean;
   /** Ends the batch. */
   readonly signal: AbortSignal;
   onMessage(message: Message): void;
@@ -25,7 +27,7 @@ const NODE_COMPILE_CACHE = join(import.meta.dirname, '../../node_modules/.cache/
 
 /** Runs test files in a process of their own. If that hangs or dies, this reports a failure and removes its labs. */
 export async function runBatch({ files, kind }: Batch, options: BatchOptions): Promise<void> {
-  const { name, patience, niced, signal, onMessage, onOutput } = options;
+  const { name, patience, niced, verbose, signal, onMessage, onOutput } = options;
   const names = name === undefined ? [] : [name.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), OWN_TEST];
   const words = [
     process.execPath,
@@ -37,7 +39,7 @@ export async function runBatch({ files, kind }: Batch, options: BatchOptions): P
   // With this variable, a process reports to Node's own runner.
   const { NODE_TEST_CONTEXT: _context, ...inherited } = process.env;
   const child = spawn('nice', ['-n', niced ? '15' : '0', ...words], {
-    env: { NODE_COMPILE_CACHE, ...inherited },
+    env: { NODE_COMPILE_CACHE, ...inherited, [VERBOSE_VARIABLE]: String(verbose) },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
   const hasMachines = kind === 'lab' || kind === 'large lab';

@@ -10,6 +10,7 @@ import { defaultStateDirectory } from '../../lab/state.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { type Batch, batches } from './batches.ts';
 import { PassedFiles } from './passed-files.ts';
+import { Progress } from './progress.ts';
 import { runInQueues } from './queues.ts';
 import { Results } from './results.ts';
 import { runBatch } from './run-batch.ts';
@@ -19,6 +20,7 @@ const UNFIT = await unfitHost();
 interface Options {
   readonly name?: string;
   readonly patience?: number;
+  readonly verbose?: boolean;
   readonly kind?: Batch['kind'];
 }
 
@@ -32,6 +34,8 @@ async function run(sources: readonly string[], options: Options = {}) {
   const passedAt = (state: string) => files.map((file) => new PassedFiles(record, state).has(file));
   let passed: readonly boolean[];
   let output = '';
+  const { verbose = false } = options;
+  const report = new Progress({ batchCount: 1, verbose, write: (text) => (output += text) }).begin('any');
   try {
     for (const [index, file] of files.entries()) {
       await writeFile(file, `import { after, before, describe, it } from 'node:test';\n${sources[index]}`);
@@ -42,14 +46,17 @@ async function run(sources: readonly string[], options: Options = {}) {
         name: options.name,
         patience: options.patience ?? 60,
         niced: false,
+        verbose,
         signal: new AbortController().signal,
         onMessage: (message) => {
           results.add(message);
           notePassed(message);
+          report.onMessage(message);
         },
-        onOutput: (text) => (output += text),
+        onOutput: report.onOutput,
       },
     );
+    report.end({ isInterrupted: false });
     passed = passedAt('this tree');
     assert.ok(!passedAt('another tree').includes(true));
   } finally {
@@ -69,6 +76,24 @@ describe('the test runner', { concurrency: true }, () => {
     assert.deepEqual(failed, ['1.mjs undefined: Error: broken', '0.mjs bad: Error: no', '2.mjs hooked: Error: early']);
     assert.deepEqual(results.counts, { pass: 1, skipped: 1 });
     assert.equal(results.slowest().filter((line) => /^[\d.]+ +[\d.]+ .*\.mjs$/.test(line)).length, 3);
+  });
+
+  it('prints one line for a batch that passes, and every test with its output only if asked', async () => {
+    const sources = [`it('good', () => console.log('chatter')); it.skip('later');`];
+    assert.match((await run(sources)).output, /^✔ 1\/1 any: 1 passed, 1 skipped, \d+ s\n$/);
+    assert.match((await run(sources, { verbose: true })).output, /chatter.*✔ good/s);
+  });
+
+  it('prints the errors and the output of a batch that fails, but not the tests that pass', async () => {
+    const { output } = await run([
+      `it('good', () => {});
+       it('bad', () => { console.error('a clue'); throw new Error('at once'); });
+       it('careless', () => { setTimeout(() => { throw new Error('afterwards'); }, 50); });`,
+    ]);
+    for (const expected of [/Error: at once/, /a clue/, /Error: afterwards/, /✖ 1\/1 any: 2 passed, 1 failed/]) {
+      assert.match(output, expected);
+    }
+    assert.doesNotMatch(output, /good/);
   });
 
   it('names each skipped test and suite under its reason', async () => {
@@ -118,7 +143,7 @@ describe('the test runner', { concurrency: true }, () => {
       const paths = await cgroups.createCgroups(layout, lab, 'i-0');
       execFileSync('sh', ['-c', '${enter}', process.execPath, ...paths], { env: { BURN: '${burn}' } });
       process.on('exit', () => console.log(lab, (process.cpuUsage().user + process.cpuUsage().system) / 1e6));`;
-    const { results, failed, output } = await run([source], { kind: 'lab' });
+    const { results, failed, output } = await run([source], { kind: 'lab', verbose: true });
     const [, lab = '', own] = /(metered-\d+) ([\d.]+)/.exec(output) ?? assert.fail(failed.join());
     await removeCgroups(await readLayout(), lab);
     const [, all = 0, machines = 0] = results.slowest()[1]?.split(/ +/).map(Number) ?? [];
