@@ -2,6 +2,7 @@
 // - `npm test`, `npm test -- --ci`, `npm test -- --all`: a tier of `tiers.ts`.
 // - `npm test -- <part of a path> [<part of a name>]`: the tests in matching files, including the long ones.
 //   With `--ci`, only what CI runs of them. `--no-variants` leaves out the cases of `support/variants.ts`.
+// - `npm test -- --ci --part <name>`: a part of `tiers.ts`.
 // - `npm run test:all -- --slice <name>`: a slice of `slices.ts`.
 // `--verbose` lists every test, with its output, and the costs. That is the default for a single file.
 import { globSync, readFileSync } from 'node:fs';
@@ -22,7 +23,7 @@ import { useMachinePython } from './support/machine-python.ts';
 import { SAMPLE_VARIABLE } from './support/sample.ts';
 import { treeState } from './support/tree-state.ts';
 import { NO_VARIANTS_VARIABLE } from './support/variants.ts';
-import { isLong, runsIn, type Tier } from './tiers.ts';
+import { isLong, PARTS, partOf, runsIn, type Tier } from './tiers.ts';
 
 /** After so many seconds, a test hangs. */
 const PATIENCE = { short: 180, long: 720 };
@@ -35,6 +36,7 @@ const { values, positionals } = parseArgs({
   options: {
     ci: { type: 'boolean', default: false },
     all: { type: 'boolean', default: false },
+    part: { type: 'string' },
     slice: { type: 'string' },
     variants: { type: 'boolean', default: true },
     verbose: { type: 'boolean' },
@@ -43,6 +45,11 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 const [path, name] = positionals;
+const { part } = values;
+if (part !== undefined && !PARTS.includes(part)) {
+  console.error(`The tests have no part "${part}". Use one of: ${PARTS.join(', ')}`);
+  process.exit(1);
+}
 const slice = values.slice === undefined ? undefined : chooseSlice(values.slice, new Date());
 if (values.slice !== undefined && slice === undefined) {
   console.error(`--slice is "${values.slice}". Use today, or one of: ${SLICES.join(', ')}`);
@@ -53,6 +60,7 @@ const byDefault = values.all || slice !== undefined || path !== undefined ? 'all
 const tier: Tier = values.ci ? 'ci' : byDefault;
 const chosen = globSync('test/**/*.test.ts')
   .filter((file) => file.includes(path ?? '') && runsIn(tier, file))
+  .filter((file) => part === undefined || partOf(file) === part)
   .filter((file) => slice === undefined || sliceOf(file) === slice);
 if (chosen.length === 0) {
   const which = values.ci ? 'test file of CI' : 'test file';
@@ -70,7 +78,10 @@ if (tier !== 'all' || !values.variants) process.env[NO_VARIANTS_VARIABLE] = 'tru
 // The state has all that decides what a file tests.
 const passed =
   values.all && name === undefined
-    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), tier, slice, values.variants, path, unmetNeed]))
+    ? new PassedFiles(
+        PASSED,
+        JSON.stringify([await treeState(ROOT), tier, part, slice, values.variants, path, unmetNeed]),
+      )
     : undefined;
 const open = chosen.filter((file) => !passed?.has(file));
 const files = (open.length > 0 ? open : chosen).toSorted();
@@ -121,7 +132,7 @@ const spending = results.spending(all, performance.now() / 1000);
 const tables = all.length > 1 ? [results.slowest(), results.costs(all)] : [results.slowest()];
 for (const lines of [...(verbose ? tables : []), results.totals(spending.seconds)])
   console.log(['', ...lines].join('\n'));
-if (tier !== 'all' && path === undefined && slice === undefined) {
+if (tier !== 'all' && path === undefined && part === undefined && slice === undefined) {
   const budget = readTable(BUDGET)[tier];
   if (budget !== undefined) console.log(compare(spending, budget).join('\n'));
   if (hasPassed) updateTable(LAST_RUNS, { [tier]: spending });

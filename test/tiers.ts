@@ -60,3 +60,20 @@ export function runsIn(tier: Tier, file: string): boolean {
   if (tier === 'all') return true;
   return CI.some((entry) => means(entry, file)) ? tier === 'ci' : !isLong(file);
 }
+
+/**
+ * The GitHub workflow runs these parts of CI's tests as parallel jobs. A file belongs to the first part that matches its
+ * path. Keep the files of a shared cluster in one part, because each part would otherwise start that cluster.
+ */
+const PART_PATTERNS = {
+  faults: /^test\/e2e\/(heal|volumes)\./,
+  releases: /^test\/(e2e|package)\//,
+  simulations: /^test\/sim\//,
+  rest: /^/,
+} as const;
+
+export const PARTS: readonly string[] = Object.keys(PART_PATTERNS);
+
+export function partOf(file: string): string | undefined {
+  return Object.entries(PART_PATTERNS).find(([, pattern]) => pattern.test(file))?.[0];
+}

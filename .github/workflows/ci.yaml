@@ -1,4 +1,4 @@
-# Runs the same checks as `bash .ci/run` on a developer's computer, and each night one slice of the long tests.
+# Runs the parts of `bash .ci/run` as parallel jobs, and each night one slice of the long tests.
 name: CI
 
 on:
@@ -23,6 +23,13 @@ concurrency:
 
 jobs:
   checks:
+    strategy:
+      # A contributor should see the failures of all parts after one run.
+      fail-fast: false
+      matrix:
+        part: >-
+          ${{ fromJSON((github.event_name == 'schedule' || inputs.slice) && '["slice"]'
+          || '["lint", "faults", "releases", "simulations", "rest"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.slice) && 180 || 90 }}
     env:
@@ -49,8 +56,10 @@ jobs:
       - name: Let apt's own user write to /tmp
         run: chmod 1777 /tmp
       - if: ${{ !env.SLICE }}
-        run: bash .ci/run
+        run: bash .ci/run "$PART"
+        env:
+          PART: ${{ matrix.part }}
       - if: ${{ env.SLICE }}
-        run: npm run test:all -- --slice "$SLICE"
+        run: npm run test:all -- --slice "$SLICE" --verbose
         env:
           EVERSWARM_NO_FALLBACK: "1"
