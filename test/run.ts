@@ -4,6 +4,7 @@
 //   With `--ci`, only what CI runs of them. `--no-variants` leaves out the cases of `support/variants.ts`.
 // - `npm test -- --ci --part <name>`: a part of `tiers.ts`.
 // - `npm run test:all -- --slice <name>`: a slice of `slices.ts`.
+// `--first-seed <number>` gives the long campaign new seeds. `--slice today` takes that number from the date.
 // `--verbose` lists every test, with its output, and the costs. That is the default for a single file.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -18,11 +19,13 @@ import { Progress } from './runner/progress.ts';
 import { measureComputer, runInQueues } from './runner/queues.ts';
 import { describeFailure, Results, rerunCommand } from './runner/results.ts';
 import { runBatch } from './runner/run-batch.ts';
+import { CAMPAIGN_FILE, FIRST_SEED_VARIABLE, firstSeedOf } from './sim/campaign-seeds.ts';
 import { chooseSlice, SLICES, sliceOf } from './slices.ts';
 import { useMachinePython } from './support/machine-python.ts';
 import { SAMPLE_VARIABLE } from './support/sample.ts';
 import { treeState } from './support/tree-state.ts';
 import { NO_VARIANTS_VARIABLE } from './support/variants.ts';
+import { wholeNumber } from './support/whole-number.ts';
 import { isLong, PARTS, partOf, runsIn, type Tier } from './tiers.ts';
 
 /** After so many seconds, a test hangs. */
@@ -38,6 +41,7 @@ const { values, positionals } = parseArgs({
     all: { type: 'boolean', default: false },
     part: { type: 'string' },
     slice: { type: 'string' },
+    'first-seed': { type: 'string' },
     variants: { type: 'boolean', default: true },
     verbose: { type: 'boolean' },
   },
@@ -50,7 +54,8 @@ if (part !== undefined && !PARTS.includes(part)) {
   console.error(`The tests have no part "${part}". Use one of: ${PARTS.join(', ')}`);
   process.exit(1);
 }
-const slice = values.slice === undefined ? undefined : chooseSlice(values.slice, new Date());
+const now = new Date();
+const slice = values.slice === undefined ? undefined : chooseSlice(values.slice, now);
 if (values.slice !== undefined && slice === undefined) {
   console.error(`--slice is "${values.slice}". Use today, or one of: ${SLICES.join(', ')}`);
   process.exit(1);
@@ -70,18 +75,26 @@ if (chosen.length === 0) {
   process.exit(1);
 }
 
+const nightlySeed = values.slice === 'today' ? firstSeedOf(now) : undefined;
+const givenSeed = values['first-seed'];
+const firstSeed =
+  givenSeed === undefined ? nightlySeed : wholeNumber('first-seed', givenSeed, 'See docs/dev/tests.md.');
+const seedFlag = firstSeed === undefined ? '' : ` --first-seed ${firstSeed}`;
+if (firstSeed !== undefined && chosen.includes(CAMPAIGN_FILE)) {
+  process.env[FIRST_SEED_VARIABLE] = String(firstSeed);
+  console.log(`The campaign has new seeds. To repeat them: npm test -- ${CAMPAIGN_FILE}${seedFlag}`);
+}
+
 const unmetNeed = findUnmetNeed();
 const aboutPython = useMachinePython();
 if (tier !== 'all') process.env[SAMPLE_VARIABLE] = 'true';
 if (tier !== 'all' || !values.variants) process.env[NO_VARIANTS_VARIABLE] = 'true';
 
 // The state has all that decides what a file tests.
+const selection = [tier, part, slice, path, firstSeed, values.variants];
 const passed =
   values.all && name === undefined
-    ? new PassedFiles(
-        PASSED,
-        JSON.stringify([await treeState(ROOT), tier, part, slice, values.variants, path, unmetNeed]),
-      )
+    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), selection, unmetNeed]))
     : undefined;
 const open = chosen.filter((file) => !passed?.has(file));
 const files = (open.length > 0 ? open : chosen).toSorted();
@@ -145,7 +158,8 @@ console.log([...results.skipped(), ''].join('\n'));
 // The lines of later batches may have pushed a failure off the screen.
 if (all.length > 1) for (const failure of failures) console.log(describeFailure(failure));
 if (failures.length > 0) {
-  console.log(`To run a failed test alone:\n${failures.map((each) => `  ${rerunCommand(each)}\n`).join('')}`);
+  const commands = failures.map((each) => `  ${rerunCommand(each)}${each.file === CAMPAIGN_FILE ? seedFlag : ''}\n`);
+  console.log(`To run a failed test alone:\n${commands.join('')}`);
 }
 if (signal.aborted) console.error('Interrupted. Not all tests have run.');
 else if (name !== undefined && results.tests === 0) {

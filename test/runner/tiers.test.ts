@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { globSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { CAMPAIGN_FILE, CAMPAIGN_SEEDS, firstSeedOf } from '../sim/campaign-seeds.ts';
 import { chooseSlice, SLICES, sliceOf } from '../slices.ts';
 import { CI, means, runsIn } from '../tiers.ts';
 
@@ -28,6 +29,13 @@ describe('the slices', () => {
     const nights = chosen.map((slice) => files.filter((file) => sliceOf(file) === slice));
     assert.deepEqual(nights.flat().sort(), files.sort());
     assert.ok(nights.every(({ length }) => length > 0));
+  });
+
+  it('give the campaign the same seeds all day, and none of them on the next day', () => {
+    const seedAt = (time: string) => firstSeedOf(new Date(time));
+    assert.equal(seedAt('2027-01-31T23:59Z'), seedAt('2027-01-31T00:00Z'));
+    assert.ok(seedAt('2027-02-01T00:00Z') >= seedAt('2027-01-31T23:59Z') + CAMPAIGN_SEEDS);
+    assert.ok(existsSync(join(import.meta.dirname, '../..', CAMPAIGN_FILE)));
   });
 
   it('can be chosen by their names', () => {

@@ -5,11 +5,16 @@ import { ACTIONS } from '../../lib/controller/plan/action-table.ts';
 import { keysOf } from '../support/keys-of.ts';
 import { variants } from '../support/variants.ts';
 import { runCampaign } from './campaign.ts';
+import { CAMPAIGN_SEEDS, FIRST_SEED_VARIABLE } from './campaign-seeds.ts';
 
 /** `campaign.test.ts` runs the seeds before this one. */
-const FROM = 5;
-const LAST_IN_CI = 65;
-const LAST = Math.max(LAST_IN_CI, ...variants(400));
+const FIRST_FIXED = 5;
+const SEEDS_IN_CI = 65;
+const SEEDS = Math.max(SEEDS_IN_CI, ...variants(CAMPAIGN_SEEDS));
+const firstSeed = process.env[FIRST_SEED_VARIABLE];
+const hasFixedSeeds = firstSeed === undefined;
+const FROM = hasFixedSeeds ? FIRST_FIXED : Number(firstSeed);
+const LAST = hasFixedSeeds ? SEEDS : FROM + SEEDS - 1;
 /** The runner takes a test for hung after 12 minutes, and all seeds together need longer. */
 const SEEDS_PER_TEST = 50;
 
@@ -49,7 +54,8 @@ for (let from = FROM; from <= LAST; from += SEEDS_PER_TEST) {
 }
 
 // Only the whole campaign must reach every action, because the seeds that this needs vary with each change.
-if (LAST > LAST_IN_CI) {
+// New seeds can miss an action by chance, which would be a false alarm.
+if (hasFixedSeeds && SEEDS === CAMPAIGN_SEEDS) {
   it('the seeds above reach every action that is not rare', () => {
     const missed = keysOf(ACTIONS).filter((kind) => !RARE.has(kind) && !reached.has(`action ${kind}`));
     assert.deepEqual(missed, []);
