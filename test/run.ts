@@ -69,8 +69,9 @@ const chosen = globSync('test/**/*.test.ts')
   .filter((file) => slice === undefined || sliceOf(file) === slice);
 if (chosen.length === 0) {
   const which = values.ci ? 'test file of CI' : 'test file';
+  const where = part === undefined ? '' : ` in the part "${part}"`;
   console.error(
-    `No ${which} has "${path}" in its path. Use a part of a path, for example: npm test -- lib/controller/plan`,
+    `No ${which}${where} has "${path}" in its path. Use a part of a path, for example: npm test -- lib/controller/plan`,
   );
   process.exit(1);
 }
