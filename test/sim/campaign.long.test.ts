@@ -15,8 +15,8 @@ const firstSeed = process.env[FIRST_SEED_VARIABLE];
 const hasFixedSeeds = firstSeed === undefined;
 const FROM = hasFixedSeeds ? FIRST_FIXED : Number(firstSeed);
 const LAST = hasFixedSeeds ? SEEDS : FROM + SEEDS - 1;
-/** The runner takes a test for hung after 12 minutes, and all seeds together need longer. */
-const SEEDS_PER_TEST = 50;
+/** The runner takes a test for hung after 12 minutes, and in CI the campaign gets only the CPU that labs leave. */
+const SEEDS_PER_TEST = 25;
 
 /**
  * Actions that a few hundred seeds may not reach: they are rare (one in 200 seeds or more), or need a command that the
