@@ -18,13 +18,13 @@ interface ChosenHostName {
  */
 export function chooseDiskHostName(service: PlannedService, context: RuleContext): ChosenHostName {
   const { name, spec } = service;
-  // templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step.
-  const plain = name.replaceAll(/[_.]/g, '-');
+  const plain = toPlainHostName(name);
   const suffixed = withTaskSuffix(plain);
   if (suffixed === plain) return announce(plain);
 
   const volumes = listExistingDisks(service, context);
-  const formerUses = volumes.flatMap((volume) => listFormerUses(name, volume, context));
+  const allUses = volumes.flatMap((volume) => listFormerUses(volume, context));
+  const formerUses = allUses.filter((use) => use.service === name);
   const [lastUse] = formerUses;
   if (lastUse !== undefined && !lastUse.hasTaskSuffix) {
     const line = `keeps \`hostname: ${plain}\`, because the data on its disk may be stored under that name`;
@@ -33,10 +33,26 @@ export function chooseDiskHostName(service: PlannedService, context: RuleContext
   if (lastUse === undefined && storesFullHostName(spec)) return announce(plain);
   const hasAlwaysHadSuffix = lastUse !== undefined && formerUses.every((use) => use.hasTaskSuffix);
   if (volumes.length === 0 || hasAlwaysHadSuffix) return announce(suffixed);
+  const beforeRename = lastUse === undefined ? findHostNameBeforeRename(service, allUses, context) : undefined;
+  const former = beforeRename ?? plain;
   const advice =
     `${name} gets the host name ${suffixed}, and has data in ${volumes.join(' and ')} already. ` +
-    `If its program has stored that data under the host name ${plain}, add \`hostname: ${plain}\` to the service`;
+    `If its program has stored that data under the host name ${former}, add \`hostname: ${former}\` to the service`;
   return { hostname: suffixed, findings: [asNews(advice)] };
+}
+
+/** templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step. */
+function toPlainHostName(serviceName: string): string {
+  return serviceName.replaceAll(/[_.]/g, '-');
+}
+
+/** Finds the default host name of a service that has left the Compose file, and had the disk at the same path. */
+function findHostNameBeforeRename({ spec }: PlannedService, uses: readonly DiskUse[], { planned }: RuleContext) {
+  const paths = listDataDiskMounts(spec).map(({ target }) => target);
+  const use = uses.find(({ service, path }) => paths.includes(path) && !planned.some(({ name }) => name === service));
+  if (use === undefined) return undefined;
+  const plain = toPlainHostName(use.service);
+  return use.hasTaskSuffix ? withTaskSuffix(plain) : plain;
 }
 
 function announce(hostname: string): ChosenHostName {
@@ -49,8 +65,13 @@ function listExistingDisks({ spec }: PlannedService, { cluster }: RuleContext): 
   return [...volumes].filter((volume) => withData?.has(volume));
 }
 
-/** Lists how a service of this name has used a disk: first by the stack's record, and then by the data's own tag. */
-function listFormerUses(name: string, volume: string, { inventory, cluster }: RuleContext): readonly DiskUse[] {
+/**
+ * Lists how services have used a disk, the most reliable source first. That is the stack's record, unless the disk was
+ * restored after the last deployment: such a disk has no tag yet, and only its backup's tag describes its data.
+ */
+function listFormerUses(volume: string, { inventory, cluster }: RuleContext): readonly DiskUse[] {
   const recorded = inventory.record?.disks.find((disk) => disk.volume === volume)?.uses ?? [];
-  return [...recorded, ...listTaggedUses(volume, cluster.volumes)].filter(({ service }) => service === name);
+  const tagged = listTaggedUses(volume, cluster.volumes);
+  const disk = cluster.volumes?.disks.find((one) => one.volume === volume && one.isCurrent);
+  return disk?.lastUse === undefined ? [...tagged, ...recorded] : [...recorded, ...tagged];
 }

@@ -31,6 +31,13 @@ describe('data under a host name', () => {
       await run(0, DEPLOY, compose({ db: notes() }));
       assert.equal(hostOf('db'), kept);
     });
+
+    it(`${kept} is named as the former host name after a rename`, async () => {
+      const { run } = await open();
+      await run(0, DEPLOY, compose({ db: notes(first) }));
+      const { said } = await run(0, `${DEPLOY} --prune`, compose({ store: notes() }));
+      assert.ok(said.includes(`add \`hostname: ${kept}\``), said);
+    });
   }
 
   it('keeps an unknown program from getting the suffix', async () => {
