@@ -9,6 +9,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { withSession } from '../../swarm/session.ts';
 import { warnOfAbsentMachine } from './choose-home.ts';
+import { warnOfFormerHostName } from './former-host-name.ts';
 import type { PlannedOrders } from './proposal.ts';
 import {
   planDiskSwitch,
@@ -40,7 +41,7 @@ export function proposeCopy(situation: DiskSituation, request: VolumeCopyRequest
   const { volume, from, household } = request;
   refuseBadVolumeName(volume);
   refuseUnfitRestore(cluster, volume);
-  const { source, sizeGiB, which, first } = chooseSource(situation, request);
+  const { source, sizeGiB, lastUse, which, first } = chooseSource(situation, request);
   const { home, steps, ending } = planDiskSwitch(cluster, request, sizeGiB);
   return {
     headline: `${volume} gets a copy of ${from}, ${which}.`,
@@ -48,6 +49,7 @@ export function proposeCopy(situation: DiskSituation, request: VolumeCopyRequest
     warnings: [
       ...warnAboutCopyTarget(situation, request),
       `The copy has all that ${from} has, also its passwords and personal data. A database expects those passwords.`,
+      ...warnOfFormerHostName(cluster, volume, lastUse),
       ...warnOfOtherVolumes(household, volume),
       ...warnOfAbsentMachine(cluster, home),
     ],
@@ -91,7 +93,8 @@ function chooseSource(situation: DiskSituation, { from, backup: named }: VolumeC
   const disk = record?.state === 'used' ? diskById(cluster, record.diskId) : undefined;
   if (named === undefined && disk !== undefined && disk.state !== 'error') {
     const first = [`${from} gets a backup now, which stays until you delete it. Its services keep running.`];
-    return { source: { volume: from, id: disk.id }, sizeGiB: disk.disk?.sizeGiB ?? 0, which: 'as it is now', first };
+    const { sizeGiB = 0, lastUse } = disk.disk ?? {};
+    return { source: { volume: from, id: disk.id }, sizeGiB, lastUse, which: 'as it is now', first };
   }
   const backup = named === undefined ? newestBackup(situation, from) : requireNamedBackup(situation, from, named);
   if (backup === undefined) {
@@ -99,7 +102,13 @@ function chooseSource(situation: DiskSituation, { from, backup: named }: VolumeC
     throw new OperateError('NoBackup', problem, `See \`everswarm volumes ${from}\`.`);
   }
   const which = `from the backup ${describeDiskBackup(backup, cluster.now)}`;
-  return { source: { snapshotId: backup.id }, sizeGiB: backup.volumeSizeGiB, which, first: [] };
+  return {
+    source: { snapshotId: backup.id },
+    sizeGiB: backup.volumeSizeGiB,
+    lastUse: backup.lastUse,
+    which,
+    first: [],
+  };
 }
 
 /**

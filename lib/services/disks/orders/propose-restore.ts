@@ -23,6 +23,7 @@ import {
   requireNamedHome,
   warnOfAbsentMachine,
 } from './choose-home.ts';
+import { warnOfFormerHostName } from './former-host-name.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { describeOldDiskCost } from './propose-move.ts';
 import { refuseOnlyDamagedSnapshots, warnOfDamagedSnapshots } from './suspect-backups.ts';
@@ -67,6 +68,7 @@ export function proposeVolumeRestore(situation: DiskSituation, request: RestoreR
     steps,
     warnings: [
       ...listWarnings(situation, request, { ...source, home }),
+      ...warnOfFormerHostName(cluster, volume, (backup ?? disk.disk)?.lastUse),
       ...warnOfVolumesElsewhere(cluster, request, home),
       ...warnOfAbsentMachine(cluster, home),
     ],

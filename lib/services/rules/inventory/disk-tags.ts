@@ -76,9 +76,14 @@ export function readTaggedVersion(tag: string): string | undefined {
 export function listTaggedUses(volume: string, facts: VolumeFacts | undefined): readonly DiskUse[] {
   const disk = facts?.disks.find((one) => one.volume === volume && one.isCurrent);
   const backups = facts === undefined || facts.snapshots instanceof Error ? [] : facts.snapshots;
-  const tag = disk?.lastUse ?? backups.find(({ id }) => id === disk?.snapshotId)?.lastUse ?? UNKNOWN;
+  const tag = disk?.lastUse ?? backups.find(({ id }) => id === disk?.snapshotId)?.lastUse;
+  return readTaggedDisk(volume, tag)?.uses ?? [];
+}
+
+/** Reads what the tag of a disk or a backup says about its data, whichever stack has used the disk. */
+export function readTaggedDisk(volume: string, tag = UNKNOWN): RememberedDisk | undefined {
   const [stack = ''] = parseTagFields(tag).get('stack') ?? [];
-  return readDiskTag(stack, volume, tag)?.disks[0]?.uses ?? [];
+  return readDiskTag(stack, volume, tag)?.disks[0];
 }
 
 /**

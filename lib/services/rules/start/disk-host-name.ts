@@ -50,7 +50,11 @@ function toPlainHostName(serviceName: string): string {
 function findHostNameBeforeRename({ spec }: PlannedService, uses: readonly DiskUse[], { planned }: RuleContext) {
   const paths = listDataDiskMounts(spec).map(({ target }) => target);
   const use = uses.find(({ service, path }) => paths.includes(path) && !planned.some(({ name }) => name === service));
-  if (use === undefined) return undefined;
+  return use && deriveDefaultHostName(use);
+}
+
+/** Derives the host name under which a service has used a disk, unless its Compose file had set another one. */
+export function deriveDefaultHostName(use: DiskUse): string {
   const plain = toPlainHostName(use.service);
   return use.hasTaskSuffix ? withTaskSuffix(plain) : plain;
 }
