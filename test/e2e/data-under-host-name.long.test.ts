@@ -24,17 +24,18 @@ services:
     volumes: [./site.conf:/etc/nginx/conf.d/default.conf:ro]
     depends_on: [app]
   app:
-    image: busybox
-    init: true
-    command: sh -c 'echo release \${RELEASE} > /tmp/index.html; exec httpd -f -p app:8000 -h /tmp'
+    image: nginx:1.22
+    configs: [{ source: app, target: /etc/nginx/conf.d/default.conf }]
     healthcheck: { test: "wget -qO- http://app:8000/" }
     volumes: [media:/media]
     ${hostname && `hostname: ${hostname}`}
   api:
-    image: busybox
-    init: true
-    command: sh -c 'echo api > /tmp/index.html; exec httpd -f -p api:8000 -h /tmp'
+    image: nginx:1.22
+    configs: [{ source: api, target: /etc/nginx/conf.d/default.conf }]
     healthcheck: { test: "wget -qO- http://api:8000/" }
+configs:
+  app: { content: 'server { listen app:8000; return 200 "release \${RELEASE}\\n"; }' }
+  api: { content: 'server { listen api:8000; return 200 api; }' }
 volumes:
   media: { labels: { everswarm.size: 1G } }
 `;
