@@ -1,5 +1,8 @@
 import type { Visitor } from './visitor.ts';
 
+export const QUEUE_ENDS = ['database', 'app'] as const;
+export type QueueEnd = (typeof QUEUE_ENDS)[number];
+
 /** A folder in `projects`, and how people use it. One of its files has the text `release-1`, which an update changes. */
 export interface App {
   readonly name: string;
@@ -18,6 +21,8 @@ export interface App {
   readonly singletons?: readonly string[];
   /** How many disks its data needs. @default 1 */
   readonly disks?: number;
+  /** The services at the two ends of a job queue, whose machines lose their power one at a time. @default none */
+  readonly queue?: Readonly<Record<QueueEnd, string>>;
   /** Stores a word, as a user would. */
   write(visitor: Visitor, word: string): Promise<unknown>;
   /** @returns a text with the release, and with the word if the project has it */
@@ -77,6 +82,15 @@ export const APPS: readonly App[] = [
     server: 'api',
     isSeamless: true,
     singletons: ['reminders', 'db'],
+    ...NOTES,
+  },
+  {
+    name: 'queue',
+    what: 'a Node.js worker that holds a lock in PostgreSQL, and waits for jobs with LISTEN',
+    port: 8114,
+    web: 'web',
+    singletons: ['worker', 'db'],
+    queue: { database: 'db', app: 'worker' },
     ...NOTES,
   },
   {

@@ -6,7 +6,7 @@ import { feedMachines, type Image, supply } from '../data/images/images.ts';
 import type { Bench } from '../data/play.ts';
 import { ensureArchive } from '../debian-archive.ts';
 import { inLanes } from '../lanes.ts';
-import type { App } from './apps.ts';
+import { type App, QUEUE_ENDS } from './apps.ts';
 import { COMPOSE, IMAGES } from './images/images.ts';
 import { filesOf, PROJECTS, Trial } from './trial.ts';
 
@@ -60,16 +60,30 @@ export class Judge {
     });
   }
 
+  /** For each project with a queue, kills only the database's machine, and then only the app's machine. */
+  async cutQueues(): Promise<void> {
+    for (const trial of this.trials) {
+      for (const end of QUEUE_ENDS) {
+        await trial.cutQueue(end, (id) => this.#cutPower([id], `the ${end}'s machine is replaced`));
+      }
+    }
+  }
+
   /** Kills all machines of each group, one group after the other. Only logical IDs keep their images. */
   async kill(...groups: readonly string[]): Promise<void> {
-    const { stage, progress } = this.#bench;
     for (const group of groups) {
-      const machines = await stage.machines.running(group);
-      // Linux flushes files after 30 s by default, but this computer may wait much longer.
-      await Promise.all(machines.map(({ id }) => stage.engines.run(id, ['sync'])));
-      await Promise.all(machines.map(({ id }) => stage.kill(id)));
-      await waitUntilWhole(stage, `the killed ${group} are replaced`, progress);
+      const ids = (await this.#bench.stage.machines.running(group)).map(({ id }) => id);
+      await this.#cutPower(ids, `the killed ${group} are replaced`);
     }
     await Promise.all(this.trials.map((trial) => trial.afterKill()));
+  }
+
+  /** Kills machines, and waits for their replacements. @param what names that wait in the output */
+  async #cutPower(instanceIds: readonly string[], what: string): Promise<void> {
+    const { stage, progress } = this.#bench;
+    // Linux flushes files after 30 s by default, but this computer may wait much longer.
+    await Promise.all(instanceIds.map((id) => stage.engines.run(id, ['sync'])));
+    await Promise.all(instanceIds.map((id) => stage.kill(id)));
+    await waitUntilWhole(stage, what, progress);
   }
 }

@@ -6,7 +6,7 @@ import { deployedStage } from '../../demo/deployed-stage.ts';
 import { Progress } from '../../demo/progress.ts';
 import { type Options, readOptions } from '../row-options.ts';
 import { withLab } from '../with-lab.ts';
-import { APPS, type App } from './apps.ts';
+import { APPS, type App, QUEUE_ENDS } from './apps.ts';
 import { Judge } from './judge.ts';
 import { COLUMNS } from './trial.ts';
 
@@ -58,6 +58,7 @@ async function judgeApps(
   await judge.deployAndUpdate();
   if (!onlyReleases) {
     progress.heading('Killing each machine');
+    await judge.cutQueues();
     await judge.kill('workers', 'managers');
   }
   // No machine here is half dead, so each such repair is false (Safety 39).
@@ -90,6 +91,13 @@ async function judgeApps(
       failedRequests.get('crash') ?? '-',
     ]);
   progress.say(`\n${table(['FAILED REQUESTS', 'GOOD RELEASE', 'CRASHING RELEASE'], requests).join('\n')}\n`);
+  const queues = judge.trials
+    .filter(({ app }) => app.queue !== undefined && !onlyReleases)
+    .map(({ app, cells }) => [app.name, ...QUEUE_ENDS.map((end) => cells.get(`${end}'s machine`) ?? '-')]);
+  if (queues.length > 0) {
+    const header = ['NEW JOB AFTER A POWER CUT', ...QUEUE_ENDS.map((end) => `${end}'s machine`.toUpperCase())];
+    progress.say(`\n${table(header, queues).join('\n')}`);
+  }
   progress.say(`Disks: ${judge.trials.reduce((sum, { disks }) => sum + disks, 0)}`);
   progress.say(`False alarms: ${judge.trials.flatMap(({ alarms }) => alarms).length}`);
   progress.say(`False repairs: ${falseRepairs}`);

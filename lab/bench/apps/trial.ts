@@ -6,12 +6,12 @@ import { SteadyClient } from '../addresses/steady-client.ts';
 import type { Bench } from '../data/play.ts';
 import { type Ended, outcomeOf, Project } from '../data/project.ts';
 import { Score } from '../data/score.ts';
-import type { App } from './apps.ts';
+import type { App, QueueEnd } from './apps.ts';
 import { onManager, Visitor } from './visitor.ts';
 
 export const PROJECTS = join(import.meta.dirname, 'projects');
 export const COLUMNS = ['Compose', 'Everswarm', 'unchanged', 'update', 'crash', 'after a kill'] as const;
-export type Column = (typeof COLUMNS)[number];
+export type Column = (typeof COLUMNS)[number] | `${QueueEnd}'s machine`;
 
 /** `docker compose up` doesn't wait for a project, and nothing does after a kill. */
 const START_SECONDS = 240;
@@ -185,17 +185,43 @@ export class Trial {
     }
   }
 
-  async afterKill(): Promise<void> {
-    if (!this.#hasStored) return;
-    await this.#judge('after a kill', async () => {
-      try {
-        await this.#store('second', START_SECONDS);
-        await this.#expect(this.#visitor, 'first');
-      } catch (error) {
-        const evidence = await onManager(this.#bench.stage, () => ['sh', '-c', EVIDENCE, this.project.stack]);
-        throw new ClaimError(messageOf(error), `\n${evidence}`);
-      }
+  /**
+   * Cuts the power at one end of the project's queue, and expects a new job to get done. The other end must keep
+   * running, because only a survivor is left with a dead connection.
+   */
+  async cutQueue(end: QueueEnd, cutPower: (instanceId: string) => Promise<void>): Promise<void> {
+    const { queue } = this.app;
+    if (!this.#hasStored || queue === undefined) return;
+    await this.#judge(`${end}'s machine`, async () => {
+      const machines = { database: await this.#findMachine(queue.database), app: await this.#findMachine(queue.app) };
+      if (machines.database === machines.app)
+        throw new ClaimError('the database and the app have different machines', `both run on ${machines.app}`);
+      await cutPower(machines[end]);
+      await this.#expectRecovery(end);
     });
+  }
+
+  async afterKill(): Promise<void> {
+    if (this.#hasStored) await this.#judge('after a kill', () => this.#expectRecovery('second'));
+  }
+
+  /** Expects that the project stores a new word, and still has the first word. */
+  async #expectRecovery(word: string): Promise<void> {
+    try {
+      await this.#store(word, START_SECONDS);
+      await this.#expect(this.#visitor, 'first');
+    } catch (error) {
+      const evidence = await onManager(this.#bench.stage, () => ['sh', '-c', EVIDENCE, this.project.stack]);
+      throw new ClaimError(messageOf(error), `\n${evidence}`);
+    }
+  }
+
+  /** @returns the ID of the instance that runs the service's only task */
+  async #findMachine(service: string): Promise<string> {
+    const list = ['docker', 'service', 'ps', '--filter=desired-state=running', '--format={{.Node}}'];
+    const nodes = (await onManager(this.#bench.stage, () => [...list, `${this.project.stack}_${service}`])).trim();
+    if (!/^\S+$/.test(nodes)) throw new ClaimError(`${service} runs on one machine`, nodes || 'it has no task');
+    return nodes;
   }
 
   get #visitor(): Visitor {

@@ -1,0 +1,1 @@
+create table jobs (name text, done boolean not null default false);
