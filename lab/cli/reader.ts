@@ -20,19 +20,24 @@ export interface Typing {
   readonly answers: ReadonlyMap<string, string>;
   /** Gets all output so far. If it returns true, the reader presses Ctrl-C. */
   readonly hasSeenEnough?: ((said: string) => boolean) | undefined;
+  /** Gets all output so far, as the screen shows it. */
+  readonly onOutput?: (said: string) => void;
+  /** The terminal's width. @default 120 */
+  readonly columns?: number;
   readonly signal: AbortSignal;
 }
 
 /** Types a command into a terminal that points to the lab, and answers its questions. @returns what it has printed */
 export async function type(command: string, lab: LabAccess, typing: Typing): Promise<string> {
-  const { cwd, env, answers, hasSeenEnough, signal } = typing;
-  const line = `stty cols 120 rows 50; exec sh -c ${shellQuote(`exec ${command}`)}`;
+  const { cwd, env, answers, hasSeenEnough, onOutput, columns = 120, signal } = typing;
+  const line = `stty cols ${columns} rows 50; exec sh -c ${shellQuote(`exec ${command}`)}`;
   const [program, ...args] = programIn(lab, ['script', '--quiet', '--return', '--command', line, '/dev/null']);
   const child = spawn(program, args, { cwd, signal, env: { ...env, ...labVariables(lab), SHELL: '/bin/sh' } });
   let [raw, answered, isInterrupted] = ['', 0, false];
   const said = (from = 0) => stripVTControlCharacters(raw.slice(from).replace(ERASED, '')).replaceAll('\r', '');
   const read = (part: string): void => {
     raw += part;
+    onOutput?.(said());
     if (!isInterrupted && hasSeenEnough?.(said())) {
       isInterrupted = true;
       child.stdin.write(CTRL_C);

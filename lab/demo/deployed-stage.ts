@@ -10,7 +10,7 @@ import { type Synthesis, synthesise } from '../synthesise.ts';
 import type { Progress } from './progress.ts';
 import { Stage } from './stage.ts';
 
-const SPEC = fileURLToPath(new URL('../../swarm.yaml', import.meta.url));
+export const DEFAULT_SPEC = fileURLToPath(new URL('../../swarm.yaml', import.meta.url));
 
 /** Synthesises this project's app and deploys it into a running lab with the CDK's command line. @throws CdkError */
 export async function deployedStage(name: string, progress: Progress, synthesis: Synthesis = {}): Promise<Stage> {
@@ -31,8 +31,8 @@ export async function deployedStage(name: string, progress: Progress, synthesis:
     deployStack({ endpoint, assembly, onLine }),
     () => `${done} resources created; ${last.startsWith('Custom::') ? 'the controller is launching machines' : last}`,
   );
-  progress.say(`created ${done - 1} resources; the controller reported to CloudFormation that the cluster is whole`);
-  return await stageOf(name, synthesis.spec ?? SPEC, outputs);
+  progress.say(`created ${done - 1} resources, and the controller reports a whole cluster`);
+  return await stageOf(name, synthesis.spec ?? DEFAULT_SPEC, outputs);
 }
 
 /** The cluster in a running lab, from the file of its spec and the outputs of its stack. */

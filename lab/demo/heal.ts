@@ -30,11 +30,11 @@ const TIMEOUT_SECONDS = 240;
  */
 export async function measureRepair(stage: Stage, fault: Fault, progress: Progress): Promise<ControllerHeal> {
   const victims = await victimsOf(stage, fault);
-  progress.say(`killing ${victims.map(({ machine }) => `${machine.id} at ${machine.address}`).join(', ')}`);
+  for (const { machine } of victims) progress.say(`cutting the power of ${machine.id} at ${machine.address}`);
   const killedAt = Date.now();
   await Promise.all(victims.map(({ machine }) => stage.kill(machine.id)));
   if (fault === 'kill-leader') await watchElection(stage, victims, progress);
-  await waitUntilWhole(stage, 'every declared node is ready and every manager reachable', progress);
+  await waitUntilWhole(stage, 'the Swarm is whole again', progress);
   const wholeAt = Date.now();
 
   const launched = (await stage.controllerCalls(killedAt)).find(({ action }) => action === 'RunInstances');
@@ -43,6 +43,9 @@ export async function measureRepair(stage: Stage, fault: Fault, progress: Progre
   if (fault !== 'kill-worker' && !(kept.sameNodeId && kept.sameAddress && kept.sameVolume)) {
     throw new ClaimError(FAULT_TITLE[fault], `the new machine is not the same node: ${JSON.stringify(kept)}`);
   }
+  progress.say(
+    kept.sameNodeId ? 'the same node ID, IP address and volume as before' : 'a new node replaces the dead one',
+  );
   await progress.until('the controller is idle', TIMEOUT_SECONDS, async () =>
     (await stage.controllerIsIdle()) ? true : undefined,
   );
@@ -99,7 +102,7 @@ async function watchElection(stage: Stage, victims: readonly Victim[], progress:
   progress.say(`${leader.hostname} leads now${again ? ': the same node as before, on a new machine' : ''}`);
 }
 
-/** Do the killed nodes run again, on new machines with the same address and volumes? */
+/** Do the killed nodes run again, on new machines with the same address and state volume? */
 async function compare(
   stage: Stage,
   victims: readonly Victim[],
@@ -113,6 +116,8 @@ async function compare(
   return {
     sameNodeId: pairs.every(({ node, machine }) => node?.status === 'Ready' && machine !== undefined),
     sameAddress: pairs.every(({ victim, machine }) => machine?.address === victim.machine.address),
-    sameVolume: pairs.every(({ victim, machine }) => machine?.volumes.join() === victim.machine.volumes.join()),
+    sameVolume: pairs.every(
+      ({ victim, machine }) => machine !== undefined && machine.stateVolume === victim.machine.stateVolume,
+    ),
   };
 }

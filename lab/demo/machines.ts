@@ -1,5 +1,6 @@
 import { DescribeInstancesCommand, type EC2Client, type Instance } from '@aws-sdk/client-ec2';
 import { TAG } from '../../lib/base/names.ts';
+import { STATE_DEVICE } from '../../lib/controller/plan/launch/logical-ids.ts';
 
 /** An instance in the answer of EC2. */
 export interface SeenMachine {
@@ -11,6 +12,8 @@ export interface SeenMachine {
   readonly launchedAt: number;
   /** Attached volumes that outlive the instance, sorted. The root volume is not one of them. */
   readonly volumes: readonly string[];
+  /** The volume with Docker's data, on a machine with a logical ID. The other volumes are disks of services. */
+  readonly stateVolume: string | undefined;
 }
 
 /** Reads the cluster's instances from EC2. */
@@ -46,5 +49,6 @@ function seen(instance: Instance): SeenMachine {
     volumes: BlockDeviceMappings.flatMap(({ Ebs }) =>
       Ebs?.DeleteOnTermination === true ? [] : (Ebs?.VolumeId ?? []),
     ).sort(),
+    stateVolume: BlockDeviceMappings.find(({ DeviceName }) => DeviceName === STATE_DEVICE)?.Ebs?.VolumeId,
   };
 }

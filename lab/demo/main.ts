@@ -1,15 +1,18 @@
 import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { listDashboards } from '../cli/console.ts';
 import { takeDown } from '../cli/down.ts';
 import { terminal } from '../cli/output.ts';
 import { up } from '../cli/up.ts';
 import { CommandError, UsageError } from '../cli/usage-error.ts';
 import { livenessOf } from '../running.ts';
 import { DEFAULT_LAB_NAME, defaultStateDirectory, readState } from '../state.ts';
+import { type DemoApp, writeProject } from './app/project.ts';
 import { deployedStage } from './deployed-stage.ts';
 import { DEMO_HELP, type DemoOptions, readOptions } from './options.ts';
 import { Progress } from './progress.ts';
-import type { Report } from './report.ts';
-import { type Findings, finalNodes, runDemo } from './run-demo.ts';
+import { type Report, summariseApp } from './report.ts';
+import { Demo, type Findings, finalNodes } from './run-demo.ts';
 import type { Stage } from './stage.ts';
 
 /** @returns the exit code */
@@ -19,7 +22,7 @@ async function main(args: readonly string[]): Promise<number> {
     terminal.line(DEMO_HELP);
     return 0;
   }
-  const name = DEFAULT_LAB_NAME;
+  const { name } = options;
   await checkNoLabRuns(name);
   const coloured = process.stdout.isTTY && process.env['NO_COLOR'] === undefined;
   const progress = new Progress(process.stdout, { coloured, measures: true });
@@ -31,11 +34,9 @@ async function main(args: readonly string[]): Promise<number> {
   try {
     const { simulated, docker, pace } = options;
     await up({ name, port: '0', simulated, docker, pace }, terminal);
-    return await perform(name, options, progress);
+    return await perform(options, progress);
   } finally {
-    if (options.keep) {
-      terminal.line('\nThe lab is still running: npm run lab -- ps | kill <instance> | shell <instance> | down');
-    } else {
+    if (!options.keep) {
       terminal.line('');
       await takeDown(name, terminal);
     }
@@ -46,17 +47,25 @@ async function main(args: readonly string[]): Promise<number> {
 async function checkNoLabRuns(name: string): Promise<void> {
   const state = await readState(defaultStateDirectory(name));
   if (state === undefined || (await livenessOf(state)) !== 'answers') return;
-  throw new CommandError(`Lab "${name}" is already running (${state.endpoint}). Remove it first: npm run lab -- down`);
+  throw new CommandError(
+    `Lab "${name}" is already running (${state.endpoint}). Remove it first: ${labCommand(name, 'down')}`,
+  );
 }
 
-async function perform(name: string, { report: file, pace }: DemoOptions, progress: Progress): Promise<number> {
+async function perform({ name, report: file, pace, keep }: DemoOptions, progress: Progress): Promise<number> {
   const findings: Findings = { heals: [], serviceSurvived: false, secretSurvived: false };
+  const machines = (await readState(defaultStateDirectory(name)))?.fleet ?? 'simulated';
+  // Simulated machines run no containers, so the comparison with a script is all that they can show.
+  const project = machines === 'real' ? projectFolder(name) : undefined;
+  const comparesWithScript = file !== undefined || machines === 'simulated';
+  let demo: Demo | undefined;
   let stage: Stage | undefined;
   let failure: string | undefined;
   try {
-    progress.heading('Deploying');
-    stage = await deployedStage(name, progress);
-    await runDemo(stage, findings, progress);
+    progress.heading('Deploying the cluster');
+    stage = await deployedStage(name, progress, project === undefined ? {} : { spec: await writeProject(project) });
+    demo = new Demo(stage, findings, progress);
+    await demo.run(project, { comparesWithScript });
   } catch (error) {
     failure = error instanceof Error ? error.message : String(error);
     progress.heading('The demo failed');
@@ -66,14 +75,38 @@ async function perform(name: string, { report: file, pace }: DemoOptions, progre
   }
   if (file !== undefined) {
     const nodes = stage === undefined ? [] : await finalNodes(stage).catch(() => []);
-    const machines = (await readState(defaultStateDirectory(name)))?.fleet ?? 'simulated';
     const seconds = Math.round(progress.seconds);
     const report: Report = { machines, pace, ...findings, nodes, ok: failure === undefined, failure, seconds };
     await writeFile(file, `${JSON.stringify(report, undefined, 2)}\n`);
     progress.say(`wrote the report to ${file}`);
   }
   stage?.close();
+  if (findings.app !== undefined) {
+    progress.heading('Result');
+    progress.say(summariseApp(findings.app));
+  }
+  if (keep) await showKeptLab(name, demo?.app, progress);
   return failure === undefined ? 0 : 1;
+}
+
+async function showKeptLab(name: string, app: DemoApp | undefined, progress: Progress): Promise<void> {
+  const show = (label: string, value: string): void => progress.say(`${label.padEnd(11)}${value}`);
+  progress.heading('The lab is still running');
+  if (app !== undefined) show('app', app.site.url);
+  for (const url of await listDashboards(name)) show('dashboard', url);
+  if (app !== undefined) show('project', projectFolder(name));
+  show('machines', labCommand(name, 'ps'));
+  show('kill one', labCommand(name, `kill ${app?.diskAddress ?? '<instance>'}`));
+  show('clean up', labCommand(name, 'down'));
+}
+
+/** The app's folder is inside the lab's, so that it stays with `--keep`, and is removed with the lab. */
+function projectFolder(name: string): string {
+  return join(defaultStateDirectory(name), 'notes');
+}
+
+function labCommand(name: string, command: string): string {
+  return `npm run lab -- ${command}${name === DEFAULT_LAB_NAME ? '' : ` --name ${name}`}`;
 }
 
 /** Shows the newest events, which say why the controller did something or held it. */

@@ -52,6 +52,16 @@ export class Progress {
     for (const line of text.trimEnd().split('\n')) this.#screen.write(`  ${line}\n`);
   }
 
+  /** Prints the output of another program, set off from the demo's own lines. */
+  quote(text: string): void {
+    for (const line of text.trim().split('\n')) this.say(`│ ${line}`);
+  }
+
+  /** How long a line of `quote` may be, so that it doesn't wrap. */
+  get quoteWidth(): number {
+    return (this.#screen.columns || 80) - '  │ '.length;
+  }
+
   /** Prints rows and cuts them at the width of the terminal, so that they don't wrap. */
   table(text: string): void {
     const width = this.#screen.isTTY === true ? (this.#screen.columns ?? 80) - 2 : Number.POSITIVE_INFINITY;

@@ -1,6 +1,7 @@
 import { table } from '../cli/output.ts';
 import type { Pace } from '../region/paces.ts';
-import { FAULT_TITLE } from './faults.ts';
+import type { Outage } from './app/outage.ts';
+import { FAULT_TITLE, type Fault } from './faults.ts';
 import type { Heal } from './heal.ts';
 
 export interface ReportNode {
@@ -11,6 +12,21 @@ export interface ReportNode {
   readonly managerStatus: string;
 }
 
+/** What one kill meant for the app. */
+export interface AppOutage extends Outage {
+  readonly fault: Fault;
+  /** True if the machine with the app's disk was killed. */
+  readonly hitDisk: boolean;
+  /** From the kill until the Swarm was whole. */
+  readonly wholeSeconds: number;
+}
+
+export interface AppReport {
+  readonly outages: readonly AppOutage[];
+  readonly entriesWritten: number;
+  readonly entriesRead: number;
+}
+
 /** The content of the file that `--report` names. */
 export interface Report {
   readonly machines: 'real' | 'simulated';
@@ -19,11 +35,32 @@ export interface Report {
   readonly nodes: readonly ReportNode[];
   readonly serviceSurvived: boolean;
   readonly secretSurvived: boolean;
+  /** Missing with simulated machines, which run no app, and after a failure. */
+  readonly app?: AppReport;
   /** Every check against the engines passed. */
   readonly ok: boolean;
   /** The first check that failed. */
   readonly failure: string | undefined;
   readonly seconds: number;
+}
+
+/** The lines with which the demo ends. */
+export function summariseApp({ outages, entriesRead, entriesWritten }: AppReport): string {
+  const seconds = (value: number): string => `${value.toFixed(1)} s`;
+  const header = ['killed', 'repaired in', 'site away'] as const;
+  const rows = outages.map(({ fault, hitDisk, wholeSeconds, awaySeconds }) => [
+    FAULT_TITLE[fault],
+    seconds(wholeSeconds).padStart(header[1].length),
+    seconds(awaySeconds).padStart(header[2].length),
+    hitDisk ? "the disk's machine died" : '',
+  ]);
+  const away = outages.reduce((sum, { awaySeconds }) => sum + awaySeconds, 0);
+  return [
+    ...table([...header, ''], rows),
+    '',
+    `The site was away for ${seconds(away)} in total.`,
+    `Read back ${entriesRead} of ${entriesWritten} entries.`,
+  ].join('\n');
 }
 
 export function healTable(heals: readonly Heal[]): string {
@@ -33,11 +70,10 @@ export function healTable(heals: readonly Heal[]): string {
     heal.wholeSeconds.toFixed(1),
     heal.floorSeconds.toFixed(1),
     heal.ratio.toFixed(2),
-    heal.sameNodeId ? 'same node, address, volume' : 'new node, old one removed',
     String(heal.awsCalls),
     String(heal.lambdaMs),
   ]);
-  const header = ['killed', 'detected s', 'whole s', 'script s', 'ratio', 'came back as', 'AWS calls', 'Lambda ms'];
+  const header = ['killed', 'launch s', 'whole s', 'script s', 'ratio', 'AWS calls', 'Lambda ms'];
   return table(header, rows).join('\n');
 }
 
@@ -52,6 +88,6 @@ export function rounded(heal: Heal): Heal {
   };
 }
 
-function round(value: number, per: number): number {
+export function round(value: number, per: number): number {
   return Math.round(value * per) / per;
 }

@@ -1,8 +1,10 @@
-import { FAULT_TITLE, FAULTS } from './faults.ts';
-import { type Heal, measureRepair, waitUntilWhole } from './heal.ts';
+import { measureOutage } from './app/outage.ts';
+import { type DemoApp, deployApp } from './app/project.ts';
+import { FAULT_TITLE, FAULTS, type Fault, victimsOf } from './faults.ts';
+import { type ControllerHeal, type Heal, measureRepair, waitUntilWhole } from './heal.ts';
 import { Payload } from './payload.ts';
 import { ClaimError, type Progress } from './progress.ts';
-import { healTable, type ReportNode, rounded } from './report.ts';
+import { type AppOutage, type AppReport, healTable, type ReportNode, round, rounded } from './report.ts';
 import { measureScriptedRepair } from './scripted-repair.ts';
 import type { Stage } from './stage.ts';
 
@@ -11,38 +13,111 @@ export interface Findings {
   readonly heals: Heal[];
   serviceSurvived: boolean;
   secretSurvived: boolean;
+  app?: AppReport;
 }
 
-/** Runs the demo on a cluster that has just been deployed. @throws ClaimError */
-export async function runDemo(stage: Stage, findings: Findings, progress: Progress): Promise<void> {
-  progress.heading('The Swarm');
-  await waitUntilWhole(stage, 'every declared node is ready', progress);
-  progress.table(await stage.engines.onAnyManager(['docker', 'node', 'ls']));
+/** One run of the demo, on a cluster that has just been deployed. */
+export class Demo {
+  readonly #stage: Stage;
+  readonly #findings: Findings;
+  readonly #progress: Progress;
+  readonly #outages: AppOutage[] = [];
+  #app: DemoApp | undefined;
 
-  progress.heading('Creating a service with three replicas and a secret');
-  const payload = new Payload(stage);
-  await payload.create(progress);
-
-  for (const fault of FAULTS) {
-    progress.heading(`Killing ${FAULT_TITLE[fault]}`);
-    const healed = await measureRepair(stage, fault, progress);
-    const floorSeconds = await measureScriptedRepair(stage, fault, progress);
-    const [own, script] = [healed.wholeSeconds.toFixed(1), floorSeconds.toFixed(1)];
-    progress.say(`repaired in ${own} s; a script without the controller needed ${script} s`);
-    await waitUntilControllerReportsWhole(stage, progress);
-    findings.heals.push(rounded({ ...healed, floorSeconds, ratio: healed.wholeSeconds / floorSeconds }));
+  constructor(stage: Stage, findings: Findings, progress: Progress) {
+    this.#stage = stage;
+    this.#findings = findings;
+    this.#progress = progress;
   }
 
-  progress.heading('Checking the service and the secret');
-  await payload.untilServiceRuns('the service runs three replicas', progress);
-  findings.serviceSurvived = true;
-  findings.secretSurvived = await payload.secretIsThere();
-  if (!findings.secretSurvived) throw new ClaimError('the secret is unchanged', 'not true');
-  progress.say('✔ the secret is unchanged');
-  progress.table(await stage.engines.onAnyManager(['docker', 'node', 'ls']));
+  get app(): DemoApp | undefined {
+    return this.#app;
+  }
 
-  progress.heading('Figures');
-  progress.table(healTable(findings.heals));
+  /**
+   * @param project the app's folder, or `undefined` if the machines can't run an app
+   * @throws ClaimError
+   */
+  async run(project: string | undefined, { comparesWithScript }: { comparesWithScript: boolean }): Promise<void> {
+    const [stage, progress] = [this.#stage, this.#progress];
+    progress.heading('The Swarm');
+    await waitUntilWhole(stage, 'every declared node is ready', progress);
+    await this.#showNodes();
+
+    progress.heading('Creating a service with three replicas and a secret');
+    const payload = new Payload(stage);
+    await payload.create(progress);
+
+    if (project !== undefined) {
+      progress.heading('Deploying a Compose app with a URL and a disk');
+      this.#app = await deployApp(stage, project, progress);
+    }
+
+    for (const fault of FAULTS) {
+      progress.heading(`Killing ${FAULT_TITLE[fault]}`);
+      const healed = await this.#kill(fault);
+      if (comparesWithScript) await this.#compareWithScript(healed);
+      await waitUntilControllerReportsWhole(stage, progress);
+    }
+
+    progress.heading('Checking the service and the secret');
+    await this.#checkPayload(payload);
+    await this.#showNodes();
+    if (this.#app !== undefined) await this.#readEntries(this.#app);
+
+    if (comparesWithScript) {
+      progress.heading('Figures');
+      progress.table(healTable(this.#findings.heals));
+    }
+  }
+
+  async #kill(fault: Fault): Promise<ControllerHeal> {
+    const progress = this.#progress;
+    const repair = () => measureRepair(this.#stage, fault, progress);
+    if (this.#app === undefined) return await repair();
+
+    const { site, diskAddress } = this.#app;
+    const hitDisk = (await victimsOf(this.#stage, fault)).some(({ machine }) => machine.address === diskAddress);
+    const entry = `Before killing ${FAULT_TITLE[fault]}`;
+    await site.write(entry);
+    progress.say(`✔ wrote "${entry}" to the disk at ${diskAddress}`);
+    const { result, outage } = await measureOutage(site, progress, repair);
+    progress.say(`${outage.failedRequests} of ${outage.requests} requests failed`);
+    this.#outages.push({ fault, hitDisk, wholeSeconds: round(result.wholeSeconds, 10), ...outage });
+    return result;
+  }
+
+  async #compareWithScript(healed: ControllerHeal): Promise<void> {
+    const progress = this.#progress;
+    const repair = () => measureScriptedRepair(this.#stage, healed.fault, progress);
+    // The script works under the same requests as the controller, and the next entry needs a site that answers.
+    const floorSeconds = this.#app ? (await measureOutage(this.#app.site, progress, repair)).result : await repair();
+    const [own, script] = [healed.wholeSeconds.toFixed(1), floorSeconds.toFixed(1)];
+    progress.say(`repaired in ${own} s; a script without the controller needed ${script} s`);
+    this.#findings.heals.push(rounded({ ...healed, floorSeconds, ratio: healed.wholeSeconds / floorSeconds }));
+  }
+
+  async #checkPayload(payload: Payload): Promise<void> {
+    await payload.untilServiceRuns('the service runs three replicas', this.#progress);
+    this.#findings.serviceSurvived = true;
+    this.#findings.secretSurvived = await payload.secretIsThere();
+    if (!this.#findings.secretSurvived) throw new ClaimError('the secret is unchanged', 'not true');
+    this.#progress.say('✔ the secret is unchanged');
+  }
+
+  async #readEntries({ site }: DemoApp): Promise<void> {
+    this.#progress.heading(`Reading the entries from ${site.url}`);
+    const entries = await site.readBack();
+    for (const entry of entries) this.#progress.say(`✔ "${entry}"`);
+    this.#findings.app = { outages: this.#outages, entriesWritten: site.written.length, entriesRead: entries.length };
+  }
+
+  async #showNodes(): Promise<void> {
+    const { engines } = this.#stage;
+    // In Docker's default table, a terminal of 80 columns cuts off who leads.
+    const format = engines.areReal ? ['--format=table {{.ID}}\t{{.Hostname}}\t{{.Status}}\t{{.ManagerStatus}}'] : [];
+    this.#progress.table(await engines.onAnyManager(['docker', 'node', 'ls', ...format]));
+  }
 }
 
 /** Waits until the controller reports a whole cluster too, so that the next fault hits a cluster at rest. */

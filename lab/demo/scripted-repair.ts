@@ -33,7 +33,7 @@ export async function measureScriptedRepair(stage: Stage, fault: Fault, progress
     const replace = fault === 'kill-worker' ? replaceWorker : replaceManager;
     const repairs = victims.map((victim) => replace(stage, victim, requestOf(victim, all)));
     // The watch costs time, so it runs from the kill on, as it does for the controller.
-    const watch = waitUntilWhole(stage, 'a script without the controller repaired the same fault', progress);
+    const watch = waitUntilWhole(stage, 'a script has repaired the same fault', progress);
     const [wholeAt] = await Promise.all([watch.then(() => performance.now()), ...repairs]);
     return (wholeAt - began) / 1000;
   } finally {
@@ -58,9 +58,9 @@ export function requestOf({ machine }: Victim, records: readonly LaunchRecord[])
 export async function replaceManager(stage: Stage, victim: Victim, request: LaunchRequest): Promise<void> {
   if (request.placement.kind === 'interface') await untilFree(stage, request.placement.interfaceId);
   const instanceId = await launch(stage, request);
-  for (const VolumeId of victim.machine.volumes) {
-    await stage.clients.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId: instanceId, Device: STATE_DEVICE }));
-  }
+  // The Swarm is whole without the disks of services, so the script leaves those to the controller.
+  const VolumeId = victim.machine.stateVolume;
+  await stage.clients.ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId: instanceId, Device: STATE_DEVICE }));
 }
 
 async function replaceWorker(stage: Stage, victim: Victim, request: LaunchRequest): Promise<void> {
