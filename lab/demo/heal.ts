@@ -44,7 +44,7 @@ export async function measureRepair(stage: Stage, fault: Fault, progress: Progre
     throw new ClaimError(FAULT_TITLE[fault], `the new machine is not the same node: ${JSON.stringify(kept)}`);
   }
   progress.say(
-    kept.sameNodeId ? 'the same node ID, IP address and volume as before' : 'a new node replaces the dead one',
+    kept.sameNodeId ? 'back with the same node ID, IP address and volume' : 'a new node replaces the dead one',
   );
   await progress.until('the controller is idle', TIMEOUT_SECONDS, async () =>
     (await stage.controllerIsIdle()) ? true : undefined,
