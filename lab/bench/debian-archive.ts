@@ -23,6 +23,7 @@ export async function ensureArchive({ kind, packages, script, inputs = [] }: Arc
   const texts = await Promise.all([script, ...inputs].map((file) => readFile(file, 'utf8')));
   const key = createHash('sha256').update([SUITE, packages.join(), ...texts].join(' '));
   const path = join(DEFAULT_CACHE_DIRECTORY, `${kind}-${key.digest('hex').slice(0, 16)}`);
+  await mkdir(DEFAULT_CACHE_DIRECTORY, { recursive: true });
   await ensureTree(path, async (target) => {
     const tree = join(target, 'packages');
     await mkdir(target);
