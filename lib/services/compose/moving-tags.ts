@@ -1,7 +1,9 @@
 import { joinDatabasePatterns } from '../docker/programs.ts';
+import { findServerCommand } from '../docker/server-command.ts';
 import { parseMountEntry } from './mounts/binds.ts';
 import type { TranslationResults } from './results.ts';
-import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './values/tree.ts';
+import { readStartWords } from './values/start-words.ts';
+import { fieldAt, itemsOf, type Tree, textOf } from './values/tree.ts';
 
 /**
  * Matches the data folders of databases. Another major version of the database refuses the files there, or converts
@@ -14,7 +16,7 @@ const DATABASE_IMAGE_NAME = new RegExp(`^${joinDatabasePatterns('names')}$`);
  * Matches a database server anywhere in a command. It omits names that a client may use as its host, such as
  * `cassandra`.
  */
-const SERVER_COMMAND = /^$|^-|\b(postgres|mysqld|mariadbd|mongod|\w+-server|start(-single-node)?)\b/;
+const SERVER_COMMAND = /\b(postgres|mysqld|mariadbd|mongod|\w+-server|start(-single-node)?)\b/;
 /**
  * Matches the operating system or processor in a tag, such as `alpine3.20`, whose number is not the database's version.
  */
@@ -44,12 +46,16 @@ export function findUnversionedDatabaseImage(
   const signs = [
     DATABASE_IMAGE_NAME.test(program),
     [...persistentPaths, ...volumes].some((path) => DATABASE_FOLDER.test(path)),
-    // The third sign of a database server is that the service has no `entrypoint`, and keeps the image's command or
-    // names the server in its own. Clients and backup jobs may have the same image or mount, but they run another
-    // command.
-    isNothing(fieldAt(service, 'entrypoint')) && SERVER_COMMAND.test(textsOf(fieldAt(service, 'command')).join(' ')),
+    hasServerCommand(service),
   ];
   return persistentPaths.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;
+}
+
+/** Clients and backup jobs may have a server's image or mount, but they run another command. */
+function hasServerCommand(service: Tree | undefined): boolean {
+  const words = readStartWords(service);
+  if (findServerCommand(words)?.isMainProcess) return true;
+  return words.entrypoint.length === 0 && SERVER_COMMAND.test(words.command.join(' '));
 }
 
 export function describeUnversionedDatabaseImage(name: string, image: string, { builds }: TranslationResults): string {

@@ -1,5 +1,7 @@
 import { FORMERLY, startsDatabase } from '../../docker/programs.ts';
+import { findServerCommand } from '../../docker/server-command.ts';
 import { wantsAddress } from '../checks/address-labels.ts';
+import { readStartWords } from '../values/start-words.ts';
 import { fieldAt, isNothing, itemsOf, type TreeFields, textOf, textsOf } from '../values/tree.ts';
 import type { ServiceNeed } from './needs.ts';
 
@@ -63,11 +65,13 @@ export function hasHealthcheck(service: TreeFields): boolean {
  * if earlier versions of Everswarm recognised this database too. It is `newly` if they didn't, and so may have deployed
  * it as a service that runs only once.
  */
-export function recogniseDatabaseServer({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
+export function recogniseDatabaseServer(service: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
+  const { fields } = service;
   const image = textOf(fields.get('image')) ?? '';
+  if (!startsDatabase(image) || !findServerCommand(readStartWords(service))?.isMainProcess) return undefined;
   const [command = '-'] = textsOf(fields.get('command'));
-  if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
-  if (FORMERLY.server.test(`${image} ${command}`)) return 'always';
+  const isPlainCommand = isNothing(fields.get('entrypoint')) && startsDatabase(image, command);
+  if (isPlainCommand && FORMERLY.server.test(`${image} ${command}`)) return 'always';
   // A service with a `build` doesn't count as a database just because of its image's name, since a built image such as
   // `acme/postgres` may contain only the migrations.
   return isBuilt ? undefined : 'newly';

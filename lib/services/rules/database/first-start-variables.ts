@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { keepsDataIn } from '../../docker/programs.ts';
+import { findServerCommand, startWordsOf } from '../../docker/server-command.ts';
 import { containerOf, fileOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 import { listServerDataPlaces, readProgramCommand } from '../inventory/database-folder.ts';
 
@@ -97,7 +98,8 @@ const FIRST_STARTS: readonly FirstStartImage[] = [
 export function findFirstStartImage(
   spec: ServiceSpec,
 ): { readonly database: FirstStartImage; readonly volume: string } | undefined {
-  const service = { image: imageOf(spec), command: readProgramCommand(spec) || undefined };
+  const command = findServerCommand(startWordsOf(spec))?.text ?? readProgramCommand(spec);
+  const service = { image: imageOf(spec), command: command || undefined };
   const candidates = mountsOf(spec).flatMap(({ Source: volume, Target, ReadOnly }) => {
     const database = FIRST_STARTS.find(({ server }) => keepsDataIn(server, Target ?? '', service));
     return volume && database && !ReadOnly ? [{ database, volume }] : [];

@@ -3,14 +3,9 @@
 import { posix } from 'node:path';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import {
-  findServerExecutable,
-  joinDatabasePatterns,
-  keepsDataIn,
-  startsDatabase,
-  startsServer,
-} from '../../docker/programs.ts';
-import { containerOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
+import { findServerExecutable, joinDatabasePatterns, keepsDataIn, startsDatabase } from '../../docker/programs.ts';
+import { findServerCommand, joinProgramCommand, startWordsOf } from '../../docker/server-command.ts';
+import { imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { readDatabaseImageVersion, type ServiceWithImage } from './image-version.ts';
 
@@ -44,23 +39,12 @@ export function describeDataFolderSetting(server: string, path: string): string 
 
 /** Reads a service's command without the script that prepares the start. It is empty if the image's command counts. */
 export function readProgramCommand(spec: ServiceSpec): string {
-  const { Command, Args } = containerOf(spec);
-  return withoutEntrypoint([...(Command ?? []), ...(Args ?? [])]);
-}
-
-const withoutEntrypoint = (words: readonly string[]): string => words.join(' ').replace(/^\S*entrypoint\S* /, '');
-
-/** Finds the part of a command that starts a database server, also in a script such as `sh -c "exec redis-server"`. */
-function findServerCommand(command: string): string | undefined {
-  if (command === '' || startsServer(command)) return command;
-  const script = /^\S*sh -\w*c (.*)/s.exec(command)?.[1] ?? '';
-  const steps = script.split(/;|&&|(?<!\\)\n/).map((step) => withoutEntrypoint([step.trim().replace(/^exec /, '')]));
-  return steps.find((step) => !step.startsWith('-') && startsServer(step));
+  return joinProgramCommand(startWordsOf(spec));
 }
 
 /** Whether a service keeps its image's command, or has a command that starts a database server. */
 export function mayStartServer(spec: ServiceSpec): boolean {
-  return findServerCommand(readProgramCommand(spec)) !== undefined;
+  return findServerCommand(startWordsOf(spec)) !== undefined;
 }
 
 /**
@@ -72,7 +56,8 @@ export function listServerDataPlaces(service: ServiceWithImage): readonly { volu
   const command = readProgramCommand(spec);
   if (!mayStartServer(spec)) return [];
   const isNamedAsServer = startsDatabase(imageOf(spec));
-  const hasOtherCommand = command === '' && !startsServer(withoutEntrypoint(image?.command ?? ['-']));
+  const hasOtherCommand =
+    command === '' && !findServerCommand({ entrypoint: [], command: image?.command ?? ['-'] })?.text;
   if (hasOtherCommand && !isNamedAsServer) return [];
   const knownImage = recogniseKnownImage(imageOf(spec), image);
   const knownFolder = knownImage && findServerExecutable(knownImage) ? knownImage.folder : undefined;
@@ -89,7 +74,7 @@ const DATA_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)|[/_-]da
 
 /** @returns `undefined` if the service runs no database server that we know, or if its folder is unknown */
 export function findDatabaseFolder(service: ServiceWithImage): DatabaseFolder | undefined {
-  const command = findServerCommand(readProgramCommand(service.spec));
+  const command = findServerCommand(startWordsOf(service.spec))?.text;
   const server = findServer(service);
   if (command === undefined || server === undefined) return undefined;
   const chosen = findChosenFolder(server, command, service.spec);

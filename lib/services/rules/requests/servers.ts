@@ -3,7 +3,8 @@
  * Why: docs/decisions/0087-a-server-is-known-by-its-callers.md
  */
 
-import { joinDatabasePatterns, startsServer } from '../../docker/programs.ts';
+import { joinDatabasePatterns } from '../../docker/programs.ts';
+import { findServerCommand, namesDatabaseServer } from '../../docker/server-command.ts';
 import { containerOf, imageOf, networksOf } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';
 import { hasOwnCommand, healthTestOf, staysUp } from '../../swarm/specs/check-settings.ts';
@@ -83,10 +84,10 @@ function readImageName({ name, spec }: PlannedService, { results }: RuleContext)
 }
 
 function isStore(service: PlannedService, context: RuleContext): boolean {
-  const command = readCommand(service, context);
+  const server = findServerCommand({ entrypoint: [], command: [readCommand(service, context)] });
   return (
     STORE.test(`${service.name} ${readImageName(service, context)}`) ||
-    (!command.startsWith('-') && startsServer(command))
+    (server?.isMainProcess === true && namesDatabaseServer(server.text))
   );
 }
 

@@ -1,5 +1,6 @@
 import { startsDatabase } from '../../docker/programs.ts';
-import { containerOf, imageOf, portsOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { findServerCommand, startWordsOf } from '../../docker/server-command.ts';
+import { imageOf, portsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { hasAddress } from '../addressed-service.ts';
 import { withoutLock } from './lock-port.ts';
 
@@ -14,6 +15,5 @@ export function hasServerPort(spec: ServiceSpec): boolean {
 
 /** Whether a service starts the server of a well-known database, and not one of the clients in the same image. */
 export function runsDatabaseServer(spec: ServiceSpec): boolean {
-  const { Command, Args } = containerOf(spec);
-  return (Command ?? []).length === 0 && startsDatabase(imageOf(spec), Args?.[0]);
+  return startsDatabase(imageOf(spec)) && findServerCommand(startWordsOf(spec))?.isMainProcess === true;
 }

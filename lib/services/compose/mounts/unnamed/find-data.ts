@@ -1,4 +1,6 @@
 import type { KnownImage } from '../../../docker/programs.ts';
+import { findServerCommand, namesDatabaseServer } from '../../../docker/server-command.ts';
+import { readStartWords } from '../../values/start-words.ts';
 import { fieldAt, isNothing, type TreeFields, textOf, textsOf } from '../../values/tree.ts';
 import type { ComposeMount } from '../binds.ts';
 import type { DockerfileImage } from '../evidence/dockerfile.ts';
@@ -45,9 +47,9 @@ export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] 
     built === undefined ? (textOf(service.fields.get('image')) ?? '') : built.base,
     image,
   );
-  const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
-  const hasEntrypoint = !isNothing(service.fields.get('entrypoint')) || (built?.hasEntrypoint && image === undefined);
-  const isServer = knownImage !== undefined && !hasEntrypoint && (command === '' || knownImage.server.test(command));
+  const command = readMainCommand(evidence);
+  const isServer =
+    knownImage !== undefined && command !== undefined && (command === '' || knownImage.server.test(command));
   const serverData = isServer ? findServerData(knownImage, command, evidence) : undefined;
   const isUnmounted = (path: string): boolean => !others.some(({ target }) => target === path);
   const written = [...anonymousTargets, ...(built?.volumes ?? []).filter(isUnmounted)];
@@ -77,6 +79,16 @@ export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] 
     });
   if (serverData === undefined) return otherPaths;
   return [hidesVolume(serverData.target) ? { ...serverData, kind: 'data' } : serverData, ...otherPaths];
+}
+
+/** Reads the command of the service's main process. It is `undefined` if an entrypoint may start anything. */
+function readMainCommand({ service, nameless, built, image }: DataEvidence): string | undefined {
+  if (built?.hasEntrypoint && image === undefined) return undefined;
+  const server = findServerCommand(readStartWords(service));
+  // A script can hide `--appendonly` in a variable, so a volume that the user has written must not pass for a cache.
+  if (server?.isMainProcess && namesDatabaseServer(server.text) && nameless.length === 0) return server.text;
+  if (!isNothing(service.fields.get('entrypoint'))) return undefined;
+  return textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
 }
 
 function findServerData(knownImage: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {

@@ -50,6 +50,8 @@ describe('data in a volume without a name', () => {
       'image: redis:7': 'cache /data',
       'image: redis:7, volumes: [/data]': 'cache /data',
       'image: redis:7, command: redis-server --appendonly yes': 'data /data',
+      'image: redis:7, command: sh -c "exec redis-server --appendonly yes"': 'data /data',
+      'image: redis:7, command: sh -c "redis-server $$FLAGS", volumes: [/data]': 'data /data',
     }));
 
   it('is not what another mount holds', () =>

@@ -13,7 +13,9 @@ const policyOf = ([spec]: readonly ServiceSpec[]) => spec?.TaskTemplate?.Restart
 
 describe('the restart policy', () => {
   it('of a server with a fixed port or of a database brings it back after a clean shutdown', async () => {
-    for (const evidence of [PORT, { [`${CONTAINER}.Image`]: 'redis:7' }]) {
+    const redis = { [`${CONTAINER}.Image`]: 'redis:7' };
+    const behindShell = { ...redis, [`${CONTAINER}.Args`]: ['sh', '-c', 'exec redis-server --requirepass "$A"'] };
+    for (const evidence of [PORT, redis, behindShell, { ...redis, [`${CONTAINER}.Command`]: ['redis-server'] }]) {
       assert.deepEqual(policyOf(await deployed([service(ON_FAILURE, evidence)])), { Condition: 'any', Delay: 9e9 });
     }
   });
@@ -27,7 +29,8 @@ describe('the restart policy', () => {
   it('stays if the service may be a migration or a seed', async () => {
     const client = { [`${CONTAINER}.Image`]: 'postgres:17', [`${CONTAINER}.Args`]: ['psql', '-f', 'seed.sql'] };
     const copiedPort = { 'EndpointSpec.Ports': [{ Protocol: 'tcp', TargetPort: 80 }] };
-    for (const fields of [{}, client, copiedPort]) {
+    const seed = { ...client, [`${CONTAINER}.Args`]: ['sh', '-c', 'postgres & psql -f seed.sql'] };
+    for (const fields of [{}, client, seed, copiedPort]) {
       assert.deepEqual(policyOf(await deployed([service(ON_FAILURE, fields)])), ON_FAILURE);
     }
     assert.deepEqual(policyOf(await deployed([service({ Condition: 'none' }, PORT)])), { Condition: 'none' });
