@@ -90,7 +90,7 @@ async function judgeApps(
       failedRequests.get('update') ?? '-',
       failedRequests.get('crash') ?? '-',
     ]);
-  progress.say(`\n${table(['FAILED REQUESTS', 'GOOD RELEASE', 'CRASHING RELEASE'], requests).join('\n')}\n`);
+  progress.say(`\n${table(['FAILED REQUESTS', 'GOOD RELEASE', 'CRASHING RELEASE'], requests).join('\n')}`);
   const queues = judge.trials
     .filter(({ app }) => app.queue !== undefined && !onlyReleases)
     .map(({ app, cells }) => [app.name, ...QUEUE_ENDS.map((end) => cells.get(`${end}'s machine`) ?? '-')]);
@@ -98,7 +98,7 @@ async function judgeApps(
     const header = ['NEW JOB AFTER A POWER CUT', ...QUEUE_ENDS.map((end) => `${end}'s machine`.toUpperCase())];
     progress.say(`\n${table(header, queues).join('\n')}`);
   }
-  progress.say(`Disks: ${judge.trials.reduce((sum, { disks }) => sum + disks, 0)}`);
+  progress.say(`\nDisks: ${judge.trials.reduce((sum, { disks }) => sum + disks, 0)}`);
   progress.say(`False alarms: ${judge.trials.flatMap(({ alarms }) => alarms).length}`);
   progress.say(`False repairs: ${falseRepairs}`);
 }
