@@ -13,6 +13,7 @@ import {
 import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
+import { listArrivingDisks } from '../rules/data/arriving-disks.ts';
 import { copiedFolderOf, listDroppedProjectFiles } from '../rules/disks/copy-steps.ts';
 import { findRunningScratchMount } from '../rules/disks/mounted-folders.ts';
 import { findDatabaseFolder } from '../rules/inventory/database-folder.ts';
@@ -200,9 +201,10 @@ function chooseTasksToInspect(
       const names = service === undefined && isBuiltFor(imageOf(running.Spec), nameOf(running)) ? added : [name];
       const roots = (results?.leftOut ?? []).flatMap((one) => (names.includes(one.service) ? [one.target] : []));
       const guarded = guardedIn(running.Spec, { roots, skipped: results?.storage?.get(name)?.skipped ?? [] });
+      const arriving = listArrivingDisks(running.Spec, planned).map(({ path }) => path);
       const disks = service && needsImageInspection(service) ? listDiskPaths(service) : [];
       const digestInProject = async (path: string) => await results?.project?.digestAt(name, path);
-      return [name, { tasks, ...extraQuestions, guarded, disks, digestInProject }];
+      return [name, { tasks, ...extraQuestions, guarded, arriving, disks, digestInProject }];
     }),
   );
 }

@@ -232,6 +232,8 @@ interface TaskInspection {
   /** Named volumes to search for databases. */
   readonly volumes?: readonly VolumeMount[];
   readonly guarded?: GuardedPaths;
+  /** The paths at which the plan mounts a disk. The machine searches them as it searches the guarded paths. */
+  readonly arriving?: readonly string[];
   /** The paths of the service's volumes. */
   readonly disks?: readonly string[];
   /** Returns the digest of the file that Git tracks for a path of the container. */
@@ -241,13 +243,17 @@ interface TaskInspection {
 /** The tasks to inspect, grouped by a key of the caller's choice, such as the service's name. */
 export type WantedTasks = ReadonlyMap<string, TaskInspection>;
 
+function listSearchedPaths({ guarded = UNGUARDED, arriving = [] }: Omit<TaskInspection, 'tasks'>): GuardedPaths {
+  return { ...guarded, roots: [...new Set([...guarded.roots, ...arriving])] };
+}
+
 export function listTaskQuestions(inspections: WantedTasks): readonly EngineQuestion[] {
   return [...inspections.values()].flatMap(
-    ({ tasks, paths: askedPaths = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
+    ({ tasks, paths: askedPaths = [], volumes = [], disks = [], ...inspection }) => {
       const paths = [...askedPaths, ...volumes.map(({ volume }) => volume)];
       return listRunningContainers(tasks).map(({ machine, id }) => ({
         machine,
-        container: { id, paths, disks, ...guarded },
+        container: { id, paths, disks, ...listSearchedPaths(inspection) },
       }));
     },
   );
@@ -281,11 +287,11 @@ export async function inspectTasks(
 /** The number of ended tasks to inspect. Swarm keeps the containers of the last four ended tasks of each replica. */
 const FORMER_TASKS = 4;
 
-function listEndedTaskQuestions({ tasks, guarded = UNGUARDED }: TaskInspection) {
+function listEndedTaskQuestions({ tasks, ...inspection }: TaskInspection) {
   return tasks
     .filter(({ state }) => state === 'shutdown' || state === 'complete' || state === 'failed')
     .flatMap(({ machine, container: id }) =>
-      machine && id ? [{ machine, container: { id, paths: [], ...guarded } }] : [],
+      machine && id ? [{ machine, container: { id, paths: [], ...listSearchedPaths(inspection) } }] : [],
     )
     .slice(0, FORMER_TASKS);
 }

@@ -14,7 +14,7 @@ import stat
 import time
 from typing import Any, Callable, Iterator, Optional
 
-from everswarm.session.look import MOST_HASHED, bytes_at, is_database, is_written, unnamed_volumes
+from everswarm.session.look import MOST_HASHED, bytes_at, entries, is_database, is_written, unnamed_volumes, written_in
 from everswarm.swarm import seconds
 
 Seen = dict[str, Any]
@@ -213,6 +213,27 @@ def written_below(root: str, container: Seen, wish: Seen, signs: Seen) -> list[S
     ]
 
 
+def own_data(container: Seen, skipped: list[str], signs: Seen) -> list[Seen]:
+    """Repeats look.py's search outside all volumes, without the databases that are still as the image has them."""
+    upper, *image = layers_of(container)
+
+    def is_unchanged(file: File) -> bool:
+        path, place, _ = file
+        # SQLite and DuckDB keep their newest rows in a log beside the file.
+        has_log = any(bytes_at(place + ending, 1) for ending in ("-wal", ".wal"))
+        return not has_log and is_database(path, place, signs) and is_in_image(file, image)
+
+    def search(is_given_up: bool) -> list[Seen]:
+        def wants(file: File) -> bool:
+            is_skipped = any(f"{file[0]}/".startswith(one + "/") for one in skipped)
+            return is_skipped == is_given_up and stat.S_ISREG(file[2].st_mode) and not is_unchanged(file)
+
+        return written_in(lambda enters: filter(wants, entries(upper, "", enters)), container, signs)
+
+    # A search shows one file of each folder, so a file that was given up could hide another database.
+    return search(False) + (search(True) if skipped else [])
+
+
 def image_folders(image: list[str], paths: list[str]) -> Seen:
     """Describes those of these folders that an image has."""
     found = {}
@@ -259,6 +280,8 @@ def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> S
             volumes = [one["Destination"] for one in unnamed_volumes(container, [])]
             roots = {*wish.get("roots", []), *(one for one in volumes if not re.search(signs["packages"], one))}
             seen["mounted"] = {root: written_below(root, container, wish, signs) for root in sorted(roots)}
+            if any(one["isDatabase"] for one in seen.get("own", [])):
+                seen["own"] = own_data(container, wish.get("skipped", []), signs)
         elif container:
             seen["opaqueDriver"] = driver_of(container)
     return answer

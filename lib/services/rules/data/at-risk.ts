@@ -32,7 +32,10 @@ export interface DataRisk {
   readonly parts: readonly string[];
   /** The path of the mount that holds the data, or `/` if the data is in the container's own file system. */
   readonly place: string;
-  /** True if Compose would keep this data for the next container. `deploy` then refuses, instead of warning. */
+  /**
+   * True if commands refuse to end the task, instead of warning: Compose would keep this data for the next container,
+   * or the data is a database, or the plan mounts a disk at its path.
+   */
   readonly isGuarded: boolean;
   readonly isDatabase: boolean;
   /** True if the folder also holds code of the image, which a disk would hide. @default false */
@@ -53,23 +56,51 @@ export function createDisposablePathTest({ Labels }: ServiceSpec): DisposablePat
 /**
  * Finds the data that the tasks of a running service keep outside its named volumes. Nested folders of one mount are
  * merged into the outermost folder.
+ * @param tasks each may have the paths at which the plan mounts a disk (`arriving`), the deepest first
  */
 export function risksOf(
   spec: ServiceSpec,
-  tasks: readonly TaskSeen[],
+  tasks: readonly (TaskSeen & { readonly arriving?: readonly string[] })[],
   isDisposablePath: DisposablePathTest = () => false,
 ): readonly DataRisk[] {
   const risks = tasks
-    .flatMap(({ container, roots = [] }) => (container === undefined ? [] : findContainerRisks(spec, container, roots)))
+    .flatMap(({ container, roots = [], arriving = [] }) =>
+      container === undefined
+        ? []
+        : findContainerRisks(spec, container, roots).map((risk) => guardAtDisk(risk, arriving)),
+    )
     .filter(({ path, file = path }) => !isDisposablePath(path) && !isDisposablePath(file))
     .sort((a, b) => compareText(a.path, b.path) || Number(b.isDatabase) - Number(a.isDatabase));
   const findOutermostRisk = (risk: DataRisk): DataRisk =>
     risks.find(({ place, path }) => place === risk.place && pathBelow(path, risk.path) !== undefined) ?? risk;
   return [...Map.groupBy(risks, findOutermostRisk)].map(([outer, all]) => ({
-    ...outer,
+    // A refusal must name the file that causes it.
+    ...(all.find(({ isGuarded }) => isGuarded) ?? outer),
+    path: outer.path,
     parts: [...new Set(all.flatMap(({ parts }) => parts))],
     isGuarded: all.some(({ isGuarded }) => isGuarded),
   }));
+}
+
+/** All data below the path of an arriving disk is one risk, because it belongs on that one disk. */
+function guardAtDisk(risk: DataRisk, arriving: readonly string[]): DataRisk {
+  const path = arriving.find((one) => pathBelow(one, risk.path) !== undefined && !pathBelow(one, risk.place));
+  return path === undefined ? risk : { ...risk, path, place: path, isGuarded: true, hasCode: false };
+}
+
+/** Whether a file outside all volumes is a database that nothing would create again. */
+function isLastingDatabase({ file, isDatabase }: TaskFile, spec: ServiceSpec, { image }: ContainerSeen): boolean {
+  // Machines report Traefik's certificates as a database, but Traefik requests lost certificates again.
+  if (!isDatabase || file.endsWith('/acme.json')) return false;
+  const isCache = recogniseKnownImage(imageOf(spec), image)?.isCache === true;
+  return !isCache || file.endsWith('.aof') || containerOf(spec).Hostname !== undefined;
+}
+
+/** Selects the files that count as data at the path of an arriving disk, which may be meant for logs or assets. */
+function selectDataBelowDisk(path: string, files: readonly TaskFile[]): readonly TaskFile[] {
+  const isRemade = ({ isEarly }: TaskFile) => remadeWhen(path) === 'always' || (isScratch(path) && isEarly);
+  // Redis without `appendonly` is a cache, and writes only this file.
+  return files.filter((one) => !one.file.endsWith('.rdb') && (isDataInAnyFolder(one) || !isRemade(one)));
 }
 
 function findContainerRisks(
@@ -89,7 +120,7 @@ function findContainerRisks(
   });
   const createContainerFileRisk = (one: TaskFile): DataRisk => ({
     ...createRisk('/', one.folder ?? '/', one),
-    isGuarded: roots.includes(one.file) || isBelow(roots, one.file),
+    isGuarded: roots.includes(one.file) || isBelow(roots, one.file) || isLastingDatabase(one, spec, container),
     // Whether a disk at the file's folder would hide code of the image. That is so if the Compose file mounts source
     // code at that folder (`roots`), or if the file lies beside files of the image. In the second case, `part` is the
     // file's own path instead of a folder.
@@ -104,21 +135,26 @@ function findContainerRisks(
     // In a folder that `deploy` copies from the project, the project's files are mounted on top of any disk, so a disk
     // would hide no code.
     if (isCopyAt(spec.Labels, path)) return files.map((one) => createRisk(path, path, one));
-    if (!Object.hasOwn(unnamed, path)) return files.map(createContainerFileRisk);
+    if (!Object.hasOwn(unnamed, path)) {
+      return (roots.includes(path) ? files : selectDataBelowDisk(path, files)).map(createContainerFileRisk);
+    }
     return findAnonymousVolumeRisks(
       { path, files: roots.includes(path) ? files : selectDataFiles(path, spec, container) },
       spec,
       container,
     );
   });
-  return [...inMounts, ...dataFiles.map(createContainerFileRisk)];
+  // A database beside the code is given up by its own name, because giving up the folder would include all later data.
+  const narrowToFile = (one: TaskFile): TaskFile =>
+    one.isDatabase && ['/', container.folder].includes(one.folder ?? '') ? { ...one, part: one.file } : one;
+  return [...inMounts, ...dataFiles.map(narrowToFile).map(createContainerFileRisk)];
 }
 
 /**
  * A file that a task has written. `part` is the file or folder that the user must name in the Compose file to accept
- * the file's loss (`x-everswarm SERVICE:PATH: skip`). It is set only if the file is below a mounted path.
+ * the file's loss (`x-everswarm SERVICE:PATH: skip`). A machine sets it only below a mounted path.
  */
-type TaskFile = WrittenFile & Partial<Pick<MountedFile, 'part'>>;
+type TaskFile = WrittenFile & Partial<Pick<MountedFile, 'part' | 'isEarly'>>;
 
 function createRisk(
   place: string,

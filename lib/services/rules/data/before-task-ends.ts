@@ -2,6 +2,7 @@ import { STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
+import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
 import { ignoresTaskSuffix, inferHostNameInUse, resolvesToOwnTask } from '../../docker/host-names.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
@@ -17,12 +18,14 @@ import {
   markAsFromTasks,
   type PlanFindings,
 } from '../findings.ts';
+import { listVolumesWithData } from '../inventory/owned-disks.ts';
 import type { RuleContext, ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
 import type { TaskChange } from '../task-change.ts';
 import { predictTaskChange } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
+import { describeMerge, listArrivingDisks } from './arriving-disks.ts';
 import {
   createDisposablePathTest,
   type DataRisk,
@@ -95,21 +98,49 @@ function findUnacceptedRisks(
     tree && skipped
       ? (target: string) => mayBeLost(tree, { name, target, skipped })
       : createDisposablePathTest(current);
-  return risksOf(current, tasks, isDisposablePath).filter(
-    ({ path }) => !inMemory.includes(path) && !intent.skip.includes(nameAnonymousVolume(stack, name, path)),
-  );
+  const arriving = listArrivingDisks(current, context.planned).map(({ path }) => path);
+  return risksOf(
+    current,
+    tasks.map((task) => ({ ...task, arriving })),
+    isDisposablePath,
+  ).filter(({ path }) => !inMemory.includes(path) && !intent.skip.includes(nameAnonymousVolume(stack, name, path)));
+}
+
+function formatSkipFlags(stack: string, name: string, risks: readonly Pick<DataRisk, 'path'>[]): string {
+  return risks.map(({ path }) => `--skip ${nameAnonymousVolume(stack, name, path)}`).join(' ');
+}
+
+/** Chooses how to save data at risk, of which a part may belong on a disk that has earlier data. */
+function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly DataRisk[], context: RuleContext) {
+  const { stack, planned, cluster } = context;
+  const withData = listVolumesWithData(context);
+  const disks = listArrivingDisks(current, planned).filter(({ volume }) => withData.has(volume));
+  const merged = risks.flatMap(({ path, isDatabase }) => {
+    const disk = disks.find((one) => one.path === path);
+    return disk === undefined ? [] : [{ ...disk, isDatabase }];
+  });
+  if (merged.length === 0) return chooseWayToKeepData(current, risks, cluster.volumes);
+  const others = risks.filter(({ path }) => merged.every((one) => one.path !== path));
+  const flags = formatSkipFlags(stack, name, merged);
+  const repeat = `repeat this command with \`${flags}\``;
+  if (others.length === 0) return describeMerge(current, merged, repeat);
+  const release =
+    explainWhyNoDisk(current, others, cluster.volumes) === undefined
+      ? `run ${formatKeepFoldersCommand(current, others)} with \`${flags}\`, and ${repeat}`
+      : `run ${formatSaveCommand(current, others)}, and repeat this command with \`${formatSkipFlags(stack, name, risks)}\``;
+  return describeMerge(current, merged, release);
 }
 
 function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
-  const { name, current, spec } = service;
-  const { stack, tree, cluster } = context;
+  const { name, spec } = service;
+  const { stack, tree } = context;
   const risks = findUnacceptedRisks(service, change, context).filter(({ isGuarded }) => change.endsTasks || isGuarded);
   if (risks.length === 0) return [];
-  const flags = risks.map(({ path }) => `--skip ${nameAnonymousVolume(stack, name, path)}`).join(' ');
+  const flags = formatSkipFlags(stack, name, risks);
   // The line `x-everswarm SERVICE:PATH: skip` in the Compose file accepts the loss of data at a path, but has no effect
   // if that path has a named volume. So the advice must not offer the line there.
   const isNamed = outlineOf(change.asked).mounts.some(({ target }) =>
-    risks.some(({ parts }) => parts.includes(target)),
+    risks.some(({ path, parts }) => [path, ...parts].includes(normalizeMountPath(target))),
   );
   const offersSkipLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
   // A disk at a folder with code would hide the code of later images. For such a folder, the advice first offers to
@@ -121,7 +152,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   ];
   const consent = `If it may be lost, add ${waysToAcceptLoss.join(', or ')}`;
   const found = `has ${describeDataRisks(risks)}`;
-  const { command, effect } = chooseWayToKeepData(current, risks, cluster.volumes);
+  const { command, effect } = chooseWayInPlan(service, risks, context);
   const otherwise = `Otherwise run ${command} first, which ${effect}`;
   const advice = skipsFirst ? `${consent}. ${otherwise}` : `Run ${command}, which ${effect}. ${consent}`;
   const warning = `${name} ${found}. ${advice}`;
@@ -130,7 +161,11 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const remedy = skipsFirst
     ? `${waysToAcceptLoss.join(', or ')}, if that data may be lost. ${otherwise}`
     : `${command} first, which ${effect}. ${consent}`;
-  const problem = { path: [], found: `${found}. This ${tree ? 'deployment' : 'command'} would end that task`, remedy };
+  // `restart` and `scale` read no Compose file, so they know of a line only once it has been deployed.
+  const lasting = `To give it up for good, deploy with ${formatSkipLines(name, risks)} at the top level of the file`;
+  const problem = tree
+    ? { path: [], found: `${found}. This deployment would end that task`, remedy }
+    : { path: [], found: `${found}. This command would end that task`, remedy: `${remedy}. ${lasting}` };
   return [{ kind: 'losesTaskData', problem, warning }];
 }
 
@@ -147,12 +182,16 @@ export function chooseWayToKeepData(spec: ServiceSpec, risks: readonly DataRisk[
       withCode.length === 0 ? '' : `. A disk at ${shortList(withCode)} hides the code of later images`;
     return { command: formatKeepFoldersCommand(spec, risks), effect: `${effect}${codeWarning}` };
   }
-  const paths = risks.map(({ path }) => shellWord(path)).join(' ');
   const taskHint = describeSeveralTasks(spec) ? ' (`--task` chooses each task)' : '';
   return {
-    command: `\`everswarm exec --stdout saved.tar ${spec.Name} tar c ${paths}\``,
+    command: formatSaveCommand(spec, risks),
     effect: `saves the data here${taskHint}. It can't have a disk, because ${obstacle}`,
   };
+}
+
+function formatSaveCommand(spec: ServiceSpec, risks: readonly DataRisk[]): string {
+  const paths = risks.flatMap(({ path, parts }) => (path === '/' ? parts : [path]));
+  return `\`everswarm exec --stdout saved.tar ${spec.Name} tar c ${paths.map(shellWord).join(' ')}\``;
 }
 
 function explainWhyNoDisk(
@@ -161,6 +200,7 @@ function explainWhyNoDisk(
   facts: VolumeFacts | undefined,
 ): string | undefined {
   if (replicasOf(spec) === undefined && describeSeveralTasks(spec)) return `it ${describeSeveralTasks(spec)}`;
+  if (risks.some(({ path }) => path === '/')) return 'no disk can be mounted at /';
   const stack = spec.Labels?.[STACK_LABEL] ?? '';
   const volumes = risks.map(({ path }) => nameAnonymousVolume(stack, shortName(spec.Name ?? '', stack), path));
   const former = volumes.find((volume) => facts?.records.get(volume)?.state === 'used');

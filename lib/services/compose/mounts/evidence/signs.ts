@@ -163,6 +163,11 @@ export function remadeWhen(path: string): 'always' | 'start' | undefined {
   return new RegExp(`/(${ASSETS})$`).test(path) ? 'start' : undefined;
 }
 
+/** Whether a folder is named for installed packages, such as `node_modules`. */
+export function isForPackages(folder: string): boolean {
+  return matchesPattern('packages', folder);
+}
+
 /** Whether a folder is named for what an application's users send to it. */
 export function isForUploads(folder: string): boolean {
   return new RegExp(`^(${UPLOADS})$`).test(posix.basename(folder));
