@@ -57,6 +57,8 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   31: {
     tests: [
       'is not replaced or pruned',
+      'is searched for files of any name, which stop the deployment',
+      'stops a deployment anywhere if it is a database',
       'stops deploy, --prune, restart and scale, under any name',
       'loses only the copied files that have left the project',
       "is found in its image's volume before the task ends",

@@ -12,7 +12,8 @@ const DRIVER = `
 import json, sys
 from everswarm.session.layers import with_layers
 request, engine = json.load(sys.stdin)
-print(json.dumps(with_layers(request, {"images": {"j": {"files": []}}, "containers": {"c": {"image": {}}}}, engine.get)))`;
+seen = {"image": {}, "own": [{"isDatabase": True}]}
+print(json.dumps(with_layers(request, {"images": {"j": {"files": []}}, "containers": {"c": seen}}, engine.get)))`;
 
 interface Task {
   readonly skipped?: readonly string[];
@@ -37,6 +38,7 @@ async function lookAt(files: Readonly<Record<string, string>>, { skipped = [], a
   for (let count = 0; count < logs; count++) linkSync(at('log'), at(`own/app/${count}.log`));
   const engine = {
     '/containers/c/json': {
+      Created: new Date(started * 1000).toISOString(),
       State: { StartedAt: new Date(started * 1000).toISOString() },
       Mounts: [],
       GraphDriver: { Data: { UpperDir: at('own'), LowerDir: at('image') } },
@@ -47,7 +49,8 @@ async function lookAt(files: Readonly<Record<string, string>>, { skipped = [], a
   const request = { images, containers: [{ id: 'c', roots: ['/app', '/link'], skipped }], signs: SIGNS };
   const [cwd, input] = [new URL('../../../templates', import.meta.url), JSON.stringify([request, engine])];
   const answer = JSON.parse(execFileSync('python3', ['-B', '-c', DRIVER], { cwd, input, encoding: 'utf8' }));
-  return { image: answer.images.j, written: Object.values<MountedFile[]>(answer.containers.c.mounted).flat() };
+  const outside: string[] = answer.containers.c.own.map(({ file }: MountedFile) => file).sort();
+  return { outside, image: answer.images.j, written: Object.values<MountedFile[]>(answer.containers.c.mounted).flat() };
 }
 
 const inApp = (paths: readonly string[]) => Object.fromEntries(paths.map((path) => [`own/app/${path}`, 'x']));
@@ -75,6 +78,21 @@ describe('the comparison of a container with its image', () => {
     const { written } = await lookAt({ ...inApp(['touched', 'changed', 'all/logo.png']), ...image, ...links });
     const [file, digest] = ['/app/changed', hashFileContent(Buffer.from('x'))];
     assert.deepEqual(written, [{ file, part: file, folder: '/app', digest, isDatabase: false, isEarly: true }]);
+  });
+
+  it('reports a database outside all mounts only if it differs from the image, or has a log', async () => {
+    const image = { 'image/app/a/same.db': 'x', 'image/app/b/changed.db': 'y', 'image/app/c/logged.db': 'x' };
+    const own = inApp(['a/same.db', 'b/changed.db', 'c/logged.db', 'c/logged.db-wal']);
+    const { outside } = await lookAt({ ...image, ...own });
+    assert.deepEqual(
+      outside.filter((file) => file.endsWith('.db')),
+      ['/app/b/changed.db', '/app/c/logged.db'],
+    );
+  });
+
+  it('reports a database beside one that a line gives up', async () => {
+    const { outside } = await lookAt(inApp(['a.db', 'b.db']), { skipped: ['/app/a.db'] });
+    assert.deepEqual(outside, ['/app/a.db', '/app/b.db']);
   });
 
   it('chooses folders that hide nothing of the image, and reports apart what a line gives up', async () => {

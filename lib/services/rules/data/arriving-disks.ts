@@ -21,7 +21,7 @@ export interface ArrivingDisk {
 export function listArrivingDisks(current: ServiceSpec, planned: readonly PlannedService[]): readonly ArrivingDisk[] {
   const same = planned.filter(({ spec }) => spec.Name === current.Name);
   const successors = same.length > 0 ? same : planned.filter((one) => one.current === undefined);
-  const lasting = mountsOf(current).flatMap(({ Source, Target = '' }) => (Source ? normalizeMountPath(Target) : []));
+  const lasting = mountsOf(current).flatMap(({ Source, Target }) => (Source ? normalizeMountPath(Target ?? '') : []));
   return successors
     .map(({ spec }) => outlineOf(spec))
     .flatMap((outline) =>

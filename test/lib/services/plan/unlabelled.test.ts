@@ -5,7 +5,7 @@ import { specOf } from '../rules/disks/samples.ts';
 
 const web = (digest: string) =>
   specOf('web', [], { [`${CONTAINER}.Image`]: `registry/demo:shop_web@sha256:${digest}` });
-const scene = { running: [web('1')], container: containerSeen({ own: [written('/app/db/shop.db', '/app/db')] }) };
+const scene = { running: [web('1')], container: containerSeen({ own: [written('/app/media/a.jpg', '/app/media')] }) };
 
 function release(number: number, changes: readonly string[]) {
   const rest = { id: 'a', by: 'ada', hasSpecs: false, isSame: false, migrations: [] };
@@ -13,10 +13,10 @@ function release(number: number, changes: readonly string[]) {
   return { Name: 'kept', at: '2026-01-01', Labels: { 'everswarm.kept': 'good', 'everswarm.kept.about': about } };
 }
 
-describe('a built service with a database, whose sources no file or label mounts', () => {
+describe('a built service with uploads, whose sources no file or label mounts', () => {
   it('keeps its task if an earlier version has started it, because it may have had the mount', async () => {
     for (const kept of [[], [release(2, ['db: image'])]]) {
-      assert.match((await plan([web('2')], { ...scene, kept })).problems, /volumes keep shop_web:\/app\/db/);
+      assert.match((await plan([web('2')], { ...scene, kept })).problems, /volumes keep shop_web:\/app\/media/);
     }
     const { changes, problems, questions } = await plan([web('1')], scene);
     assert.deepEqual([changes, problems], [[], '']);
@@ -27,7 +27,7 @@ describe('a built service with a database, whose sources no file or label mounts
     for (const kept of [[release(1, [])], [release(2, ['web: image'])]]) {
       const { problems, warnings } = await plan([web('2')], { ...scene, kept });
       assert.equal(problems, '');
-      assert.match(warnings, /has a database in \/app\/db/);
+      assert.match(warnings, /has data in \/app\/media/);
     }
   });
 });

@@ -133,11 +133,48 @@ describe("data in a container's own files", () => {
     assert.match((await plan([changed()], { ...scene, results })).problems, command);
   });
 
-  it('gets a warning elsewhere, also from `doctor`', async () => {
-    const { problems, warnings } = await plan([changed()], scene);
-    assert.deepEqual([problems, command.test(warnings)], ['', true]);
-    assert.match(doctor(running, scene.container), command);
+  it('gets a warning elsewhere, also from `doctor`, if it is no lasting database', async () => {
+    const database = (folder: string, name: string) => ({ file: `${folder}/${name}`, folder, isDatabase: true });
+    const all = [
+      containerSeen({ own: own.slice(0, 1) }),
+      containerSeen({ own: [database('/tls', 'acme.json')] }),
+      containerSeen({
+        own: [database('/mnesia', 'schema.DAT')],
+        image: imageSeen({ command: ['rabbitmq-server'], volumes: ['/var/lib/rabbitmq'] }),
+      }),
+    ];
+    for (const seen of all) {
+      const { problems, warnings } = await plan([changed()], { running, container: seen });
+      assert.equal(problems, '');
+      for (const said of [warnings, doctor(running, seen)]) assert.match(said, /volumes keep/);
+    }
   });
+
+  it('stops a deployment anywhere if it is a database, but no rollback and no unchanged file', async () => {
+    assert.match((await plan([changed()], scene)).problems, command);
+    assert.match((await plan([specOf('other', [])], { ...scene, prune: true })).problems, command);
+    assert.equal((await plan([changed()], { ...scene, file: null })).problems, '');
+    const { changes, problems } = await plan([web()], scene);
+    assert.deepEqual([changes, problems], [[], '']);
+  });
+
+  for (const [folder, database] of [
+    ['/app/var', '/app/var/a.db'],
+    ['/app', '/app/a.db'],
+    ['/', '/a.db'],
+  ] as const) {
+    it(`ends for the line that the refusal names for ${database}, also in later commands`, async () => {
+      const one = { running, container: containerSeen({ own: [written(database, folder)] }) };
+      const refused = await plan([changed()], { ...one, file: null, command: 'restart' });
+      const file = `services: { web: { image: a } }\n${/x-everswarm [^`]+/.exec(refused.problems)}`;
+      for (const spec of [web(), changed()]) {
+        const { specs, problems } = await plan([spec], { ...one, file });
+        const stopped = specs.map((deployedSpec) => ({ ...deployedSpec, Mode: { Replicated: { Replicas: 0 } } }));
+        const later = await plan(stopped, { ...one, running: specs, file: null, command: 'scale' });
+        assert.deepEqual([problems, later.problems, later.changes.length], ['', '', 1]);
+      }
+    });
+  }
 });
 
 describe('a service that files its data under a host name that Docker made up', async () => {

@@ -85,7 +85,7 @@ describe('a service that runs without its kept disk', async () => {
   it('gets it after a restore of the Swarm, once its newer files are saved', async () => {
     const container = containerSeen({ mounted: { '/app': [mounted('/app/media/new.pdf')] } });
     const restored = { ...scene, container, setback: SETBACK };
-    assert.match((await plan([WEB], restored)).problems, /tar c \/app\/media/);
+    assert.match((await plan([WEB], restored)).problems, /tar c -C \/app\/media .*overwrites nothing/);
     const { specs, problems } = await plan([WEB], { ...restored, skip: [MEDIA] });
     assert.deepEqual([specs.map(disksByPath), problems], [[{ '/app/media': MEDIA }], '']);
   });
