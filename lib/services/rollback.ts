@@ -25,6 +25,7 @@ import {
 } from './plan/rollback/target.ts';
 import { type FailedWrites, findUndoScope } from './plan/rollback/undo-scope.ts';
 import { warnOfUnknownVersions } from './plan/rollback/unknown-versions.ts';
+import { readUnservedVolumes } from './plan/rollback/unserved-disks.ts';
 import { listServicesToStop, refuseDuringRestore, warnOfOtherUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { describeLockHolder } from './release/await-turn.ts';
 import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
@@ -33,6 +34,7 @@ import {
   adviseAfterUndo,
   type CommandFailure,
   type UndoResult,
+  withSkipFlags,
 } from './release/ending/next-steps.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
@@ -45,6 +47,7 @@ import { withAnyManager } from './swarm/session.ts';
 import { SessionError } from './swarm/session-steps.ts';
 import { listServiceChanges, WriteLog } from './swarm/write-log.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
+import { judgeReturn } from './verdict/judge-return.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 
 export interface RollbackOptions extends TargetChoice, WaitOptions, AccessOptions, Pick<DeployOptions, 'skip'> {
@@ -207,7 +210,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const sameTarget = { stack, to: options.earlier ? lastGood.release?.number : options.to };
   const offers = volumes.length === 0 ? await readRestoreOffers(deployment, lastGood, sameTarget) : [];
   const commands = {
-    command: formatRollbackCommand(options, restored),
+    command: withSkipFlags(formatRollbackCommand(options, restored), options.skip),
     further: suggestFurtherRollback(lastGood),
     offers,
   };
@@ -272,7 +275,8 @@ const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earl
  */
 async function planAroundMigrations(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
   const { spared, running, warnings } = await readSparedServices(deployment, target, given);
-  const plan = await planReturn(deployment.session, target, { ...given, spared });
+  const cluster = { ...given.input.cluster, unservedVolumes: await readUnservedVolumes(deployment, target) };
+  const plan = await planReturn(deployment.session, target, { ...given, input: { ...given.input, cluster }, spared });
   for (const [name, { reason }] of plan.leftAlone) spared.set(name, reason);
   return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
 }
@@ -301,7 +305,7 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   const currentPlan = isCurrent
     ? planned.plan
     : await withAnyManager(deployment, () => planAroundMigrations(deployment, target, given));
-  const { spared, running, held, leftAlone, changes, warnings } = currentPlan;
+  const { spared, running, held, changes, warnings } = currentPlan;
   if (changes.length !== planned.plan.changes.length || warnings.some((one) => !planned.plan.warnings.includes(one))) {
     person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: currentPlan, stops: undefined });
   }
@@ -316,31 +320,9 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
     const first = new Set(data === undefined ? [] : listTargetServicesWithDisks(target, plan));
     const former = { command: 'rollback', plan, planRest, first, order, ingress: given.input.cluster.ingress } as const;
     const released = await releaseWithoutFiles(deployment, former, times);
-    // A database that keeps its newer version is judged, because the earlier release needs it.
-    const unjudged = [...leftAlone].filter(([name, { isMissed }]) => isMissed || !isInTarget(name, target));
-    const except = [...plan.untouched, ...held, ...unjudged.map(([name]) => name)];
+    const except = [...plan.untouched, ...held];
     return await judgeAndAdmitRanges(deployment, { ...released, except });
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
-  return addHeldServices(outcome, currentPlan, target);
-}
-
-function isInTarget(name: string, { stack, services }: RollbackTarget): boolean {
-  return services.some(({ spec }) => spec.Name === `${stack}_${name}`);
-}
-
-/**
- * Names the services that a rollback has not changed. It is incomplete if a service of the earlier release can't start,
- * or must wait for a migration or a first start.
- */
-function addHeldServices(outcome: DeployOutcome, plan: ReturnPlan, target: RollbackTarget): DeployOutcome {
-  const held = [...plan.held, ...plan.leftAlone.keys()];
-  if (outcome.kind === 'stopped' || held.length === 0) return outcome;
-  const mustWait = plan.held.some((name) => isInTarget(name, target));
-  if (!mustWait && ![...plan.leftAlone.values()].some(({ isMissed }) => isMissed)) return { ...outcome, held };
-  const advice = mustWait ? 'Wait until that work has ended' : 'Fix that, or deploy Compose files that work';
-  const found = `${plan.stack} is rolled back, except for ${held.join(', ')}`;
-  const error = new OperateError('StackUnfinished', found, `The warning above says why. ${advice}.`);
-  const judged = outcome.kind === 'running' ? outcome : { ...outcome, addresses: undefined, notes: [] };
-  return { ...judged, kind: 'stopped', held, error, hasOutage: false, down: [], isStopping: false };
+  return judgeReturn(outcome, currentPlan, target);
 }

@@ -44,6 +44,7 @@ export interface UndoReport {
   readonly writes: WriteSummary;
   readonly result:
     | { readonly kind: 'failed'; readonly reason: string }
+    | { readonly kind: 'incomplete'; readonly reason: string; readonly remedy: string }
     | {
         readonly kind: 'succeeded';
         /**
@@ -68,4 +69,6 @@ export type NextStep =
   /** The advice to correct the Compose files or the image. */
   | { readonly kind: 'fix' }
   | { readonly kind: 'inspect' | 'rollBack' | 'rollBackFurther' | 'scaleBack' | 'start'; readonly command: string }
+  /** The rollback that also returns the services which have kept these volumes. */
+  | { readonly kind: 'leaveData'; readonly command: string; readonly volumes: readonly string[] }
   | { readonly kind: 'restore'; readonly offers: readonly DataOffer[] };

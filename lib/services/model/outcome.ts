@@ -34,6 +34,26 @@ export interface StoppedOutcome extends JudgedOutcome {
   readonly failures?: readonly ServiceExplanation[];
   /** How the automatic rollback of `deploy --rollback` has ended. Absent if no such rollback was carried out. */
   readonly undone?: DeployOutcome | undefined;
+  /** Only for a rollback: the services that make it incomplete. */
+  readonly incomplete?: readonly UnreturnedService[];
+}
+
+/** A service that a rollback has left as it was, and that doesn't work or may not fit the other services. */
+export interface UnreturnedService {
+  /** The service's name without the stack's prefix. */
+  readonly service: string;
+  /**
+   * - `waiting`: the service can return once a migration or a first start has ended.
+   * - `blocked`: its former version can't start.
+   * - `missing`: it was not created again, because a renamed service has its data.
+   * - `failing`, `stopped`: it doesn't work, or has no replicas.
+   * - `newer`: nothing is wrong but its `settings`.
+   */
+  readonly state: 'waiting' | 'blocked' | 'missing' | 'failing' | 'stopped' | 'newer';
+  /** The names of its newer settings, besides the image and the volumes. */
+  readonly settings: readonly string[];
+  /** The volumes that `--skip` must name for the service to return. */
+  readonly volumes: readonly string[];
 }
 
 /** The fields that an outcome has only if the command has waited for the services, whether they then ran or not. */

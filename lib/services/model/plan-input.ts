@@ -71,6 +71,8 @@ export interface ClusterFacts {
    * The facts about disks. They are `undefined` until a volume needs them, because reading them takes more IAM rights.
    */
   readonly volumes: VolumeFacts | undefined;
+  /** Only for a rollback: the volumes on which their services evidently never worked. @default all may have served */
+  readonly unservedVolumes?: ReadonlySet<string>;
 }
 
 /** The lookups that the planner makes on demand, because they depend on how Docker reads the Compose files. */

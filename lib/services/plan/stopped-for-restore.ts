@@ -37,7 +37,7 @@ export function listServicesToStop(
   const removed: string[] = [];
   for (const { Spec, UpdateStatus } of before.services) {
     const name = nameOf({ Spec });
-    // Only a database whose own data is not restored is left alone, and nothing would start it again.
+    // A service is left alone only if it brings no newer code to the restored data, and nothing would start it again.
     if (leftAlone.has(shortName(name, stack))) continue;
     if (untouched.includes(shortName(name, stack))) {
       if (running.includes(name) || compareSpecs(Spec, kept.get(name) ?? {}, before.networks).length > 0)

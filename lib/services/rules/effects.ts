@@ -39,6 +39,8 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   lacksCredentials:   ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],
   leavesData:         ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   databaseLeavesData: ['refuse', 'keep',   'keep',   'keep',   'refuse', 'refuse'],
+  swapsDisk:          ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
+  newerCodeSwapsDisk: ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
   cannotOpenData:     ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
   losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   secondWriter:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
@@ -52,7 +54,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
 export type Ruling = { readonly finding: PlanFinding } & (
   | { readonly effect: MessageEffect; readonly text: Note }
   | { readonly effect: 'refuse'; readonly problem: ServiceProblem }
-  | { readonly effect: 'leave'; readonly service: string; readonly reason: string }
+  | { readonly effect: 'leave'; readonly finding: Objection; readonly service: string; readonly reason: string }
 );
 
 type Request = Pick<PlanIntent, 'command' | 'skip' | 'restored' | 'canAsk'>;

@@ -39,8 +39,12 @@ export type ObjectionKind =
   | 'lacksCredentials'
   /** A service would no longer see its data, which stays in its volume. */
   | 'leavesData'
-  /** As `leavesData`, for a healthy database server. */
+  /** As `leavesData`, for a database server that keeps its volume, but would look elsewhere for its data. */
   | 'databaseLeavesData'
+  /** A rollback would take a disk that may have served from a database, or swap it for the service's former disk. */
+  | 'swapsDisk'
+  /** As `swapsDisk`, for a service whose newer version could reach restored data if it stayed. */
+  | 'newerCodeSwapsDisk'
   /** The version of a database's image can't open the data. */
   | 'cannotOpenData'
   /** Data without a disk would end with its task. */
@@ -60,6 +64,8 @@ export interface Objection extends FindingOrigin {
   readonly warning?: string;
   /** Why a rollback leaves the service alone, as a clause after "because". @default what is wrong */
   readonly reason?: string;
+  /** The volumes that `--skip` must name before a rollback returns the service. @default none */
+  readonly keptVolumes?: readonly string[];
   /** @default `--skip` doesn't overrule the objection */
   readonly consent?: SkipConsent;
 }

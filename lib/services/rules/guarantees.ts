@@ -52,6 +52,7 @@ import { earlyChecks } from './start/early-checks.ts';
 import { ownNameInHealthCheck } from './start/own-host-name.ts';
 import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
 import { checkStorage } from './storage/check-storage.ts';
+import { checkReturnedDisks } from './storage/returned-disks.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { avoidFullMachines, forgetFullMachines } from './updates/avoid-full-machines.ts';
 import { checkIdentity } from './updates/check-engine.ts';
@@ -158,6 +159,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
   { check: checkStorage, stages: UNTIL_APPROVED }, // Safety 28: does each service keep its data?
+  { checkAll: checkReturnedDisks, commands: RETURNS, stages: UNTIL_APPROVED }, // Safety 28, 35
   { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?
   { check: checkWriters, stages: UNTIL_APPROVED }, // Safety 29: who writes to each disk?
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },

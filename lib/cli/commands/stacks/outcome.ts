@@ -106,6 +106,7 @@ function buildOutcomeJson(outcome: DeployOutcome, context: CommandContext): obje
     ...(jobs.length > 0 && { jobs }),
     ...(isReturn ? { until, restored: outcome.restored } : deployData),
     ...(outcome.kind !== 'written' && { services, addresses: outcome.addresses, failures, held }),
+    ...(outcome.kind === 'stopped' && { incomplete: outcome.incomplete }),
     release,
     rollback: undone && { ...buildOutcomeJson(undone, context), succeeded: undone.kind === 'running' },
   };

@@ -72,6 +72,7 @@ function describeUndo({ undo }: FailureReport): readonly string[] {
 
 function describeResult({ result }: UndoReport): readonly string[] {
   if (result.kind === 'failed') return [`The rollback has not succeeded: ${result.reason.replace(/\.$/, '')}.`];
+  if (result.kind === 'incomplete') return [`The rollback is incomplete: ${result.reason}.`, result.remedy];
   return [
     result.hasIdleService
       ? 'The services are as they were before this command.'
@@ -98,6 +99,10 @@ function formatNextStep(step: NextStep, { columns, now }: ReportLook): readonly 
       return [`To finish, run ${step.command === undefined ? 'the same command' : `\`${step.command}\``} again.`];
     case 'fix':
       return ['Fix the cause, and run `everswarm deploy` again.'];
+    case 'leaveData': {
+      const lead = `Only if you can do without the data in ${joinNames(step.volumes)}, finish the rollback with:`;
+      return [...wrapAfterLead('', lead, columns), `  ${step.command}`];
+    }
     case 'restore':
       return offerLines(step.offers, now, columns);
     default:

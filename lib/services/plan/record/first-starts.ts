@@ -185,12 +185,14 @@ export function nameIncompleteMark(records: DiskRecords, volume: string): string
   return disk && `everswarm-incomplete-${disk}`;
 }
 
-export function describeIncompleteDisk(volume: string): string {
+/** @param isReturn whether the warning is for a rollback, which never offers to delete a disk */
+export function describeIncompleteDisk(volume: string, isReturn: boolean): string {
+  const deletion = isReturn
+    ? ''
+    : `To begin again, remove that service, and run \`everswarm volumes delete ${volume}\`. `;
   return (
-    `the data in ${volume} may be incomplete, ` +
-    `because its service was interrupted while it set up the new disk. To begin again, remove that ` +
-    `service, and run \`everswarm volumes delete ${volume}\`. If nothing is missing, ` +
-    `deploy once with \`--skip ${volume}\``
+    `the data in ${volume} may be incomplete, because its service was interrupted while it set up the new disk. ` +
+    `${deletion}If nothing is missing, deploy once with \`--skip ${volume}\``
   );
 }
 

@@ -51,7 +51,7 @@ export async function readPast(
   const runs = volumeFacts === undefined ? [] : [...listPresentRuns(before, facts)];
 
   const cut = starts.flatMap((start) => (start.stage === 'cut' ? start.volumes : []));
-  const incomplete = planIncompleteMarks({ volumes, cut }, before, { records, skip: intent.skip });
+  const incomplete = planIncompleteMarks({ volumes, cut }, before, { records, intent });
   const marks = new Map([...planPrivateMarks(plan), ...listLoginMarks(plan, records), ...incomplete.marks]);
   const warnings = [...warnOfInterruptedStarts(plan, starts), ...incomplete.warnings];
   const firstStarts = listNextFirstStarts(plan, starts);
@@ -69,7 +69,7 @@ export async function readPast(
 function planIncompleteMarks(
   { volumes, cut }: Record<'volumes' | 'cut', readonly string[]>,
   { configs }: StackPlan['before'],
-  { records, skip }: { readonly records: StackPlanInput['cluster']['diskRecords']; readonly skip: readonly string[] },
+  { records, intent }: { readonly records: DiskRecords; readonly intent: StackPlanInput['intent'] },
 ) {
   const marks = new Map<string, boolean>();
   const warnings: string[] = [];
@@ -77,9 +77,9 @@ function planIncompleteMarks(
     const mark = nameIncompleteMark(records, volume);
     if (mark === undefined) continue;
     const isMarked = configs?.includes(mark) === true;
-    const isIncomplete = (isMarked || cut.includes(volume)) && !skip.includes(volume);
+    const isIncomplete = (isMarked || cut.includes(volume)) && !intent.skip.includes(volume);
     if (isIncomplete !== isMarked) marks.set(mark, isIncomplete);
-    if (isIncomplete) warnings.push(describeIncompleteDisk(volume));
+    if (isIncomplete) warnings.push(describeIncompleteDisk(volume, isReturnCommand(intent.command)));
   }
   return { marks, warnings };
 }

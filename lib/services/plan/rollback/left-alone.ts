@@ -11,7 +11,6 @@ import {
 } from '../../docker/service-spec.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import {
-  isServiceHealthy,
   listWrittenServiceChanges,
   type PlanSource,
   type StackChange,
@@ -29,8 +28,12 @@ import type { RollbackTarget } from './target.ts';
 export interface LeftAlone {
   /** A clause that follows "because". */
   readonly reason: string;
-  /** The service should have returned, so the rollback is incomplete without it. */
+  /** The service should have returned, but its former version can't start. */
   readonly isMissed: boolean;
+  /** The volumes that `--skip` must name for the service to return. @default none */
+  readonly keptVolumes?: readonly string[] | undefined;
+  /** The service doesn't exist now. @default false */
+  readonly isAbsent?: boolean;
 }
 
 /**
@@ -50,6 +53,8 @@ export async function planWhatCanReturn(
     const { plan, rulings: ofRules } = await planFromWrites(source, { ...answer, writes }, input);
     const rulings = [...ofRules, ...ruleOnFindings(findMissingNeeds(plan, target, answer), input.intent)];
     const further = listLeftAlone(rulings, plan).filter(([name]) => !leftAlone.has(name));
+    // A later plan would lack the former name of a renamed service, and so would miss this refusal.
+    refuseIfAny(stack, rulings.filter(({ finding }) => finding.kind === 'newerCodeSwapsDisk').flatMap(describeRefusal));
     if (further.length === 0) {
       const isFutile = plan.changes.length === 0 && !target.now.isBusy;
       const missed = [...leftAlone].filter(([, { isMissed }]) => isMissed && isFutile);
@@ -64,21 +69,24 @@ export async function planWhatCanReturn(
 
 type NamedLeftAlone = readonly [name: string, left: LeftAlone];
 
-export const describeLeftAlone = ([name, { reason }]: NamedLeftAlone) => `${name} stays as it is, because ${reason}`;
+export function describeLeftAlone([name, { reason, isAbsent }]: NamedLeftAlone): string {
+  return `${name} ${isAbsent ? 'is not created again' : 'stays as it is'}, because ${reason}`;
+}
 
 export function serviceOfWrite({ current, body }: DockerWrite, stack: string): string {
   return shortName(nameOf({ Spec: current?.Spec ?? body ?? {} }), stack);
 }
 
-function listLeftAlone(rulings: readonly Ruling[], { changes, before }: StackPlan): readonly NamedLeftAlone[] {
+function listLeftAlone(rulings: readonly Ruling[], { changes }: StackPlan): readonly NamedLeftAlone[] {
   const removed = changes.filter(({ verb }) => verb === 'remove');
   return rulings.flatMap((ruling): readonly NamedLeftAlone[] => {
     if (ruling.effect !== 'leave') return [];
     const { service, reason, finding } = ruling;
     const verb = changes.find(({ name }) => name === service)?.verb;
     if (verb === undefined) return [];
-    const staysDown = finding.kind === 'cannotOpenData' && !isServiceHealthy(before, service);
-    if (verb !== 'add') return [[service, { reason, isMissed: finding.kind === 'cannotStart' || staysDown }]];
+    const { kind, keptVolumes } = finding;
+    if (verb !== 'add' || kind === 'swapsDisk')
+      return [[service, { reason, keptVolumes, isMissed: kind === 'cannotStart', isAbsent: verb === 'add' }]];
     const standIn = { reason: `it may do the work of ${service}, which can't return`, isMissed: false };
     return [[service, { reason, isMissed: true }], ...removed.map(({ name }) => [name, standIn] as const)];
   });
@@ -88,7 +96,7 @@ function describeRefusal(ruling: Ruling): readonly string[] {
   if (ruling.effect !== 'refuse') return [];
   const { path, value, found, remedy } = ruling.problem;
   // The other remedies are edits of the Compose files, which a rollback doesn't read.
-  const advice = ruling.finding.kind === 'opensPath' ? `. Use ${remedy}` : '';
+  const advice = ['opensPath', 'newerCodeSwapsDisk'].includes(ruling.finding.kind) ? `. Use ${remedy}` : '';
   return [`${path[1]}${value === undefined ? '' : `: ${value}`} ${found}${advice}`];
 }
 

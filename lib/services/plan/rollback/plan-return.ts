@@ -117,8 +117,14 @@ export async function planReturn(
   const formerlyDeclared = unpackAskedSpecs(target.release).map(short);
   const source = { stack, tree: undefined, formerlyDeclared, ...splitNotes(notes) };
   const { plan, leftAlone } = await planWhatCanReturn(source, { ...answer, writes }, { target, input: options.input });
-  const keepsData = (spec: ServiceSpec): boolean =>
-    findUnsafeMount(spec) !== undefined && !mountsOf(spec).some(({ Source }) => restored.includes(Source ?? ''));
+  const keepsData = (spec: ServiceSpec): boolean => {
+    const present = mountsOf(answer.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec);
+    const isTodays = (source: string) => !restored.includes(source) && present.some(({ Source }) => Source === source);
+    return (
+      findUnsafeMount(spec) !== undefined &&
+      mountsOf(spec).every(({ Type, Source }) => Type !== 'volume' || !Source || isTodays(Source))
+    );
+  };
   const changesToOlderImages = plan.changes.filter(
     ({ spec = {}, differences }) => keepsData(spec) && differences.some(({ kind }) => kind === 'image'),
   );

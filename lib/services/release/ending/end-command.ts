@@ -154,6 +154,8 @@ function listRolledBack({ outcome }: CommandFailure, stack: string): readonly st
 }
 
 function describeUndo({ error, outcome }: UndoResult, failure: CommandFailure): UndoReport['result'] {
+  if (outcome?.kind === 'stopped' && outcome.incomplete !== undefined)
+    return { kind: 'incomplete', reason: outcome.error.message, remedy: outcome.error.remedy };
   if (error !== undefined || outcome === undefined) {
     const isSame = errorMessage(error) === errorMessage(failure.error);
     return { kind: 'failed', reason: isSame ? 'it has ended with the same error' : errorMessage(error) };

@@ -99,6 +99,8 @@ export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: bo
   if (undo.error === undefined) return [{ kind: 'fix' }, ...offerRestore(offers)];
   if (isOvertaken(undo)) return [inspectStack(stack)];
   if (errorCodeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
+  const withoutRepeat = adviseIfRepeatIsFutile(undo.outcome, `everswarm rollback ${stack}`);
+  if (withoutRepeat !== undefined) return [...withoutRepeat, ...offerRestore(offers)];
   if (isUnfinished(undo) || undo.hasBetterTarget)
     return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...offerRestore(undo.offers)];
   // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
@@ -106,6 +108,20 @@ export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: bo
   return undo.offers.length > 0
     ? [{ kind: 'fix' }, ...offerRestore(undo.offers)]
     : [inspectStack(stack), { kind: 'fix' }];
+}
+
+/** Chooses the next steps after an incomplete rollback, unless the same command can get further later on. */
+function adviseIfRepeatIsFutile(outcome: DeployOutcome | undefined, command: string): readonly NextStep[] | undefined {
+  const incomplete = outcome?.kind === 'stopped' ? outcome.incomplete : undefined;
+  if (incomplete === undefined || incomplete.some(({ state }) => state === 'waiting' || state === 'blocked'))
+    return undefined;
+  const volumes = [...new Set(incomplete.flatMap((one) => one.volumes))];
+  // The error names the remedy that loses no data.
+  return volumes.length === 0 ? [] : [{ kind: 'leaveData', command: withSkipFlags(command, volumes), volumes }];
+}
+
+export function withSkipFlags(command: string, volumes: readonly string[] = []): string {
+  return [command, ...volumes.map((volume) => `--skip ${volume}`)].join(' ');
 }
 
 /** The commands that can follow a rollback. */
@@ -120,6 +136,8 @@ export function adviseAfterRollback(
   failure: CommandFailure,
   { command, further, offers }: RollbackCommands,
 ): readonly NextStep[] {
+  const withoutRepeat = adviseIfRepeatIsFutile(failure.outcome, command);
+  if (withoutRepeat !== undefined) return withoutRepeat.length > 0 ? withoutRepeat : offerRestore(offers);
   // Suggests running the rollback again if it has no clear result, or if it has ended before it could start the earlier
   // version, in which case there is no `outcome`.
   if (isUnfinished(failure) || failure.outcome === undefined) return [{ kind: 'repeat', command }];
@@ -146,7 +164,7 @@ export function adviseAfterRestartOrScale(
 /** Picks the suggested command that the diagnosis offers before a corrected deployment, if there is one. */
 export function chooseRescueCommand(steps: readonly NextStep[]): string | undefined {
   const commands = steps.flatMap((step) => {
-    if (step.kind === 'restore' || step.kind === 'fix') return [];
+    if (step.kind === 'restore' || step.kind === 'fix' || step.kind === 'leaveData') return [];
     return step.kind === 'inspect' || step.kind === 'rollBackFurther' ? [] : (step.command ?? []);
   });
   return commands[0];

@@ -17,7 +17,13 @@ import { type DiskMount, findDiskRefusals, listDiskMountsOfService } from './ref
 import { collectSwarmServices, findServicesMounting, isOfStack, type WrittenService } from './services.ts';
 import { findStayingDisks } from './staying.ts';
 import { describeRestartCondition, withDisks, withRunningSizes } from './with-disks.ts';
-import { describeBackupCost, describeReplacedDisk, describeTotalDiskCost, formatDiskCost } from './words.ts';
+import {
+  describeBackupCost,
+  describeKeptDisk,
+  describeReplacedDisk,
+  describeTotalDiskCost,
+  formatDiskCost,
+} from './words.ts';
 
 /** Gives the named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
 export const adjustVolumes: StackRule = (context) => {
@@ -52,7 +58,7 @@ function giveDisks(
     ...changed.notes.map((note) => `${name}: ${note}`),
     ...(disks.length === 0 ? [] : listRestartNotes(context, decided)),
     ...disks.flatMap((disk) => listDiskNotes(service, disk, decided)),
-    ...noteUnusedDisks(decided),
+    ...noteUnusedDisks(decided, context),
     ...noteTotalPrice(decided),
     ...volumesOf([service]).flatMap((volume) => noteUnsharedVolume(volume, decided)),
   ];
@@ -208,14 +214,17 @@ function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
 }
 
 /** Notes the disks whose last mount the deployment removes. */
-function noteUnusedDisks({ services, facts }: VolumeDecisions): readonly string[] {
+function noteUnusedDisks({ services, facts }: VolumeDecisions, { tree }: RuleContext): readonly string[] {
   const before = services.running.filter((one) => isOfStack(one, services.stack));
   const isReplaced = (volume: string): boolean =>
     services.written.some(
       ({ before: was, mounts }) =>
         was && volumeMountOf(was, volume) && mounts.some((one) => !volumeMountOf(was, one.volume)),
     );
-  return findStayingDisks(before, [...services.written, ...services.others], facts).map(({ volume, sizeGiB, words }) =>
+  const unused = findStayingDisks(before, [...services.written, ...services.others], facts);
+  // Only Compose files give a disk up. A disk that a rollback leaves behind has the newest data.
+  if (tree === undefined) return unused.map(({ volume, sizeGiB }) => describeKeptDisk(volume, sizeGiB, facts));
+  return unused.map(({ volume, sizeGiB, words }) =>
     isReplaced(volume) ? describeReplacedDisk(volume, sizeGiB, facts) : words,
   );
 }

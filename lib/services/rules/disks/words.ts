@@ -40,7 +40,7 @@ export function describeReplacedDisk(volume: string, sizeGiB: number, facts: Pri
   return `${describeKeptDisk(volume, sizeGiB, facts)}; keep it until the other volume has all the data that you need`;
 }
 
-function describeKeptDisk(volume: string, sizeGiB: number, facts: Prices): string {
+export function describeKeptDisk(volume: string, sizeGiB: number, facts: Prices): string {
   const { month } = diskPrice({ sizeGiB }, facts.backup, facts.prices);
   const price =
     facts.backup === undefined

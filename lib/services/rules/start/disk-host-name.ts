@@ -42,7 +42,7 @@ export function chooseDiskHostName(service: PlannedService, context: RuleContext
 }
 
 /** templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step. */
-function toPlainHostName(serviceName: string): string {
+export function toPlainHostName(serviceName: string): string {
   return serviceName.replaceAll(/[_.]/g, '-');
 }
 

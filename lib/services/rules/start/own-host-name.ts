@@ -43,7 +43,7 @@ function findOwnNameInCheck(service: PlannedService, image: InspectedImage | und
   return findHostsInCommand(command).find((host) => names.includes(host));
 }
 
-function withCheckOnLoopback(spec: ServiceSpec, name: string): ServiceSpec {
+export function withCheckOnLoopback(spec: ServiceSpec, name: string): ServiceSpec {
   return withValue(spec, TEST, withHost(healthCheckOf(spec).Test ?? [], name, LOOPBACK));
 }
 

@@ -143,7 +143,7 @@ function judgeMissingData(data: ExpectedData, service: PlannedService, state: Pl
   if (use.isDropped) return isNeeded ? [noteDroppedData(data, service)] : [];
   if (!isNeeded) {
     const lacksKeptFolder = isOwnKeptFolder(data, state) && findFixedMountAt(service, use.path, state) === undefined;
-    return lacksKeptFolder ? [asWarning(describeUnusedKeptFolder(data))] : [];
+    return lacksKeptFolder ? [asWarning(describeUnusedKeptFolder(data, state))] : [];
   }
   // Demanding the mount would not help here, because `deploy` refuses a second stack that writes to one volume.
   const writer = findWriterInOtherStack(volume, state);

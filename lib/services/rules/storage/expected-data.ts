@@ -53,7 +53,7 @@ function listMountedData({ name, current = {} }: PlannedService, state: PlannedS
 }
 
 /** Whether a mounted volume may hold data. A disk that the controller has not created yet holds none. */
-function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
+export function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
   const record = volumes?.records.get(volume);
   const isNotCreatedYet = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
   return kind === 'local' || (kind === 'disk' && !isNotCreatedYet);
@@ -209,7 +209,7 @@ function listStoragePaths({ name, spec }: PlannedService, { results }: PlannedSt
   return [...mounts.map(({ target }) => normalizeMountPath(target)), ...guardedIn(spec).roots];
 }
 
-function overlaps(one: string, other: string): boolean {
+export function overlaps(one: string, other: string): boolean {
   return one !== '' && other !== '' && (pathBelow(one, other) !== undefined || pathBelow(other, one) !== undefined);
 }
 

@@ -1,6 +1,6 @@
 import { isServiceHealthy, type ServiceProblem } from '../../model/stack-plan.ts';
+import { findStandingRelease, numberReleases } from '../../swarm/history.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
-import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { Objection } from '../findings.ts';
 import { listServerDataPlaces } from '../inventory/database-folder.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
@@ -21,28 +21,27 @@ export function objectToLeftData(
   service: Omit<PlannedService, 'entry'>,
   context: RuleContext,
 ): Objection {
-  const volumes = [volume, ...listReplacingVolumes(service)];
-  const isRestored = volumes.some((one) => context.intent.restored.includes(one));
+  // `checkReturnedDisks` decides about the volumes that a rollback takes away altogether.
+  const keepsVolume = mountsVolume(service.spec, volume) && !context.intent.restored.includes(volume);
+  const hidesDatabase = keepsVolume && hasServedDatabaseFrom(volume, service, context);
   return {
-    kind: servesDatabaseFrom(volume, service, context) && !isRestored ? 'databaseLeavesData' : 'leavesData',
+    kind: hidesDatabase ? 'databaseLeavesData' : 'leavesData',
+    keptVolumes: [volume],
     problem,
     ...(warning && { warning }),
-    reason: `it is a healthy database, and its former version would not see the present data in ${volume}`,
+    reason: `its former version would not see the present database in ${volume}`,
     consent: { volume, when, warning },
   };
 }
 
-/** Lists the volumes that a service gets in the place of its present ones. */
-function listReplacingVolumes({ spec, current }: Omit<PlannedService, 'entry'>): readonly string[] {
-  return volumesOf([outlineOf(spec)]).filter((volume) => !mountsVolume(current, volume));
-}
-
-function servesDatabaseFrom(
+function hasServedDatabaseFrom(
   volume: string,
   { name, current }: Omit<PlannedService, 'entry'>,
   { before, evidence }: RuleContext,
 ): boolean {
-  if (current === undefined || !isServiceHealthy(before, name)) return false;
+  const hasServed =
+    isServiceHealthy(before, name) || findStandingRelease(numberReleases(before.kept))?.verdict === 'served';
+  if (current === undefined || !hasServed) return false;
   const places = listServerDataPlaces({ spec: current, image: imageOfTasks(evidence.tasks.get(name) ?? []) });
   return places.some((place) => place.volume === volume);
 }

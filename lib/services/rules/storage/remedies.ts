@@ -71,8 +71,12 @@ function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly
   });
 }
 
-export function describeUnusedKeptFolder({ volume, use: { service, path } }: ExpectedData): string {
+export function describeUnusedKeptFolder(
+  { volume, use: { service, path } }: ExpectedData,
+  { tree }: RuleContext,
+): string {
   const line = `the line ${formatContainerPathLine(service, path || '/PATH', 'volume')} at the top level`;
-  const remedy = `To use that data, add ${line}. Or else run \`everswarm volumes delete ${volume}\``;
+  const deletion = tree === undefined ? '' : `. Or else run \`everswarm volumes delete ${volume}\``;
+  const remedy = `To use that data, add ${line}${deletion}`;
   return `${service} runs without ${volume}, which has its data of ${path || 'a folder'}. ${remedy}`;
 }

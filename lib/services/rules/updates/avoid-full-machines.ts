@@ -30,7 +30,7 @@ function listAvoidedMachines(spec: ServiceSpec | undefined): readonly string[] {
  * Returns the service's spec with placement constraints that exclude these full machines, instead of the machines that
  * were excluded before.
  */
-function withAvoidedMachines(spec: ServiceSpec, machines: readonly string[]): ServiceSpec {
+export function withAvoidedMachines(spec: ServiceSpec, machines: readonly string[]): ServiceSpec {
   const former = listAvoidedMachines(spec).map(formatExclusion);
   if (former.length === 0 && machines.length === 0) return spec;
   const constraints = [...constraintsOf(spec).filter((one) => !former.includes(one)), ...machines.map(formatExclusion)];

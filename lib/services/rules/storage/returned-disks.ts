@@ -1,0 +1,127 @@
+/**
+ * Safety 28 in a rollback: no service swaps a disk that may have served for its former disk, because new writes would
+ * then split the data between the two. It doesn't matter whether the service runs, crashes or is stopped.
+ */
+
+import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { imageOfTasks } from '../../swarm/look.ts';
+import { staysUp } from '../../swarm/specs/check-settings.ts';
+import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
+import { isRun } from '../../swarm/specs/job-template.ts';
+import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { copiedFolderOf } from '../disks/copy-steps.ts';
+import type { Objection, PlanFindings } from '../findings.ts';
+import { findDatabaseFolder, listServerDataPlaces } from '../inventory/database-folder.ts';
+import { imageNameOf } from '../inventory/describe-service.ts';
+import { mountsVolume } from '../inventory/owned-disks.ts';
+import type { PlannedState } from '../result/planned-state.ts';
+import type { PlannedService } from '../rule.ts';
+import { listNewerSettings } from '../settings/newer-settings.ts';
+import { hasData, overlaps } from './expected-data.ts';
+
+/** A service as it is before the rollback. */
+interface PresentService {
+  readonly name: string;
+  readonly spec: ServiceSpec;
+  /** The executable of its database server, if that is known. */
+  readonly server: string | undefined;
+  readonly databaseVolumes: readonly string[];
+}
+
+export function checkReturnedDisks(state: PlannedState): PlanFindings {
+  const removed = state.pruned.filter((spec) => !isRun(spec)).map((spec) => describePresent(spec, state));
+  return state.planned.flatMap((former) => {
+    const successors =
+      former.current === undefined
+        ? removed.filter((present) => mayBeRenamed(present, former, state))
+        : [describePresent(former.current, state)];
+    return successors.flatMap((present) => objectToSwap(present, former, state));
+  });
+}
+
+function describePresent(spec: ServiceSpec, { stack, evidence, owned }: PlannedState): PresentService {
+  const name = shortName(nameOf({ Spec: spec }), stack);
+  const service = { spec, image: imageOfTasks(evidence.tasks.get(name) ?? []) ?? evidence.images.get(name) };
+  // A service that is down has no container to inspect, so only the record may know that its image is a database.
+  const recorded = [...owned.remembered.values()].filter(
+    ({ volume, uses, databases = [] }) =>
+      mountsVolume(spec, volume) && databases.length > 0 && uses.length === 1 && uses[0]?.service === name,
+  );
+  const databaseVolumes = [...listServerDataPlaces(service), ...recorded].map(({ volume }) => volume);
+  return { name, spec, server: findDatabaseFolder(service)?.server, databaseVolumes };
+}
+
+/** Whether a service that the rollback removes may be one that it adds, under a newer name. */
+function mayBeRenamed(present: PresentService, { name, spec }: PlannedService, { evidence }: PlannedState): boolean {
+  if (staysUp(spec) !== staysUp(present.spec)) return false;
+  const server = findDatabaseFolder({ spec, image: evidence.images.get(name) })?.server;
+  if (server !== undefined && server === present.server) return true;
+  if (server === present.server && imageNameOf(spec) === imageNameOf(present.spec)) return true;
+  return listDataMounts(spec).some((one) => listDataMounts(present.spec).some((other) => sharePath(one, other)));
+}
+
+/** Read-only mounts count too, because a web server must keep showing the files that its app writes. */
+function listDataMounts(spec: ServiceSpec): readonly VolumeMount[] {
+  const outline = outlineOf(spec);
+  return copiedFolderOf(spec) === undefined ? outline.mounts.filter((one) => !isDisposableMount(outline, one)) : [];
+}
+
+function sharePath(one: VolumeMount, other: VolumeMount): boolean {
+  return overlaps(normalizeMountPath(one.target), normalizeMountPath(other.target));
+}
+
+/** Lists the mounts whose volume the other spec lacks, or replaces with another volume at that path. */
+function listMountsMissingIn(other: ServiceSpec, spec: ServiceSpec): readonly VolumeMount[] {
+  return listDataMounts(spec).filter(({ volume, target }) => {
+    const atPath = outlineOf(other).mounts.find((one) => normalizeMountPath(one.target) === normalizeMountPath(target));
+    return atPath === undefined ? !mountsVolume(other, volume) : atPath.volume !== volume;
+  });
+}
+
+function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: PlannedState): readonly string[] {
+  const { skip, restored } = state.intent;
+  const lost = listMountsMissingIn(former, present.spec);
+  const regained = listMountsMissingIn(present.spec, former);
+  // A release can change the path together with the disk, as PostgreSQL 18 demands.
+  const regainedElsewhere = regained.filter((one) => !lost.some((other) => sharePath(one, other)));
+  const mustKeep = (mount: VolumeMount): boolean => {
+    const { volume, kind } = mount;
+    if (!hasData(mount, state) || state.cluster.unservedVolumes?.has(volume) || skip.includes(volume)) return false;
+    const atPath = regained.filter((one) => sharePath(one, mount));
+    const replacements = atPath.length > 0 ? atPath : regainedElsewhere;
+    if ([mount, ...replacements].some((one) => restored.includes(one.volume))) return false;
+    return (kind === 'disk' && replacements.length > 0) || present.databaseVolumes.includes(volume);
+  };
+  return [...new Set(lost.filter(mustKeep).map(({ volume }) => volume))];
+}
+
+function objectToSwap(present: PresentService, former: PlannedService, state: PlannedState): readonly Objection[] {
+  const volumes = listVolumesToKeep(present, former.spec, state);
+  if (volumes.length === 0) return [];
+  const names = volumes.join(' and ');
+  const flags = `\`${volumes.map((volume) => `--skip ${volume}`).join(' ')}\``;
+  const advice = `To do without that data, add ${flags} to the rollback`;
+  const objection: Objection = {
+    kind: isNewerCode(present, former.spec, state) ? 'newerCodeSwapsDisk' : 'swapsDisk',
+    service: present.name,
+    problem: {
+      path: ['volumes'],
+      found: `must stay as it is to keep its data in ${names}, so its newer version would run on the restored data`,
+      remedy: `${flags} to do without the data in ${names}, or roll back without \`--restore\``,
+    },
+    reason: `its former version would not see the data that may have been written to ${names}. ${advice}`,
+    keptVolumes: volumes,
+  };
+  if (former.name === present.name) return [objection];
+  const reason = `it would not see the data that ${present.name} may have written to ${names}`;
+  return [objection, { ...objection, kind: 'swapsDisk', service: former.name, reason }];
+}
+
+/** An app can reach restored data through any other service, whereas a database server opens only its own volumes. */
+function isNewerCode(present: PresentService, former: ServiceSpec, { intent, before }: PlannedState): boolean {
+  const { spec, databaseVolumes } = present;
+  if (databaseVolumes.length > 0 && !intent.restored.some((volume) => mountsVolume(spec, volume))) return false;
+  const hasNewerImage = compareSpecs(spec, former, before.networks).some(({ kind }) => kind === 'image');
+  return hasNewerImage || listNewerSettings(spec, former, before).length > 0;
+}
