@@ -89,6 +89,6 @@ function adviseOnUnreturned({ service, state, volumes }: UnreturnedService, stac
     case 'missing':
       return `Deploy Compose files in which the other services use the service that has ${disks} now.`;
     case 'newer':
-      return `Deploy Compose files in which ${service} keeps its image and ${disks}, with settings that fit the other services.`;
+      return `Deploy Compose files in which ${service} keeps ${disks}, with settings that fit the other services.`;
   }
 }

@@ -168,7 +168,7 @@ function hasMatchingImage({ volume, use }: UsedVolume, { name, spec }: PlannedSe
  */
 function hadOwnDisk({ name }: PlannedService, path: string, { owned }: PlannedState): boolean {
   return [...owned.remembered.values()].some(({ uses }) =>
-    uses.some((use) => use.service === name && overlaps(use.path, path)),
+    uses.some((use) => use.service === name && doPathsOverlap(use.path, path)),
   );
 }
 
@@ -188,11 +188,11 @@ function isNewcomer({ name, current }: PlannedService, { inventory }: PlannedSta
 export function findMountForPath(path: string, { spec }: PlannedService): VolumeMount | undefined {
   const deepestFirst = outlineOf(spec).mounts.toSorted((a, b) => b.target.length - a.target.length);
   const above = deepestFirst.find(({ target }) => pathBelow(normalizeMountPath(target), path) !== undefined);
-  return above ?? deepestFirst.find(({ target }) => overlaps(normalizeMountPath(target), path));
+  return above ?? deepestFirst.find(({ target }) => doPathsOverlap(normalizeMountPath(target), path));
 }
 
 function storesAt(path: string, service: PlannedService, state: PlannedState): boolean {
-  return listStoragePaths(service, state).some((other) => overlaps(other, path));
+  return listStoragePaths(service, state).some((other) => doPathsOverlap(other, path));
 }
 
 /**
@@ -209,7 +209,7 @@ function listStoragePaths({ name, spec }: PlannedService, { results }: PlannedSt
   return [...mounts.map(({ target }) => normalizeMountPath(target)), ...guardedIn(spec).roots];
 }
 
-export function overlaps(one: string, other: string): boolean {
+export function doPathsOverlap(one: string, other: string): boolean {
   return one !== '' && other !== '' && (pathBelow(one, other) !== undefined || pathBelow(other, one) !== undefined);
 }
 

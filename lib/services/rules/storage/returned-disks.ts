@@ -18,7 +18,7 @@ import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { listNewerSettings } from '../settings/newer-settings.ts';
-import { hasData, overlaps } from './expected-data.ts';
+import { doPathsOverlap, hasData } from './expected-data.ts';
 
 /** A service as it is before the rollback. */
 interface PresentService {
@@ -68,7 +68,7 @@ function listDataMounts(spec: ServiceSpec): readonly VolumeMount[] {
 }
 
 function sharePath(one: VolumeMount, other: VolumeMount): boolean {
-  return overlaps(normalizeMountPath(one.target), normalizeMountPath(other.target));
+  return doPathsOverlap(normalizeMountPath(one.target), normalizeMountPath(other.target));
 }
 
 /** Lists the mounts whose volume the other spec lacks, or replaces with another volume at that path. */
