@@ -202,6 +202,14 @@ describe("the pace of EC2's own work", () => {
     assert.deepEqual(lab.region.faults, []);
   });
 
+  it('cuts the power of a machine whose stop skips the shutdown', async () => {
+    const lab = labRegion();
+    const id = await launched(lab, (await network(lab)).subnetA);
+    await lab.ec2.stopInstances({ InstanceIds: [id], SkipOsShutdown: true });
+    await lab.region.idle();
+    assert.ok(lab.fleet.log.includes(`stop ${id} kill`));
+  });
+
   it('starts no system on an instance that ended, stopped or lost its host before', async () => {
     const lab = labRegion({ firmwareMilliseconds: 10_000, powerCutNoticeMilliseconds: 60_000 });
     const { subnetA } = await network(lab);
