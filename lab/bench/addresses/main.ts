@@ -3,13 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { IngressSpec } from '../../../lib/spec/spec.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
-import { waitUntilWhole } from '../../demo/heal.ts';
 import { Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
 import { DEFAULT_DOCKER, dockerRelease } from '../../machines/image/recipe.ts';
 import { commit } from '../roll/commit.ts';
 import { withLab } from '../with-lab.ts';
 import { addDomain } from './add-domain.ts';
+import { machineOf } from './machine-of.ts';
 import { replaceAll } from './replace-all.ts';
 import { declare, HOST, Shop } from './shop.ts';
 import { SteadyClient } from './steady-client.ts';
@@ -51,14 +51,6 @@ async function runBenchmark(directory: string, progress: Progress): Promise<void
       await waitUntilSettled(stage, progress);
     });
   }
-  progress.heading('Killing machines without a warning');
-  for (const role of ['worker', 'manager', 'leader'] as const) {
-    await shop.during(`a dead ${role}`, async () => {
-      await stage.kill(await machineOf(stage, role));
-      await sleep(10_000);
-      await waitUntilWhole(stage, 'the cluster is whole', progress);
-    });
-  }
   progress.heading('Sending 1,000 requests a second');
   const before = await machineOf(stage, 'leader');
   await Promise.all(
@@ -71,14 +63,6 @@ async function runBenchmark(directory: string, progress: Progress): Promise<void
   const after = await machineOf(stage, 'leader');
   progress.say(before === after ? 'the Swarm kept its leader' : `the Swarm changed its leader: ${before} → ${after}`);
   stage.close();
-}
-
-async function machineOf(stage: Stage, role: 'worker' | 'manager' | 'leader'): Promise<string> {
-  const status = { worker: '', manager: 'Reachable', leader: 'Leader' }[role];
-  const nodes = (await stage.engines.nodes()) ?? [];
-  const found = nodes.find(({ managerStatus }) => managerStatus === status);
-  if (found === undefined) throw new Error(`The Swarm has no ${role}.`);
-  return found.hostname;
 }
 
 /** Waits until the controller has nothing left to do. */

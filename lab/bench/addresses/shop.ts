@@ -5,7 +5,7 @@ import type { ClusterSpec, IngressSpec } from '../../../lib/spec/spec.ts';
 import { runEverswarm } from '../../cli/run-everswarm.ts';
 import type { Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
-import { type Requests, SteadyClient } from './steady-client.ts';
+import { describeRequests, type Requests, SteadyClient } from './steady-client.ts';
 
 export const HOST = 'shop.example.com';
 
@@ -126,11 +126,7 @@ export class Shop implements AsyncDisposable {
     await using client = new SteadyClient(this.address, HOST, this.#stage.lab.state.authorities);
     await change();
     const requests = await client.stop();
-    const [first, last] = [requests.failures[0], requests.failures.at(-1)];
-    const span =
-      first === undefined || last === undefined ? '' : `, within ${((last.at - first.at) / 1000).toFixed(1)} s`;
-    this.#progress.say(`${what}: ${requests.failures.length} of ${requests.sent} requests failed${span}`);
-    for (const why of new Set(requests.failures.map((failure) => failure.why))) this.#progress.say(`  ${why}`);
+    this.#progress.say(`${what}: ${describeRequests(requests)}`);
     return requests;
   }
 

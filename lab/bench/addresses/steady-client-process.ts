@@ -9,13 +9,14 @@ import type { Requests } from './steady-client.ts';
  * as browsers do.
  */
 const TIMEOUT_MS = 15_000;
+const STALL_MS = 3_000;
 
 const [address = '', host = '', interval = '', maxOpen = 'Infinity'] = process.argv.slice(2);
 
 /** Resumes TLS sessions, as browsers do. Full handshakes would take a quarter of the lab's processor time. */
 const agent = new Agent({ keepAlive: false, secureContext: createSecureContext() });
 
-let [sent, secure] = [0, 0];
+let [sent, secure, stalled] = [0, 0, 0];
 const failures: { at: number; why: string }[] = [];
 const open = new Set<Promise<void>>();
 
@@ -64,6 +65,7 @@ const timer = setInterval(() => {
   const pending: Promise<void> = request().then((why) => {
     open.delete(pending);
     if (why !== undefined) failures.push({ at, why });
+    else if (Date.now() - at > STALL_MS) stalled += 1;
   });
   open.add(pending);
 }, Number(interval));
@@ -71,7 +73,7 @@ const timer = setInterval(() => {
 process.stdin.resume().once('end', () => {
   clearInterval(timer);
   void Promise.all(open).then(() => {
-    const report: Requests = { sent, secure, failures: failures.toSorted((one, other) => one.at - other.at) };
+    const report: Requests = { sent, secure, stalled, failures: failures.toSorted((one, other) => one.at - other.at) };
     process.stdout.write(`${JSON.stringify(report)}\n`);
   });
 });

@@ -8,10 +8,20 @@ const Requests = z.object({
   sent: z.number(),
   /** How many were redirected to HTTPS and answered there. */
   secure: z.number(),
+  /** How many succeeded, but took more than three seconds. */
+  stalled: z.number(),
   /** In the order in which they began. */
   failures: z.array(z.object({ /** Milliseconds since the epoch. */ at: z.number(), why: z.string() })),
 });
 export type Requests = Readonly<z.infer<typeof Requests>>;
+
+export function describeRequests({ sent, stalled, failures }: Requests): string {
+  const counts = `${failures.length} of ${sent} requests failed, and ${stalled} more stalled`;
+  const [first, last] = [failures[0], failures.at(-1)];
+  if (first === undefined || last === undefined) return counts;
+  const causes = [...Map.groupBy(failures, ({ why }) => why)].map(([why, { length }]) => `${length} × ${why}`);
+  return `${counts}. The failures began within ${((last.at - first.at) / 1000).toFixed(1)} s: ${causes.join(', ')}`;
+}
 
 export interface Pace {
   /** The milliseconds between two requests. */

@@ -20,10 +20,10 @@ const EXAMPLE = join(import.meta.dirname, '../../../examples/one-machine');
 const CADDYFILE = 'caddy/Caddyfile';
 /** The only change to the example. With it, Caddy knows no other authority. */
 const LAB_AUTHORITY = `{\n\tacme_ca ${ACME_URL}\n\tacme_ca_root /etc/caddy/acme.crt\n}\n`;
-const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant] [--releases 10]
+const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant] [--releases 10] [--only-kill]
 
 Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Makes good and broken releases, and
-kills the machine. Needs root on Linux, and micromamba for Caddy.
+kills the machine. --only-kill leaves out the releases. Needs root on Linux, and micromamba for Caddy.
 
 Exit codes: 0 the first certificate served all the time, 1 a check failed.`;
 
@@ -103,20 +103,7 @@ async function breakSite(project: Project, outside: Outside): Promise<void> {
   await project.git('revert', '--no-edit', 'HEAD');
 }
 
-async function play(stage: Stage, project: Project, outside: Outside): Promise<void> {
-  progress.heading('Deploying the example');
-  await cp(EXAMPLE, project.folder, { recursive: true });
-  await project.commit({
-    [CADDYFILE]: LAB_AUTHORITY + (await readFile(join(EXAMPLE, CADDYFILE), 'utf8')),
-    'caddy/acme.crt': await outside.serverCertificate(),
-  });
-  await edit(project, 'compose.yaml', [/ {4}deploy:\n.*everswarm\.host.*\n.*\n/, '    # no label\n']);
-  assert.match((await project.deploy()).text, /nothing checks shop\.example\.com.*add to app/);
-  const { serial } = await answer(outside, 'Hello');
-  assert.equal((await outside.visit('--header', 'X-Forwarded-For: 192.0.2.1')).page, `Hello, ${CLIENT}`);
-  assert.equal(await outside.redirect('/cart?item=1'), `https://${DOMAIN}/cart?item=1`);
-  progress.say(`the certificate has the serial ${serial}, and the app sees the client ${CLIENT}`);
-
+async function makeReleases(project: Project, outside: Outside): Promise<void> {
   progress.heading('Adding the label, also for a host without a certificate');
   const tasks = await project.tasks();
   await edit(project, 'compose.yaml', [
@@ -141,13 +128,31 @@ async function play(stage: Stage, project: Project, outside: Outside): Promise<v
   await project.commit({ [CADDYFILE]: `${DOMAIN} {\n\treverse_prxy app:8080\n}\n` });
   assert.equal((await project.deploy()).code, 1);
   assert.equal((await outside.visit()).page, `Welcome, ${CLIENT}`);
+}
+
+async function play(stage: Stage, project: Project, outside: Outside): Promise<void> {
+  progress.heading('Deploying the example');
+  await cp(EXAMPLE, project.folder, { recursive: true });
+  await project.commit({
+    [CADDYFILE]: LAB_AUTHORITY + (await readFile(join(EXAMPLE, CADDYFILE), 'utf8')),
+    'caddy/acme.crt': await outside.serverCertificate(),
+  });
+  await edit(project, 'compose.yaml', [/ {4}deploy:\n.*everswarm\.host.*\n.*\n/, '    # no label\n']);
+  assert.match((await project.deploy()).text, /nothing checks shop\.example\.com.*add to app/);
+  const { serial } = await answer(outside, 'Hello');
+  assert.equal((await outside.visit('--header', 'X-Forwarded-For: 192.0.2.1')).page, `Hello, ${CLIENT}`);
+  assert.equal(await outside.redirect('/cart?item=1'), `https://${DOMAIN}/cart?item=1`);
+  progress.say(`the certificate has the serial ${serial}, and the app sees the client ${CLIENT}`);
+
+  if (!values['only-kill']) await makeReleases(project, outside);
+  const { page } = await outside.visit();
 
   progress.heading('Killing the machine');
   for (const { id } of await stage.machines.running('managers')) await stage.kill(id);
   const killedAt = progress.seconds;
-  const after = await answer(outside, 'Welcome', 400);
+  const after = await answer(outside, page, 400);
   progress.say(`the site paused for ${Math.round(progress.seconds - killedAt)} s`);
-  assert.deepEqual({ ...after, orders: outside.orders }, { page: `Welcome, ${CLIENT}`, serial, orders: 1 });
+  assert.deepEqual({ ...after, orders: outside.orders }, { page, serial, orders: 1 });
   progress.say(`the certificate still has the serial ${after.serial}, after ${outside.orders} order`);
 }
 
@@ -175,6 +180,7 @@ const { values } = parseArgs({
   options: {
     pace: { type: 'string', default: 'ec2' },
     releases: { type: 'string', default: '10' },
+    'only-kill': { type: 'boolean' },
     help: { type: 'boolean' },
   },
 });

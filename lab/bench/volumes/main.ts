@@ -21,7 +21,7 @@ import { STRANDED } from './stranded.ts';
 /**
  * Measures what PostgreSQL loses, and how long it takes no writes, while its machines come and go:
  * `npm run bench -- volumes [SCENARIO…] [--rounds N] [--pace ec2|instant] [--docker oldest|recent|newest]`. Needs real
- * engines, so root on Linux.
+ * engines, so root on Linux. A scenario that is named twice runs twice.
  */
 const NAME = `bench-volumes-${process.pid}`;
 
@@ -90,8 +90,9 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 const rounds = z.coerce.number().int().positive().parse(values.rounds);
+const wanted = positionals.length === 0 ? names : positionals;
 const chosen = all
-  .filter(({ name }) => positionals.length === 0 || positionals.includes(name))
+  .flatMap((scenario) => wanted.filter((name) => name === scenario.name).map(() => scenario))
   .flatMap((scenario) => Array.from({ length: rounds }, () => scenario));
 const progress = new Progress(process.stdout, { coloured: false });
 await withLab(
