@@ -75,6 +75,27 @@ describe('a database that has moved to a new disk', () => {
     assert.equal(databaseOf('db'), 2);
   });
 
+  it('keeps that disk if it has worked after a failed first start', async () => {
+    const { run, world, databaseOf } = await openShop();
+    let starts = 0;
+    world.swarm.on('start', (task) => {
+      if (task.spec.TaskTemplate?.ContainerSpec?.Image?.includes('postgres:17') && ++starts === 1)
+        task.program = { ...task.program, phaseAt: (age: number) => (age < 2 ? 'starting' : 'failed') };
+    });
+    await run(0, `${UPGRADE} --no-wait`, compose({ web: site('app:2'), db: server('postgres:17', `data17:${PG}`) }));
+    await world.rest(60);
+    await run(0, 'rollback shop');
+    assert.equal(databaseOf('db'), 2);
+  });
+
+  it('keeps that disk if only a later release has never worked on it', async () => {
+    const { run, databaseOf } = await openShop();
+    await run(0, UPGRADE, upgraded());
+    await run(1, 'deploy shop', upgraded({ more: BROKEN }));
+    await run(3, 'rollback shop --to 1');
+    assert.equal(databaseOf('db'), undefined);
+  });
+
   it('keeps its new name, which the corrected files can use', async () => {
     const { run, databaseOf } = await openShop();
     await run(0, UPGRADE, upgraded({ name: 'pg' }));
@@ -85,6 +106,15 @@ describe('a database that has moved to a new disk', () => {
 });
 
 describe('an app that has moved to new disks', () => {
+  it('keeps a new disk that it has mounted at another path', async () => {
+    const { run, put, has } = await openCluster();
+    await run(0, 'deploy shop', compose({ files: server('app:1', 'old:/uploads') }));
+    await run(0, 'deploy shop --skip shop_old', compose({ files: server('app:2', 'new:/media') }));
+    put('files', '/media/invoice.pdf');
+    await run(0, 'rollback shop');
+    assert.ok(has('files', '/media/invoice.pdf'));
+  });
+
   for (const name of ['files', 'store']) {
     it(`stops a restore as ${name}, until the command names each disk`, async () => {
       const { run, imageOf } = await openCluster();

@@ -158,6 +158,14 @@ describe("data in a container's own files", () => {
     assert.deepEqual([changes, problems], [[], '']);
   });
 
+  it('stops a deployment if Redis has an append-only file there', async () => {
+    const redis = containerSeen({
+      own: [{ file: '/queue/appendonly.aof', folder: '/queue', isDatabase: true }],
+      image: imageSeen({ command: ['redis-server'], volumes: ['/data'] }),
+    });
+    assert.match((await plan([changed()], { running, container: redis })).problems, /appendonly\.aof/);
+  });
+
   for (const [folder, database] of [
     ['/app/var', '/app/var/a.db'],
     ['/app', '/app/a.db'],
