@@ -6,7 +6,7 @@ import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.t
 import { findServerExecutable, joinDatabasePatterns, keepsDataIn, startsDatabase } from '../../docker/programs.ts';
 import { findServerCommand, joinProgramCommand, startWordsOf } from '../../docker/server-command.ts';
 import { imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { readDatabaseImageVersion, type ServiceWithImage } from './image-version.ts';
 
 export interface DatabaseFolder {
@@ -52,22 +52,37 @@ export function mayStartServer(spec: ServiceSpec): boolean {
  * even if it uses the server's image, or an image that is built on it.
  */
 export function listServerDataPlaces(service: ServiceWithImage): readonly { volume: string; folder: string }[] {
-  const { spec, image } = service;
-  const command = readProgramCommand(spec);
-  if (!mayStartServer(spec)) return [];
+  const { spec } = service;
+  if (!mayRunServer(service)) return [];
   const isNamedAsServer = startsDatabase(imageOf(spec));
-  const hasOtherCommand =
-    command === '' && !findServerCommand({ entrypoint: [], command: image?.command ?? ['-'] })?.text;
-  if (hasOtherCommand && !isNamedAsServer) return [];
-  const knownImage = recogniseKnownImage(imageOf(spec), image);
-  const knownFolder = knownImage && findServerExecutable(knownImage) ? knownImage.folder : undefined;
-  const path = findDatabaseFolder(service)?.path ?? knownFolder;
+  const path = findDatabaseFolder(service)?.path ?? findKnownServerFolder(service);
   const writable = outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly);
   const guessed = isNamedAsServer ? writable.map(({ target }) => target).filter((one) => DATA_FOLDER.test(one)) : [];
   return (path === undefined ? guessed : [path]).flatMap((one) => {
     const { volume, folder } = locateInVolume(normalizeMountPath(one), service);
     return volume !== undefined && writable.some((mount) => mount.volume === volume) ? [{ volume, folder }] : [];
   });
+}
+
+/** Lists the volumes that hold a part of a server's folder, such as RabbitMQ's `mnesia` or PostgreSQL's `pg_wal`. */
+export function listVolumesInServerFolder(service: ServiceWithImage): readonly VolumeMount[] {
+  if (!mayRunServer(service)) return [];
+  const folders = [findDatabaseFolder(service)?.path ?? [], findKnownServerFolder(service) ?? []].flat();
+  return outlineOf(service.spec).mounts.filter(
+    ({ target, isReadOnly }) => !isReadOnly && folders.some((folder) => pathBelow(folder, normalizeMountPath(target))),
+  );
+}
+
+function mayRunServer({ spec, image }: ServiceWithImage): boolean {
+  if (!mayStartServer(spec)) return false;
+  const hasOtherCommand =
+    readProgramCommand(spec) === '' && !findServerCommand({ entrypoint: [], command: image?.command ?? ['-'] })?.text;
+  return !hasOtherCommand || startsDatabase(imageOf(spec));
+}
+
+function findKnownServerFolder({ spec, image }: ServiceWithImage): string | undefined {
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
+  return knownImage && findServerExecutable(knownImage) ? knownImage.folder : undefined;
 }
 
 const DATA_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)|[/_-]data/?$`);

@@ -12,7 +12,7 @@ import { isRun } from '../../swarm/specs/job-template.ts';
 import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { copiedFolderOf } from '../disks/copy-steps.ts';
 import type { Objection, PlanFindings } from '../findings.ts';
-import { findDatabaseFolder, listServerDataPlaces } from '../inventory/database-folder.ts';
+import { findDatabaseFolder, listServerDataPlaces, listVolumesInServerFolder } from '../inventory/database-folder.ts';
 import { imageNameOf } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
@@ -48,7 +48,8 @@ function describePresent(spec: ServiceSpec, { stack, evidence, owned }: PlannedS
     ({ volume, uses, databases = [] }) =>
       mountsVolume(spec, volume) && databases.length > 0 && uses.length === 1 && uses[0]?.service === name,
   );
-  const databaseVolumes = [...listServerDataPlaces(service), ...recorded].map(({ volume }) => volume);
+  const places = [...listServerDataPlaces(service), ...listVolumesInServerFolder(service), ...recorded];
+  const databaseVolumes = places.map(({ volume }) => volume);
   return { name, spec, server: findDatabaseFolder(service)?.server, databaseVolumes };
 }
 
