@@ -154,10 +154,11 @@ function moveBackup(situation: DiskSituation, { volume, link }: Disk, home: Home
 }
 
 /** Says what the present disk costs after another one has taken its place. */
-export function describeOldDiskCost({ volume, record, seen }: Disk, own: OwnPrices): string {
+export function describeOldDiskCost({ volume, record, seen }: Disk, own: OwnPrices, offersDeletion = true): string {
   const { disk: price } = diskPrice(seen?.disk ?? record, undefined, own);
+  const cost = `The old disk stays, for ${formatDollars(price)} a month`;
   const remove = `everswarm volumes delete ${volume} --disk ${record.diskId}`;
-  return `The old disk stays, for ${formatDollars(price)} a month, until you run \`${remove}\`.`;
+  return offersDeletion ? `${cost}, until you run \`${remove}\`.` : `${cost}.`;
 }
 
 function warnOfOtherProcessor(moving: readonly Disk[], { logicalId, spec }: Home): readonly string[] {

@@ -42,6 +42,8 @@ export interface RestoreRequest {
    */
   readonly to?: string | undefined;
   readonly own: OwnPrices;
+  /** Whether the steps say how to delete the present disk. A rollback never offers that. @default true */
+  readonly offersDeletion?: boolean;
 }
 
 type RestoreSource =
@@ -119,7 +121,7 @@ export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: 
     ...(present === undefined
       ? []
       : [
-          describeOldDiskCost(present, own),
+          describeOldDiskCost(present, own, request.offersDeletion),
           `To undo this, run ${formatRestoreDiskCommand(volume, present.record.diskId)}.`,
         ]),
   ];

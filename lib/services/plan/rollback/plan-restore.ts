@@ -58,7 +58,7 @@ export async function planRestore(
     refuseUnfitRestore(cluster, volume);
     if (hasReturned(situation, target, snapshot)) return { volume, snapshot, stage: 'done' };
     const household = { ...findConnectedVolumes(services, volume), steps: listStepsNearVolume(services, volume) };
-    const request = { volume, household, own: prices() };
+    const request = { volume, household, own: prices(), offersDeletion: false };
     const { home, steps } = planDiskSwitch(cluster, request, snapshot.volumeSizeGiB);
     return {
       volume,
