@@ -19,6 +19,7 @@ npm run sim -- --side …                                                give ev
 npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one
 npm run sim -- --deploys [--seeds 1000 | --seed 17] [--every-write]    attack \`deploy\` instead of the controller
 npm run sim -- --deploys --planted                                     check that it finds the planted bugs of \`deploy\`
+npm run sim -- --incidents [--seeds 1000 | --seed 17] [--every-write]  crash services, roll back, and deploy corrections
 npm run sim -- --lifecycles [--seeds 1000 | --seed 17]                 rename, remove, destroy and move stacks
 npm run sim -- --access [--seeds 1000 | --seed 17] [--every-write]     send strangers to private hosts during releases
 npm run sim -- --releases [--seeds 1000 | --seed 17] [--every-write]   attack releases and rollbacks
@@ -41,6 +42,7 @@ const { values, positionals } = parseArgs({
     access: { type: 'boolean', default: false },
     deploys: { type: 'boolean', default: false },
     releases: { type: 'boolean', default: false },
+    incidents: { type: 'boolean', default: false },
     lifecycles: { type: 'boolean', default: false },
     'every-write': { type: 'boolean', default: false },
     earlier: { type: 'string' },
@@ -55,7 +57,8 @@ const flag = Object.entries({ volumes, jobs, replicas, outages, side })
 const without = values.without === '' ? [] : values.without.split(',');
 
 if (values.help) await print(HELP);
-else if (values.deploys || values.releases || values.lifecycles || values.access) process.exitCode = await deploys();
+else if (values.deploys || values.releases || values.lifecycles || values.access || values.incidents)
+  process.exitCode = await deploys();
 else if (values.planted) process.exitCode = await plantedBugs(positionals[0]);
 else if (values.seed !== undefined) {
   const seed = wholeNumber('seed', values.seed, HELP);
@@ -127,7 +130,8 @@ async function deploys(): Promise<number> {
     everyWrite: values['every-write'],
     earlier: values.earlier,
   };
-  const stories = (['access', 'releases', 'lifecycles'] as const).find((name) => values[name]) ?? 'deploys';
+  const stories =
+    (['access', 'incidents', 'releases', 'lifecycles'] as const).find((name) => values[name]) ?? 'deploys';
   const { report, isGood } = await attackDeploys({ ...choice, stories });
   await print(report);
   return isGood ? 0 : 1;

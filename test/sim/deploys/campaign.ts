@@ -1,5 +1,6 @@
 import { accessStory } from './access/story.ts';
 import { runLifecycle } from './lifecycles/story.ts';
+import { incidentStory } from './people/incidents.ts';
 import { editingStory } from './people/play.ts';
 import { Findings, RULES } from './rules/findings.ts';
 import { scriptedStory } from './scripts/play.ts';
@@ -11,6 +12,7 @@ import type { Variation } from './world.ts';
 export const STORIES = {
   access: accessStory,
   deploys: editingStory,
+  incidents: incidentStory,
   releases: (seed: number) => scriptedStory(scriptOf(seed)),
 };
 

@@ -26,6 +26,10 @@ describe('the simulation of deploy', () => {
     assert.deepEqual((await runSeeds({ stories: 'deploys', from: 9, seeds: 142 })).failures, []);
   });
 
+  it('loses no write in a rollback or its correction: seeds 6 to 100', async () => {
+    assert.deepEqual((await runSeeds({ stories: 'incidents', from: 6, seeds: 95 })).failures, []);
+  });
+
   it('tells the truth after a stalled deployment', async () => {
     for (const from of [117_012, 117_018, 117_039])
       assert.deepEqual((await runSeeds({ stories: 'deploys', from, seeds: 1 })).failures, []);

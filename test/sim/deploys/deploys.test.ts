@@ -20,6 +20,17 @@ describe('the simulation of deploy', () => {
     ];
     for (const what of cases) assert.ok(counts.has(what), `no seed has ${what}`);
   });
+
+  it('loses no write in a rollback or its correction: seeds 1 to 5', async () => {
+    const { failures, counts } = await runSeeds({ stories: 'incidents', from: 1, seeds: 5 });
+    assert.deepEqual(failures, []);
+    assert.ok(counts.has('crashes before a rollback'));
+  });
+
+  it("keeps a disk that holds a part of a database's folder in a rollback", async () => {
+    for (const from of [15, 69])
+      assert.deepEqual((await runSeeds({ stories: 'incidents', from, seeds: 1 })).failures, []);
+  });
 });
 
 describe('a changed mount and a killed command', () => {

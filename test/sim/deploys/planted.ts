@@ -4,6 +4,7 @@ import { CONTAINER, HOSTNAME, type ServiceSpec, withValue } from '../../../lib/s
 import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
 import type { look } from './model/look.ts';
+import { incidentStory } from './people/incidents.ts';
 import { editingStory } from './people/play.ts';
 import type { Rule } from './rules/findings.ts';
 import {
@@ -15,13 +16,15 @@ import {
   WITHOUT_ORIGIN,
   WITHOUT_RIVALS,
 } from './seams.ts';
-import { simulate } from './simulate.ts';
+import { type Story, simulate } from './simulate.ts';
 
 /** A bug that is put in on purpose, to prove that the simulation can find it. */
 export interface PlantedBug {
   readonly name: string;
   readonly caughtBy: Rule;
   readonly seams: Seams;
+  /** Makes the story of a seed. @default `editingStory` */
+  readonly storyOf?: (seed: number) => Story;
 }
 
 type LookAnswer = ReturnType<typeof look>;
@@ -88,6 +91,34 @@ const SURPLUS_STAYS: Seams = {
 
 const lost = (name: string, seams: Seams): PlantedBug => ({ name, seams, caughtBy: 'lost-write' });
 
+const changedLines = (from: RegExp, to: string): Seams => ({ line: (real) => real.replace(from, to) });
+
+const BUGS_IN_INCIDENTS: readonly PlantedBug[] = [
+  { name: 'a rollback swaps a disk that has served', caughtBy: 'older-disk', seams: consentsToAllDisks('rollback') },
+  {
+    name: 'a rollback offers to delete a disk',
+    caughtBy: 'offers-deletion',
+    seams: changedLines(/^warning: .*(shop_disk\d).*/, '$& To delete it: `everswarm volumes delete $1`'),
+  },
+  {
+    name: 'an incomplete rollback exits with 0',
+    caughtBy: 'incomplete-return',
+    seams: { exit: (real, { words }) => (words[0] === 'rollback' && real === 3 ? 0 : real) },
+  },
+  {
+    name: 'a complete rollback exits with 3',
+    caughtBy: 'incomplete-return',
+    seams: { exit: (real, { words }) => (words[0] === 'rollback' && real === 0 ? 3 : real) },
+  },
+  { name: 'a return does not name a newer variable', caughtBy: 'incomplete-return', seams: changedLines(/LEVEL/g, '') },
+  { name: 'the look misses uploads at the path of a new disk', caughtBy: 'new-mount', seams: blindIn('deploy') },
+  {
+    name: 'the look misses a database outside all volumes',
+    caughtBy: 'unmounted-database',
+    seams: changedContainers(() => ({ own: [] })),
+  },
+];
+
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   lost('--yes counts as consent for each disk', consentsToAllDisks('deploy')),
   lost('a rollback needs no consent', consentsToAllDisks('rollback')),
@@ -139,14 +170,16 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     caughtBy: 'remedy',
     seams: { line: (text) => text.replace(/(?<=\{ name: )shop_/, '') },
   },
+  ...BUGS_IN_INCIDENTS.map((bug) => ({ ...bug, storyOf: incidentStory })),
 ];
 
 /** @returns the first seed that breaks the bug's rule, and none without the bug */
 export async function hunt(bug: PlantedBug, { from = 1, seeds }: { from?: number; seeds: number }) {
+  const { storyOf = editingStory } = bug;
   for (let seed = from; seed < from + seeds; seed++) {
-    const { findings } = await simulate(editingStory(seed), { seams: bug.seams });
+    const { findings } = await simulate(storyOf(seed), { seams: bug.seams });
     if (!findings.broken.has(bug.caughtBy)) continue;
-    if ((await simulate(editingStory(seed))).findings.broken.size === 0) return seed;
+    if ((await simulate(storyOf(seed))).findings.broken.size === 0) return seed;
   }
   return undefined;
 }

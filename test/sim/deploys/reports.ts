@@ -20,7 +20,7 @@ interface Report {
 /** `npm run sim -- --deploys` and `--releases` */
 export async function attackDeploys(choice: Choice): Promise<Report> {
   const { seed, planted, earlier, stories } = choice;
-  if (planted && stories === 'deploys') return await huntAll(choice);
+  if (planted && (stories === 'deploys' || stories === 'incidents')) return await huntAll(choice);
   const range = seed === undefined ? choice : { ...choice, from: seed, seeds: 1 };
   const product = earlier === undefined ? undefined : await earlierProduct(earlier);
   if (planted) return await findAll(product);

@@ -28,6 +28,8 @@ export interface Seams {
   answer?(real: Answer, command: Command): Answer;
   /** What it prints. */
   line?(real: string): string;
+  /** Its exit code. */
+  exit?(real: number, command: Command): number;
 }
 
 /** Changes the answers to one action. @param change gets what the model answers to that action */

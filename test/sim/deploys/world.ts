@@ -74,7 +74,7 @@ export class World extends EventEmitter<WorldEvents> {
     const computer = new Computer(this, command, seams);
     const ended = product(computer.cliWorld(), [...words, ...flagsOf(command)])
       .then((exit) => {
-        command.exit ??= exit;
+        command.exit ??= seams.exit?.(exit, command) ?? exit;
         this.emit('end', command);
       })
       .catch((error: unknown) => {

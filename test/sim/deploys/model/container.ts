@@ -40,6 +40,8 @@ export function isInside(folder: string, path: string): boolean {
   return path === folder || path.startsWith(`${folder}/`);
 }
 
+export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
+
 /** All folders above a file, without the root. */
 export function foldersOf(path: string): readonly string[] {
   const parts = path.split('/');

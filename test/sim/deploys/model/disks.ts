@@ -15,7 +15,7 @@ import type { Task } from './task.ts';
 const ORDER_MS = 8_000;
 
 /** EC2's disks and snapshots, and the controller's part in them. */
-export class Disks extends EventEmitter<{ restore: [DiskOrder] }> {
+export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder] }> {
   readonly snapshots: Snapshot[] = [];
   readonly orders = new Map<string, DiskOrder>();
   readonly #swarm: Swarm;
@@ -82,6 +82,7 @@ export class Disks extends EventEmitter<{ restore: [DiskOrder] }> {
       await this.#attach(wish, this.#stores.get(order.snapshotId) ?? assert.fail(order.snapshotId), order);
     } else if (order.what === 'copy') {
       if (users.length > 0) return;
+      this.emit('copy', order);
       const { from = '' } = order;
       await this.#attach(wish, this.#swarm.engines.volumeOn(HOMES.get(from) ?? from, order.volume), order);
     } else assert.fail(`the model has no order ${order.what}`);

@@ -65,6 +65,9 @@ const PULLED: Readonly<Record<string, Image>> = {
   'acme/proxy:1': { volumes: ['/var/log/proxy'], command: 'proxy', data: [], scratch: ['/var/log/proxy/access.log'] },
 };
 
+export const isDatabaseServer = ({ command }: Image): boolean =>
+  ['postgres', 'rabbitmq-server', 'redis-server'].includes(command);
+
 const STATELESS: Image = { volumes: [], command: 'serve', data: [], scratch: [] };
 
 /** What the registry has under a name. */

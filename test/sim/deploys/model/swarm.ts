@@ -34,7 +34,13 @@ export function containersOf(service: Service | undefined): readonly Container[]
 }
 
 /** A Swarm in virtual time. It stops the old task first, and rolls a failed update back if the spec says so. */
-export class Swarm extends EventEmitter<{ write: [Service]; remove: [Service]; start: [Task, Service]; stop: [Task] }> {
+export class Swarm extends EventEmitter<{
+  write: [Service];
+  remove: [Service];
+  start: [Task, Service];
+  stop: [Task];
+  crash: [Task];
+}> {
   readonly engines = new Engines();
   readonly services = new Map<string, Service>();
   readonly now: () => number;
@@ -42,6 +48,8 @@ export class Swarm extends EventEmitter<{ write: [Service]; remove: [Service]; s
   stalledUntil = 0;
   /** The tasks of other teams in the ingress network. */
   foreignTasks = 0;
+  /** Which tasks fail instead of running, whatever their program is. */
+  crashes: ((task: Task) => boolean) | undefined;
   readonly #startProgram: ProgramStarter;
   #count = 0;
 
@@ -171,7 +179,10 @@ export class Swarm extends EventEmitter<{ write: [Service]; remove: [Service]; s
       task.program = this.#startProgram(task.spec, task.container);
       this.emit('start', task, service);
     }
-    this.#enter(task, task.program.phaseAt(task.age++));
+    const phase = task.program.phaseAt(task.age++);
+    const isCrash = phase === 'running' && this.crashes?.(task);
+    if (isCrash) this.emit('crash', task);
+    this.#enter(task, isCrash ? 'failed' : phase);
     if (task.phase === 'failed' || task.phase === 'complete') this.#failUpdate(service);
   }
 

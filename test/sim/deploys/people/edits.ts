@@ -2,9 +2,9 @@ import type { Dice } from '../../dice.ts';
 import { dataMounts, type Entry, KINDS, mount, newSource, type Project } from './project.ts';
 
 /** Changes a project at one of its services. An edit that doesn't fit leaves it as it is. */
-type Edit = (dice: Dice, project: Project, entry: Entry) => void;
+export type Edit = (dice: Dice, project: Project, entry: Entry) => void;
 
-export const EDITS: Readonly<Record<string, Edit>> = {
+export const EDITS = {
   'replaces the source of a mount'(dice, project, entry) {
     const own = dice.pick(dataMounts(entry));
     if (own !== undefined) own.source = newSource(dice, project, entry);
@@ -63,4 +63,4 @@ export const EDITS: Readonly<Record<string, Edit>> = {
   'drops a service'(_, project, entry) {
     if (project.services.length > 1) project.services = project.services.filter((one) => one !== entry);
   },
-};
+} satisfies Record<string, Edit>;

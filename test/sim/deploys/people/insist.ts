@@ -9,9 +9,10 @@ const MOST_ANSWERS = 6;
 /** `volumes keep` rightly stops, and asks for a decision about other data. */
 const NEEDS_THOUGHT = [' also has ', 'copy would replace its data', 'two servers'];
 
+const CHOICES = ['revert', 'remedy', 'remedy', 'consent'] as const;
+
 /** Deploys. After a refusal, the person reverts, follows each remedy, or consents. */
-export async function insist(team: Team, deployment: Deployment): Promise<void> {
-  const choice = oneOf(team.dice, ['revert', 'remedy', 'remedy', 'consent'] as const);
+export async function insist(team: Team, deployment: Deployment, choice = oneOf(team.dice, CHOICES)): Promise<void> {
   const desk = deskOf(team, deployment);
   const answered: string[] = [];
   for (;;) {

@@ -41,6 +41,7 @@ export interface Entry {
   replicas: number;
   hostname?: string | undefined;
   user?: string;
+  command?: readonly string[];
   /** It has the label that asks to share its disks. */
   shares?: boolean;
   /** It does some work, and ends. @default it serves */
@@ -76,6 +77,8 @@ export function oneOf<T>(dice: Dice, from: readonly T[]): T {
 function anyName(dice: Dice): string {
   return Array.from({ length: 6 }, () => oneOf(dice, [...'abcdefghijklmnopqrstuvwxyz'])).join('');
 }
+
+export const PASSWORD = 'open-sesame';
 
 /** The folder with settings, of which Git tracks a file. */
 export const SETTINGS = { source: './config', target: '/app/config' } as const;
@@ -137,12 +140,14 @@ const SHARED = { [SHARED_LABEL.key]: SHARED_LABEL.value };
 
 /** The Compose file. */
 export function textOf({ services, volumes, lines }: Project): string {
-  const entries = services.map(({ name, image, mounts, variable, replicas, hostname, user, shares, fields: more }) => {
+  const entries = services.map((entry) => {
+    const { name, image, mounts, variable, replicas, hostname, user, command, shares, fields: more } = entry;
     const short = mounts.map(({ source, target, isReadOnly }) => [source, target, isReadOnly && 'ro'].filter(Boolean));
     const fields = {
       ...(image === undefined ? { build: '.' } : { image }),
       hostname,
       user,
+      command,
       environment: { LEVEL: `${variable}` },
       volumes: short.map((parts) => parts.join(':')),
       ...((replicas > 1 || shares) && { deploy: { replicas, ...(shares && { labels: SHARED }) } }),

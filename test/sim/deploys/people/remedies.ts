@@ -45,6 +45,11 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
     },
   ],
   [/Use `everswarm volumes keep ([^`]+)` first/, ([operands = ''], desk) => desk.keep(operands.split(' '))],
+  // The model has no `exec`, so this only checks that the deployment between the export and the import gets through.
+  [
+    /Use `everswarm exec --stdout .* Then repeat this command with `(--skip [^`]+)`/,
+    ([flags = ''], { deployment }) => deployment.skip.push(...skipsIn(flags)),
+  ],
   [/Use `hostname: "(\S+)"`/, ([hostname], _, entry) => entry !== undefined && Object.assign(entry, { hostname })],
   [
     /Use the former image/,

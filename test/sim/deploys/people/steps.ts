@@ -13,10 +13,10 @@ import { toggleSharing } from './uploads.ts';
 
 type Step = (team: Team, stack: Stack) => Promise<void>;
 
-const PLAIN = { isNamed: false, clone: 'own', prune: false } as const;
+export const PLAIN = { isNamed: false, clone: 'own', prune: false } as const;
 
 /** The newest files of a stack, in any clone. */
-function again({ dice }: Team, { name, isNamed, history }: Stack, project = history[0]): Deployment {
+export function again({ dice }: Team, { name, isNamed, history }: Stack, project = history[0]): Deployment {
   const clone = oneOf<Clone>(dice, ['own', 'own', 'colleague', 'shallow']);
   return { stack: name, isNamed, project: structuredClone(project), clone, prune: false, skip: [] };
 }
@@ -78,7 +78,7 @@ async function deployUnchanged(team: Team, stack: Stack): Promise<readonly strin
 }
 
 /** The person may follow a warning that names `volumes keep`. The files stay valid after that. */
-const unchanged: Step = async (team, stack) => {
+export const unchanged: Step = async (team, stack) => {
   const warnings = await deployUnchanged(team, stack);
   const operands = team.dice.pick(warnings.flatMap((one) => /`everswarm volumes keep ([^`]+)`/.exec(one)?.[1] ?? []));
   if (operands === undefined || team.dice.chance(0.3)) return;
@@ -135,11 +135,12 @@ const changeVariable: Step = async (team, stack) => {
   if (alarm !== undefined) throw new Violation('false-alarm', alarm);
 };
 
-const rollBack: Step = async (team, stack) => {
+export const rollBack: Step = async (team, stack) => {
   if (stack.history.length === 1) return;
   const skip: string[] = [];
   for (;;) {
-    const asked = (await team.rollBack(stack, skip)).refusals.flatMap(({ text }) => skipsIn(text));
+    const { refusals, offered } = await team.rollBack(stack, skip);
+    const asked = [...refusals.flatMap(({ text }) => skipsIn(text)), ...offered];
     if (asked.some((one) => skip.includes(one))) throw new Violation('remedy', `--skip ${asked} does not help`);
     if (asked.length === 0 || team.dice.chance(0.5)) return;
     skip.push(...asked);

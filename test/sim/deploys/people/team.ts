@@ -1,5 +1,5 @@
 import { createDice, type Dice } from '../../dice.ts';
-import { type Command, FAULTS, hasMetFault, type Refusal, refusalsOf, warningsOf } from '../command.ts';
+import { type Command, FAULTS, hasMetFault, type Refusal, refusalsOf, skipsIn, warningsOf } from '../command.ts';
 import type { Swarm } from '../model/swarm.ts';
 import { type Findings, Violation } from '../rules/findings.ts';
 import type { Ledger } from '../rules/ledger.ts';
@@ -17,6 +17,8 @@ export interface Deployment {
   readonly clone: Clone;
   readonly prune: boolean;
   readonly skip: string[];
+  /** The command has `--rollback`. @default false */
+  readonly undoes?: boolean;
 }
 
 export interface Stack {
@@ -34,6 +36,8 @@ export interface Stack {
 interface Reply {
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly string[];
+  /** The volumes that its last line offers to give up, so that a rollback can finish. */
+  readonly offered: readonly string[];
   /** A fault has ended it, and the person has left it at that. */
   readonly isCut: boolean;
 }
@@ -64,15 +68,18 @@ export class Team {
   }
 
   /** @param release an older one @default the product */
-  async deploy({ stack: name, isNamed, clone, prune, skip, project }: Deployment, release?: Seams): Promise<Reply> {
+  async deploy(deployment: Deployment, release?: Seams): Promise<Reply> {
+    const { stack: name, isNamed, clone, prune, skip, project, undoes } = deployment;
     const words = ['deploy', ...(isNamed ? [name] : []), ...(prune ? ['--prune'] : []), ...skipping(skip)];
+    if (undoes) words.push('--rollback');
     const checkout = { project: structuredClone(project), clone, folder: isNamed ? 'shop' : name };
     const isOld = release !== undefined;
     const reply = await this.#run('deployments', { words, stack: name, checkout, isOld }, release);
     if (reply.refusals.length > 0) return reply;
     const former = this.stacks.get(name);
     const history = [checkout.project, ...(former?.history ?? [])] as const;
-    this.stacks.set(name, { name, isNamed, history, isBehind: reply.isCut, isOld: former?.isOld ?? isOld });
+    const isBehind = reply.isCut || this.swarm.crashes !== undefined;
+    this.stacks.set(name, { name, isNamed, history, isBehind, isOld: former?.isOld ?? isOld });
     return reply;
   }
 
@@ -87,6 +94,15 @@ export class Team {
 
   keep(operands: readonly string[]): Promise<Reply> {
     return this.#run('keeps', { words: ['volumes', 'keep', ...operands], stack: '' });
+  }
+
+  async stop(stack: string, service: string): Promise<void> {
+    await this.#run('stops', { words: ['scale', `${service}=0`], stack });
+  }
+
+  /** Lets time pass, after which the programs write. */
+  wait(seconds: number): Promise<void> {
+    return this.#world.rest(seconds);
   }
 
   async remove(stack: string): Promise<void> {
@@ -104,8 +120,11 @@ export class Team {
     const isCut = hasMetFault(command) && command.exit !== 0;
     if (isCut) this.findings.count(`${kind} cut`);
     if (isCut && !givesUp) command = await this.#finish(typed);
-    const reply = { refusals: refusalsOf(command), warnings: warningsOf(command), isCut: isCut && givesUp };
-    if (command.exit !== 0 && !reply.isCut && reply.refusals.length === 0) {
+    const offered = command.exit === 3 ? skipsIn(command.lines.at(-1) ?? '') : [];
+    const reply = { offered, refusals: refusalsOf(command), warnings: warningsOf(command), isCut: isCut && givesUp };
+    // `incomplete-return` judges whether a rollback is right to exit with 3.
+    const mayFail = this.swarm.crashes !== undefined || (typed.words[0] === 'rollback' && command.exit === 3);
+    if (command.exit !== 0 && !mayFail && !reply.isCut && reply.refusals.length === 0) {
       throw new Violation('ends', `\`${typed.words.join(' ')}\` fails without a fault: ${command.lines.slice(-2)}`);
     }
     const stack = this.stacks.get(typed.stack);

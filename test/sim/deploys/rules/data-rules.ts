@@ -1,13 +1,15 @@
 import { SHARED_LABEL } from '../../../../lib/base/names.ts';
-import { mountsOf } from '../../../../lib/services/docker/service-spec.ts';
+import { mountsOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { type Command, isRollingBack } from '../command.ts';
-import { type Container, mountFor } from '../model/container.ts';
+import { type Container, isInside, mountFor } from '../model/container.ts';
 import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
 import type { Task } from '../model/task.ts';
 import type { Project } from '../people/project.ts';
 import type { World } from '../world.ts';
-import { excuseFor } from './excuses.ts';
+import { excuseFor, type Write } from './excuses.ts';
+import type { Rule } from './findings.ts';
 import { Ledger, type Rivals } from './ledger.ts';
+import { volumesIn } from './serving.ts';
 
 /** Each acknowledged write is where its service reads it, and has one writer, unless a person has said otherwise. */
 export class DataRules {
@@ -19,6 +21,8 @@ export class DataRules {
   readonly #withSources = new Set<Service>();
   /** The disks that two stacks write to with an excuse. */
   #shared: readonly string[] = [];
+  /** The containers that a guarded command has ended, each with the spec that its service had next. */
+  readonly #ended = new Map<Container, ServiceSpec | undefined>();
 
   constructor(world: World) {
     this.#world = world;
@@ -28,6 +32,11 @@ export class DataRules {
     world.on('idle', () => this.#check());
     world.swarm.on('write', (service) => this.#noteSources(service));
     world.swarm.on('start', (task, service) => this.#checkAlone(task, service));
+    world.swarm.on('stop', (task) => this.#noteEnd(task));
+    world.disks.on('copy', ({ volume }) => {
+      const hasFiles = Boolean(world.swarm.engines.disks.get(volume)?.store.files.size);
+      world.findings.check('lost-write', !hasFiles, `a copy replaces the earlier data in ${volume}`);
+    });
     world.disks.on('restore', ({ volume }) => this.ledger.forget((_, store) => store.name === volume));
   }
 
@@ -51,6 +60,22 @@ export class DataRules {
     const hasSources = entry?.mounts.some(({ source }) => source === '.');
     if (isRollingBack(writer) || hasSources === false) this.#withSources.delete(service);
     else if (hasSources) this.#withSources.add(service);
+  }
+
+  #noteEnd({ container, spec }: Task): void {
+    const { writer, swarm } = this.#world;
+    if (container === undefined || writer === undefined || writer.isOld || isRollingBack(writer)) return;
+    if (writer.words[0] !== 'remove') this.#ended.set(container, swarm.services.get(spec.Name ?? '')?.spec);
+  }
+
+  /** @returns the rule that protects a write, or `undefined` if the write may end with its container */
+  #ruleFor({ isUnmounted, container, path }: Write): Rule | undefined {
+    if (!isUnmounted) return 'lost-write';
+    if (!this.#ended.has(container)) return undefined;
+    const { disks } = this.#world.swarm.engines;
+    const mounts = volumesIn(this.#ended.get(container) ?? {});
+    if (mounts.some(({ Source, Target }) => disks.has(Source) && isInside(Target, path))) return 'new-mount';
+    return path.endsWith('.db') ? 'unmounted-database' : undefined;
   }
 
   #checkAlone(task: Task, service: Service): void {
@@ -78,11 +103,13 @@ export class DataRules {
   #checkWrites(): void {
     const { swarm, findings, commands } = this.#world;
     for (const [what, write] of this.ledger.losses()) {
+      const rule = this.#ruleFor(write);
+      if (rule === undefined) continue;
       const now = swarm.services.get(write.service.name);
       const facts = { project: this.#files.get(write.service.stack)?.[0], silent: swarm.engines.silent };
       const suspects = commands.slice(write.commandsBefore).filter(({ writes }) => writes > 0);
       const [excuse] = suspects.flatMap((command) => excuseFor(write, now, { ...facts, command }) ?? []);
-      findings.check('lost-write', excuse !== undefined, what);
+      findings.check(rule, excuse !== undefined, what);
       if (excuse === undefined) continue;
       findings.note(`  ${what}, after ${excuse}`);
       findings.count(`losses excused by ${excuse}`);

@@ -1,7 +1,7 @@
 import { nameAnonymousVolume } from '../../../../lib/services/rules/unnamed/mounts.ts';
 import { type Command, isRollingBack, skipsIn, warningsOf } from '../command.ts';
 import { type Container, foldersOf, mountFor } from '../model/container.ts';
-import { HOST } from '../model/images.ts';
+import { HOST, isDatabaseServer } from '../model/images.ts';
 import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
 import type { Project } from '../people/project.ts';
 
@@ -15,6 +15,8 @@ export interface Write {
   readonly container: Container;
   /** How many commands had ended by then. None of them can excuse its loss. */
   readonly commandsBefore: number;
+  /** It is outside all mounts of the Compose file, so Compose would lose it with the container. */
+  readonly isUnmounted: boolean;
 }
 
 /** What a person has said, and has been told. */
@@ -55,7 +57,7 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   return why && `a warning: ${why}`;
 }
 
-function whyOnlyWarned({ path, container }: Write, now: Service | undefined, excusing: Excusing) {
+function whyOnlyWarned({ file, path, container }: Write, now: Service | undefined, excusing: Excusing) {
   const { command, silent } = excusing;
   const { store } = mountFor(container, path);
   const next = containersOf(now)[0];
@@ -66,13 +68,19 @@ function whyOnlyWarned({ path, container }: Write, now: Service | undefined, exc
   const isMoved = !next?.mounts.some((one) => one.store === store && one.target === mountFor(container, path).target);
   if (isAtVolume && isMoved) return "the same disk is at the image's VOLUME";
   const hadSources = store.kind === 'disk' && mountFor(container, path).target === container.image.folder;
-  if (hadSources && next?.image.data.some((file) => mountFor(next, file).store === store)) {
+  if (hadSources && next?.image.data.some((one) => mountFor(next, one).store === store)) {
     return 'the disk has left the sources, and the program follows it';
   }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
   if (store.kind === 'local') return 'the volume has no disk';
   if (!isRollingBack(command)) return undefined;
   if (store.kind !== 'disk') return 'a rollback';
-  const isDatabase = ['postgres', 'rabbitmq-server'].includes(container.image.command);
-  return isDatabase ? undefined : 'a rollback leaves the disk of an app behind';
+  const isSwapped = next !== undefined && isOnOtherDisk(file, container, next);
+  return isDatabaseServer(container.image) || isSwapped ? undefined : 'a rollback takes a mount from an app';
+}
+
+/** Whether the next container keeps a file on a disk that the previous container did not have. */
+function isOnOtherDisk(file: string, previous: Container, next: Container): boolean {
+  const { store } = mountFor(next, file);
+  return store.kind === 'disk' && !previous.mounts.some((one) => one.store === store);
 }

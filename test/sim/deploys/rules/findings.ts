@@ -4,6 +4,8 @@ import { textOf } from '../people/project.ts';
 export const RULES = {
   // `data-rules.ts`
   'lost-write': 'each acknowledged write is where its service reads it, unless a person has said otherwise',
+  'new-mount': 'no deployment mounts a disk over what a task has written, unless a person gives that up (Safety 31)',
+  'unmounted-database': 'only a return ends a task unasked that has a database file outside all volumes (Safety 31)',
   'second-writer': 'no second stack writes to a disk unasked (Safety 29)',
   'second-task': 'no two tasks write to a disk that is not shared (Safety 22)',
   'other-project': 'no other project replaces a stack (Safety 29)',
@@ -22,6 +24,10 @@ export const RULES = {
   'undoes-its-own': '`deploy --rollback` gives each service that it wrote the replaced spec, and touches no other',
   'undo-serves': 'a site that worked before a release works after its undo, unless a migration has done damage',
   'true-ending': 'the last lines of a failed command name the services that it wrote, and what to run',
+  // `return-rules.ts`
+  'older-disk': 'no return swaps a disk that has served for an older one, unless a person names it (Safety 28)',
+  'offers-deletion': 'no return offers to delete a disk',
+  'incomplete-return': 'a return says that it is incomplete exactly if a service is down or keeps newer settings',
   // `target-rules.ts`
   'right-target': 'a rollback leads to the newest version that has served, or says that it knows none',
   repeated: 'a repeated rollback keeps the target of the interrupted one',

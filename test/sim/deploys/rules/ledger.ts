@@ -11,6 +11,8 @@ export interface Rivals {
 
 /** Knows each acknowledged write. */
 export class Ledger {
+  /** Without users, the programs have no data to write. */
+  hasUsers = true;
   readonly #world: World;
   #count = 0;
   #writes: Write[] = [];
@@ -19,10 +21,11 @@ export class Ledger {
 
   constructor(world: World) {
     this.#world = world;
+    world.swarm.on('crash', ({ container }) => this.#forgetCrashed(container));
   }
 
   /**
-   * Lets each program write. Only what Compose would keep counts.
+   * Lets each program write, unless it is about to crash.
    * @param withSources the services whose files mount their sources
    * @returns how many writes they have acknowledged
    */
@@ -31,19 +34,31 @@ export class Ledger {
     const before = this.#writes.length;
     for (const service of this.#world.swarm.servicesOf(null)) {
       const [container] = containersOf(service).filter(serves);
-      if (container === undefined) continue;
+      if (container === undefined || this.#willCrash(service, container)) continue;
       if (!this.#hasSources.has(container)) this.#hasSources.set(container, withSources.has(service));
       for (const file of container.image.scratch) write(container, file, 0);
-      for (const file of container.image.data) {
+      for (const file of this.hasUsers ? container.image.data : []) {
         const path = pathOf(container, file);
         const number = ++this.#count;
         const isInSources = this.#hasSources.get(container) && isInside('/app', path);
-        const isKept = isInSources || mountFor(container, path).store.kind !== 'own';
-        if (write(container, path, number) && isKept)
-          this.#writes.push({ number, file, path, service, container, commandsBefore });
+        const isUnmounted = !isInSources && mountFor(container, path).store.kind === 'own';
+        if (write(container, path, number))
+          this.#writes.push({ number, file, path, service, container, commandsBefore, isUnmounted });
       }
     }
     return this.#writes.length - before;
+  }
+
+  #willCrash({ tasks }: Service, container: Container): boolean {
+    return tasks.some((task) => task.container === container && this.#world.swarm.crashes?.(task));
+  }
+
+  /** A crash costs what only that container could read, and no command is to blame for it. */
+  #forgetCrashed(crashed: Container | undefined): void {
+    this.#writes = this.#writes.filter(({ container, path }) => {
+      const outlivesContainer = mountFor(container, path).store.name !== '' && !path.includes(container.id);
+      return container !== crashed || outlivesContainer;
+    });
   }
 
   /** Takes out the writes that commands have made unreadable. @returns one for each file, by what has happened */
@@ -54,7 +69,8 @@ export class Ledger {
       const service = swarm.services.get(one.service.name);
       const [container] = containersOf(service);
       if (service && container && read(container, pathOf(container, one.file))?.has(one.number)) {
-        return [{ ...one, service, container, commandsBefore: commands.length }];
+        const isUnmounted = one.isUnmounted && container === one.container;
+        return [{ ...one, service, container, isUnmounted, commandsBefore: commands.length }];
       }
       // The next container decides, also if the whole stack is removed and comes back.
       const mayReturn = service !== undefined || swarm.servicesOf(one.service.stack).length === 0;

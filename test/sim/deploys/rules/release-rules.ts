@@ -5,7 +5,8 @@ import type { Task } from '../model/task.ts';
 import type { Project } from '../people/project.ts';
 import type { World } from '../world.ts';
 import type { Rule } from './findings.ts';
-import { appOf, notServing, shapeOf } from './serving.ts';
+import { ReturnRules } from './return-rules.ts';
+import { appOf, notServing, shapeOf, withStayingServices } from './serving.ts';
 import type { TargetRules } from './target-rules.ts';
 import { UndoRules } from './undo-rules.ts';
 
@@ -30,6 +31,7 @@ export class ReleaseRules {
     this.#targets = targets;
     this.#world = world;
     new UndoRules(world);
+    new ReturnRules(world, targets);
     world.on('begin', (command) => this.#begin(command));
     world.on('end', (command) => this.#ended(command));
     world.swarm.on('start', (task) => this.#started(task));
@@ -46,7 +48,7 @@ export class ReleaseRules {
   }
 
   #filesOfTarget(command: Command): Project | undefined {
-    return this.#targets.targetOf(command)?.project;
+    return this.#targets.filesOfTarget(command);
   }
 
   #begin(command: Command): void {
@@ -138,7 +140,9 @@ export class ReleaseRules {
   #returned(command: Command): void {
     const { stack } = command;
     const project = this.#filesOfTarget(command);
-    if (project !== undefined) this.#checkServers('rollback-serves', stack, project);
+    // `incomplete-return` judges the settings of the services that stay.
+    if (project !== undefined)
+      this.#checkServers('rollback-serves', stack, withStayingServices(this.#world.swarm, stack, project));
     const hasApp = this.#begun.some(({ checkout }) => appOf(checkout?.project));
     for (const name of hasApp ? APP : []) {
       this.#check('rollback-serves', this.#runs(`${stack}_${name}`) !== 'nothing', `${name} serves nothing`);

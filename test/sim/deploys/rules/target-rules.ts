@@ -3,7 +3,7 @@ import { EXIT } from '../../../../lib/cli/exit-codes.ts';
 import { type Command, isRollingBack, outputOf } from '../command.ts';
 import type { Project } from '../people/project.ts';
 import type { World } from '../world.ts';
-import { appOf, hasMountsOf, isWritten, notServing } from './serving.ts';
+import { appOf, hasMountsOf, isWritten, notServing, withStayingServices } from './serving.ts';
 
 /** A deployment or a rollback, as the story knows it. */
 export interface ToldRelease {
@@ -18,6 +18,8 @@ export interface ToldRelease {
   readonly interrupted?: ToldRelease | undefined;
   /** For a rollback: its target served when the next deployment began. */
   wasBuiltOn?: boolean;
+  /** For a rollback that has ended: its files, but with the services that it has left on their disks. */
+  result?: Project;
   /** It may change no service, and so take the place of `former`. */
   readonly mayRepeat: boolean;
   /** Since when it serves without a break. */
@@ -46,12 +48,26 @@ export class TargetRules {
     this.#world = world;
     world.on('tick', () => this.#watch());
     world.on('begin', (command) => this.#begin(command));
+    world.on('end', (command) => this.#noteResult(command));
     world.on('end', (command) => this.#ended(command));
   }
 
   /** The target of a rollback, once these rules have checked it. */
   targetOf(command: Command): ToldRelease | undefined {
     return this.#targets.get(command);
+  }
+
+  /** What a rollback must run in the end. Its target may itself be a rollback that has left services as they were. */
+  filesOfTarget(command: Command): Project | undefined {
+    const target = this.targetOf(command);
+    return target?.result ?? target?.project;
+  }
+
+  #noteResult(command: Command): void {
+    const [newest] = this.#releases.get(command.stack) ?? [];
+    const project = this.filesOfTarget(command);
+    if (newest?.command === command && project !== undefined)
+      newest.result = withStayingServices(this.#world.swarm, command.stack, project);
   }
 
   #watch(): void {

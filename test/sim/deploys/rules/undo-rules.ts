@@ -1,4 +1,4 @@
-import { imageOf, mountsOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { withoutDigest } from '../../../../lib/services/docker/spec-parts.ts';
 import { type Command, hasMetFault, outputOf } from '../command.ts';
 import { answerTo } from '../model/network.ts';
@@ -18,6 +18,8 @@ interface SeenWrite {
 /** The servers without data. Nothing excuses an undo that leaves one of them with the failed version. */
 const STATELESS = /_(web|worker|mailer)$/;
 const LAST_LINES = 7;
+/** The time that a task needs to start once a stall has ended. */
+const START_MS = 3_000;
 
 /** Compares the undo of `deploy --rollback`, and the last lines of failed commands, with the model's writes. */
 export class UndoRules {
@@ -71,7 +73,6 @@ export class UndoRules {
 
   #ended(command: Command): void {
     const { words, exit, releases } = command;
-    this.#checkOffersToDelete(command);
     if (exit === 0 || releases.length === 0) return;
     this.#checkLastLines(command);
     const isOvertaken = this.#begun.findLast(({ stack }) => stack === command.stack) !== command;
@@ -99,17 +100,18 @@ export class UndoRules {
 
   /** A migration that damages the data is beyond an undo, and so is a Swarm in which no task makes progress. */
   #checkSite(command: Command): void {
-    const { findings } = this.#world;
+    const { findings, swarm } = this.#world;
     const isDamaging = appOf(command.checkout?.project)?.endsWith('-migration-damages');
-    const isStalled = hasMetFault(command);
+    const isStalled = swarm.now() < swarm.stalledUntil + START_MS;
     if (!this.#foundWorking.has(command) || isDamaging || isStalled) return;
     const isStarting = this.#world.swarm.services
       .get(`${command.stack}_web`)
       ?.tasks.some(({ phase, spec }) => phase === 'starting' && imageOf(spec).includes('-slow'));
     // A person's own `--timeout` can be shorter than the start of the previous version.
-    if (isStarting && command.words.includes('--timeout')) return;
+    const hasTimeout = command.words.includes('--timeout') || command.fault?.kind === 'stalled';
+    if (isStarting && hasTimeout) return;
     findings.check('undo-serves', this.#statusOf(command) === 200, `visitors get ${this.#statusOf(command)}`);
-    findings.count('sites checked after an undo');
+    findings.count(`sites checked after an undo${hasMetFault(command) ? ' with a fault' : ''}`);
   }
 
   #checkUndone(command: Command): void {
@@ -146,18 +148,5 @@ export class UndoRules {
     const isTrue = named.length === names.size && named.every((name) => names.has(name));
     findings.check('true-ending', isTrue, `it has written ${[...names].join(', ') || 'nothing'}, but says: ${state}`);
     findings.count('endings of failed commands');
-  }
-
-  #checkOffersToDelete(command: Command): void {
-    const { swarm, findings, commands } = this.#world;
-    // Only a command that has had the stack to itself, and has done its work, can know what is in use.
-    if (commands.at(-1) !== command || command.releases.length < 2) return;
-    const undo = outputOf(command).split(/Rolling \w+ back|No service needs a rollback/)[1] ?? '';
-    const mounted = swarm.servicesOf(null).flatMap(({ spec }) => mountsOf(spec).map(({ Source }) => Source));
-    for (const [, volume] of hasMetFault(command)
-      ? []
-      : undo.matchAll(/to delete it: `everswarm volumes delete (\S+)`/g)) {
-      findings.check('undoes-its-own', !mounted.includes(volume), `it offers to delete ${volume}, which is in use`);
-    }
   }
 }
