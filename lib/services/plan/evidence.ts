@@ -150,10 +150,13 @@ function needsImageInspection(service: PlannedService): boolean {
   const before = outlineOf(service.current ?? {});
   const after = outlineOf(service.spec);
   const getsVolume = after.mounts.some(({ volume }) => volumeMountOf(before, volume) === undefined);
+  // If the service is down, only its image can tell whether the volume that it loses belongs to a database.
+  const losesVolume = before.mounts.some(({ volume }) => volumeMountOf(after, volume) === undefined);
   const getsScratch = scratchPaths(service.spec.Labels).some(
     (path) => findRunningScratchMount(service, path) === undefined,
   );
-  return (getsImage(service) || getsVolume || getsScratch || movesDatabase(service)) && !isScheduled(service.spec);
+  const changesStorage = getsVolume || losesVolume || getsScratch || movesDatabase(service);
+  return (getsImage(service) || changesStorage) && !isScheduled(service.spec);
 }
 
 /**

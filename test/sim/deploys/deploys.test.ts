@@ -27,8 +27,8 @@ describe('the simulation of deploy', () => {
     assert.ok(counts.has('crashes before a rollback'));
   });
 
-  it("keeps a disk that holds a part of a database's folder in a rollback", async () => {
-    for (const from of [15, 69])
+  it("keeps a disk that holds a part of a database's folder in a rollback, also if the database is down", async () => {
+    for (const from of [15, 69, 131_194])
       assert.deepEqual((await runSeeds({ stories: 'incidents', from, seeds: 1 })).failures, []);
   });
 });
