@@ -7,7 +7,7 @@ const MOST_SEEDS = 500;
 
 /** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints such seeds. */
 const LIKELY_SEEDS: Readonly<Record<string, number>> = {
-  'the look misses a folder with settings': 34,
+  'the look misses a folder with settings': 43,
   'the look misses data below a new mount': 39,
   'only names make a file data': 25,
   '`volumes keep` forgets the host name': 26,
@@ -15,7 +15,7 @@ const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   'no image has a VOLUME': 858,
   'a disk moves without a warning': 245,
   'the mounts of other stacks count as read-only': 14,
-  'the replicas still run when a volume loses its label': 27,
+  'the replicas still run when a volume loses its label': 183,
   'a silent machine gets no warning': 154,
   'two old writers get no warning': 67,
   'a new service with a disk gets no host name': 64,

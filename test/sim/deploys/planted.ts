@@ -124,7 +124,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   lost('a rollback needs no consent', consentsToAllDisks('rollback')),
   lost(
     'the look misses volumes without a name',
-    changedContainers(() => ({ unnamed: {} })),
+    changedContainers(({ unnamed, mounted = {} }) => ({
+      unnamed: {},
+      mounted: Object.fromEntries(Object.entries(mounted).filter(([path]) => !Object.hasOwn(unnamed, path))),
+    })),
   ),
   lost(
     'the look misses a folder with settings',
