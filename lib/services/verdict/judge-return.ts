@@ -7,6 +7,7 @@ import type { DeployOutcome, UnreturnedService } from '../model/outcome.ts';
 import { withCurrentObjectIds } from '../plan/record/content.ts';
 import type { ReturnPlan } from '../plan/rollback/plan-return.ts';
 import type { RollbackTarget } from '../plan/rollback/target.ts';
+import { mountsVolume } from '../rules/inventory/owned-disks.ts';
 import { listNewerSettings } from '../rules/settings/newer-settings.ts';
 import { staysUp } from '../swarm/specs/check-settings.ts';
 
@@ -47,7 +48,8 @@ function judgeStayingService(
   if (left === undefined) return former && { ...facts, state: 'waiting' };
   if (isFailing(service, outcome, plan)) return { ...facts, state: 'failing' };
   if (left.isMissed) return { ...facts, state: 'blocked' };
-  if (present === undefined) return { ...facts, state: 'missing' };
+  const isReplaced = facts.volumes.some((volume) => !mountsVolume(present, volume));
+  if (present === undefined || isReplaced) return { ...facts, state: 'missing' };
   const isStopped = staysUp(present) && replicasOf(present) === 0 && replicasOf(former ?? {}) !== 0;
   if (isStopped) return { ...facts, state: 'stopped' };
   return settings.length === 0 ? undefined : { ...facts, state: 'newer' };
@@ -66,7 +68,7 @@ function isFailing(service: string, outcome: DeployOutcome, { stack, before }: R
 const SYMPTOMS: Partial<Record<UnreturnedService['state'], string>> = {
   failing: "doesn't work",
   stopped: 'is stopped',
-  missing: "doesn't exist, so no other service can reach it by that name",
+  missing: "doesn't run, so no other service can reach it by that name",
 };
 
 function describeUnreturned({ service, state, settings }: UnreturnedService): readonly string[] {

@@ -5,6 +5,7 @@
 
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
@@ -31,13 +32,40 @@ interface PresentService {
 
 export function checkReturnedDisks(state: PlannedState): PlanFindings {
   const removed = state.pruned.filter((spec) => !isRun(spec)).map((spec) => describePresent(spec, state));
-  return state.planned.flatMap((former) => {
-    const successors =
-      former.current === undefined
-        ? removed.filter((present) => mayBeRenamed(present, former, state))
-        : [describePresent(former.current, state)];
-    return successors.flatMap((present) => objectToSwap(present, former, state));
-  });
+  const renames = listPossibleRenames(removed, state);
+  const updates = state.planned.flatMap((former) =>
+    former.current === undefined ? [] : { former, present: describePresent(former.current, state) },
+  );
+  return [...updates, ...renames].flatMap(({ present, former }) => objectToSwap(present, former, state));
+}
+
+/** A service that the rollback removes, and a service that it starts in that one's place. */
+interface Rename {
+  readonly present: PresentService;
+  readonly former: PlannedService;
+}
+
+function listPossibleRenames(removed: readonly PresentService[], state: PlannedState): readonly Rename[] {
+  // Without `--prune`, a rename leaves the former service in the stack, where a person may have stopped it.
+  const starting = state.planned.filter(
+    ({ current, spec }) => current === undefined || (replicasOf(current) === 0 && replicasOf(spec) !== 0),
+  );
+  const possible = starting.flatMap((former) =>
+    removed.filter((present) => mayBeRenamed(present, former, state)).map((present) => ({ present, former })),
+  );
+  // Two databases of one kind look alike, so only their disks show which has become which.
+  const compete = (one: Rename, other: Rename) => (one.present === other.present) !== (one.former === other.former);
+  const withSameData = possible.filter((one) => hasSameData(one, state));
+  const certain = withSameData.filter((one) => !withSameData.some((other) => compete(one, other)));
+  return possible.filter((one) => !certain.some((other) => compete(one, other)));
+}
+
+function hasSameData({ present, former: { name, spec } }: Rename, { evidence }: PlannedState): boolean {
+  return (
+    findDatabaseFolder({ spec, image: evidence.images.get(name) })?.server === present.server &&
+    [spec, present.spec].every((one) => listDataMounts(one).some(({ isReadOnly }) => !isReadOnly)) &&
+    [...listMountsMissingIn(spec, present.spec), ...listMountsMissingIn(present.spec, spec)].length === 0
+  );
 }
 
 function describePresent(spec: ServiceSpec, { stack, evidence, owned }: PlannedState): PresentService {

@@ -96,13 +96,40 @@ describe('a database that has moved to a new disk', () => {
     assert.equal(databaseOf('db'), undefined);
   });
 
+  it('keeps that disk if its former name was stopped instead of pruned', async () => {
+    const { run, databaseOf } = await openShop();
+    await run(0, 'deploy shop --skip shop_data', upgraded({ name: 'pg' }));
+    await run(0, 'scale shop_db=0');
+    assert.match((await run(3, 'rollback shop')).said, /use the service that has shop_data17 now/);
+    assert.deepEqual([databaseOf('db'), databaseOf('pg')], [undefined, 2]);
+    await run(0, 'rollback shop --skip shop_data17');
+    assert.equal(databaseOf('db'), 1);
+  });
+
   it('keeps its new name, which the corrected files can use', async () => {
     const { run, databaseOf } = await openShop();
     await run(0, UPGRADE, upgraded({ name: 'pg' }));
-    assert.match((await run(3, 'rollback shop')).said, /db doesn't exist/);
+    assert.match((await run(3, 'rollback shop')).said, /db doesn't run/);
     await run(0, 'deploy shop', upgraded({ name: 'pg', web: 'app:1' }));
     assert.equal(databaseOf('pg'), 2);
   });
+});
+
+describe('a renamed database that has kept its disk', () => {
+  const on = (volume: string) => server('postgres:16', `${volume}:${PG}`);
+  for (const [other, before] of [
+    ['new', {}],
+    ['renamed', { db2: on('stats') }],
+  ] as const) {
+    it(`returns to its former name beside a ${other} database of the same kind`, async () => {
+      const { run, databaseOf } = await openCluster();
+      await run(0, 'deploy shop', compose({ db: on('data'), ...before }));
+      const databases = ['db', 'db2'].map(databaseOf);
+      await run(0, 'deploy shop --prune', compose({ orders: on('data'), stats: on('stats') }));
+      await run(0, 'rollback shop');
+      assert.deepEqual(['db', 'db2'].map(databaseOf), databases);
+    });
+  }
 });
 
 describe('an app that has moved to new disks', () => {
