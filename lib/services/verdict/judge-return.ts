@@ -89,7 +89,7 @@ function adviseOnUnreturned({ service, state, volumes }: UnreturnedService, stac
     case 'stopped':
       return `To start ${service}, run \`everswarm scale ${stack}_${service}=1\`.`;
     case 'missing':
-      return `Deploy Compose files in which the other services use the service that has ${disks} now.`;
+      return `Deploy Compose files in which the other services use a service that mounts ${disks}.`;
     case 'newer':
       return `Deploy Compose files in which ${service} keeps ${disks}, with settings that fit the other services.`;
   }

@@ -14,7 +14,7 @@ import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/spec
 import { copiedFolderOf } from '../disks/copy-steps.ts';
 import type { Objection, PlanFindings } from '../findings.ts';
 import { findDatabaseFolder, listServerDataPlaces, listVolumesInServerFolder } from '../inventory/database-folder.ts';
-import { imageNameOf } from '../inventory/describe-service.ts';
+import { imageNameOf, listDataDiskMounts } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
@@ -36,7 +36,31 @@ export function checkReturnedDisks(state: PlannedState): PlanFindings {
   const updates = state.planned.flatMap((former) =>
     former.current === undefined ? [] : { former, present: describePresent(former.current, state) },
   );
-  return [...updates, ...renames].flatMap(({ present, former }) => objectToSwap(present, former, state));
+  const pairs = [...updates, ...renames];
+  const recreated = state.planned.filter((one) => !pairs.some(({ former }) => former === one));
+  return [
+    ...pairs.flatMap(({ present, former }) => objectToSwap(present, former, state)),
+    ...recreated.flatMap((former) => objectToOutdatedDisk(former, state)),
+  ];
+}
+
+/** Objects to creating a pruned service on a disk that the service had left for another one before it was pruned. */
+function objectToOutdatedDisk({ name, spec }: PlannedService, { owned, intent }: PlannedState): readonly Objection[] {
+  const lastUsed = [...owned.remembered.values()]
+    .filter(({ volume, uses }) => owned.withData.has(volume) && uses.some(({ service }) => service === name))
+    .map(({ volume }) => volume);
+  const isOutdated = ({ volume }: VolumeMount) => !lastUsed.includes(volume) && !intent.restored.includes(volume);
+  const volumes = lastUsed.filter((volume) => !mountsVolume(spec, volume) && !intent.skip.includes(volume));
+  if (volumes.length === 0 || !listDataDiskMounts(spec).some(isOutdated)) return [];
+  const found = `would start on an older disk, without its data in ${volumes.join(' and ')}`;
+  const flags = formatSkipFlags(volumes);
+  const reason = `it ${found}. To do without that data, add ${flags} to the rollback`;
+  const problem = { path: ['volumes'], found, remedy: flags };
+  return [{ kind: 'swapsDisk', service: name, problem, reason, keptVolumes: volumes }];
+}
+
+function formatSkipFlags(volumes: readonly string[]): string {
+  return `\`${volumes.map((volume) => `--skip ${volume}`).join(' ')}\``;
 }
 
 /** A service that the rollback removes, and a service that it starts in that one's place. */
@@ -96,22 +120,29 @@ function listDataMounts(spec: ServiceSpec): readonly VolumeMount[] {
   return copiedFolderOf(spec) === undefined ? outline.mounts.filter((one) => !isDisposableMount(outline, one)) : [];
 }
 
+function hasSamePath(one: VolumeMount, other: VolumeMount): boolean {
+  return normalizeMountPath(one.target) === normalizeMountPath(other.target);
+}
+
 function sharePath(one: VolumeMount, other: VolumeMount): boolean {
   return doPathsOverlap(normalizeMountPath(one.target), normalizeMountPath(other.target));
 }
 
 /** Lists the mounts whose volume the other spec lacks, or replaces with another volume at that path. */
 function listMountsMissingIn(other: ServiceSpec, spec: ServiceSpec): readonly VolumeMount[] {
-  return listDataMounts(spec).filter(({ volume, target }) => {
-    const atPath = outlineOf(other).mounts.find((one) => normalizeMountPath(one.target) === normalizeMountPath(target));
-    return atPath === undefined ? !mountsVolume(other, volume) : atPath.volume !== volume;
+  return listDataMounts(spec).filter((mount) => {
+    const atPath = outlineOf(other).mounts.find((one) => hasSamePath(one, mount));
+    return atPath === undefined ? !mountsVolume(other, mount.volume) : atPath.volume !== mount.volume;
   });
 }
 
 function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: PlannedState): readonly string[] {
   const { skip, restored } = state.intent;
   const lost = listMountsMissingIn(former, present.spec);
-  const regained = listMountsMissingIn(present.spec, former);
+  // An older disk also counts if the service still mounts it elsewhere, for example to import from it.
+  const regained = listDataMounts(former).filter(
+    (one) => !outlineOf(present.spec).mounts.some((other) => other.volume === one.volume && hasSamePath(one, other)),
+  );
   // A release can change the path together with the disk, as PostgreSQL 18 demands.
   const regainedElsewhere = regained.filter((one) => !lost.some((other) => sharePath(one, other)));
   const mustKeep = (mount: VolumeMount): boolean => {
@@ -129,7 +160,7 @@ function objectToSwap(present: PresentService, former: PlannedService, state: Pl
   const volumes = listVolumesToKeep(present, former.spec, state);
   if (volumes.length === 0) return [];
   const names = volumes.join(' and ');
-  const flags = `\`${volumes.map((volume) => `--skip ${volume}`).join(' ')}\``;
+  const flags = formatSkipFlags(volumes);
   const advice = `To do without that data, add ${flags} to the rollback`;
   const objection: Objection = {
     kind: isNewerCode(present, former.spec, state) ? 'newerCodeSwapsDisk' : 'swapsDisk',

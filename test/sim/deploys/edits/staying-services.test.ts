@@ -58,6 +58,20 @@ describe('a database that has moved to a new disk', () => {
     });
   }
 
+  it('is not created on its older disk after it was pruned, unless a person gives the newer disk up', async () => {
+    const { run, databaseOf } = await openShop();
+    await run(0, UPGRADE, upgraded());
+    await run(0, 'deploy shop --prune', compose({ web: site('app:3') }));
+    const { said } = await run(3, 'rollback shop --to 1');
+    assert.match(said, /db is not created again.*everswarm rollback shop --to 1 --skip shop_data17/);
+    assert.equal(databaseOf('db'), undefined);
+    await run(0, 'rollback shop --to 1 --skip shop_data17');
+    assert.equal(databaseOf('db'), 1);
+    await run(0, 'deploy shop --prune', compose({ web: site('app:3') }));
+    await run(0, 'rollback shop');
+    assert.equal(databaseOf('db'), 1);
+  });
+
   it('keeps that disk if Swarm has forgotten too much of its past', async () => {
     const { run, world } = await openShop();
     await run(1, UPGRADE, upgraded({ more: BROKEN }));
@@ -100,7 +114,7 @@ describe('a database that has moved to a new disk', () => {
     const { run, databaseOf } = await openShop();
     await run(0, 'deploy shop --skip shop_data', upgraded({ name: 'pg' }));
     await run(0, 'scale shop_db=0');
-    assert.match((await run(3, 'rollback shop')).said, /use the service that has shop_data17 now/);
+    assert.match((await run(3, 'rollback shop')).said, /use a service that mounts shop_data17/);
     assert.deepEqual([databaseOf('db'), databaseOf('pg')], [undefined, 2]);
     await run(0, 'rollback shop --skip shop_data17');
     assert.equal(databaseOf('db'), 1);
@@ -181,6 +195,14 @@ describe('a service that stays in a return', () => {
     assert.doesNotMatch(said, /runs again|sesame/);
     assert.match((await run(3, 'rollback shop -o json')).said, /"settings":\s*\[\s*"variable MODE"/);
     await run(0, 'deploy shop', withDisk('app:1'));
+  });
+
+  it('keeps its new disk although it still mounts the older disk at another path', async () => {
+    const { run, imageOf } = await openCluster();
+    await run(0, 'deploy shop', compose({ web: site('app:1', { volumes: ['old:/up'] }) }));
+    await run(0, 'deploy shop --skip shop_old', compose({ web: site('app:2', { volumes: ['new:/new', 'old:/old'] }) }));
+    assert.match((await run(0, 'rollback shop')).warnings, /web stays as it is.*--skip shop_new/);
+    assert.equal(imageOf('web'), 'app:2');
   });
 
   it('is judged although the earlier release did not have it', async () => {
