@@ -39,7 +39,7 @@ for (const docker of ['recent', ...variants('oldest', 'newest')] as const) {
     });
     after(() => swarm?.[Symbol.asyncDispose]());
 
-    const containerOf = (service: string) => `$(docker ps -qf name=${service})`;
+    const containerOf = (service: string) => `$(docker ps -qf name=^${service})`;
     const awaitRanking = (service: string) =>
       `until [ "$(docker exec ${containerOf(service)} cat /proc/1/oom_score_adj)" = 1000 ]; do sleep 0.5; done`;
     const release = (service: string) =>
