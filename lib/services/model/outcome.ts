@@ -45,7 +45,7 @@ export interface UnreturnedService {
   /**
    * - `waiting`: the service can return once a migration or a first start has ended.
    * - `blocked`: its former version can't start.
-   * - `missing`: it was not created or started again, because a renamed service has its data.
+   * - `missing`: it was not created or started again, because its newest data is on another disk.
    * - `failing`, `stopped`: it doesn't work, or has no replicas.
    * - `newer`: nothing is wrong but its `settings`.
    */

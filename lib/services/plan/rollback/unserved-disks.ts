@@ -20,7 +20,7 @@ const TASK_HISTORY_LIMIT = 5;
 /** A service that has failed from its start, and still fails, is taken to have failed in a gap of at most this length. */
 const MAX_GAP_MS = 10 * MINUTE;
 const MAX_CRASH_MS = 30 * SECOND;
-/** The first task also waits for its disk and its image. */
+/** A first task that ended within this time never served. It gets longer, because it waits for its disk and image. */
 const MAX_FIRST_CRASH_MS = 3 * MINUTE;
 
 export async function readUnservedVolumes(

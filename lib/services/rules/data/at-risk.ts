@@ -96,7 +96,10 @@ function isLastingDatabase({ file, isDatabase }: TaskFile, spec: ServiceSpec, { 
   return !isCache || file.endsWith('.aof') || containerOf(spec).Hostname !== undefined;
 }
 
-/** Selects the files that count as data at the path of an arriving disk, which may be meant for logs or assets. */
+/**
+ * Selects a task's files that count as data at a path where the plan mounts a disk. Not every file counts, because
+ * the disk may be meant for logs or built assets.
+ */
 function selectDataBelowDisk(path: string, files: readonly TaskFile[]): readonly TaskFile[] {
   const isRemade = ({ isEarly }: TaskFile) => remadeWhen(path) === 'always' || (isScratch(path) && isEarly);
   // Redis without `appendonly` is a cache, and writes only this file.

@@ -161,7 +161,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const remedy = skipsFirst
     ? `${waysToAcceptLoss.join(', or ')}, if that data may be lost. ${otherwise}`
     : `${command} first, which ${effect}. ${consent}`;
-  // `restart` and `scale` read no Compose file, so they know of a line only once it has been deployed.
+  // `restart` and `scale` read no Compose file, so they know of an `x-everswarm …: skip` line only after a `deploy`.
   const lasting = `To give it up for good, deploy with ${formatSkipLines(name, risks)} at the top level of the file`;
   const problem = tree
     ? { path: [], found: `${found}. This deployment would end that task`, remedy }
