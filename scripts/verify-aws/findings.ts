@@ -91,6 +91,11 @@ export class StepError extends Error {
   override readonly name = 'StepError';
 }
 
+interface FindingsOptions {
+  /** Awaited after each step or experiment in which something has failed, while the machines still show why. */
+  readonly afterFailure?: (what: string) => Promise<void>;
+}
+
 /** The results so far. Each part of a run fills them in, so that there is a report after a failure too. */
 export class Findings {
   readonly delays = new Map<DelayName, number>();
@@ -103,6 +108,13 @@ export class Findings {
   engine: string | undefined;
   /** Experiments that ended early, with the reason. */
   readonly problems: string[] = [];
+  readonly #options: FindingsOptions;
+  /** Failures that `afterFailure` has not been called for yet. */
+  readonly #newFailures: string[] = [];
+
+  constructor(options: FindingsOptions = {}) {
+    this.#options = options;
+  }
 
   /** Records when the second event was seen, in milliseconds after the first. */
   delay(name: DelayName, milliseconds: number): void {
@@ -113,6 +125,7 @@ export class Findings {
   check(name: CheckName, holds: boolean, found: string): void {
     if (this.checks.get(name)?.holds === false) return;
     this.checks.set(name, { holds, found });
+    if (!holds) this.#newFailures.push(name);
   }
 
   /** Fills in a check with what a step returns, or with why it failed. @returns whether it holds */
@@ -131,6 +144,7 @@ export class Findings {
     }
     const { holds = false, found } = this.checks.get(name) ?? {};
     tell(`${name}${holds ? '' : ' failed'}: ${found}`);
+    await this.#announceFailures();
     return holds;
   }
 
@@ -141,6 +155,13 @@ export class Findings {
     } catch (error) {
       if (!isAwsError(error) && !(error instanceof TooSlowError)) throw error;
       this.problems.push(`${what}: ${isAwsError(error) ? `${errorCode(error)}: ` : ''}${errorMessage(error)}`);
+      this.#newFailures.push(what);
     }
+    await this.#announceFailures();
+  }
+
+  async #announceFailures(): Promise<void> {
+    const failures = this.#newFailures.splice(0);
+    if (failures.length > 0) await this.#options.afterFailure?.(failures.join(', '));
   }
 }

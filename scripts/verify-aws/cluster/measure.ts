@@ -46,14 +46,9 @@ export interface Measuring {
  * worker is last: its successor starts before it is gone, and a small account has no room for that and a trial machine.
  */
 export async function measure(measuring: Measuring): Promise<void> {
-  const { names, operator, clients, clock, outputs, findings, tell, stop } = measuring;
+  const { operator, clients, clock, outputs, findings, tell, stop } = measuring;
   await using project = await openProject(measuring);
-  await findings.experiment('the hash of a document', () => checkDocumentHash(operator, findings));
-  await findings.experiment('the preferences for sessions', () => readPreferences(clients.ssm, findings));
-  await findings.experiment('the policy for backups', async () => {
-    const ids = (await readCreated(clients.cloudformation, names))('AWS::DLM::LifecyclePolicy');
-    await checkBackupPolicy({ clients, clock }, await managersPolicy(clients.ssm, ids), findings);
-  });
+  await checkWithoutMachines(measuring);
   const { committed } = await loadSpecAndRecords(operator);
   const [worker] = await runningMachines(operator, 'workers');
   const heal = async (fault: Fault): Promise<void> => {
@@ -87,6 +82,19 @@ export async function measure(measuring: Measuring): Promise<void> {
   await deleteVolume(project, measuring);
 }
 
+/** The checks that need the stack's resources, but no working machine. */
+export async function checkWithoutMachines(
+  measuring: Pick<Measuring, 'names' | 'clients' | 'clock' | 'findings'>,
+): Promise<void> {
+  const { names, clients, clock, findings } = measuring;
+  await findings.experiment('the hash of a document', () => checkDocumentHash(clients, names.cluster, findings));
+  await findings.experiment('the preferences for sessions', () => readPreferences(clients.ssm, findings));
+  await findings.experiment('the policy for backups', async () => {
+    const ids = (await readCreated(clients.cloudformation, names))('AWS::DLM::LifecyclePolicy');
+    await checkBackupPolicy({ clients, clock }, await managersPolicy(clients.ssm, ids), findings);
+  });
+}
+
 async function checkServices(measuring: Measuring): Promise<void> {
   const { findings, tell } = measuring;
   await findings.experiment('a service', () => checkService(measuring, findings));
@@ -105,9 +113,9 @@ async function checkContainer({ names: { cluster }, operator, clock, findings, t
 }
 
 /** If the hash is another one, the controller learns it: docs/decisions/0004-a-document-is-named-by-its-content.md */
-async function checkDocumentHash({ aws, cluster }: Operator, findings: Findings): Promise<void> {
+async function checkDocumentHash({ ssm }: Clients, cluster: string, findings: Findings): Promise<void> {
   const { name, hash } = clusterDocument(cluster, 'probe');
-  const { Document } = await aws.ssm.send(new DescribeDocumentCommand({ Name: name }));
+  const { Document } = await ssm.send(new DescribeDocumentCommand({ Name: name }));
   const isSame = Document?.HashType === 'Sha256' && Document.Hash === hash;
   findings.check('document-hash', isSame, isSame ? 'the same' : `${Document?.HashType} ${Document?.Hash}, not ${hash}`);
 }
