@@ -1,3 +1,4 @@
+import type { EventRecord } from '../../../../aws/store/events.ts';
 import type { ClusterStatus } from '../../../../aws/store/status.ts';
 import type { Store } from '../../../../aws/store/store.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
@@ -18,17 +19,18 @@ export async function whyNotWhole(
   committed: CommittedSpec,
   store: Pick<Store, 'events'>,
 ): Promise<string> {
-  if (!isAfterCommit(status, committed)) {
-    return 'the controller has not completed a pass since it got the new configuration';
-  }
   const events = await store.events(200, committed.committedAt);
+  if (!isAfterCommit(status, committed)) {
+    const problem = 'the controller has not completed a pass since it got the new configuration';
+    return [problem, ...describeFailures(events)].slice(0, MAX_REASONS).join('; ');
+  }
+  // Errors after the last completed pass come first, because they explain why the rest of the status is out of date.
+  const laterErrors = events.filter(({ kind, at }) => kind === 'error' && at >= status.at);
   // Also report the controller's last termination of a machine, because that event says why the machine never became
   // healthy. The controller's status only says that launches keep failing.
   const lastTermination = events.find(({ kind, name }) => kind === 'action' && name === 'terminate');
-  const failures = events
-    .filter(({ kind, name }) => (kind === 'action-failed' && name !== 'deploy') || kind === 'error')
-    .map(({ name, subject, reason }) => `failed: ${name} ${subject}: ${reason}`);
   const reasons = [
+    ...describeFailures(laterErrors),
     ...(lastTermination === undefined
       ? []
       : [`last terminated: ${lastTermination.subject}: ${lastTermination.reason}`]),
@@ -36,9 +38,22 @@ export async function whyNotWhole(
       (alike) => `held: ${alike[0]?.rule} ${alike.map(({ subject }) => subject).join(', ')}: ${alike[0]?.reason}`,
     ),
     ...status.waiting.map(({ what, subject }) => `waiting: ${what} ${subject}`),
-    ...new Set(failures),
+    ...describeFailures(events),
   ];
   return reasons.length === 0
     ? 'nothing is blocked, it only needs more time'
-    : reasons.slice(0, MAX_REASONS).join('; ');
+    : [...new Set(reasons)].slice(0, MAX_REASONS).join('; ');
+}
+
+/**
+ * Describes the controller's errors and failed actions. Of repeated errors with the same code, only the newest is kept,
+ * because AWS's messages often differ only in a request's ID.
+ */
+function describeFailures(newestFirst: readonly EventRecord[]): readonly string[] {
+  const failures = newestFirst.filter(
+    ({ kind, name }) => (kind === 'action-failed' && name !== 'deploy') || kind === 'error',
+  );
+  const describe = ({ name, subject, reason }: EventRecord) => `failed: ${name} ${subject}: ${reason}`;
+  const repeats = Map.groupBy(failures, (event) => (event.kind === 'error' ? event.name : describe(event)));
+  return [...repeats.values()].flatMap((alike) => alike.slice(0, 1).map(describe));
 }
