@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { CONSOLE_PATH } from './console/console.ts';
 import type { ControlHandler } from './control/control.ts';
@@ -42,6 +43,15 @@ function isFromWebsite({ headers: { origin } }: ServiceRequest): boolean {
   return origin !== undefined && !/^http:\/\/(127\.0\.0\.1|localhost)(:\d+)?$/.test(origin);
 }
 
+function refuseUpgrade(socket: Duplex, body: string): void {
+  // The client may hang up as soon as it has read the status.
+  socket.on('error', () => socket.destroy());
+  socket.once('finish', () => socket.destroy());
+  socket.end(
+    `HTTP/1.1 403 Forbidden\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+  );
+}
+
 /**
  * Serves the region's AWS APIs on 127.0.0.1, and the lab's own pages and commands below `/_lab/`.
  *
@@ -69,7 +79,9 @@ export async function startLabServer(region: Region, lab: LabHandlers, port: num
     const { url = '', headers } = request;
     // Programs name no website. A browser does.
     if (!url.startsWith(SESSIONS_PATH) || headers.origin !== undefined) return socket.destroy();
-    return sockets.handleUpgrade(request, socket, head, (client) => connect(url.slice(SESSIONS_PATH.length), client));
+    const sessionId = url.slice(SESSIONS_PATH.length);
+    if (sessions.socketRefusal !== undefined) return refuseUpgrade(socket, sessions.socketRefusal(sessionId));
+    return sockets.handleUpgrade(request, socket, head, (client) => connect(sessionId, client));
   });
   try {
     await listening(server, { host: '127.0.0.1', port });

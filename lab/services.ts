@@ -89,6 +89,7 @@ export function registerServices(
       true,
     endpoint,
     nameServer,
+    maxTimeoutSeconds: region.settings.longestInvocationMilliseconds / 1000,
     background: follow,
     ...(options.functionConcurrency === undefined ? {} : { concurrency: options.functionConcurrency }),
   });

@@ -16,7 +16,7 @@ export const BENCHMARKS: ReadonlyMap<string, readonly [program: string, about: s
   ['roles', ['roles/main.ts', 'the credentials of services with a role']],
   ['roll', ['roll/main.ts', 'a rollout of all machines under load']],
   ['size', ['size/main.ts', 'probes, commands and repairs with 30 and with 300 services']],
-  ['verify', ['verify.ts', 'all that npm run verify:aws measures']],
+  ['verify', ['verify/main.ts', 'all that npm run verify:aws measures']],
   ['volumes', ['volumes/main.ts', 'the pauses and lost commits of a database']],
   ['watch', ['watch/main.ts', 'the time from the crash of a service to its event']],
 ]);

@@ -8,28 +8,30 @@ import { findUnmetNeed } from '../machines/real/requirements.ts';
 import { DEFAULT_PACE, PACES, type Pace } from '../region/paces.ts';
 import { defaultStateDirectory } from '../state.ts';
 
+interface BenchLabOptions extends Pick<LabOptions, 'name' | 'settings'> {
+  readonly docker: DockerRelease;
+  readonly pace?: Pace;
+  /** @default 'real' */
+  readonly fleet?: LabOptions['fleet'];
+}
+
 /**
- * Runs a benchmark in a new lab with real engines, and ends the process. An error or an interruption gives the exit code
- * 1. The benchmark gets a folder for its files, and the lab.
+ * Runs a benchmark in a new lab, and ends the process. An error or an interruption gives the exit code 1.
+ * The benchmark gets a folder for its files, and the lab.
  */
 export async function withLab(
-  {
-    name,
-    docker,
-    pace = DEFAULT_PACE,
-    settings,
-  }: Pick<LabOptions, 'name' | 'settings'> & { readonly docker: DockerRelease; readonly pace?: Pace },
+  { name, docker, pace = DEFAULT_PACE, fleet = 'real', settings }: BenchLabOptions,
   progress: Pick<Progress, 'say'>,
   benchmark: (directory: string, lab: Lab) => Promise<void>,
 ): Promise<never> {
-  const need = findUnmetNeed();
+  const need = fleet === 'real' ? findUnmetNeed() : undefined;
   if (need !== undefined) throw new Error(`The benchmark needs real machines, which need ${need}.`);
   const directory = await mkdtemp(join(tmpdir(), 'everswarm-bench-'));
   const stateDirectory = defaultStateDirectory(name);
   const ended = interrupted();
   const lab = await startLab({
     name,
-    fleet: 'real',
+    fleet,
     docker,
     stateDirectory,
     settings: { ...PACES[pace], ...settings },

@@ -95,6 +95,8 @@ export interface RegionSettings {
   readonly credentialsMilliseconds: number;
   /** The session of an assumed role ends no later than this, also if the caller asks for more. AWS allows 12 hours. */
   readonly longestSessionMilliseconds: number;
+  /** A Lambda function gets no longer timeout than this, also if it asks for more. AWS allows 15 minutes. */
+  readonly longestInvocationMilliseconds: number;
   /** How long ECR's authorization tokens are valid. Source: ECR API Reference, GetAuthorizationToken: 12 hours. */
   readonly registryTokenMilliseconds: number;
   /** How many calls the log keeps. The oldest are dropped first. */
@@ -138,6 +140,7 @@ export const DEFAULT_SETTINGS: RegionSettings = {
   stopHow: 'clean',
   credentialsMilliseconds: 6 * 3_600_000,
   longestSessionMilliseconds: 12 * 3_600_000,
+  longestInvocationMilliseconds: 15 * 60_000,
   registryTokenMilliseconds: 12 * 3_600_000,
   journalLength: 100_000,
 };

@@ -12,10 +12,12 @@ export interface Registered {
 /** Keeps the Region's functions by name. */
 export class FunctionRegistry {
   readonly #context: RegionContext;
+  readonly #maxTimeoutSeconds: number;
   readonly #byName = new Map<string, Registered>();
 
-  constructor(context: RegionContext) {
+  constructor(context: RegionContext, maxTimeoutSeconds = Number.POSITIVE_INFINITY) {
     this.#context = context;
+    this.#maxTimeoutSeconds = maxTimeoutSeconds;
   }
 
   /** @param reference a name, `name:$LATEST` or an ARN @throws ServiceError `ResourceNotFoundException` */
@@ -85,7 +87,8 @@ export class FunctionRegistry {
   }
 
   #revised(fn: LambdaFunction): LambdaFunction {
-    return { ...fn, revision: uuid(this.#context.random), modifiedAt: this.#context.clock.now() };
+    const timeoutSeconds = Math.min(fn.timeoutSeconds, this.#maxTimeoutSeconds);
+    return { ...fn, timeoutSeconds, revision: uuid(this.#context.random), modifiedAt: this.#context.clock.now() };
   }
 }
 

@@ -35,6 +35,8 @@ export interface LambdaServiceOptions {
   readonly concurrency?: number;
   /** How long an idle process is kept, in seconds. @default 600 */
   readonly idleSeconds?: number;
+  /** Shortens each function's timeout to this. @default a function has the timeout that it asks for */
+  readonly maxTimeoutSeconds?: number;
 }
 
 export interface LambdaService extends Service {
@@ -59,7 +61,7 @@ const ACCOUNT_CONCURRENCY = 1000;
 /** Lambda. Each function runs unchanged in its own processes, which use the Runtime API. */
 export function createLambdaService(options: LambdaServiceOptions): LambdaService {
   const { context, logs, concurrency: limit = ACCOUNT_CONCURRENCY, permits = () => true } = options;
-  const registry = new FunctionRegistry(context);
+  const registry = new FunctionRegistry(context, options.maxTimeoutSeconds);
   const assets = new AssetStore(options.packages ?? (() => undefined));
   const journal = new InvocationJournal();
   const runner = new Runner({

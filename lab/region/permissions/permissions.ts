@@ -21,6 +21,8 @@ export interface Decision {
   readonly verdict: Verdict;
 }
 
+type CheckFilter = (session: Session, check: Check) => boolean;
+
 export interface Permissions {
   /** Whether a role allows what AWS does on its behalf without an API call, e.g. writing a function's log. */
   permits(session: Session, check: Check): boolean;
@@ -28,6 +30,8 @@ export interface Permissions {
   permitsInstance(instanceId: string, check: Check): boolean;
   /** Calls the listener for every decision of IAM. Returns a function that removes the listener. */
   listen(listener: (decision: Decision) => void): () => void;
+  /** Denies the matching checks as if no policy allowed them. Returns a function that gives the right back. */
+  withhold(matches: CheckFilter): () => void;
   /** Stops checking permissions. */
   disable(): void;
 }
@@ -42,6 +46,7 @@ export interface Permissions {
 export function enforcePermissions(region: Region, directory: Directory): Permissions {
   const { context, internals: inside } = region;
   const listeners = new Set<(decision: Decision) => void>();
+  const withheld = new Set<CheckFilter>();
   const profiles: Profiles = {
     roleArnOf: (name) => directory.profiles().find((profile) => profile.name === name)?.role?.arn,
   };
@@ -50,7 +55,9 @@ export function enforcePermissions(region: Region, directory: Directory): Permis
 
   function decide(session: Session, check: Check): Decision {
     const principal = arnOf(session);
-    const verdict = evaluate(policiesOf(directory, session.role), principal, check, facts(session));
+    const isWithheld = [...withheld].some((matches) => matches(session, check));
+    const policies = isWithheld ? [] : policiesOf(directory, session.role);
+    const verdict = evaluate(policies, principal, check, facts(session));
     const decision = { session, principal, check, verdict };
     for (const listener of listeners) listener(decision);
     return decision;
@@ -113,6 +120,10 @@ export function enforcePermissions(region: Region, directory: Directory): Permis
     listen(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+    withhold(matches) {
+      withheld.add(matches);
+      return () => withheld.delete(matches);
     },
     disable() {
       for (const lift of lifting) lift();

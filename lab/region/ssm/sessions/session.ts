@@ -6,6 +6,8 @@ export interface Sessions {
   readonly open: Map<string, Session>;
   /** Where clients connect, e.g. `http://127.0.0.1:4566`. Known once the lab listens. */
   endpoint: string | undefined;
+  /** While this is set, each WebSocket gets status 403 with the body that it returns. StartSession still succeeds. */
+  socketRefusal?: (sessionId: string) => string;
   readonly fleet: Pick<Fleet, 'terminal' | 'isReachable'>;
 }
 
