@@ -24,6 +24,8 @@ export interface Fleet {
   reboot(instanceId: string): Promise<void>;
   /** Whether the machine answers on its network interface. EC2's instance status check asks this. */
   isReachable(instanceId: string): boolean;
+  /** What the machine has written to its serial console, in all its boots. */
+  readConsole(instanceId: string): string;
   /** Cuts all connections of a running machine, or restores them. Its next boot restores them, too. */
   setNetwork(instanceId: string, state: 'up' | 'down'): Promise<void>;
   /** Lets a real machine seem to have a crashed kernel: it answers nothing, and doesn't shut down. */
@@ -90,7 +92,13 @@ export interface LaunchRequest {
 }
 
 /** What is wrong with a bad AMI. Each has a folder in `image/flaws`. */
-export type AmiFlaw = 'drops-vxlan' | 'closes-ports' | 'breaks-sites';
+export type AmiFlaw =
+  | 'drops-vxlan'
+  | 'closes-ports'
+  | 'breaks-sites'
+  | 'hangs-boot'
+  | 'breaks-docker'
+  | 'ignores-user-data';
 
 /** What some AMIs have and others don't: Docker, and the SSM agent. */
 export type Software = 'docker' | 'agent';

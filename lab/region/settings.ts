@@ -1,4 +1,4 @@
-import type { StopMode } from '../machines/fleet.ts';
+import type { AmiFlaw, StopMode } from '../machines/fleet.ts';
 
 /**
  * The AWS behaviour that the region imitates on request: latency, eventual consistency, lost events, throttling and
@@ -52,6 +52,8 @@ export interface RegionSettings {
    * agent sleeps after each refusal.
    */
   readonly agentRefusals: number;
+  /** What is wrong with each AMI that has no flaw of its own. @default nothing */
+  readonly amiFlaw?: AmiFlaw | undefined;
   /** EC2 lists terminated instances for about an hour. Source: EC2 User Guide, "Terminate Amazon EC2 instances". */
   readonly terminatedListedMilliseconds: number;
   /** How long a change of a DNS zone is `PENDING`. */

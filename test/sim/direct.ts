@@ -116,6 +116,7 @@ const ANSWERS: Readonly<Record<string, (answer: XmlElement) => object>> = {
     })),
     NextToken: text(answer['nextToken']),
   }),
+  GetConsoleOutput: (answer) => ({ Output: text(answer['output']) }),
   GetEbsDefaultKmsKeyId: (answer) => ({ KmsKeyId: text(answer['kmsKeyId']) }),
   RebootInstances: () => ({}),
   RunInstances: (answer) => ({ Instances: elements(answer['instancesSet']).map(instance) }),

@@ -78,8 +78,9 @@ tty 5 0
 net/tun 10 200
 fuse 10 229
 NODES
-# The console is a second /dev/null, because units log to the journal.
-mknod -m 600 "$root/dev/console" c 1 3
+# The console is a pipe that serial-console.ts reads, because the kernel's console belongs to the host.
+touch "$root/dev/console"
+mount --bind "$MACHINE/console" "$root/dev/console"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
 ln -s fd/0 "$root/dev/stdin"

@@ -140,6 +140,7 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     stop: (instanceId, how) => machine(instanceId).stop(how),
     reboot: (instanceId) => machine(instanceId).reboot(),
     isReachable: (instanceId) => machine(instanceId).isReachable,
+    readConsole: (instanceId) => machine(instanceId).console.text,
     setNetwork: (instanceId, state) => machine(instanceId).setNetwork(state),
     crash: (instanceId) => machine(instanceId).crash(),
 
@@ -179,6 +180,7 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
 
     async destroy() {
       await Promise.all([...machines.values()].map((one) => one.stop('kill')));
+      for (const one of machines.values()) one.console.close();
       machines.clear();
       await gateway.stop();
       await destroyLeftovers(name, stateDirectory);

@@ -11,6 +11,7 @@ import { createMachineNetwork, disconnectMachine, removeNamespace, setLink } fro
 import { CUT_OFF, dropUnflushedWrites } from './power-cut.ts';
 import { signal } from './processes.ts';
 import { attempt, CommandError, type CommandResult, run } from './run.ts';
+import { SerialConsole } from './serial-console.ts';
 import { onTerminal, RealTerminal } from './terminal.ts';
 import type { AttachedDevice } from './volumes.ts';
 
@@ -48,6 +49,7 @@ function endsWithin(running: Running, milliseconds: number): Promise<boolean> {
  * other, in the order in which they came.
  */
 export class Machine {
+  readonly console = new SerialConsole();
   readonly #site: LabContext;
   readonly #order: LaunchRequest;
   /** Returns the volumes that the machine has when it boots. */
@@ -77,6 +79,7 @@ export class Machine {
   create(): Promise<void> {
     return this.#inTurn(async () => {
       await writeRootDisk({ ...this.#order, directory: this.#directory });
+      await this.console.open(this.#directory);
       await this.#boot();
     });
   }
@@ -102,6 +105,7 @@ export class Machine {
   release(): Promise<void> {
     return this.#inTurn(async () => {
       if (this.#running) throw new MachineStateError(this.#order.instanceId, 'running', 'Stop it first.');
+      this.console.close();
       await rm(this.#directory, { recursive: true, force: true });
     });
   }

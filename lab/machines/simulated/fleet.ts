@@ -109,6 +109,7 @@ export function createSimulatedFleet(options: SimulatedFleetOptions): SimulatedF
       const { power, isFrozen, isCutOff } = machine(instanceId);
       return power === 'on' && !isFrozen && !isCutOff;
     },
+    readConsole: (instanceId) => machine(instanceId).console,
     async setNetwork(instanceId, state) {
       faults.setNetwork(instanceId, state);
     },

@@ -25,6 +25,10 @@ export interface Machine {
   bootId: string;
   poweredAt: number;
   boot: { state: 'running' | 'done' } | { state: 'failed'; reason: string };
+  /** What the boot script is doing. `undefined`: it has not started in this boot. */
+  bootStep: string | undefined;
+  /** The output of the serial console. */
+  console: string;
   /** What the boot script of this boot does. */
   bootConfig: BootConfig;
   mounted: boolean;
@@ -108,6 +112,8 @@ export function createMachine(order: LaunchRequest): Machine {
     bootId: '',
     poweredAt: 0,
     boot: { state: 'running' },
+    bootStep: undefined,
+    console: '',
     bootConfig: readBootConfig(''),
     mounted: false,
     fence: 0,
@@ -161,6 +167,8 @@ export async function powerOn(world: World, host: Host, machine: Machine, link: 
     halfDead.delete(machine.launchRequest.instanceId);
   if (machine.brokenServices === 'until-reboot') machine.brokenServices = undefined;
   machine.boot = { state: 'running' };
+  machine.bootStep = undefined;
+  machine.console += '[    0.000000] Linux version 6.1.0\n';
   machine.workers = new AgentWorkers();
   const alive = createAliveCheck(machine);
   await world.clock.sleep(world.draw(world.timings.start));
@@ -169,7 +177,7 @@ export async function powerOn(world: World, host: Host, machine: Machine, link: 
     if (alive() && machine.agent === 'off') startAgent(world, machine, link);
   });
   world.timers.after(world.draw(world.timings.cloudInit), () => {
-    if (!alive()) return;
+    if (!alive() || machine.launchRequest.flaw === 'ignores-user-data') return;
     keepConnecting(world, machine, link);
     void runBootScript(world, machine);
   });
@@ -187,43 +195,68 @@ export function createAliveCheck(machine: Machine): () => boolean {
   return () => machine.power === 'on' && machine.life === life;
 }
 
+/** What a real machine with the flaw `breaks-docker` reports. */
+const DOCKER_FAILURE =
+  'the engine does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: the following ' +
+  'directives are specified both as a flag and in the configuration file: log-opts: (...)';
+
 /** Does what `templates/boot.sh.hbs` does on a real machine. */
 export async function runBootScript(world: World, machine: Machine): Promise<void> {
   const order = machine.bootConfig;
   const alive = createAliveCheck(machine);
   machine.boot = { state: 'running' };
   const pause = (span: readonly [number, number]) => world.clock.sleep(world.draw(span));
+  const announce = (line: string) => {
+    machine.console += `everswarm-boot: ${line}\n`;
+  };
+  const begin = (step: string) => {
+    if (!alive()) return;
+    machine.bootStep = step;
+    announce(`step ${step}`);
+  };
   const fail = (reason: string) => {
+    announce(`failed ${reason}`);
     machine.boot = { state: 'failed', reason };
     world.settle();
   };
+  begin('starting');
   if (machine.failNextBoot !== undefined) {
     fail(machine.failNextBoot);
     machine.failNextBoot = undefined;
     return;
   }
-  if (order.docker === 'install') await pause(world.timings.installDocker);
+  if (order.docker === 'install') {
+    begin('installing packages');
+    await pause(world.timings.installDocker);
+  }
   let disk = machine.root;
   if (order.volumeId !== undefined) {
     const { volumeId } = order;
+    begin('waiting for the volume');
     const found = await world.until(() => !alive() || machine.attached.has(volumeId), world.timings.volumeWait);
     const volume = machine.attached.get(volumeId);
     if (!alive()) return;
     if (!found || volume === undefined) return fail(`volume ${volumeId} did not appear in time`);
+    begin('mounting the volume');
     if (volume.format === 'blank') {
       if (order.expectsData) return fail(`volume ${volumeId} has no file system; it was not formatted`);
+      begin('formatting the volume');
       await pause(world.timings.format);
       if (alive()) volume.format = 'ext4';
     }
     await pause(world.timings.mount);
     disk = volume;
   }
+  begin("closing the Swarm's ports");
+  if (machine.launchRequest.flaw === 'hangs-boot') return;
+  begin('starting the engine');
   await pause(world.timings.engineStart);
   if (!alive()) return;
   if (disk !== machine.root && ![...machine.attached.values()].includes(disk)) {
     return fail(`volume ${order.volumeId} was detached during the mount`);
   }
   machine.mounted = disk !== machine.root;
+  if (machine.launchRequest.flaw === 'breaks-docker') return fail(DOCKER_FAILURE);
   const { instanceId, privateIp } = machine.launchRequest;
   const labels = machine.labelOverrides ?? order.labels;
   for (const volume of order.reserved) setAside(disk, volume);
@@ -232,6 +265,7 @@ export async function runBootScript(world: World, machine: Machine): Promise<voi
   machine.engine.clockSkew = machine.clockSkew;
   world.engines.add(machine.engine);
   startEngine(world, machine.engine);
+  announce('done');
   machine.boot = { state: 'done' };
   world.settle();
 }

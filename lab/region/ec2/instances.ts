@@ -3,6 +3,7 @@ import type { Params } from '../wire/query.ts';
 import type { XmlElement } from '../wire/xml.ts';
 import { DONE, type Ec2Actions, LISTING } from './action.ts';
 import { checkOutages, checkZoneIsUp } from './capacity.ts';
+import { getConsoleOutput } from './console-output.ts';
 import { interfaceOf, renderReservation, stateOf } from './instance-rendering.ts';
 import { publicAddress } from './interfaces.ts';
 import { reboot, start, stop, terminate } from './lifecycle.ts';
@@ -136,5 +137,6 @@ export const instanceActions: Ec2Actions = {
   TerminateInstances: { takes: ['InstanceId', 'SkipOsShutdown', 'Force'], run: terminateInstances },
   StopInstances: { takes: ['InstanceId', 'Force', 'SkipOsShutdown'], run: stopInstances },
   StartInstances: { takes: ['InstanceId'], run: startInstances },
+  GetConsoleOutput: { takes: ['InstanceId', 'Latest'], run: getConsoleOutput },
   RebootInstances: { takes: ['InstanceId'], run: rebootInstances },
 };

@@ -91,7 +91,7 @@ async function switchOn(world: Ec2World, instance: Instance): Promise<void> {
   const { id: instanceId, privateIp, mac: macAddress } = instance;
   if (instance.machine === 'none') {
     const vpcCidr = world.vpcs.get(instance.vpcId)?.cidr ?? '';
-    const { lacks = [], flaw } = world.images.get(instance.imageId) ?? {};
+    const { lacks = [], flaw = world.settings.amiFlaw } = world.images.get(instance.imageId) ?? {};
     try {
       const memoryMiB = memoryOf(instance.type);
       await world.fleet.boot({ instanceId, privateIp, macAddress, vpcCidr, memoryMiB, lacks, ...(flaw && { flaw }) });
@@ -141,6 +141,7 @@ export function terminate(world: Ec2World, instance: Instance, how: Termination 
   queueWork(world, instance.id, 'terminate', async () => {
     await shutDown(world, instance, skipOsShutdown ? 'kill' : world.settings.terminateHow);
     if (instance.machine === 'off') {
+      instance.postedConsole = world.fleet.readConsole(instance.id);
       await world.fleet.release(instance.id);
       instance.machine = 'none';
     }

@@ -187,6 +187,8 @@ export interface Instance extends Resource {
   profile: AssociatedProfile | undefined;
   /** Base64, as given. */
   readonly userData: string;
+  /** The output of the console, which EC2 has stored at the termination. */
+  postedConsole?: string;
   /** Whether the instance can read its tags in its metadata. */
   readonly metadataTags: boolean;
   readonly metadataTokens: string;

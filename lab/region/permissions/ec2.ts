@@ -40,6 +40,7 @@ const ACTIONS: Readonly<Record<string, readonly (Named | Made)[]>> = {
   DeleteSnapshot: [on('SnapshotId', 'snapshot')],
   DeleteVolume: [on('VolumeId', 'volume')],
   DetachVolume: ON_ATTACHMENT,
+  GetConsoleOutput: INSTANCES,
   ModifyInstanceAttribute: INSTANCES,
   ModifyVolume: [on('VolumeId', 'volume')],
   RebootInstances: INSTANCES,

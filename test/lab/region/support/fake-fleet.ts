@@ -25,6 +25,10 @@ export class FakeFleet implements Fleet {
     this.host = host;
   }
 
+  readConsole(instanceId: string): string {
+    return `console of ${instanceId}\n`;
+  }
+
   async prepare(): Promise<void> {}
 
   async boot(order: LaunchRequest): Promise<void> {

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Fleet } from '../../../../lab/machines/fleet.ts';
+import type { AmiFlaw, Fleet } from '../../../../lab/machines/fleet.ts';
 import type { AgentResult } from '../../../../lab/machines/host.ts';
 import { DEFAULT_DOCKER, type DockerRelease } from '../../../../lab/machines/image/recipe.ts';
 import { createRealFleet, DEFAULT_CACHE_DIRECTORY, destroyLeftovers } from '../../../../lab/machines/real/fleet.ts';
@@ -19,6 +19,7 @@ import { defaultsOf } from '../swarm-machine.ts';
 export interface Machine {
   readonly instanceId: string;
   readonly privateIp: string;
+  readonly flaw?: AmiFlaw;
 }
 
 /** Milliseconds that a Swarm may take to settle. The slowest case, an election after a reboot, took half of it. */
