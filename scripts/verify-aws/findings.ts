@@ -30,11 +30,17 @@ export const RESULT_SECONDS = documentFacts('make-key').waitSeconds;
 
 /** What our code assumes and AWS doesn't document. docs/dev/aws-facts.md says where it matters. */
 export const CHECKS = {
+  'plain-deploy': "`everswarm deploy` starts plain busybox services, with the caller's own rights",
+  'deploy-policy': 'the policy for deploying changes the plain services',
   'denied-command': "the policy for deploying can't store a secret, and the error names the policy that can",
-  'first-deploy': 'that policy deploys a project with a build, a disk, a release step, a stored secret and a role',
-  'next-deploy': 'it deploys a change, with a snapshot before the release step',
+  'first-deploy': 'that policy deploys a project with a build, a disk, a stored secret and a role',
+  'next-deploy': 'it deploys a change with a release step, and takes a snapshot before that step',
   restore: 'the policy for operating returns the code and the data with `rollback --restore`',
-  'stack-update': 'an update of the stack replaces all machines, and the services keep their data',
+  'leader-repair': 'the cluster becomes whole again after the termination of its leader',
+  'managers-repair': 'the cluster becomes whole again after the termination of all managers',
+  'worker-repair': 'the cluster becomes whole again after the termination of a worker',
+  'stack-update': 'CloudFormation updates the stack with another configuration of the machines',
+  rollout: 'that update replaces all machines, and the services keep their data',
   leftovers: '`cluster leftovers` deletes what the removed cluster has left',
   'document-hash': "Systems Manager's hash of a document is the SHA-256 of its text",
   'terminated-token': 'the client token of a terminated instance is refused with IdempotentInstanceTerminated',
@@ -100,7 +106,7 @@ interface FindingsOptions {
 export class Findings {
   readonly delays = new Map<DelayName, number>();
   readonly checks = new Map<CheckName, { readonly holds: boolean; readonly found: string }>();
-  /** Optional checks that this run leaves open, with the reason. */
+  /** Checks that this run leaves open, with the reason. */
   readonly skipped = new Map<CheckName, string>();
   readonly answers = new Map<QuestionName, string>();
   readonly heals: Healed[] = [];
@@ -108,6 +114,7 @@ export class Findings {
   engine: string | undefined;
   /** Experiments that ended early, with the reason. */
   readonly problems: string[] = [];
+  readonly #usable = new Set<CheckName>();
   readonly #options: FindingsOptions;
   /** Failures that `afterFailure` has not been called for yet. */
   readonly #newFailures: string[] = [];
@@ -126,6 +133,15 @@ export class Findings {
     if (this.checks.get(name)?.holds === false) return;
     this.checks.set(name, { holds, found });
     if (!holds) this.#newFailures.push(name);
+  }
+
+  /** Records that a step has done what later checks need, even if its own row fails. */
+  markUsable(name: CheckName): void {
+    this.#usable.add(name);
+  }
+
+  isUsable(name: CheckName): boolean {
+    return this.#usable.has(name) || this.checks.get(name)?.holds === true;
   }
 
   /** Fills in a check with what a step returns, or with why it failed. @returns whether it holds */
@@ -153,7 +169,7 @@ export class Findings {
     try {
       await perform();
     } catch (error) {
-      if (!isAwsError(error) && !(error instanceof TooSlowError)) throw error;
+      if (!isAwsError(error) && !(error instanceof TooSlowError || error instanceof StepError)) throw error;
       this.problems.push(`${what}: ${isAwsError(error) ? `${errorCode(error)}: ` : ''}${errorMessage(error)}`);
       this.#newFailures.push(what);
     }

@@ -39,10 +39,7 @@ export async function checkTargets(balancing: Balancing, findings: Findings): Pr
   const registered = clock.monotonic();
   await registerTargets(clients.balancer, group, [targetOf(changed)]);
   const wait = { what: 'another target gets requests', seconds: START };
-  const answered = await untilTrue(clock, wait, () => answers(changed)).catch((error: unknown) => {
-    findings.check('registered-target', false, `not within ${START} s. ${PLEASE_REPORT}`);
-    throw error;
-  });
+  const answered = await untilTrue(clock, wait, () => answers(changed));
   const seconds = (answered - registered) / 1000;
   const isSoon = seconds <= LIMITS.balancer / 1000;
   const late = `. The next manager is replaced before that. ${PLEASE_REPORT}`;

@@ -10,18 +10,29 @@ import { checkBalancer } from '../balancer/check.ts';
 import { readCreated } from '../created.ts';
 import type { Findings } from '../findings.ts';
 import type { RunNames } from '../names.ts';
-import { openProject } from '../project/project.ts';
-import { deleteVolume, growVolume, release, replaceMachines, untilDataIsBack } from '../project/steps.ts';
+import { type Checking, type Conditions, explainOpenChecks, failAsStep, runChecks, runStep } from '../needs.ts';
+import { runStepWithPolicies } from '../project/policies.ts';
+import { openProject, type Project } from '../project/project.ts';
+import {
+  deleteVolume,
+  growVolume,
+  release,
+  replaceMachines,
+  untilDatabaseRuns,
+  untilDataIsBack,
+} from '../project/steps.ts';
 import { checkIpvs } from '../service/ipvs.ts';
 import { runningMachines } from '../service/machines.ts';
-import { checkService } from '../service/service.ts';
-import { checkExec } from '../sessions/exec.ts';
+import { checkOverlay } from '../service/overlay.ts';
+import { plainServices } from '../service/plain.ts';
+import { readEngineVersion } from '../service/service.ts';
+import { checkExec, type Executing } from '../sessions/exec.ts';
 import { readPreferences } from '../sessions/preferences.ts';
 import { checkRole, mayReadParameter } from '../sessions/role.ts';
 import { runTrials } from '../trials/run-trials.ts';
 import { checkBackupPolicy, managersPolicy } from './backup-policy.ts';
 import type { Outputs } from './deploy.ts';
-import { FAULTS, type Fault, measureHeal } from './heals.ts';
+import { FAULTS, type Fault, measureHeal, wholeCondition } from './heals.ts';
 import { checkScheduledBackup } from './scheduled-backup.ts';
 
 export interface Measuring {
@@ -42,44 +53,47 @@ export interface Measuring {
 }
 
 /**
- * Measures AWS with trial machines while the project is deployed and checked, and the managers are repaired. The
- * worker is last: its successor starts before it is gone, and a small account has no room for that and a trial machine.
+ * Runs all checks, from simple to complex. `../needs.ts` says which of them a failure skips. The trial machines run
+ * meanwhile, and end before the worker's repair: a small account has no room for a new worker and a trial machine.
  */
 export async function measure(measuring: Measuring): Promise<void> {
   const { operator, clients, clock, outputs, findings, tell, stop } = measuring;
   await using project = await openProject(measuring);
-  await checkWithoutMachines(measuring);
-  const { committed } = await loadSpecAndRecords(operator);
-  const [worker] = await runningMachines(operator, 'workers');
-  const heal = async (fault: Fault): Promise<void> => {
-    tell(`terminating ${fault.title}`);
-    await measureHeal(measuring, fault, findings);
-    tell(`${fault.title}: repaired after ${findings.heals.at(-1)?.wholeSeconds.toFixed(0)} s`);
+  const conditions: Conditions = {
+    whole: wholeCondition(measuring, findings),
+    manager: () => project.everswarm('caller', ['services']),
+    database: () => untilDatabaseRuns(project, measuring),
   };
-  const useAndHeal = async (): Promise<boolean> => {
-    tell("deploying a project, changing it and restoring it, with only the cluster's policies");
-    const runs = await release(project, measuring);
-    await findings.experiment('the settings for IPVS', () => checkIpvs(measuring, findings));
-    if (runs) await checkServices(measuring);
-    await heal(FAULTS.leader);
-    await heal(FAULTS.managers);
+  const run = { ...measuring, conditions };
+  const experiment = (what: string, perform: () => Promise<void>) =>
+    findings.experiment(what, () => failAsStep(run, perform));
+  await experiment('the checks without machines', () => checkWithoutMachines(run));
+  await experiment("Docker's version", () => readEngineVersion(run, findings));
+  const useAndHeal = async (): Promise<void> => {
+    await checkPlainServices(run);
+    await checkProject(project, run);
+    await heal(run, FAULTS.leader);
+    await heal(run, FAULTS.managers);
     // The home of the volume is a manager.
-    if (runs) await findings.step('volume-kept', measuring, () => untilDataIsBack(project, measuring));
-    return runs;
+    await runStep(run, 'volume-kept', () => untilDataIsBack(project, run));
   };
-  const trials = { clients, clock, committed, outputs, healthy: worker?.id };
-  const parts = [useAndHeal(), runTrials(trials, findings, tell)] as const;
+  const tryMachines = async (): Promise<void> => {
+    const { committed } = await loadSpecAndRecords(operator);
+    const [worker] = await runningMachines(operator, 'workers');
+    await runTrials({ clients, clock, committed, outputs, healthy: worker?.id }, findings, tell);
+  };
+  const parts = [useAndHeal(), experiment('the trial machines', tryMachines)];
   // Wait for both, also after a failure: the removal must not miss a machine that one of them launches.
   for (const part of parts) part.catch(stop);
   await Promise.allSettled(parts);
-  const [runs] = await Promise.all(parts);
-  await heal(FAULTS.worker);
-  if (runs) await replaceMachines(project, measuring);
-  await findings.experiment('a scheduled backup', () => checkScheduledBackup(measuring));
-  if (!runs) return;
+  await Promise.all(parts);
+  await heal(run, FAULTS.worker);
+  await replaceMachines(project, run);
+  await runChecks(run, ['scheduled-backup'], () => checkScheduledBackup(run));
   // This is late, because a disk that can't grow keeps the cluster from being whole.
-  await growVolume(project, measuring);
-  await deleteVolume(project, measuring);
+  await growVolume(project, run);
+  await deleteVolume(project, run);
+  explainOpenChecks(findings);
 }
 
 /** The checks that need the stack's resources, but no working machine. */
@@ -95,21 +109,43 @@ export async function checkWithoutMachines(
   });
 }
 
-async function checkServices(measuring: Measuring): Promise<void> {
-  const { findings, tell } = measuring;
-  await findings.experiment('a service', () => checkService(measuring, findings));
-  await checkContainer(measuring);
-  // The load balancer is last, because its checks end tasks.
-  await checkBalancer(measuring, findings, tell);
+async function checkPlainServices(run: Measuring & Checking): Promise<void> {
+  const { findings, tell } = run;
+  const plain = plainServices(run);
+  tell('deploying plain services, with your own rights');
+  await runStep(run, 'plain-deploy', async () => {
+    await plain.deploy('caller', { hasAddress: false });
+    return 'the services run';
+  });
+  await runChecks(run, ['ipvs-settings'], () => checkIpvs(run, findings));
+  await runStep(run, 'published-port', () => checkOverlay(run));
+  await runChecks(run, ['session-document', 'exec-input', 'exec-output'], () => checkExec(executing(run), findings));
+  // The load balancer comes after `exec`, because its checks end tasks.
+  await checkBalancer(plain, run);
+  await runStepWithPolicies(run, 'deploy-policy', async (withPolicy) => {
+    // This also removes an address that doesn't work, so that the later checks don't wait for it.
+    const hasAddress = findings.isUsable('balancer-name');
+    await withPolicy('deploy', (rights) => plain.deploy(rights, { hasAddress }));
+    return `changed a service ${hasAddress ? 'with' : 'without'} an address`;
+  });
 }
 
-async function checkContainer({ names: { cluster }, operator, clock, findings, tell }: Measuring): Promise<void> {
-  tell('exec: sending data to a container, and reading data from it');
-  const executing = { containers: createContainerRunner(operator), cluster, clock };
-  await checkExec(executing, findings);
-  tell('asking for the credentials of a role');
-  const isAllowed = mayReadParameter.bind(undefined, clusterParameterName(cluster));
-  await findings.experiment('a role', () => checkRole({ ...executing, isAllowed }, findings));
+async function checkProject(project: Project, run: Measuring & Checking): Promise<void> {
+  run.tell("deploying a full project, changing it and restoring it, with only the cluster's policies");
+  await release(project, run);
+  const isAllowed = mayReadParameter.bind(undefined, clusterParameterName(run.names.cluster));
+  await runChecks(run, ['service-role'], () => checkRole({ ...executing(run), isAllowed }, run.findings));
+}
+
+function heal(run: Measuring & Checking, fault: Fault): Promise<void> {
+  return runStep(run, fault.check, () => {
+    run.tell(`terminating ${fault.title}`);
+    return measureHeal(run, fault, run.findings);
+  });
+}
+
+function executing({ names, operator, clock }: Measuring): Executing {
+  return { containers: createContainerRunner(operator), cluster: names.cluster, clock };
 }
 
 /** If the hash is another one, the controller learns it: docs/decisions/0004-a-document-is-named-by-its-content.md */

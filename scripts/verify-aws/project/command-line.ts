@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
 import type { TeamPolicy } from '../../../lib/base/team-policies.ts';
+import { EXIT } from '../../../lib/cli/exit-codes.ts';
 import type { Clients } from '../account.ts';
 import type { Outputs } from '../cluster/deploy.ts';
 import { StepError } from '../findings.ts';
@@ -11,16 +12,19 @@ import { StepError } from '../findings.ts';
 const PROGRAM = fileURLToPath(new URL('../../../bin/everswarm.ts', import.meta.url));
 /** Of a failed command's output. */
 const LAST_LINES = 12;
+/** A denial of Docker's push or of a session's socket has no exit code of its own, so only the output shows it. */
+const DENIAL = /denied|not authorized|unauthorized|forbidden|IAM policy|\b403\b/i;
+
+export type Rights = TeamPolicy | 'caller';
+
+/** A command has failed in a way that more rights may cure. */
+export class DeniedError extends StepError {}
 
 /**
  * Runs `everswarm` in the project's folder, with only one policy of the cluster, or with the caller's own rights.
  * @returns its standard output @throws StepError if it fails; the signal's reason; AWS's errors
  */
-export type Everswarm = (
-  rights: TeamPolicy | 'caller',
-  words: readonly string[],
-  variables?: NodeJS.ProcessEnv,
-) => Promise<string>;
+export type Everswarm = (rights: Rights, words: readonly string[], variables?: NodeJS.ProcessEnv) => Promise<string>;
 
 interface Place {
   readonly cluster: string;
@@ -61,10 +65,15 @@ export function commandLine({ cluster, folder, clients: { sts }, outputs, signal
     signal.removeEventListener('abort', end);
     signal.throwIfAborted();
     if (code === 0) return output;
-    const last = `${output}${notes}`
-      .trim()
-      .split(/\s*\n\s*/)
-      .slice(-LAST_LINES);
-    throw new StepError(`\`everswarm ${words.slice(0, 2).join(' ')}\` ended with ${code}: ${last.join(' ')}`);
+    throw commandError(words, code, `${output}${notes}`);
   };
+}
+
+/** Quotes the end of a failed command's output, and the first denial if that came earlier. */
+export function commandError(words: readonly string[], code: number | null, output: string): StepError {
+  const lines = output.trim().split(/\s*\n\s*/);
+  const denial = lines.findIndex((line) => DENIAL.test(line));
+  const quoted = lines.filter((_, index) => index === denial || index >= lines.length - LAST_LINES);
+  const message = `\`everswarm ${words.slice(0, 2).join(' ')}\` ended with ${code}: ${quoted.join(' ')}`;
+  return code === EXIT.aws || denial >= 0 ? new DeniedError(message) : new StepError(message);
 }

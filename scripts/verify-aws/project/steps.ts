@@ -1,49 +1,55 @@
 // What a team does with the product. Each step fills in rows of the report.
 import { errorMessage } from '../../../lib/aws/errors.ts';
+import type { Clock } from '../../../lib/base/clock.ts';
 import { policyName } from '../../../lib/base/team-policies.ts';
 import { untilWhole } from '../cluster/heals.ts';
 import type { Measuring } from '../cluster/measure.ts';
 import { StepError } from '../findings.ts';
+import { type Checking, runStep } from '../needs.ts';
 import { runningMachines } from '../service/machines.ts';
 import { STACK, VOLUME } from '../service/script.ts';
 import { TooSlowError, until, untilTrue } from '../until.ts';
+import { runStepWithPolicies } from './policies.ts';
 import type { Project } from './project.ts';
 
 const GROWN_GIB = 2;
-const SECONDS = { growth: 180, data: 600, rollout: 40 * 60 };
+const SECONDS = { task: 60, growth: 180, data: 600, rollout: 40 * 60 };
 
 /** Deploys twice, and returns code and data, with only the cluster's policies. @returns whether the services run */
-export async function release(project: Project, measuring: Measuring): Promise<boolean> {
+export async function release(project: Project, measuring: Measuring & Checking): Promise<boolean> {
   const { names, clients, findings } = measuring;
-  await findings.step('denied-command', measuring, async () => {
+  await runStep(measuring, 'denied-command', async () => {
     const policy = policyName('operate', { cluster: names.cluster, region: await clients.sts.config.region() });
     const said = await project.storeSecret('deploy').then(() => 'it has stored the secret', errorMessage);
     if (!said.includes(policy)) throw new StepError(said);
     return `it names ${policy}`;
   });
-  const runs = await findings.step('first-deploy', measuring, async () => {
-    await project.storeSecret('operate');
-    // If no session opens, this fails within a minute. `deploy` would try for ten.
-    await project.everswarm('deploy', ['services']);
-    await project.deploy(1);
-    return project.expect(1);
-  });
-  if (!runs) return false;
-  const isChanged = await findings.step('next-deploy', measuring, async () => {
-    await project.deploy(2);
-    return project.expect(2);
-  });
-  if (isChanged) {
-    await findings.step('restore', measuring, async () => {
-      await project.everswarm('operate', ['rollback', STACK, '--restore', VOLUME, '--yes']);
-      return project.expect(1);
+  await runStepWithPolicies(measuring, 'first-deploy', async (withPolicy) => {
+    await withPolicy('operate', project.storeSecret);
+    await withPolicy('deploy', async (rights) => {
+      // If no manager answers, this fails within a minute. `deploy` would try for ten.
+      await project.everswarm(rights, ['services']);
+      await project.deploy(rights, 1);
     });
-  }
-  return true;
+    findings.markUsable('first-deploy');
+    return `${await project.expect(1)} runs with the stored secret`;
+  });
+  await runStepWithPolicies(measuring, 'next-deploy', async (withPolicy) => {
+    await withPolicy('deploy', (rights) => project.deploy(rights, 2));
+    findings.markUsable('next-deploy');
+    const rows = await withPolicy('deploy', (rights) => project.expectRows(rights, [1, 2]));
+    return `${await project.expect(2)} with ${rows}`;
+  });
+  await runStepWithPolicies(measuring, 'restore', async (withPolicy) => {
+    const words = ['rollback', STACK, '--restore', VOLUME, '--yes'];
+    await withPolicy('operate', (rights) => project.everswarm(rights, words));
+    return `${await project.expect(1)} with ${await project.expectRows('caller', [1])}`;
+  });
+  return findings.isUsable('first-deploy');
 }
 
-export async function growVolume(project: Project, measuring: Measuring): Promise<void> {
-  const { operator, clock, findings } = measuring;
+export async function growVolume(project: Project, measuring: Measuring & Checking): Promise<void> {
+  const { operator, clock } = measuring;
   const isGrown = async (): Promise<boolean> => {
     await clock.sleep(5_000);
     const answers = await operator.probe((await runningMachines(operator, 'managers')).map(({ id }) => id));
@@ -51,46 +57,71 @@ export async function growVolume(project: Project, measuring: Measuring): Promis
       .flatMap((answer) => (answer.kind === 'answered' ? (answer.probe.disks ?? []) : []))
       .some(({ volume, sizeGiB, use }) => volume === VOLUME && sizeGiB === GROWN_GIB && use !== undefined);
   };
-  await findings.step('volume-grown', measuring, async () => {
-    await project.deploy(1, GROWN_GIB);
+  await runStepWithPolicies(measuring, 'volume-grown', async (withPolicy) => {
+    await withPolicy('deploy', (rights) => project.deploy(rights, 1, GROWN_GIB));
     await untilTrue(clock, { what: `a task has a disk of ${GROWN_GIB} GiB`, seconds: SECONDS.growth }, isGrown);
     return `${GROWN_GIB} GiB`;
   });
 }
 
 /** Waits until the services are back on new machines, with their data. @throws StepError with the last reason */
-export async function untilDataIsBack(project: Project, { clock }: Measuring): Promise<string> {
+export async function untilDataIsBack(project: Project, { clock, findings }: Measuring): Promise<string> {
+  const rows = await retry(clock, SECONDS.data, project.readRows);
+  if (!rows.includes(1)) throw new StepError(`the database has lost its first row, and has the rows [${rows}]`);
+  // Only a successful restore has shown that `exec` and the overlay network work, and which version runs.
+  if (!findings.isUsable('restore')) return `the rows ${rows}`;
+  const askService = async () => `${await project.expect(1)} with ${await project.expectRows('caller', [1])}`;
+  return retry(clock, SECONDS.data, askService);
+}
+
+/** Repeats a command until it succeeds. @throws StepError with the last reason */
+async function retry<T>(clock: Clock, seconds: number, command: () => Promise<T>): Promise<T> {
   let last: StepError | undefined;
   const look = () =>
-    project.expect(1).catch(async (error: unknown) => {
+    command().catch(async (error: unknown) => {
       if (!(error instanceof StepError)) throw error;
       last = error;
       await clock.sleep(5_000);
       return undefined;
     });
   try {
-    return (await until(clock, { what: 'the data is back', seconds: SECONDS.data }, look)).found;
+    return (await until(clock, { what: 'the data is back', seconds }, look)).found;
   } catch (error) {
     throw error instanceof TooSlowError ? (last ?? error) : error;
   }
 }
 
+/** Waits briefly for the database's task, which may be starting on a new machine. @throws StepError */
+export async function untilDatabaseRuns(project: Project, { clock }: Measuring): Promise<void> {
+  await retry(clock, SECONDS.task, project.readRows);
+}
+
 /** Updates the stack, and waits until the controller has replaced every machine. */
-export async function replaceMachines(project: Project, measuring: Measuring): Promise<void> {
-  const { operator, clock, findings, update } = measuring;
-  await findings.step('stack-update', measuring, async () => {
-    const running = async () => (await runningMachines(operator)).map(({ id }) => id);
-    const former = await running();
+export async function replaceMachines(project: Project, measuring: Measuring & Checking): Promise<void> {
+  const { operator, clock, findings, update, conditions } = measuring;
+  const running = async () => (await runningMachines(operator)).map(({ id }) => id);
+  // The rollout needs a cluster that was whole before the update, because it isn't whole while machines are replaced.
+  const wasWhole = conditions.whole();
+  await Promise.allSettled([wasWhole]);
+  let former: readonly string[] = [];
+  await runStep(measuring, 'stack-update', async () => {
+    former = await running();
     await update();
+    return 'updated';
+  });
+  await runStep({ ...measuring, conditions: { ...conditions, whole: () => wasWhole } }, 'rollout', async () => {
     const wait = { what: 'all machines are replaced', seconds: SECONDS.rollout };
     await untilTrue(clock, wait, async () => !(await running()).some((id) => former.includes(id)));
-    await untilWhole(operator, clock, former);
-    return `${former.length} new machines, and ${await untilDataIsBack(project, measuring)}`;
+    await untilWhole(measuring, former);
+    const machines = `${former.length} new machines`;
+    if (!findings.isUsable('volume-kept'))
+      return `${machines}. The data wasn't read, because that needs \`volume-kept\``;
+    return `${machines}, and ${await untilDataIsBack(project, measuring)}`;
   });
 }
 
-export async function deleteVolume({ everswarm }: Project, measuring: Measuring): Promise<void> {
-  await measuring.findings.step('volume-deleted', measuring, async () => {
+export async function deleteVolume({ everswarm }: Project, measuring: Measuring & Checking): Promise<void> {
+  await runStep(measuring, 'volume-deleted', async () => {
     await everswarm('caller', ['remove', STACK, '--yes']);
     await everswarm('caller', ['volumes', 'delete', VOLUME, '--yes']);
     return 'deleted';

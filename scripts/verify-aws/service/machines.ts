@@ -1,7 +1,8 @@
-import { errorCode } from '../../../lib/aws/errors.ts';
+import { errorCode, errorMessage } from '../../../lib/aws/errors.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import type { Clients } from '../account.ts';
+import { StepError } from '../findings.ts';
 import { resultOf, send } from '../trials/commands.ts';
 import { until } from '../until.ts';
 import { SERVICE } from './script.ts';
@@ -52,6 +53,22 @@ export async function runScript(
   });
   const refusal = found.Status === 'Failed' ? found.StandardErrorContent || 'unknown reason' : undefined;
   return { output: (found.StandardOutputContent ?? '').trim(), refusal };
+}
+
+/**
+ * Runs a script in a service's tasks through Run Command, which needs neither Session Manager nor the overlay network.
+ * @returns the output of one task @throws StepError if no task has printed anything
+ */
+export async function runInTasks(asking: Asking, service: string, script: string): Promise<string> {
+  const runOn = ({ id }: Running) =>
+    runScript(asking, id, SERVICE.inTasks(service, script)).catch((error: unknown) => ({
+      output: '',
+      refusal: errorMessage(error),
+    }));
+  const results = await Promise.all((await runningMachines(asking.operator)).map(runOn));
+  const answer = results.find(({ output }) => output !== '');
+  if (answer !== undefined) return answer.output;
+  throw new StepError([`no task of ${service} answers`, ...results.flatMap(({ refusal }) => refusal ?? [])].join('; '));
 }
 
 /** Sends requests from a machine. @returns what answered: the machines whose tasks did, or lines of an error page */

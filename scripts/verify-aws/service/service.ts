@@ -3,24 +3,9 @@ import { untilTrue } from '../until.ts';
 import { type Asking, ask, engineOf, runningMachines } from './machines.ts';
 import { PORT, TASKS } from './script.ts';
 
-/** Seconds for the images' download and the start of the tasks. */
-const START = 300;
-
-/** Checks that the service's published port reaches the tasks on other machines. */
-export async function checkService(asking: Asking, findings: Findings): Promise<void> {
-  const { operator } = asking;
-  const managers = await runningMachines(operator, 'managers');
-  const [manager] = managers;
-  if (manager === undefined) return;
-  findings.engine = (await engineOf(operator, manager.id))?.version;
-  const wait = { what: `${TASKS} tasks answer, each through another machine`, seconds: START };
-  await untilAnswered(asking, wait, []).then(
-    () => findings.check('published-port', true, `${TASKS} tasks, each asked through another machine`),
-    (error: unknown) => {
-      findings.check('published-port', false, `not within ${START} s`);
-      throw error;
-    },
-  );
+/** Reads the version of the Docker Engine from the first machine that answers. */
+export async function readEngineVersion({ operator }: Asking, findings: Findings): Promise<void> {
+  for (const { id } of await runningMachines(operator)) findings.engine ??= (await engineOf(operator, id))?.version;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Clock } from '../../../lib/base/clock.ts';
 import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { OperatorStreams } from '../../../lib/services/swarm/terminal/streams.ts';
 import type { CheckName, Findings } from '../findings.ts';
-import { SERVICE_NAME } from '../service/script.ts';
+import { PLAIN_SERVICE } from '../service/script.ts';
 
 export interface Executing {
   readonly containers: Pick<ContainerRunner, 'execute'>;
@@ -26,7 +26,7 @@ interface Ended {
   readonly seconds: number;
 }
 
-/** Runs commands in a task of the run's service, as `everswarm exec` does, and compares the hashes at both ends. */
+/** Runs commands in a task of a plain service, as `everswarm exec` does, and compares the hashes at both ends. */
 export async function checkExec(executing: Executing, findings: Findings, bytes = BYTES): Promise<void> {
   const first = await execute(executing, 'true');
   const size = `a document of ${Math.round(terminalDocument(executing.cluster).content.length / 1000)} KB`;
@@ -56,7 +56,7 @@ export async function checkExec(executing: Executing, findings: Findings, bytes 
 export async function execute(
   { containers, clock }: Executing,
   script: string,
-  { input }: { readonly input?: Buffer } = {},
+  { input, service = PLAIN_SERVICE }: { readonly input?: Buffer; readonly service?: string } = {},
 ): Promise<Ended | string> {
   const written = { output: [] as Buffer[], errors: [] as Buffer[] };
   const over = new AbortController();
@@ -74,7 +74,7 @@ export async function execute(
     write: async (to, bytes) => void written[to].push(bytes),
   };
   const began = clock.monotonic();
-  const command = { service: SERVICE_NAME, task: '', command: ['sh', '-c', script], env: [], user: '', directory: '' };
+  const command = { service, task: '', command: ['sh', '-c', script], env: [], user: '', directory: '' };
   const ended = await Promise.race([
     containers.execute(command, streams).catch(errorMessage),
     clock.sleep(SECONDS * 1000, over.signal).then(() => `no end within ${SECONDS} s`),

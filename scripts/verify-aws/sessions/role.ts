@@ -2,6 +2,7 @@ import { GetParameterCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { z } from 'zod';
 import { isUnauthorized } from '../../../lib/aws/errors.ts';
 import type { Findings } from '../findings.ts';
+import { SERVICE_NAME } from '../service/script.ts';
 import { type Executing, execute } from './exec.ts';
 
 const ANSWER = z.object({
@@ -31,7 +32,7 @@ const SDK_SECONDS = 1;
 /** Asks for a role's credentials from a task of the run's service, with its own token and with a wrong one. */
 export async function checkRole(trying: Trying, findings: Findings): Promise<void> {
   const { clock, isAllowed } = trying;
-  const asked = await execute(trying, `URI=$${VARIABLE}; ${ASK}`);
+  const asked = await execute(trying, `URI=$${VARIABLE}; ${ASK}`, { service: SERVICE_NAME });
   if (typeof asked === 'string') {
     findings.check('service-role', false, asked.replace(/\/\w{40}\b/g, '/…'));
     return;
@@ -39,7 +40,7 @@ export async function checkRole(trying: Trying, findings: Findings): Promise<voi
   const credentials = ANSWER.parse(JSON.parse(asked.output.toString()));
   const [began = 0, ended = Number.NaN] = asked.errors.trim().split(' ').map(Number);
   const hours = (Date.parse(credentials.Expiration) - clock.now()) / 3_600_000;
-  const wrong = await execute(trying, `URI=\${${VARIABLE}%/*}/${'0'.repeat(40)}; ${ASK}`);
+  const wrong = await execute(trying, `URI=\${${VARIABLE}%/*}/${'0'.repeat(40)}; ${ASK}`, { service: SERVICE_NAME });
   const failures = [
     ...((await isAllowed(credentials)) ? [] : ["the credentials lack the role's right"]),
     ...(typeof wrong === 'string' && wrong.includes(' 403 ') ? [] : ['a wrong token was not refused with 403']),
