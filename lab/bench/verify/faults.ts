@@ -15,6 +15,12 @@ export interface PlantedFault extends Pick<LabOptions, 'fleet' | 'settings'> {
 const SHORT_DEPLOYMENT = { longestInvocationMilliseconds: 3 * MINUTE };
 
 export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
+  'docker-fails': {
+    about: "Docker doesn't start, because the AMI's unit has a flag that collides with daemon.json",
+    fleet: 'simulated',
+    settings: SHORT_DEPLOYMENT,
+    plant: (lab) => publishFlawedImages(lab, 'breaks-docker'),
+  },
   'controller-denied': {
     about: 'each pass of the controller fails, because AWS denies ec2:DescribeInstances',
     fleet: 'simulated',

@@ -22,6 +22,12 @@ describe('npm run bench', () => {
     assert.match(stderr, /no benchmark "volume".*\nvolumes /s);
   });
 
+  it('refuses an unknown fault before it starts a lab, and lists the known ones', () => {
+    const { status, stderr } = bench('verify', '--fault', 'docker');
+    assert.equal(status, 2);
+    assert.match(stderr, /no fault "docker".*\ndocker-fails /s);
+  });
+
   it('has a program for each name, also for those in the docs and the npm scripts', () => {
     const named = globSync(['docs/**/*.md', 'package.json'], { cwd: ROOT })
       .flatMap((file) => [...readFileSync(join(ROOT, file), 'utf8').matchAll(/ bench -- ([a-z-]+)/g)])
