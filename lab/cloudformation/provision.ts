@@ -29,6 +29,8 @@ export interface ProvisionOptions {
   readonly tags?: Readonly<Record<string, string>>;
   /** Receives every event as it happens. @default events are only returned */
   readonly progress?: Progress;
+  /** Keeps the resources after a failure, and ends in CREATE_FAILED. @default false */
+  readonly disableRollback?: boolean;
   /** Cancels the operation and rolls back. @default never */
   readonly signal?: AbortSignal;
 }
@@ -71,6 +73,10 @@ export async function provision(options: ProvisionOptions): Promise<Stack> {
     }
     const which = failures.filter((event) => event.logicalId !== stackName).map((event) => event.logicalId);
     const why = which.length > 0 ? `The following resource(s) failed to create: [${which.join(', ')}].` : undefined;
+    if (options.disableRollback && !signal.aborted) {
+      journal.stack('CREATE_FAILED', why ?? failures[0]?.reason);
+      throw new StackError('StackCreateFailed', stack('CREATE_FAILED', [...created.values()]), failures);
+    }
     const start = journal.stack(
       'ROLLBACK_IN_PROGRESS',
       why ?? failures[0]?.reason ?? `Cancelled: ${reasonOf(signal.reason)}`,

@@ -1,10 +1,11 @@
 import { CloudFormationClient } from '@aws-sdk/client-cloudformation';
 import { CloudWatchLogsClient } from '@aws-sdk/client-cloudwatch-logs';
 import { DescribeInstanceTypeOfferingsCommand } from '@aws-sdk/client-ec2';
+import { FreeTierClient } from '@aws-sdk/client-freetier';
 import { S3Client } from '@aws-sdk/client-s3';
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
-import { type AwsClients, createAwsClients } from '../../lib/aws/clients.ts';
+import { type AwsClients, clientOptions, createAwsClients } from '../../lib/aws/clients.ts';
 import { errorMessage } from '../../lib/aws/errors.ts';
 import { CliError } from '../../lib/cli/cli-error.ts';
 import { EXIT } from '../../lib/cli/exit-codes.ts';
@@ -14,6 +15,7 @@ import { ZONES } from './cluster/spec.ts';
 /** Region, credentials and endpoint come from the environment, as for the command line and the CDK. */
 export interface Clients extends AwsClients {
   readonly cloudformation: CloudFormationClient;
+  readonly freeTier: FreeTierClient;
   readonly logs: CloudWatchLogsClient;
   readonly s3: S3Client;
   readonly sqs: SQSClient;
@@ -24,6 +26,7 @@ export function createClients(): Clients {
   return {
     ...createAwsClients(),
     cloudformation: new CloudFormationClient(),
+    freeTier: new FreeTierClient({ ...clientOptions({}), maxAttempts: 1 }),
     logs: new CloudWatchLogsClient(),
     s3: new S3Client(),
     sqs: new SQSClient(),

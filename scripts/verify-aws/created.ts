@@ -4,26 +4,30 @@ import {
   paginateDescribeStackEvents,
   paginateListStacks,
   type Stack,
+  type StackEvent,
 } from '@aws-sdk/client-cloudformation';
 import { RUN_TAG, type RunNames } from './names.ts';
 
-/** The IDs of the resources of a type, such as `AWS::EC2::Volume`. */
-export type Created = (type: string) => readonly string[];
+/** The IDs of the resources of a type, such as `AWS::EC2::Volume`, whose logical IDs begin with `prefix`. */
+export type Created = (type: string, prefix?: string) => readonly string[];
 
 /**
  * Finds what the run's stack has created, also after a rollback or its deletion: CloudFormation keeps the events of a stack
  * for 90 days. @throws AWS's errors
  */
 export async function readCreated(client: CloudFormationClient, { stack, cluster }: RunNames): Promise<Created> {
-  const types = new Map<string, string>();
+  const resources = new Map<string, StackEvent>();
   for (const StackName of await stackIds(client, stack)) {
     const { Stacks = [] } = await client.send(new DescribeStacksCommand({ StackName }));
     if (!Stacks.some((one) => isOfRun(one, cluster))) continue;
     for await (const { StackEvents = [] } of paginateDescribeStackEvents({ client }, { StackName })) {
-      for (const { PhysicalResourceId: id, ResourceType = '' } of StackEvents) if (id) types.set(id, ResourceType);
+      for (const event of StackEvents) if (event.PhysicalResourceId) resources.set(event.PhysicalResourceId, event);
     }
   }
-  return (type) => [...types].flatMap(([id, own]) => (own === type ? id : []));
+  return (type, prefix = '') =>
+    [...resources].flatMap(([id, { ResourceType, LogicalResourceId = '' }]) =>
+      ResourceType === type && LogicalResourceId.startsWith(prefix) ? id : [],
+    );
 }
 
 export function isOfRun({ Tags = [] }: Stack, cluster: string): boolean {

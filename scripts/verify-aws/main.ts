@@ -1,7 +1,6 @@
 // Checks Everswarm's assumptions on a real AWS account: npm run verify:aws -- --help
 
 import { readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
 import { systemClock } from '../../lib/base/system-clock.ts';
@@ -66,13 +65,17 @@ async function main(): Promise<ExitCode> {
   const common = { names, clients: createClients(), world, clock: systemClock };
   if (options.remove === undefined) {
     const type = machineType(options['instance-type']);
-    const publish = async (markdown: string): Promise<void> => {
-      await writeFile(options.report, markdown);
-      terminal.out(`The report is in ${options.report}. Please attach it to an issue.`);
-    };
     const listen = (): AbortSignal => interruption(terminal, systemClock, names);
     return verify(
-      { ...common, type, awaitsBackup: options.backup, terminal, interruption: listen, version, publish },
+      {
+        ...common,
+        type,
+        awaitsBackup: options.backup,
+        terminal,
+        interruption: listen,
+        version,
+        reportFile: options.report,
+      },
       options,
     );
   }

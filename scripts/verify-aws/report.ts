@@ -1,9 +1,15 @@
 import { EC2_DELAYS } from '../../lab/region/paces.ts';
-import { printableLine } from '../../lib/base/text/printable.ts';
+import type { ClusterEvidence } from './evidence/cluster.ts';
+import type { Collection } from './evidence/collector.ts';
+import { countRepetitions, describeCollections, safeLine, shorten, sizeOf } from './evidence/excerpts.ts';
 import { CHECKS, type CheckName, DELAYS, type DelayName, type Findings, QUESTIONS } from './findings.ts';
-import { withoutPrivateData } from './private-data.ts';
 
-export interface Report {
+/** A GitHub issue takes 65,536 characters. The rest is for headings and the user's own words. */
+const MAX_REPORT = 62_000;
+/** Characters for all failures together, for one failure, and for a cell of a table. */
+const [MAX_FAILURES, MAX_FAILURE, MAX_CELL] = [18_000, 3_000, 400];
+
+export interface Report extends ClusterEvidence {
   /** For example the version and the Region. */
   readonly facts: readonly string[];
   readonly findings: Findings;
@@ -11,14 +17,15 @@ export interface Report {
   readonly failure: string | undefined;
   /** Why something could not be removed; `undefined` if everything was. */
   readonly left: string | undefined;
-  /** The controller's newest events, oldest first. */
-  readonly events: readonly string[];
-  /** Warnings and errors in the functions' logs. After a failed deployment, only they say why. */
-  readonly warnings: readonly string[];
+  readonly collections: readonly Collection[];
 }
 
 /** Whether everything was measured, and nothing is different from what the code assumes. */
-export function isGood({ findings: { delays, checks, skipped, answers, problems }, failure, left }: Report): boolean {
+export function isGood({
+  findings: { delays, checks, skipped, answers, problems },
+  failure,
+  left,
+}: Pick<Report, 'findings' | 'failure' | 'left'>): boolean {
   const ended = failure === undefined && left === undefined && problems.length === 0;
   const measured = delays.size === namesIn(DELAYS).length && checks.size + skipped.size === namesIn(CHECKS).length;
   const answered = answers.size === namesIn(QUESTIONS).length;
@@ -26,14 +33,16 @@ export function isGood({ findings: { delays, checks, skipped, answers, problems 
 }
 
 /** The report in Markdown, ready for a GitHub issue: without private data. */
-export function markdownOf({ facts, findings, failure, left, events, warnings }: Report): string {
-  const { heals, problems } = findings;
+export function markdownOf(report: Report): string {
+  const { facts, findings, failure, left, events, warnings, setup, collections } = report;
+  const { heals } = findings;
   const lines = [
     '# Everswarm on AWS',
     '',
     `${facts.join(', ')}.`,
-    ...(failure === undefined ? [] : ['', `**The run failed:** ${failure}`]),
-    ...(left === undefined ? [] : ['', `**Not everything was removed:** ${left}`]),
+    ...(failure === undefined ? [] : ['', `**The run failed:** ${inline(failure, MAX_FAILURE)}`]),
+    ...(left === undefined ? [] : ['', `**Not everything was removed:** ${inline(left, MAX_FAILURE)}`]),
+    ...listFailures(findings),
     ...table(
       'Delays',
       ['delay', 'assumed', 'measured'],
@@ -60,11 +69,41 @@ export function markdownOf({ facts, findings, failure, left, events, warnings }:
       ['name', 'question', 'answer'],
       namesIn(QUESTIONS).map((name) => [`\`${name}\``, QUESTIONS[name], findings.answers.get(name) ?? 'unknown']),
     ),
-    ...(problems.length === 0 ? [] : ['', '## Experiments that ended early', '', ...problems.map((one) => `- ${one}`)]),
-    ...folded('Warnings and errors of the functions', warnings),
-    ...folded('What the controller did', events),
   ];
-  return withoutPrivateData(`${lines.join('\n')}\n`);
+  const free = (): number => MAX_REPORT - sizeOf(lines);
+  lines.push(
+    ...folded(
+      'AMI and security groups',
+      shorten(
+        setup.map((line) => safeLine(line)),
+        free() / 8,
+      ),
+    ),
+  );
+  lines.push(...folded('Warnings and errors of the functions', shorten(countRepetitions(warnings), free() / 5)));
+  lines.push(...folded('What the controller did', shorten(countRepetitions(events), free() / 3)));
+  lines.push(
+    ...folded(
+      'What the machines showed (each line only for the first machine that had it)',
+      describeCollections(collections, free()),
+    ),
+  );
+  return `${lines.join('\n')}\n`;
+}
+
+function listFailures({ checks, problems }: Findings): readonly string[] {
+  const failedChecks = [...checks].flatMap(([name, { holds, found }]) => (holds ? [] : `\`${name}\`: ${found}`));
+  const failures = [...failedChecks, ...problems];
+  if (failures.length === 0) return [];
+  const maxLength = Math.min(MAX_FAILURE, MAX_FAILURES / failures.length);
+  return ['', '## What failed', '', ...failures.map((failure) => `- ${inline(failure, maxLength)}`)];
+}
+
+/** Outside a code block, GitHub would take a placeholder such as `<account>` for HTML, and hide it. */
+function inline(text: string, maxLength: number): string {
+  return safeLine(text, maxLength)
+    .replaceAll('<', '‹')
+    .replace(/(‹\w+)>/g, '$1›');
 }
 
 function delayRow(name: DelayName, { delays }: Findings): readonly string[] {
@@ -83,7 +122,7 @@ function checkRow(name: CheckName, { checks, skipped }: Findings): readonly stri
 
 function table(title: string, header: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   const line = (cells: readonly string[]) =>
-    `| ${cells.map((cell) => printableLine(cell).replaceAll('|', '\\|')).join(' | ')} |`;
+    `| ${cells.map((cell) => inline(cell, MAX_CELL).replaceAll('|', '\\|')).join(' | ')} |`;
   return ['', `## ${title}`, '', line(header), line(header.map(() => '---')), ...rows.map(line)];
 }
 

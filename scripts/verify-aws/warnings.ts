@@ -1,13 +1,13 @@
 import { type CloudWatchLogsClient, paginateFilterLogEvents } from '@aws-sdk/client-cloudwatch-logs';
 import { z } from 'zod';
 import { errorCode, errorMessage } from '../../lib/aws/errors.ts';
-import { printableLine } from '../../lib/base/text/printable.ts';
 import type { Clients } from './account.ts';
 import { readCreated } from './created.ts';
+import { safeLine } from './evidence/excerpts.ts';
 import type { RunNames } from './names.ts';
 
-/** Lines of each log, and characters of each line. The report must fit into an issue. */
-const [MOST_LINES, LONGEST] = [30, 600];
+/** Lines of each log. The report must fit into an issue. */
+const MOST_LINES = 30;
 
 /** The fields of our functions' lines that explain something. */
 const Line = z.object({
@@ -39,13 +39,13 @@ async function warningsIn(client: CloudWatchLogsClient, logGroupName: string): P
     const pages = paginateFilterLogEvents({ client }, { logGroupName, filterPattern: '?WARN ?ERROR' });
     for await (const { events = [] } of pages) {
       for (const { message = '', timestamp = 0 } of events) {
-        const words = printableLine(wordsOf(message)).slice(0, LONGEST);
+        const words = safeLine(wordsOf(message));
         if (!times.has(words)) times.set(words, timestamp);
       }
       if (times.size >= MOST_LINES) break;
     }
   } catch (error) {
-    // A rollback deletes the log of the containers.
+    // The stack's events also name a log group whose creation has failed.
     if (errorCode(error) !== 'ResourceNotFoundException') throw error;
   }
   return [...times].slice(0, MOST_LINES).map(([words, at]) => `${new Date(at).toISOString()} ${words}`);

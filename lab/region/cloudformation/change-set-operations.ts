@@ -99,7 +99,11 @@ export function changeSetOperations(parts: CloudFormationParts): Record<string, 
         throw new ServiceError('InvalidChangeSetStatus', `ChangeSet [${set.id}] cannot be executed: ${state}`);
       }
       if (isInProgress(record.status)) throw invalid(notUpdatable(record));
-      if (input.get('DisableRollback') === 'true') throw invalid('the lab does not support DisableRollback');
+      const disableRollback = input.get('DisableRollback') === 'true';
+      if (disableRollback && record.status !== 'REVIEW_IN_PROGRESS') {
+        throw invalid('the lab does not support DisableRollback in an update');
+      }
+      record.disableRollback = disableRollback;
       set.executionStatus = 'EXECUTE_COMPLETE';
       if (record.status === 'REVIEW_IN_PROGRESS') operator.create(record, set.target, set.parameters);
       else operator.update(record, set.target, set.parameters, set.lost);

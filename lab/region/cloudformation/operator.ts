@@ -67,6 +67,7 @@ export class Operator {
         ...asOptions(target),
         stackName: record.name,
         stackId: record.id,
+        disableRollback: record.disableRollback ?? false,
         account,
         region,
       }),
@@ -180,5 +181,5 @@ function asOptions({ template, parameters, tags }: Target) {
 
 /** Only resources have these statuses, never the stack itself. */
 function isStackStatus(status: StackEvent['status'] | undefined): status is StackStatus {
-  return status !== undefined && !['CREATE_FAILED', 'DELETE_SKIPPED', 'UPDATE_FAILED'].includes(status);
+  return status !== undefined && !['DELETE_SKIPPED', 'UPDATE_FAILED'].includes(status);
 }

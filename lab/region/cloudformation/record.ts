@@ -60,6 +60,8 @@ export interface StackRecord {
   parameters: Readonly<Record<string, ShownParameter>>;
   /** The result of the last operation. `undefined` before the first one ends. */
   stack: Stack | undefined;
+  /** Whether a failed creation keeps its resources. @default false */
+  disableRollback?: boolean;
   terminationProtection: boolean;
   /** Oldest first. */
   readonly events: NumberedEvent[];

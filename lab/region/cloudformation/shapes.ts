@@ -22,7 +22,7 @@ export function stackShape(record: StackRecord): XmlValue {
     DeletionTime: time(record.deletedAt),
     StackStatus: record.status,
     StackStatusReason: record.reason,
-    DisableRollback: false,
+    DisableRollback: record.disableRollback ?? false,
     EnableTerminationProtection: record.terminationProtection,
     RollbackConfiguration: {},
     DriftInformation: { StackDriftStatus: 'NOT_CHECKED' },

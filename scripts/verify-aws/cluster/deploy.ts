@@ -14,6 +14,8 @@ export interface Deploying {
   readonly account: Account;
   readonly type: MachineType;
   readonly zones: readonly string[];
+  /** The ARN of the account's own default key for EBS, if it has one. */
+  readonly ebsKeys: readonly string[];
   readonly signal: AbortSignal;
   /** Receives a line for each step. */
   readonly tell: (line: string) => void;
@@ -46,7 +48,7 @@ const APP = fileURLToPath(new URL('app.ts', import.meta.url));
  * @throws DeployError
  */
 export async function deploy(
-  { names, account, type, zones, signal, tell }: Deploying,
+  { names, account, type, zones, ebsKeys, signal, tell }: Deploying,
   generation = 1,
 ): Promise<Outputs> {
   const { cluster, stack, toolkitStack, qualifier } = names;
@@ -73,11 +75,14 @@ export async function deploy(
       generation,
       instanceType: type,
       zones: zones.join(),
+      ...(ebsKeys.length > 0 && { ebsKeys: ebsKeys.join() }),
       '@aws-cdk/core:bootstrapQualifier': qualifier,
     };
     const options = [
       ...['--app', `node ${JSON.stringify(APP)}`, '--output', join(directory, 'cdk.out'), '--outputs-file', outputs],
       ...['--require-approval', 'never', '--progress', 'events'],
+      // A rollback would delete the machines and the controller's events, and what the trial machines need.
+      ...(generation === 1 ? ['--no-rollback'] : []),
       ...Object.entries(context).flatMap(([name, value]) => ['--context', `${name}=${value}`]),
     ];
     await runCdkIn(environment, ['deploy', stack, ...common, ...options], { onLine, signal });
@@ -86,7 +91,7 @@ export async function deploy(
   } catch (error) {
     if (!(error instanceof CdkError)) throw error;
     // Without a failed resource, the end of the output says why.
-    throw new DeployError(failures.length > 0 ? failures : error.message.split('\n').slice(-5));
+    throw new DeployError(failures.length > 0 ? [...new Set(failures)] : error.message.split('\n').slice(-5));
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

@@ -6,7 +6,8 @@ import {
 } from '@aws-sdk/client-ssm';
 import { errorCode } from '../../../lib/aws/errors.ts';
 import type { Clients } from '../account.ts';
-import { type Trials, untilDone } from './trial-machine.ts';
+import { untilTrue } from '../until.ts';
+import type { Trials } from './trial-machine.ts';
 
 /** Who sends commands. */
 interface Caller {
@@ -45,8 +46,13 @@ export async function isOnline({ clients }: Trials, id: string): Promise<boolean
   return InstanceInformationList[0]?.PingStatus === 'Online';
 }
 
+/** An agent that has not connected by then sleeps for up to half an hour, and nothing restarts it on a trial machine. */
+const AGENT_SECONDS = 5 * 60;
+
 export async function untilOnline(trials: Trials, id: string): Promise<void> {
-  await untilDone(trials, `the agent of ${id} is online`, () => isOnline(trials, id));
+  await untilTrue(trials.clock, { what: `the agent of ${id} is online`, seconds: AGENT_SECONDS }, () =>
+    isOnline(trials, id),
+  );
 }
 
 /** Sends a script without waiting for its end. @returns the command's id */

@@ -12,7 +12,7 @@ export interface Trials {
   readonly clients: Clients;
   readonly clock: Clock;
   readonly committed: CommittedSpec;
-  readonly outputs: Outputs;
+  readonly outputs: Pick<Outputs, 'TrialProfileArn' | 'TrialSecurityGroupId' | 'TrialQueueUrl'>;
   /** A machine of the cluster that stays healthy during the trials. */
   readonly healthy: string | undefined;
 }

@@ -4,14 +4,14 @@ import { describe, it } from 'node:test';
 import { withoutPrivateData } from '../../../scripts/verify-aws/private-data.ts';
 
 describe('the report of npm run verify:aws', () => {
-  it('has no account IDs, ARNs, keys, email addresses, public addresses or home directories', () => {
+  it('has no account IDs, names in ARNs, keys, email addresses, public addresses or home directories', () => {
     const text = [
       'User: arn:aws:sts::123456789012:assumed-role/Admin/jo@example.com is not authorized',
       'bucket cdk-ev1a2b3c-assets-123456789012-eu-west-1 of ASIAIOSFODNN7EXAMPLE at 203.0.113.7',
       `jo@example.com, ${homedir()}/everswarm, Encoded authorization failure message: ${'aB3_'.repeat(30)}`,
     ];
     assert.deepEqual(text.map(withoutPrivateData), [
-      'User: <arn> is not authorized',
+      'User: arn:aws:sts::<account>:assumed-role/<name> is not authorized',
       'bucket cdk-ev1a2b3c-assets-<account>-eu-west-1 of <key> at <address>',
       '<email>, ~/everswarm, Encoded authorization failure message: <text>',
     ]);

@@ -12,7 +12,7 @@ it('a run of npm run verify:aws is good only if every row is filled in, and none
     for (const name of namesIn(CHECKS)) findings.check(name, true, '');
     for (const name of namesIn(QUESTIONS)) findings.answers.set(name, 'no');
     change(findings);
-    return isGood({ facts: [], findings, failure: undefined, left: undefined, events: [], warnings: [] });
+    return isGood({ findings, failure: undefined, left: undefined });
   };
   assert.ok(isGoodAfter(() => {}));
   assert.ok(!isGoodAfter((findings) => findings.check('exec-input', false, '')));

@@ -14,6 +14,8 @@ export interface AccountVerdict {
   readonly text: string;
   /** A command that fixes the problem, or that lists the choices. */
   readonly command?: string;
+  /** In the check of a quota: how much the cluster needs at its peak, and how much the account has left. */
+  readonly quota?: { readonly peak: number; readonly free: number };
   /** The DNS records that the user must add. */
   readonly records?: readonly ValidationRecord[];
   /** The ARN of the account's own default key for EBS, which `init` adds to `cdk.json`. */

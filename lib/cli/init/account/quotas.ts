@@ -81,7 +81,11 @@ export const checkElasticIps: AccountCheck = async (spec, tools) => {
   return judgeQuota(tools.region, { code: ELASTIC_IPS, quota, used, needed, most: needed });
 };
 
-function judgeQuota(region: string, { code, quota, used, needed, most }: QuotaNeed): AccountVerdict {
+function judgeQuota(region: string, need: QuotaNeed): AccountVerdict {
+  return { ...describeQuota(region, need), quota: { peak: need.most, free: Math.max(0, need.quota - need.used) } };
+}
+
+function describeQuota(region: string, { code, quota, used, needed, most }: QuotaNeed): AccountVerdict {
   const free = `${Math.max(0, quota - used)} of ${quota} free`;
   if (used + most <= quota) return { state: 'ok', text: `${needed} needed, ${free}` };
   const command = formatQuotaRequest(region, code, used + most);
