@@ -38,6 +38,7 @@ const PRIVATE: readonly (readonly [RegExp, (found: string) => string])[] = [
   [/(?<=:\/\/)[^\s/]+@/g, () => ''],
   // Events name the person who gave a command, and the ID of a session begins with that name.
   [/(?<=\(by )[^)\n]+(?=\))|(?<=\/data-channel\/)[^\s?"']+|(?<=\/(?:home|Users)\/)[\w.-]+/g, () => '<user>'],
+  [/(?<=\bsession )[\w.@+=-]+-[0-9a-z]{17,}/gi, () => '<session>'],
   [/[\w.+-]{1,64}@(?!sha256:)[\w-]+(?:\.[\w-]+)*/g, (found) => (UNIT.test(found) ? found : '<email>')],
   // For example the encoded message of a denied call.
   [/[\w+/=-]{80,}/g, (found) => (NAME_OF_RUN.test(found) ? found : '<text>')],

@@ -13,6 +13,7 @@ const app = new App();
 const context = (name: string): string => z.string().parse(app.node.tryGetContext(name));
 const stack = new SwarmStack(app, {
   spec: smallCluster(context('cluster'), context('instanceType'), context('generation')),
+  ebsKeys: z.string().optional().parse(app.node.tryGetContext('ebsKeys'))?.split(',') ?? [],
   availabilityZones: context('zones').split(','),
 });
 const { swarm } = stack;

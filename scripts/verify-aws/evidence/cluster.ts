@@ -88,5 +88,5 @@ function describeRule({
   const sources = [...IpRanges.map(({ CidrIp }) => CidrIp), ...UserIdGroupPairs.map(({ GroupId }) => GroupId)];
   const ports = FromPort === ToPort ? FromPort : `${FromPort}-${ToPort}`;
   const protocol = IpProtocol === '-1' ? 'all protocols' : `protocol ${IpProtocol}`;
-  return `- ${FromPort === -1 ? protocol : `${ports}/${IpProtocol}`} from ${sources.join(', ')}`;
+  return `* ${FromPort === -1 ? protocol : `${ports}/${IpProtocol}`} from ${sources.join(', ')}`;
 }

@@ -5,21 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { after, before, describe, it } from 'node:test';
+import { afterEach, beforeEach, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
-import { DescribeLogGroupsCommand } from '@aws-sdk/client-cloudwatch-logs';
-import { DescribeInstancesCommand, DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import {
-  DescribeLoadBalancersCommand,
-  DescribeTargetGroupsCommand,
-  ElasticLoadBalancingV2Client,
-} from '@aws-sdk/client-elastic-load-balancing-v2';
-import { ListBucketsCommand, S3Client } from '@aws-sdk/client-s3';
-import { LAB_CREDENTIALS } from '../../../lab/cli/credentials.ts';
+import { findLeftovers } from '../../../lab/bench/verify/leftovers.ts';
 import { exportedVariables } from '../../../lab/cli/environment.ts';
-import { createClients, destroyClients } from '../../../lab/cloudformation/clients.ts';
 import { LAB_REGION, type Lab, startLab } from '../../../lab/lab.ts';
+import { publishImage } from '../../../lab/region/ec2/images.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -29,7 +20,7 @@ describe('npm run verify:aws', () => {
   let directory: string;
   let report: string;
 
-  before(async () => {
+  beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'everswarm-verify-'));
     report = join(directory, 'report.md');
     lab = await startLab({
@@ -42,17 +33,20 @@ describe('npm run verify:aws', () => {
         pendingMilliseconds: 1_000,
         agentLostMilliseconds: 3_000,
         cleanStopMilliseconds: 4_000,
+        // A deployment waits for a broken cluster until a minute before this limit.
+        longestInvocationMilliseconds: 150_000,
         terminateHow: 'clean',
       },
     });
   });
-  after(async () => {
+  afterEach(async () => {
     await lab.stop();
     await rm(directory, { recursive: true, force: true });
   });
 
   /** Runs the command. @param interruptAt the AWS call at which it gets one Ctrl-C, because the third ends it */
-  async function verify(interruptAt?: string): Promise<{ readonly code: number; readonly output: string }> {
+  async function verify(interruptAt?: string) {
+    let earlyReport = '';
     const child = spawn(process.execPath, ['scripts/verify-aws/main.ts', '--yes', '--backup', '--report', report], {
       cwd: ROOT,
       env: { ...process.env, ...exportedVariables(lab.endpoint), EVERSWARM_DOCKER: 'false' },
@@ -67,6 +61,7 @@ describe('npm run verify:aws', () => {
       const lines: string[] = [];
       for await (const line of createInterface(child.stdout)) {
         lines.push(line);
+        if (line.includes('removing the trial machines')) earlyReport = await readFile(report, 'utf8').catch(String);
         // The full hour comes early.
         if (line.includes("for AWS's scheduled backups")) await lab.services.lifecycle.runNow();
       }
@@ -74,33 +69,13 @@ describe('npm run verify:aws', () => {
     };
     const [output, errors, code] = await Promise.all([readOutput(), text(child.stderr), ended]);
     ignore();
-    return { code, output: output + errors };
-  }
-
-  /** Everything in the account that costs money, and target groups, which stay without their load balancer. */
-  async function leftovers(): Promise<readonly unknown[]> {
-    const options = { region: LAB_REGION.region, endpoint: lab.endpoint, credentials: LAB_CREDENTIALS };
-    const clients = createClients(options);
-    const balancer = new ElasticLoadBalancingV2Client(options);
-    const alive = [{ Name: 'instance-state-name', Values: ['pending', 'running', 'shutting-down', 'stopped'] }];
-    const found = await Promise.all([
-      new CloudFormationClient(options).send(new DescribeStacksCommand()).then(({ Stacks }) => Stacks),
-      new S3Client(options).send(new ListBucketsCommand()).then(({ Buckets }) => Buckets),
-      clients.ec2.send(new DescribeInstancesCommand({ Filters: alive })).then(({ Reservations }) => Reservations),
-      clients.ec2.send(new DescribeVolumesCommand()).then(({ Volumes }) => Volumes),
-      clients.ec2.send(new DescribeSnapshotsCommand({ OwnerIds: ['self'] })).then(({ Snapshots }) => Snapshots),
-      balancer.send(new DescribeLoadBalancersCommand()).then(({ LoadBalancers }) => LoadBalancers),
-      balancer.send(new DescribeTargetGroupsCommand()).then(({ TargetGroups }) => TargetGroups),
-      clients.logs.send(new DescribeLogGroupsCommand()).then(({ logGroups }) => logGroups),
-    ]);
-    destroyClients(clients);
-    return found.flatMap((one: readonly unknown[] = []) => one);
+    return { code, output: output + errors, earlyReport };
   }
 
   it('continues after a failed `deploy`, and removes everything', async () => {
     const { code, output } = await verify();
     const markdown = await readFile(report, 'utf8');
-    const different = markdown.split('\n').filter((line) => /\*\*different\*\*|^\*\*|^- /.test(line));
+    const different = markdown.split('\n').filter((line) => /\*\*different\*\*|^\*\*|^- [^`]/.test(line));
     assert.deepEqual(
       different.map((line) => line.split('`')[1]),
       ['first-deploy'],
@@ -113,13 +88,30 @@ describe('npm run verify:aws', () => {
     assert.equal(code, 1);
     assert.match(markdown, /`last-snapshot`.* of 3 have them/);
     assert.doesNotMatch(markdown, new RegExp(LAB_REGION.account));
-    assert.deepEqual(await leftovers(), []);
+    assert.deepEqual(await findLeftovers(lab), []);
   });
 
-  it('removes everything after Ctrl-C, also while CloudFormation still creates the cluster', async () => {
+  it('explains a failed boot before the removal, and still runs the trial machines', async () => {
+    const { ec2 } = lab.region.internals;
+    for (const parameter of [...ec2.publicParameters.keys()]) publishImage(ec2, parameter, 'breaks-docker');
+    const { code, output, earlyReport } = await verify();
+    assert.equal(code, 1, output);
+    assert.match(earlyReport, /The run failed:\*\* the deployment failed/);
+    assert.match(earlyReport, /^everswarm-boot: .*unable to configure the Docker daemon/m);
+    assert.match(earlyReport, /^AMI ami-\w+: \w/m);
+    assert.match(earlyReport, /Z action launch /);
+    assert.match(earlyReport, /`document-hash` \| as assumed/);
+    assert.doesNotMatch(earlyReport, /^\| from .*unknown/m);
+    assert.doesNotMatch(earlyReport, new RegExp(LAB_REGION.account));
+    assert.doesNotMatch(await readFile(report, 'utf8'), /Not everything was removed/);
+    assert.deepEqual(await findLeftovers(lab), []);
+  });
+
+  it("removes everything after Ctrl-C during the deployment, also if the report can't be written", async () => {
+    report = join(directory, 'missing', 'report.md');
     const { code, output } = await verify('RunInstances');
     assert.equal(code, 1, output);
-    assert.match(await readFile(report, 'utf8'), /The run failed:\*\* interrupted/);
-    assert.deepEqual(await leftovers(), []);
+    assert.match(output, /The run failed:\*\* interrupted/);
+    assert.deepEqual(await findLeftovers(lab), []);
   });
 });
