@@ -2,7 +2,7 @@ import { errorMessage } from '../../../lib/aws/errors.ts';
 import type { Account } from '../account.ts';
 import { readCreated } from '../created.ts';
 import { openCluster } from '../evidence/cluster.ts';
-import { StepError } from '../findings.ts';
+import { CHECKS, type CheckName, StepError } from '../findings.ts';
 import { runTrials } from '../trials/run-trials.ts';
 import type { Trials } from '../trials/trial-machine.ts';
 import { checkWithoutMachines, type Measuring } from './measure.ts';
@@ -21,6 +21,10 @@ export async function measureFailedStack(stack: FailedStack): Promise<void> {
   await prepareTrials(stack)
     .then((trials) => runTrials(trials, findings, tell))
     .catch(noteError('the trial machines'));
+  for (const name of Object.keys(CHECKS) as CheckName[]) {
+    const isOpen = !findings.checks.has(name) && name !== 'leftovers';
+    if (isOpen) findings.skipped.set(name, 'skipped: the deployment failed');
+  }
 }
 
 /** A failed stack has no outputs, so this finds the resources of `app.ts` in the stack's events. */
