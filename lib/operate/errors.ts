@@ -96,7 +96,7 @@ export type OperateErrorCode =
   | 'RecoveryUnderWay'
   /** No manager answers, or the Swarm has no quorum. */
   | 'NoWorkingManager'
-  /** Systems Manager refuses to send a command: this person may not, or the document is missing. */
+  /** Systems Manager or a proxy refuses a command or a session: this person may not, or the document is missing. */
   | 'CommandRefused'
   /** The connection to a machine broke while a command ran. */
   | 'SessionLost'
@@ -177,6 +177,13 @@ export class OperateError extends EverswarmError {
     this.name = 'OperateError';
     this.code = code;
     this.remedy = remedy;
+  }
+}
+
+/** An error that came before the request was sent to any machine, so that the request has certainly had no effect. */
+export class RequestNotSentError extends OperateError {
+  constructor({ code, message, remedy, cause }: OperateError) {
+    super(code, message, remedy, cause);
   }
 }
 

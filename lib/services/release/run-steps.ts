@@ -1,7 +1,7 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
 import { formatAge } from '../../base/text/words.ts';
 import { MINUTE, SECOND } from '../../base/time.ts';
-import { OperateError } from '../../operate/errors.ts';
+import { OperateError, RequestNotSentError } from '../../operate/errors.ts';
 import { CONTAINER, withValue } from '../docker/service-spec.ts';
 import { explainFailedServices } from '../follow/explain-tasks.ts';
 import { followStack } from '../follow/follow-stack.ts';
@@ -131,12 +131,9 @@ async function runStep(
     const entry = writes.begin({ kind: 'step', name: `${stack}_${service}` });
     exitCode = await sendLogged([entry], () => containers.runOnce(planned, streams, onWait)).catch((error: unknown) => {
       if (!(error instanceof OperateError) || error.code === 'StackChanged') throw error;
-      throw new OperateError(
-        'StackFailed',
-        `${service}: can't run ${line}: ${error.message}`,
-        error.remedy,
-        error.cause,
-      );
+      const what =
+        error instanceof RequestNotSentError ? `the release step ${line} did not start` : `can't run ${line}`;
+      throw new OperateError('StackFailed', `${service}: ${what}: ${error.message}`, error.remedy, error.cause);
     });
     streams.hasSucceeded = exitCode === 0;
   } finally {

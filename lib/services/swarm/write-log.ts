@@ -2,7 +2,7 @@
  * The record of what one command has written. A plan only says what a command meant to do. So the undo of
  * `deploy --rollback`, and all that a failed command says about its changes, come from this record instead.
  */
-import { OperateError } from '../../operate/errors.ts';
+import { OperateError, RequestNotSentError } from '../../operate/errors.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 
 /** A request that creates, updates or removes a service. */
@@ -57,7 +57,7 @@ export class WriteLog {
 
 /**
  * Sends a request that changes services, and records the result in the given entries of the command's log of changes:
- * `done` after a success, or `refused` if the manager has refused the request. After any other error, the entries stay
+ * `done` after a success, or `refused` if the request was refused or never sent. After any other error, the entries stay
  * `unconfirmed`, because the request may have taken effect.
  */
 export async function sendLogged<T>(entries: readonly LoggedWrite[], send: () => Promise<T>): Promise<T> {
@@ -67,7 +67,7 @@ export async function sendLogged<T>(entries: readonly LoggedWrite[], send: () =>
     return answer;
   } catch (error) {
     const isRefused = error instanceof OperateError && ['EngineRefused', 'StackChanged'].includes(error.code);
-    if (isRefused) for (const entry of entries) entry.state = 'refused';
+    if (isRefused || error instanceof RequestNotSentError) for (const entry of entries) entry.state = 'refused';
     throw error;
   }
 }

@@ -1,28 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import type { Agent } from 'node:http';
 import { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { SECOND } from '../../../base/time.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../errors.ts';
+import { connectSocket } from './connect-socket.ts';
 import { answerHandshake } from './handshake.ts';
 import { type ChannelMessage, MESSAGE, PAYLOAD } from './message.ts';
 import { ReliableStream } from './reliable-stream.ts';
-import { parseClosingReason, SessionEndedError } from './session-end.ts';
-
-/**
- * A ticket is what it takes to connect to a session of Session Manager: the WebSocket's URL and a token. `StartSession`
- * and `ResumeSession` return them.
- */
-export interface ChannelTicket {
-  readonly streamUrl: string;
-  /** The token that opens the connection. It is empty if the session has ended. */
-  readonly token: string;
-  /** The signed HTTP headers that prove who connects. */
-  readonly headers?: Readonly<Record<string, string>>;
-  /** Connects through the user's proxy. @default a direct connection */
-  readonly agent?: Agent | undefined;
-}
+import { parseClosingReason, SessionEndedError, SocketFailedError, type SocketFailure } from './session-end.ts';
+import type { ChannelTicket } from './ticket.ts';
 
 /** How long a channel waits, in milliseconds. */
 export interface ChannelTimeouts {
@@ -36,7 +23,19 @@ export interface ChannelTimeouts {
 
 /** With these timeouts and the operator's keep-alive messages, a dead connection ends within a minute. */
 const DEFAULT_TIMEOUTS: ChannelTimeouts = { silent: 10 * SECOND, lost: 30 * SECOND, retry: SECOND };
-const HANDSHAKE_TIMEOUT = 10 * SECOND;
+/**
+ * After how many failures of one kind in a row a session that has not begun is given up. A session that has begun is
+ * always retried until its timeout, because a running command is at stake.
+ */
+const MAX_ATTEMPTS: Readonly<Record<SocketFailure['kind'], number>> = {
+  denied: 1,
+  proxy: 1,
+  'proxy-sign-in': 1,
+  certificate: 1,
+  'not-upgraded': 3,
+  rejected: 3,
+  transient: Infinity,
+};
 /** The size of a message's payload, which is as much as the SSM agent reads at once. */
 const PAYLOAD_BYTES = 1024;
 const ENDED: ChannelTicket = { streamUrl: '', token: '' };
@@ -52,7 +51,7 @@ export function openDataChannel(
   ticket: ChannelTicket,
   resume: () => Promise<ChannelTicket>,
   timeouts: ChannelTimeouts = DEFAULT_TIMEOUTS,
-): Duplex {
+): DataChannel {
   return new DataChannel(ticket, resume, timeouts);
 }
 
@@ -65,8 +64,13 @@ class DataChannel extends Duplex {
   /** Stops using the current connection. */
   #abandonConnection: (reason: string) => void = () => {};
   #isOver = false;
-  /** When the connection broke, and why. `undefined` once a message has arrived over a new connection. */
-  #broken: { readonly at: number; readonly reason: string } | undefined;
+  /** True once a message of the session has arrived. */
+  #hasBegun = false;
+  /**
+   * When the connection broke, the latest failure since then, and how often that kind of failure came in a row.
+   * `undefined` once a message has arrived over a new connection.
+   */
+  #broken: { readonly at: number; readonly last: SocketFailure; readonly repeats: number } | undefined;
 
   constructor(ticket: ChannelTicket, resume: () => Promise<ChannelTicket>, timeouts: ChannelTimeouts) {
     super({ allowHalfOpen: false });
@@ -78,6 +82,18 @@ class DataChannel extends Duplex {
     this.#stream = new ReliableStream(MESSAGE.input, transmit, (message) => this.#deliver(message));
     this.#watch = setInterval(() => this.#endIfDead(), timeouts.silent / 10);
     this.#stayConnected(ticket).catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Ends a channel whose machine has not answered in time, and blames the connection if that is what fails. */
+  timeOut(): void {
+    const last = this.#broken?.last;
+    if (last === undefined) this.#fail(new SessionEndedError('it does not answer'));
+    else if (this.#socket?.readyState !== WebSocket.OPEN) this.#fail(this.#createError(last));
+    else this.#fail(new SessionEndedError(`it does not answer, after ${last.reason}`));
+  }
+
+  #createError(failure: SocketFailure): SessionEndedError {
+    return this.#hasBegun ? new SessionEndedError(failure.reason) : new SocketFailedError(failure);
   }
 
   override _read(): void {
@@ -134,11 +150,25 @@ class DataChannel extends Duplex {
   async #stayConnected(first: ChannelTicket): Promise<void> {
     for (let ticket: ChannelTicket | undefined = first; !this.#isOver; ticket = await this.#nextTicket()) {
       if (ticket === undefined) continue;
-      if (ticket.token === '') throw new SessionEndedError('Session Manager ended the session');
-      const reason = await this.#useConnection(ticket);
+      if (ticket.token === '') throw this.#explainEnd();
+      const last = await this.#useConnection(ticket);
+      if (this.#isOver) return;
       this.#closeSocket();
-      this.#broken ??= { at: performance.now(), reason };
+      this.#noteFailure(last);
     }
+  }
+
+  /** @throws SocketFailedError if another attempt is pointless */
+  #noteFailure(last: SocketFailure): void {
+    const repeats = this.#broken?.last.kind === last.kind ? this.#broken.repeats + 1 : 1;
+    this.#broken = { at: this.#broken?.at ?? performance.now(), last, repeats };
+    if (!this.#hasBegun && repeats >= MAX_ATTEMPTS[last.kind]) throw new SocketFailedError(last);
+  }
+
+  /** Explains a session that can't be resumed. If it never began, the cause is the connection that has failed. */
+  #explainEnd(): SessionEndedError {
+    if (!this.#hasBegun && this.#broken !== undefined) return new SocketFailedError(this.#broken.last);
+    return new SessionEndedError('Session Manager ended the session');
   }
 
   /** Pauses, then asks for a ticket for a new connection. Returns `undefined` if AWS can't answer now. */
@@ -155,30 +185,21 @@ class DataChannel extends Duplex {
   }
 
   /** Uses one connection until it ends. @returns why it ended */
-  #useConnection({ streamUrl, token, headers = {}, agent }: ChannelTicket): Promise<string> {
-    const { promise, resolve } = Promise.withResolvers<string>();
-    const socket = new WebSocket(streamUrl, {
-      headers,
-      agent,
-      perMessageDeflate: false,
-      handshakeTimeout: HANDSHAKE_TIMEOUT,
-    });
+  #useConnection(ticket: ChannelTicket): Promise<SocketFailure> {
+    const { promise, resolve } = Promise.withResolvers<SocketFailure>();
+    const socket = connectSocket(ticket, resolve);
     this.#socket = socket;
-    this.#abandonConnection = resolve;
+    this.#abandonConnection = (reason) => resolve({ kind: 'transient', host: new URL(ticket.streamUrl).host, reason });
     socket.addEventListener('open', () => {
-      socket.send(buildOpeningMessage(token));
+      socket.send(buildOpeningMessage(ticket.token));
       this.#stream.repeat();
     });
     socket.on('message', (data: Buffer) => {
       if (this.#socket !== socket || this.#isOver) return;
       this.#broken = undefined;
+      this.#hasBegun = true;
       const message = this.#stream.receive(data);
       if (message?.type === MESSAGE.closed) this.#handleClosed(message.payload);
-    });
-    const { host } = new URL(streamUrl);
-    socket.addEventListener('error', () => resolve(`the connection to ${host} failed`));
-    socket.addEventListener('close', ({ code, reason }) => {
-      resolve(`the connection to ${host} ended${reason === '' ? ` (${code})` : `: ${reason}`}`);
     });
     return promise;
   }
@@ -191,7 +212,7 @@ class DataChannel extends Duplex {
       // it is dead.
       if (this.#stream.silentMs >= silent) this.#abandonConnection('the machine no longer answers');
     } else if (isWaiting && performance.now() - this.#broken.at >= lost) {
-      this.#fail(new SessionEndedError(this.#broken.reason));
+      this.#fail(this.#createError(this.#broken.last));
     }
   }
 

@@ -6,7 +6,7 @@ import {
   TerminateSessionCommand,
 } from '@aws-sdk/client-ssm';
 import { findClientAgent } from '../../calls/client-agent.ts';
-import type { ChannelTicket } from './data-channel.ts';
+import type { ChannelTicket } from './ticket.ts';
 
 export interface StartedSession {
   readonly ticket: ChannelTicket;

@@ -149,9 +149,14 @@ async function removeOnAnyManager(
       manager.close();
       return true;
     } catch (error) {
-      const isTransient = error instanceof OperateError && ['NoWorkingManager', 'SessionLost'].includes(error.code);
-      if (!isTransient || clock.monotonic() > deadline) throw error;
-      waiting(`the command has ended, but no manager can remove ${service}`);
+      if (!(error instanceof OperateError)) throw error;
+      const problem = `the command has ended, but no manager can remove ${service}`;
+      const isTransient = ['NoWorkingManager', 'SessionLost'].includes(error.code);
+      // This is a new error, because a `RequestNotSentError` would tell the caller that the command never ran.
+      if (!isTransient || clock.monotonic() > deadline) {
+        throw new OperateError(error.code, `${problem}: ${error.message}`, error.remedy, error.cause);
+      }
+      waiting(problem);
       return undefined;
     }
   };

@@ -1,4 +1,5 @@
 import { errorMessage } from '../../../aws/errors.ts';
+import { SocketFailedError } from '../../../aws/ssm/session-manager/session-end.ts';
 import { awaitAtMost } from '../../../base/clock.ts';
 import { SECOND } from '../../../base/time.ts';
 import { Cluster } from '../../../cluster/cluster.ts';
@@ -32,9 +33,17 @@ export async function openManager(operator: Operator, except: ReadonlySet<string
 
   operator.timeouts?.network.givenUp.throwIfAborted();
   const results = await Promise.allSettled(opening);
-  const reasons = results.flatMap((result) => (result.status === 'rejected' ? [errorMessage(result.reason)] : []));
-  const reason = reasons.join('; ') || 'no machine of a manager is running';
+  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+  // If no session's WebSocket has opened, the managers aren't at fault, so the advice about the network is kept.
+  if (errors.every(isSocketFailure) && errors[0] !== undefined) {
+    throw new OperateError('NoWorkingManager', errors[0].message, errors[0].remedy);
+  }
+  const reason = errors.map(errorMessage).join('; ') || 'no machine of a manager is running';
   throw createNoManagerError(reason);
+}
+
+function isSocketFailure(error: unknown): error is OperateError {
+  return error instanceof OperateError && error.cause instanceof SocketFailedError;
 }
 
 /** Lists the running managers, those with an online SSM agent first. Reads little, because a person is waiting. */

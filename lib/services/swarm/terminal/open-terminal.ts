@@ -1,6 +1,7 @@
 import { connect, type TLSSocket } from 'node:tls';
 import { errorCode, errorMessage, isAwsError, isInvalidDocument } from '../../../aws/errors.ts';
 import { openDataChannel } from '../../../aws/ssm/session-manager/data-channel.ts';
+import { SocketFailedError, type SocketFailure } from '../../../aws/ssm/session-manager/session-end.ts';
 import { startTerminal } from '../../../aws/ssm/session-manager/start-terminal.ts';
 import { askForPolicy } from '../../../base/team-policies.ts';
 import { SECOND } from '../../../base/time.ts';
@@ -55,7 +56,7 @@ export async function openTerminal(
     });
   };
   const greetingMs = Math.max(GREETING_MS, (timeouts?.secondsFor(instanceId) ?? 0) * SECOND);
-  const tooLong = setTimeout(() => channel.destroy(new Error('it does not answer')), greetingMs);
+  const tooLong = setTimeout(() => channel.timeOut(), greetingMs);
   try {
     const armoured = await openArmouredStream(channel);
     // The certificate isn't verified: the key is new in each session, and Systems Manager has identified the machine.
@@ -111,6 +112,12 @@ function createConnectionLostError(instanceId: string, armoured: ArmouredStream,
 
 function explainOpenError(instanceId: string, error: unknown): unknown {
   if (error instanceof OperateError && error.code === 'StackChanged') return error;
+  if (error instanceof SocketFailedError) {
+    // A refusal gets a code that nobody retries, because the sessions of all machines use the same host.
+    const code = error.failure.kind === 'transient' ? 'SessionLost' : 'CommandRefused';
+    const problem = `can't open a session on ${instanceId}: ${error.message}`;
+    return new OperateError(code, problem, adviseOnSocket(error.failure), error);
+  }
   if (isInvalidDocument(error)) {
     const problem = "the cluster doesn't know this command yet, because it is older than this program";
     return new OperateError('CommandRefused', problem, 'Run `npx cdk deploy`.');
@@ -122,4 +129,26 @@ function explainOpenError(instanceId: string, error: unknown): unknown {
   if (isAwsError(error) && errorCode(error) !== 'TargetNotConnected') return error;
   const problem = `can't connect to ${instanceId}: ${errorMessage(error)}`;
   return new OperateError('SessionLost', problem, 'See `everswarm status`, and `everswarm doctor`.');
+}
+
+function adviseOnSocket({ kind, host }: SocketFailure): string {
+  const allow = `allow WebSockets to ${host}`;
+  switch (kind) {
+    case 'denied':
+    case 'rejected':
+      return (
+        "You need the right ssmmessages:OpenDataChannel, which the cluster's deploy policy has (`everswarm docs team`). " +
+        `If you use a proxy or a VPC endpoint, it must ${allow}.`
+      );
+    case 'proxy':
+      return `Ask the proxy's administrator to ${allow}, or bypass the proxy with NO_PROXY.`;
+    case 'proxy-sign-in':
+      return "Check the proxy's user name and password in HTTPS_PROXY, and URL-encode special characters in them.";
+    case 'certificate':
+      return "If a proxy inspects HTTPS, set AWS_CA_BUNDLE to the file with its root certificate. Otherwise check this computer's clock.";
+    case 'not-upgraded':
+      return `A proxy, a firewall or a network's sign-in page may have answered instead of AWS. It must ${allow}.`;
+    case 'transient':
+      return `Try again. If the error stays, check that your network and your proxy ${allow}.`;
+  }
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { retry } from '../../../base/waiting.ts';
-import { OperateError } from '../../../operate/errors.ts';
+import { OperateError, RequestNotSentError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { isNoManager, MANAGER_RETRY_MS } from '../connection.ts';
 import { openManager } from './open-manager.ts';
@@ -31,7 +31,7 @@ export async function askManager(
     const opening =
       refused.size === 0 ? awaitManager(operator, signal) : openManager(operator, new Set(refused.keys()));
     const manager = await opening.catch((error: unknown) => {
-      throw [...refused.values()][0] ?? error;
+      throw [...refused.values()][0] ?? (error instanceof OperateError ? new RequestNotSentError(error) : error);
     });
     signal?.addEventListener('abort', manager.close, { once: true });
     try {

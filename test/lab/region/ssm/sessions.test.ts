@@ -5,7 +5,8 @@ import { text } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import type { StartSessionCommandInput } from '@aws-sdk/client-ssm';
 import { startLabServer } from '../../../../lab/lab-server.ts';
-import { type ChannelTicket, openDataChannel } from '../../../../lib/aws/ssm/session-manager/data-channel.ts';
+import { openDataChannel } from '../../../../lib/aws/ssm/session-manager/data-channel.ts';
+import type { ChannelTicket } from '../../../../lib/aws/ssm/session-manager/ticket.ts';
 import { commanded } from '../support/commanded.ts';
 import { codeOf, given } from '../support/lab-region.ts';
 

@@ -4,8 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { AgentStream } from '../../../../../lab/region/ssm/sessions/agent-stream.ts';
 import { channelClosed } from '../../../../../lab/region/ssm/sessions/wire.ts';
-import type { ChannelTicket, ChannelTimeouts } from '../../../../../lib/aws/ssm/session-manager/data-channel.ts';
+import type { ChannelTimeouts } from '../../../../../lib/aws/ssm/session-manager/data-channel.ts';
 import { PAYLOAD } from '../../../../../lib/aws/ssm/session-manager/message.ts';
+import type { ChannelTicket } from '../../../../../lib/aws/ssm/session-manager/ticket.ts';
 
 /** So that a test needs no minute. */
 export const HASTY: ChannelTimeouts = { silent: 400, lost: 1_500, retry: 20 };

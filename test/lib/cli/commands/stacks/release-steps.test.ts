@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { OperateError } from '../../../../../lib/operate/errors.ts';
+import { OperateError, RequestNotSentError } from '../../../../../lib/operate/errors.ts';
 import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
@@ -132,6 +132,17 @@ describe('a release step', () => {
     assert.deepEqual(notes.slice(-5, -1), [
       "error: web: can't run ./migrate --all: No such image: nginx:2",
       '  See `everswarm services`.',
+      '',
+      'This command created db. It did not change web.',
+    ]);
+  });
+
+  it('says that it did not start if its session is refused', async () => {
+    const refusal = new RequestNotSentError(new OperateError('CommandRefused', 'HTTP 403', 'Ask for the right.'));
+    const it = await createWorld(() => Promise.reject(refusal));
+    assert.deepEqual((await it.deploy('--yes')).notes.slice(-5, -1), [
+      'error: web: the release step ./migrate --all did not start: HTTP 403',
+      '  Ask for the right.',
       '',
       'This command created db. It did not change web.',
     ]);
