@@ -1,8 +1,10 @@
 import { parseDenialFromReason } from '../aws/errors.ts';
 import type { EventRecord } from '../aws/store/events.ts';
 import type { ClusterStatus } from '../aws/store/status.ts';
+import { printableLine } from '../base/text/printable.ts';
 import { SECOND } from '../base/time.ts';
 import { Cluster } from '../cluster/cluster.ts';
+import { SILENT_AFTER_MS } from '../cluster/diagnosis/controller-findings.ts';
 import { isNetworkRule } from '../cluster/held-rules.ts';
 import type { Records } from '../cluster/records.ts';
 import type { Observation, ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
@@ -33,6 +35,8 @@ export interface ClusterSituation {
   readonly asked: boolean;
   /** The status that the controller stored when it last checked the cluster. */
   readonly status: ClusterStatus | undefined;
+  /** The latest error of a controller that runs, but has stopped reporting. @default no such error is known */
+  readonly passError?: string | undefined;
   /** A manager's list of the services, which `withServices` adds. @default no manager was asked */
   readonly services?: Sighting<ServiceList>;
   /** The stored events about each stack, such as its last release (`Store.stackEvents`). `withServices` adds them. */
@@ -44,6 +48,7 @@ export interface ClusterSituation {
  * faulty, then the workers.
  */
 const MAX_PROBE_ROUNDS = 3;
+const MAX_RECENT_EVENTS = 50;
 
 /**
  * Reads the state of the cluster, and computes what the controller would do next.
@@ -59,9 +64,10 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     operator.observe(),
   ]);
   const { ingress } = committed.deployment;
-  const [configurations, balancer] = await Promise.all([
+  const [configurations, balancer, passError] = await Promise.all([
     readConfigurations(store, { committed, records }),
     ingress && observeBalancerAsVisitor(operator, ingress),
+    readPassError(operator, status),
   ]);
   const memory = {
     committed,
@@ -96,7 +102,26 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     ...findCertificateHolds(cluster),
     ...findFailedAmiHolds(cluster),
   ];
-  return { cluster, plan: { ...currentPlan, held }, asked: cluster.observation.probes !== undefined, status };
+  return {
+    cluster,
+    plan: { ...currentPlan, held },
+    asked: cluster.observation.probes !== undefined,
+    status,
+    passError,
+  };
+}
+
+/** Reads why the controller doesn't report. A pass that fails stores no status, so only the events have its error. */
+async function readPassError(
+  { store, clock }: Operator,
+  status: ClusterStatus | undefined,
+): Promise<string | undefined> {
+  const since = Math.max(0, clock.now() - SILENT_AFTER_MS);
+  if (status !== undefined && status.at >= since) return undefined;
+  const events = await store.events(MAX_RECENT_EVENTS, since);
+  // Only the controller's own events have a fence.
+  const error = events.find(({ kind, fence }) => kind === 'error' && fence !== undefined);
+  return error && printableLine(`${error.name}: ${error.reason}`);
 }
 
 /**

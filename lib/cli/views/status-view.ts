@@ -121,14 +121,15 @@ function describeUnknownNodes({ strangers }: ClusterOverview): readonly string[]
  * Banners that say that the cluster is being deleted or recovered. A controller that is paused or has stopped running
  * is reported in the list of problems instead.
  */
-function listModeBanners({ at, recovery, mode, lastPass }: ClusterOverview): readonly string[] {
+function listModeBanners({ at, recovery, mode, lastPass, findings }: ClusterOverview): readonly string[] {
   const banners: string[] = [];
   if (mode === 'removing') banners.push('The cluster is being deleted.');
   if (recovery !== undefined) {
     const { survivor, by, requestedAt } = recovery;
     banners.push(`Recovery from ${survivor} is running. ${by} started it ${formatAge(at - requestedAt)} ago.`);
   }
-  if (lastPass === undefined) banners.push('The controller has not reported yet.');
+  const isDiagnosed = findings.some(({ kind }) => kind === 'controller-silent');
+  if (lastPass === undefined && !isDiagnosed) banners.push('The controller has not reported yet.');
   return banners;
 }
 

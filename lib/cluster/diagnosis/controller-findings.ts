@@ -80,16 +80,24 @@ export const WAKE_CONTROLLER = askToRun(
   (command) => `Run ${command} to start the controller. If that fails, follow \`everswarm docs reconciler-silent\`.`,
 );
 
-export const findSilentController: FindingSource = ({ cluster: { name, now }, lastPassAt = now }) => {
-  if (now - lastPassAt <= SILENT_AFTER_MS) return [];
+const READ_ERRORS = askToRun(
+  'everswarm events',
+  (command) => `Run ${command} to see all errors, and follow \`everswarm docs reconciler-failing\`.`,
+);
+
+export const findSilentController: FindingSource = ({ cluster: { name, now }, lastPassAt, passError }) => {
+  const silentFor = now - (lastPassAt ?? now);
+  if (silentFor <= SILENT_AFTER_MS && passError === undefined) return [];
+  const howLong = lastPassAt === undefined ? 'yet' : `for ${formatAge(silentFor)}`;
+  const why = passError === undefined ? 'although it should run every minute' : `because it fails with ${passError}`;
   return [
     {
       kind: 'controller-silent',
       subject: name,
       severity: 'error',
-      cause: `The controller has not reported for ${formatAge(now - lastPassAt)}, although it should run every minute.`,
+      cause: toSentence(`The controller has not reported ${howLong}, ${why}`),
       effect: NO_REPAIRS,
-      nextStep: WAKE_CONTROLLER,
+      nextStep: passError === undefined ? WAKE_CONTROLLER : READ_ERRORS,
       symptoms: [SYMPTOM.alarm('reconciler-silent')],
     },
   ];

@@ -28,6 +28,8 @@ export interface DiagnosisFacts {
   readonly silentSince?: number | undefined;
   /** When the controller last reported. @default the controller itself asks, so it is running */
   readonly lastPassAt?: number | undefined;
+  /** The latest error of a controller that runs, but has stopped reporting. @default no such error is known */
+  readonly passError?: string | undefined;
 }
 
 export interface HeldAction {

@@ -15,7 +15,7 @@ function toDiagnosedService({ name, cause, why, since, isWatched }: ServiceOverv
 
 /** Diagnoses the cluster as the operator has just seen it. The controller runs the same diagnosis for the mails. */
 export function diagnoseSituation(
-  { cluster, plan, status, stacks = [] }: ClusterSituation,
+  { cluster, plan, status, passError, stacks = [] }: ClusterSituation,
   services: ServicesOverview,
 ): readonly ClusterFinding[] {
   const troubled = services.list.flatMap(toDiagnosedService);
@@ -30,6 +30,7 @@ export function diagnoseSituation(
     lost: status?.machines?.lost ?? [],
     silentSince: status?.silentSince,
     lastPassAt: status?.at,
+    passError,
   });
 }
 

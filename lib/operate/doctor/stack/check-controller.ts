@@ -51,7 +51,7 @@ export function checkController({ overview }: DoctorFacts): CheckResult {
   const add = (severity: Finding['severity'], what: string, remedy: string): void => {
     findings.push({ check: 'controller', severity, what, remedy });
   };
-  if (lastPass === undefined) {
+  if (lastPass === undefined && !overview.findings.some(({ kind }) => kind === 'controller-silent')) {
     add('error', 'the controller has not reported yet', WAKE_CONTROLLER.text);
   }
   if (mode === 'removing') add('error', 'the cluster is being deleted', 'To keep the cluster, run `npx cdk deploy`.');

@@ -85,6 +85,23 @@ describe('everswarm doctor', () => {
     });
   });
 
+  it('names the error of a controller whose passes fail, unless that error is old', async () => {
+    for (const [age, expected] of [
+      [MINUTE, /10 min, because it fails with Denied: not you/],
+      [9 * MINUTE, /although it should run/],
+    ] as const) {
+      const found = await findings(healthyCluster(), {
+        async before({ clock, store }) {
+          await clock.advance(10 * MINUTE);
+          await store.log([
+            { at: clock.now() - age, kind: 'error', name: 'Denied', subject: 'demo', reason: 'not you', fence: 1 },
+          ]);
+        },
+      });
+      assert.match(found.find(({ check }) => check === 'controller')?.what ?? '', expected);
+    }
+  });
+
   it('reports a controller that is paused, silent, or unable to make the cluster whole', async () => {
     const pause = { by: 'bob', reason: 'work', at: 0 };
     await expect('controller warning', /paused by bob .*everswarm cluster resume/, healthyCluster(), {

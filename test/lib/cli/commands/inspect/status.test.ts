@@ -150,6 +150,14 @@ describe('everswarm status', () => {
     assert.match(out[at + 1] ?? '', /└ works, but the controller can't reach it: /);
   });
 
+  it('shows the error of a controller that has never completed a pass', async () => {
+    const it = await createCliWorld(wholeCluster(), { columns: 200 });
+    await it.store.log([
+      { at: it.clock.now(), kind: 'error', name: 'Denied', subject: 'demo', reason: 'not you', fence: 1 },
+    ]);
+    assert.match((await it.run('status')).out.join('\n'), /not reported yet, because it fails with Denied: not you/);
+  });
+
   it('shows a pause, a rollout, a drained node and a silent controller', async () => {
     const cluster = wholeCluster();
     outdate(cluster, 'workers');
