@@ -6,12 +6,14 @@ import { findRedirectedHosts } from '../../cluster/addresses/redirected.ts';
 import type { AddressProblem } from '../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, hasVisitFailed, isCutOffByBalancer } from '../../cluster/addresses/site-verdict.ts';
 import { describeVisit } from '../../cluster/addresses/sites.ts';
+import type { ActionFailure } from '../../cluster/input.ts';
 import type { BalancerSeen, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { type AddressOverview, buildAddressOverview } from './address-overview.ts';
+import { withRefusedChange } from './refused-changes.ts';
 
 /** The URLs of the services, and the load balancer that serves them. */
 export interface IngressOverview {
@@ -44,18 +46,24 @@ export const NO_BALANCER = {
     '`ingress: {}` in swarm.yaml, then run `npx cdk deploy`. For a proxy of your own, see `everswarm docs one-machine`',
 } as const;
 
+interface ServiceReports {
+  /** The services with a manager's visits to their sites. */
+  readonly list?: Sighting<ServiceList> | undefined;
+  /** The actions at which the controller currently fails. */
+  readonly failures?: readonly ActionFailure[];
+}
+
 /**
  * Compares the URLs that the services' labels ask for with the rules and targets that the load balancer has.
  * @param balancer what AWS reports, or `undefined` if the cluster has no load balancer
  * @param requested the URLs that the services' labels ask for, or `undefined` if they are unknown
- * @param list the services with a manager's visits to their sites
  * @returns `undefined` if there is no load balancer and no service needs one
  */
 export function buildIngressOverview(
   ingress: IngressDeployment | undefined,
   balancer: Sighting<BalancerSeen> | undefined,
   requested: ServiceAddresses | undefined,
-  list?: Sighting<ServiceList>,
+  { list, failures = [] }: ServiceReports = {},
 ): IngressOverview | undefined {
   if (ingress === undefined || balancer === undefined) {
     const problems =
@@ -67,13 +75,15 @@ export function buildIngressOverview(
   const visits = new Map((list?.seen ? list.value.services : []).map((service) => [service.name, service.visits]));
   const scaledToZero = listScaledToZero(list?.seen ? list.value : undefined);
   const addresses = requested?.addresses
-    .map((address) =>
-      asVisitorsSeeIt(
+    .map((address) => {
+      const route = routes?.get(address.serviceId);
+      const seen = asVisitorsSeeIt(
         buildAddressOverview(address, ingress, balancer),
-        routes?.get(address.serviceId),
+        route,
         visits.get(address.service),
-      ),
-    )
+      );
+      return withRefusedChange(seen, { route, port: address.port }, failures);
+    })
     .map((address) => (scaledToZero.includes(address.service) ? markAsScaledToZero(address) : address));
   return {
     balancer: { name, isInternal, unseen: balancer.seen ? undefined : balancer.reason },

@@ -279,8 +279,9 @@ function createAddressChecker(
       return await Promise.all(sites.map(([serviceId, one]) => judge({ serviceId, service: one.service }, one, false)));
     };
   }
+  const changedAt = options.changed ? options.since : undefined;
   return async () => {
-    const checks = await checkUrlsAtBalancer({ ...tools, operator }, { ...options, ingress });
+    const checks = await checkUrlsAtBalancer({ ...tools, operator }, { ...options, ingress, changedAt });
     return await Promise.all(
       checks.map(({ address, route, result }) =>
         judge(address, result, route?.targets.some(({ state }) => state === 'unhealthy') === true),
@@ -330,6 +331,11 @@ export function createNotAnsweringError(stack: string, { kind, addresses }: Addr
   }
   if (kind === 'failed')
     return new OperateError('StackFailed', `${stack} does not work at ${silent.join(', ')}`, remedy);
+  const refused = addresses.find(({ isRefused }) => isRefused);
+  if (refused !== undefined) {
+    const problem = `${stack} runs, but ${what}. ${refused.service}: ${refused.reason}`;
+    return new OperateError('StackUnfinished', problem, 'See `everswarm docs held-action-fails`.');
+  }
   if (kind === 'stuck')
     return new OperateError(
       'StackUnfinished',

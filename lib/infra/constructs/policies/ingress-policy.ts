@@ -43,18 +43,17 @@ export function addressReads({ ingress }: Pick<ClusterSpec, 'ingress'>): readonl
 export function addressStatements(scope: Construct, props: AddressPolicyProps): iam.PolicyStatement[] {
   const { cluster, balancer, listeners } = props;
   const [groups, rules] = [targetGroupsArn(scope), rulesArn(scope, balancer)];
+  const listenerArns = listeners.map(({ listenerArn }) => listenerArn);
   const tagged = { StringEquals: { [`aws:RequestTag/${TAG.cluster}`]: cluster } };
   return [
     statement('ReadAddresses', READ_ADDRESSES, ['*']),
     statement('ReadTargetNetwork', READ_TARGET_NETWORK, ['*']),
     statement('CreateTargetGroups', ['elasticloadbalancing:CreateTargetGroup'], [groups], tagged),
-    statement(
-      'CreateRules',
-      ['elasticloadbalancing:CreateRule'],
-      listeners.map(({ listenerArn }) => listenerArn),
-      tagged,
-    ),
-    statement('TagNewOnes', ['elasticloadbalancing:AddTags'], [groups, rules], {
+    statement('CreateRules', ['elasticloadbalancing:CreateRule'], listenerArns, tagged),
+    // AWS has been seen to check a new resource's tags against its parent, which for a rule is the listener. The
+    // condition still forbids tagging a listener itself.
+    // Source: https://github.com/kubernetes-sigs/aws-load-balancer-controller/pull/3086
+    statement('TagNewOnes', ['elasticloadbalancing:AddTags'], [groups, rules, ...listenerArns], {
       StringEquals: { 'elasticloadbalancing:CreateAction': ['CreateRule', 'CreateTargetGroup'] },
     }),
     statement(

@@ -47,7 +47,9 @@ describe('a site behind the load balancer', () => {
 
       const list = { services: [{ ...WORKS, visits }], total: 1, hasAllSuspects: true };
       const requested = assignServiceAddresses([addressed('web')], value, undefined);
-      const overview = buildIngressOverview(INGRESS, { seen: true, value }, requested, { seen: true, value: list });
+      const overview = buildIngressOverview(INGRESS, { seen: true, value }, requested, {
+        list: { seen: true, value: list },
+      });
       assert.equal(overview && answersInWords(overview), `${isDown ? 0 : 1} of 1 address answers`);
     });
   }

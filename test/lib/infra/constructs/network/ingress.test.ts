@@ -162,7 +162,7 @@ test('the controller creates rules only on its listener, and changes only what h
   for (const action of ['DeleteLoadBalancer', 'ModifyListener', 'RemoveTags']) {
     assert.deepEqual(allowing(action, '*'), [], action);
   }
-  for (const resource of [group, rule]) {
+  for (const resource of [group, rule, `\${${listener}}`]) {
     assert.deepEqual(
       allowing('AddTags', resource).map(({ conditions }) => conditions),
       [{ StringEquals: { 'elasticloadbalancing:CreateAction': ['CreateRule', 'CreateTargetGroup'] } }],
