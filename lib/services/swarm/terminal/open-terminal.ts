@@ -137,7 +137,7 @@ function adviseOnSocket({ kind, host }: SocketFailure): string {
     case 'denied':
     case 'rejected':
       return (
-        "You need the right ssmmessages:OpenDataChannel, which the cluster's deploy policy has (`everswarm docs team`). " +
+        'You need the right ssmmessages:OpenDataChannel, which the deploy policy has (`everswarm docs team`). ' +
         `If you use a proxy or a VPC endpoint, it must ${allow}.`
       );
     case 'proxy':
@@ -145,7 +145,7 @@ function adviseOnSocket({ kind, host }: SocketFailure): string {
     case 'proxy-sign-in':
       return "Check the proxy's user name and password in HTTPS_PROXY, and URL-encode special characters in them.";
     case 'certificate':
-      return "If a proxy inspects HTTPS, set AWS_CA_BUNDLE to the file with its root certificate. Otherwise check this computer's clock.";
+      return 'If a proxy inspects HTTPS, set AWS_CA_BUNDLE to its root certificate. Otherwise check your clock.';
     case 'not-upgraded':
       return `A proxy, a firewall or a network's sign-in page may have answered instead of AWS. It must ${allow}.`;
     case 'transient':

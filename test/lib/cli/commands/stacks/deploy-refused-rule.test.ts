@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { MINUTE } from '../../../../../lib/base/time.ts';
+import { MINUTE, SECOND } from '../../../../../lib/base/time.ts';
 import type { RouteSeen } from '../../../../../lib/cluster/seen/balancer-seen.ts';
 import { route } from '../../../../support/balancer.ts';
 import { createDeployWorld } from '../../deploy-world.ts';
 
+/** The failure's age counts from the command's start. By default, the controller fails shortly after that start. */
 async function createWorld(
-  { kind = 'openAddress', subject = 'shop_web', age = 0, serviceAge = 10 * MINUTE, isLasting = true },
+  { kind = 'openAddress', subject = 'shop_web', age = -5 * SECOND, serviceAge = 10 * MINUTE, isLasting = true },
   routes: RouteSeen[] = [],
 ) {
   const world = await createDeployWorld({ balancer: () => routes });
@@ -40,6 +41,7 @@ describe('if AWS refuses a change of the load balancer', () => {
   it("deploy shows no failure that is old, single, unrelated or another stack's", async () => {
     for (const failure of [
       { age: 5 * MINUTE },
+      { age: MINUTE },
       { age: MINUTE, serviceAge: 0 },
       { isLasting: false },
       { kind: 'registerManager' },

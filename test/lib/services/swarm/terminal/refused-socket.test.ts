@@ -55,7 +55,9 @@ describe("a refusal of Session Manager's WebSocket", () => {
     }));
     await assert.rejects(openTerminal({ cluster: 'demo', aws: { ssm } } as never, 'i-1'), {
       code: 'CommandRefused',
-      message: `can't open a session on i-1: the connection to ${hostOf(server)} got HTTP 403 instead of a WebSocket: not allowed`,
+      message:
+        `can't open a session on i-1: the connection to ${hostOf(server)} ` +
+        'got HTTP 403 instead of a WebSocket: not allowed',
       remedy: /ssmmessages:OpenDataChannel/,
     });
   });
