@@ -32,7 +32,8 @@ def exchange_udp(peers: list[str], seconds: float) -> set[str]:
         if not select.select([listener], [], [], 0.1)[0]:
             continue
         packet, (source, _) = listener.recvfrom(128)
-        datagram = packet[(packet[0] & 15) * 4 :]
+        header_size = (packet[0] & 15) * 4
+        datagram = packet[header_size:]
         port = int.from_bytes(datagram[2:4], "big")
         if port in (GOSSIP_PORT, VXLAN_PORT):
             arrived.add(f"UDP {port} from {source}")
