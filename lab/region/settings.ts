@@ -16,8 +16,17 @@ export interface RegionSettings {
   readonly firmwareMilliseconds: number;
   /** How long an instance is `shutting-down` or `stopping`, in addition to the machine's own time. */
   readonly shutdownMilliseconds: number;
-  /** For how much of that time the machine still runs. EC2 keeps its interface and volumes for the rest. */
+  /** For how much of that time the machine still runs. */
   readonly lastRunMilliseconds: number;
+  /**
+   * For how long before `terminated` an instance is listed without its profile. For the second half of this time, it
+   * also lacks its interface and volumes. The time is taken from the part of the shutdown in which the machine is off.
+   */
+  readonly dismantleMilliseconds: number;
+  /** Whether an interface and volumes are free once their `shutting-down` instance omits them. No recording says. */
+  readonly freesInterfaceEarly: boolean;
+  /** Whether RunInstances refuses the client token of a `shutting-down` instance. No recording says. */
+  readonly refusesTokenEarly: boolean;
   /** How long a machine may take to shut down cleanly. Then its power is cut. */
   readonly cleanStopMilliseconds: number;
   /**
@@ -110,6 +119,9 @@ export const DEFAULT_SETTINGS: RegionSettings = {
   pendingMilliseconds: 0,
   firmwareMilliseconds: 0,
   shutdownMilliseconds: 0,
+  dismantleMilliseconds: 10_000,
+  freesInterfaceEarly: true,
+  refusesTokenEarly: true,
   lastRunMilliseconds: Number.POSITIVE_INFINITY,
   cleanStopMilliseconds: 20_000,
   attachMilliseconds: 0,

@@ -92,8 +92,7 @@ export class Cluster implements PlanInput {
 
   constructor(input: PlanInput) {
     this.input = input;
-    const described = new Map(input.observation.instances.map((instance) => [instance.id, instance]));
-    const corrected = withChosenSizes(withUnknownMachines(withOwnResources(input, described)));
+    const corrected = withChosenSizes(withUnknownMachines(withOwnResources(input)));
     this.instancesById = new Map(corrected.observation.instances.map((instance) => [instance.id, instance]));
     this.committed = corrected.committed;
     this.observation = corrected.observation;

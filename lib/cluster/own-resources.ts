@@ -1,26 +1,31 @@
 import { slotOfLogicalId } from './groups/groups.ts';
 import type { PlanInput } from './input.ts';
+import { LIMITS } from './limits.ts';
 import { isVolumePresent } from './seen/is-there.ts';
 import type { EbsVolumeSeen, InstanceSeen, InterfaceSeen } from './seen/observation.ts';
 
 /**
- * Ignores the tag that assigns a network interface or EBS volume to a fixed IP address (logical ID) if there is no
- * other proof, because anyone with `ec2:CreateTags` can set it.
+ * Ignores the tag that assigns a network interface, an EBS volume or an instance to a fixed IP address (logical ID) if
+ * there is no other proof, because anyone with `ec2:CreateTags` can set it.
  *
  * - An interface must have that address in a subnet of the cluster. Only one can.
  * - A volume must come from CloudFormation, a launch request or the controller, or be attached to that address's
  * machine.
+ * - An instance that has lost its profile in its shutdown must come from that address's last launch.
  * - An attached volume holds no stale state, even if its tag says so.
  */
-export function withOwnResources(input: PlanInput, instances: ReadonlyMap<string, InstanceSeen>): PlanInput {
-  const facts = { ...input, instances };
+export function withOwnResources(input: PlanInput): PlanInput {
   const { observation } = input;
+  const instances = observation.instances.map((instance) => verifyInstance(instance, input));
+  const facts = { ...input, instances: new Map(instances.map((instance) => [instance.id, instance])) };
   const { interfaces, volumes } = observation;
   const verified = {
+    instances,
     interfaces: interfaces.map(dropUnprovenLogicalId(isOwnInterface, facts)),
     volumes: verifyVolumes(facts, volumes),
   };
   const isUnchanged =
+    instances.every((instance, at) => instance === observation.instances[at]) &&
     verified.interfaces.every((resource, at) => resource === interfaces[at]) &&
     verified.volumes.every((resource, at) => resource === volumes[at]);
   return isUnchanged ? input : { ...input, observation: { ...observation, ...verified } };
@@ -29,6 +34,19 @@ export function withOwnResources(input: PlanInput, instances: ReadonlyMap<string
 interface Facts extends PlanInput {
   /** The instances by their ID. */
   readonly instances: ReadonlyMap<string, InstanceSeen>;
+}
+
+/**
+ * Decides whether an instance that has lost its profile still occupies its IP address. Another cluster's machine can
+ * have the same address in its client token. The cluster's own machine gives up the address if its shutdown hangs,
+ * because the controller may not force its end. The replacement then waits only for the interface and the EBS volume.
+ */
+function verifyInstance(instance: InstanceSeen, { records, now }: PlanInput): InstanceSeen {
+  const { id, logicalId, lostProfile, endedAt = 0 } = instance;
+  if (lostProfile !== true || logicalId === undefined) return instance;
+  const isOwn = records.launches.get(slotOfLogicalId(logicalId))?.instanceIds.includes(id) === true;
+  const isHanging = now - endedAt >= LIMITS.shutdown;
+  return isOwn && !isHanging ? instance : { ...instance, logicalId: undefined, group: undefined };
 }
 
 function verifyVolumes(facts: Facts, volumes: readonly EbsVolumeSeen[]): readonly EbsVolumeSeen[] {

@@ -17,6 +17,7 @@ import { beginSideFaults, drawSidePlan, expectRepairs, hasSideFaults } from './s
 import { hasSlowManagers, slowManagersAtRest } from './slow/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
+import { hasSlowTerminations, slowDownTerminations } from './terminations/ordeal.ts';
 import { hasLatentFaults, rollOutAfterLatentFault } from './visitors/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
 import { drawBackups } from './volumes/locks.ts';
@@ -83,6 +84,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const deeds: string[] = [...(lasting?.kinds ?? [])];
   world.sideRules.knowsAllFaults = !isPlain;
   if (!isPlain) world.adversary.invention = world.dice(95).pick([0, 0.2, 1]) ?? 0;
+  if (!isPlain && options.faults === undefined && hasSlowTerminations(seed) && !without.includes('slow-terminations')) {
+    slowDownTerminations(world);
+    deeds.push('slow-terminations');
+  }
   const starts =
     !isPlain && !side && options.faults === undefined && hasStartFaults(seed) && !without.includes('half-dead');
   if (starts) deeds.push('half-dead');

@@ -7,6 +7,8 @@ import type { Ec2World } from './world.ts';
 export interface Ec2Action {
   readonly takes: readonly string[];
   run(params: Params, world: Ec2World): XmlElement | Promise<XmlElement>;
+  /** Checks the parameters of a dry run. @default a dry run checks only the parameters' names */
+  checkDryRun?(params: Params, world: Ec2World): void;
   /** The answer to the same request with the same client token. @default the first answer */
   repeat?(first: XmlElement, world: Ec2World): XmlElement;
 }

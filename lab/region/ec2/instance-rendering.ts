@@ -26,7 +26,8 @@ export function renderReservation(world: Ec2World, instances: readonly Instance[
 }
 
 function renderInstance(world: Ec2World, instance: Instance): XmlElement {
-  const eni = interfaceOf(world, instance);
+  const eni = instance.isDismantled ? undefined : interfaceOf(world, instance);
+  const volumes = instance.isDismantled ? [] : attachedTo(world, instance.id);
   return {
     instanceId: instance.id,
     imageId: instance.imageId,
@@ -52,7 +53,7 @@ function renderInstance(world: Ec2World, instance: Instance): XmlElement {
     architecture: instance.architecture,
     rootDeviceType: 'ebs',
     rootDeviceName: instance.rootDevice,
-    blockDeviceMapping: attachedTo(world, instance.id).map((volume) => ({
+    blockDeviceMapping: volumes.map((volume) => ({
       deviceName: volume.attachment?.device,
       ebs: {
         volumeId: volume.id,

@@ -16,7 +16,7 @@ import { type Ec2World, pause } from './world.ts';
  *                   → shutting-down → terminated
  *
  * The instance changes its state as EC2 would report it, with an event for each change. The work on its machine waits
- * in a queue. The instance holds its interface and volumes until the machine is gone (`terminated`), not just until the
+ * in a queue. The instance holds its interface and volumes until the machine is gone, not just until the
  * request. So its replacement can't use them while the old machine still runs.
  */
 
@@ -139,21 +139,37 @@ export function terminate(world: Ec2World, instance: Instance, how: Termination 
   instance.endedAt = world.context.clock.now();
   changeState(world, instance, 'shutting-down');
   queueWork(world, instance.id, 'terminate', async () => {
-    await shutDown(world, instance, skipOsShutdown ? 'kill' : world.settings.terminateHow);
+    const remaining = await shutDown(world, instance, skipOsShutdown ? 'kill' : world.settings.terminateHow);
+    const dismantling = Math.min(remaining, world.settings.dismantleMilliseconds);
+    await pause(world, remaining - dismantling);
     if (instance.machine === 'off') {
       instance.postedConsole = world.fleet.readConsole(instance.id);
       await world.fleet.release(instance.id);
       instance.machine = 'none';
     }
+    if (dismantling > 0) await dismantle(world, instance, dismantling);
     finishTermination(world, instance);
   });
 }
 
-async function shutDown(world: Ec2World, instance: Instance, how: StopMode): Promise<void> {
+/**
+ * Takes away the profile, and then the interface and volumes, while the instance is still `shutting-down`. Source: the
+ * recorded terminations in docs/dev/aws-facts.md.
+ */
+async function dismantle(world: Ec2World, instance: Instance, milliseconds: number): Promise<void> {
+  instance.profile = undefined;
+  await pause(world, milliseconds / 2);
+  instance.isDismantled = true;
+  if (world.settings.freesInterfaceEarly) releaseAttachments(world, instance);
+  await pause(world, milliseconds / 2);
+}
+
+/** Resolves when the machine is off. @returns how many milliseconds EC2 needs for the rest of the shutdown */
+async function shutDown(world: Ec2World, instance: Instance, how: StopMode): Promise<number> {
   const { shutdownMilliseconds, lastRunMilliseconds } = world.settings;
   await pause(world, Math.min(shutdownMilliseconds, lastRunMilliseconds));
   await powerOff(world, instance, how);
-  if (shutdownMilliseconds > lastRunMilliseconds) await pause(world, shutdownMilliseconds - lastRunMilliseconds);
+  return Math.max(0, shutdownMilliseconds - lastRunMilliseconds);
 }
 
 /** Stops the machine, if it runs, and detaches its volumes. */
@@ -170,8 +186,8 @@ function machineDown(world: Ec2World, instance: Instance): void {
   world.onMachineDown(instance.id);
 }
 
-/** Deletes or releases the instance's interface and volumes, and marks it as terminated. */
-function finishTermination(world: Ec2World, instance: Instance): void {
+/** Deletes or releases the instance's interface and volumes. */
+function releaseAttachments(world: Ec2World, instance: Instance): void {
   const eni = interfaceOf(world, instance);
   if (eni !== undefined) {
     const goes = eni.attachment?.deleteOnTermination;
@@ -183,6 +199,11 @@ function finishTermination(world: Ec2World, instance: Instance): void {
     if (volume.attachment?.deleteOnTermination) dropVolume(world, volume);
     else releaseVolume(world, volume);
   }
+}
+
+function finishTermination(world: Ec2World, instance: Instance): void {
+  instance.profile = undefined;
+  releaseAttachments(world, instance);
   takeRoom(world, instance.zone, -1);
   instance.terminatedAt = world.context.clock.now();
   changeState(world, instance, 'terminated');
@@ -194,7 +215,7 @@ export function stop(world: Ec2World, instance: Instance, how: StopMode = world.
   instance.endedAt = world.context.clock.now();
   changeState(world, instance, 'stopping');
   queueWork(world, instance.id, 'stop', async () => {
-    await shutDown(world, instance, how);
+    await pause(world, await shutDown(world, instance, how));
     const eni = interfaceOf(world, instance);
     if (eni !== undefined) eni.publicIp = undefined;
     if (instance.state === 'stopping') changeState(world, instance, 'stopped');

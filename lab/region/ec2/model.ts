@@ -211,6 +211,8 @@ export interface Instance extends Resource {
   /** When someone, or EC2 itself, last ended or stopped it, in milliseconds since the epoch. */
   endedAt: number | undefined;
   terminatedAt: number | undefined;
+  /** True once a termination has got so far that EC2 lists the instance without its interface and volumes. */
+  isDismantled?: boolean;
   /** Whether the instance has a machine, and whether it runs. */
   machine: 'none' | 'on' | 'off';
   /** When its host failed, in milliseconds since the epoch. */

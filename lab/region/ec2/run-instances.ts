@@ -36,6 +36,13 @@ function runInstances(params: Params, world: Ec2World): XmlElement {
   return renderReservation(world, instances);
 }
 
+/** A dry run checks the request itself, but not whether EC2 has room for it. Source: docs/dev/aws-facts.md. */
+function checkDryRun(params: Params, world: Ec2World): void {
+  checkToken(params.text('ClientToken'));
+  requestedCounts(params);
+  checkImageId(requestedLaunch(params, world));
+}
+
 /** Source: EC2 Developer Guide, "Ensuring idempotency in Amazon EC2 API requests". */
 function checkToken(token: string | undefined): string | undefined {
   if (token === undefined || token === '') return undefined;
@@ -62,7 +69,10 @@ function earlierLaunch(params: Params, world: Ec2World, token: string): readonly
     );
   }
   const instances = launch.instanceIds.flatMap((id) => world.instances.get(id) ?? []);
-  const gone = instances.filter(({ state }) => state === 'terminated' || state === 'shutting-down');
+  const { refusesTokenEarly } = world.settings;
+  const gone = instances.filter(
+    ({ state }) => state === 'terminated' || (refusesTokenEarly && state === 'shutting-down'),
+  );
   if (gone.length > 0 || instances.length < launch.instanceIds.length) {
     throw new ServiceError(
       'IdempotentInstanceTerminated',
@@ -155,13 +165,18 @@ function templateData(params: Params, world: Ec2World): Params['node'] | undefin
   return named && findVersion(findTemplate(named, world), named.text('Version')).data;
 }
 
-function findImage(world: Ec2World, { imageId }: LaunchSpec): Image {
+function checkImageId({ imageId }: LaunchSpec): string {
   if (imageId === undefined) {
     throw new ServiceError('MissingParameter', 'The request or its launch template must contain the parameter ImageId');
   }
   if (!/^ami-[0-9a-f]{8,17}$/.test(imageId)) {
     throw new ServiceError('InvalidAMIID.Malformed', `Invalid id: "${imageId}" (expecting "ami-...")`);
   }
+  return imageId;
+}
+
+function findImage(world: Ec2World, spec: LaunchSpec): Image {
+  const imageId = checkImageId(spec);
   return existing(world.images.get(imageId), 'InvalidAMIID.NotFound', 'image id', imageId);
 }
 
@@ -220,5 +235,6 @@ export const runInstancesActions: Ec2Actions = {
       'LaunchTemplate',
     ],
     run: runInstances,
+    checkDryRun,
   },
 };

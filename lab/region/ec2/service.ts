@@ -82,6 +82,7 @@ export function createEc2Calls(world: Ec2World): Ec2Calls {
   async function act(name: string, action: Ec2Action, params: Params): Promise<XmlElement> {
     params.allow([...COMMON, ...action.takes]);
     if (params.flag('DryRun')) {
+      action.checkDryRun?.(params, world);
       throw new ServiceError('DryRunOperation', 'Request would have succeeded, but DryRun flag is set.', 412);
     }
     const token = name === 'RunInstances' ? undefined : params.text('ClientToken');

@@ -143,6 +143,11 @@ export interface InstanceSeen {
    * machine, because Systems Manager refuses them.
    */
   readonly untagged?: boolean;
+  /**
+   * True if the instance is `shutting-down`, and EC2 has already taken its instance profile away. Only a tag then says
+   * which cluster and group it belongs to, so nothing may act on the instance (Safety 6).
+   */
+  readonly lostProfile?: boolean;
   /** Set if the instance is no machine, and only tests the KMS key for EBS. */
   readonly keyTrial?: { readonly subject: string; readonly wasTerminatedOnRequest: boolean };
 }

@@ -16,7 +16,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { SECOND, type Timestamp } from '../../../base/time.ts';
 import { namesToTakeOver } from '../../../cluster/disks/reserved-names.ts';
 import { chooseNextFallback, recordRefusal } from '../../../cluster/launches/fallback.ts';
-import { addLaunchRemedy } from '../../../cluster/launches/launch-remedies.ts';
+import { addLaunchRemedy, countLaunchFailure } from '../../../cluster/launches/launch-remedies.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
 import type { LaunchAction } from '../../plan/action.ts';
@@ -115,6 +115,15 @@ function listRecentLaunches(previous: LaunchRecord | undefined, now: Timestamp):
   return [...earlier, ...last].filter((launch) => now - launch.launchedAt < LIMITS.unlisted);
 }
 
+/**
+ * Counts the failures in a row after a machine has ended that EC2 no longer lists, for example because it has lost both
+ * its tags and its profile. A machine that never became healthy is a failure. Its cause is unknown, so the failure
+ * counts as transient, which never pauses launches for hours.
+ */
+function countUnseenEnd({ state, confirmedAt, failures }: LaunchRecord): number {
+  return state === 'launched' && confirmedAt === undefined ? countLaunchFailure(failures, true) : failures;
+}
+
 async function handleRefusal(
   error: Error,
   { intent, action }: { readonly intent: LaunchRecord; readonly action: LaunchAction },
@@ -136,9 +145,10 @@ async function handleRefusal(
   const failedLaunch = { ...intent, state: 'failed' } as const;
   const { search: _, ...withoutSearch } = failedLaunch;
   // The client token is used up. Either its instance is terminated already, or an older version of Everswarm used the
-  // token for a different request, whose instances the planner finds by their tags. Neither is a failed launch.
+  // token for a different request, whose instances the planner finds by their tags.
   if (isTokenOfTerminated(error) || isTokenMismatch(error)) {
-    await context.store.put(context.lease, 'launches', { ...withoutSearch, lastError });
+    const failures = isTokenOfTerminated(error) ? countUnseenEnd(intent) : intent.failures;
+    await context.store.put(context.lease, 'launches', { ...withoutSearch, failures, lastError });
     return failed(code, `${message}; the next pass launches again`, 'soon');
   }
   // If EC2 refuses the AMI, a fallback instance type won't help, so the search for one ends.

@@ -65,8 +65,9 @@ export async function forceTermination(
   context: ActContext,
 ): Promise<ActionOutcome> {
   const { instanceId } = suspicion;
+  // An instance that has lost its profile since the plan was made is about to end by itself.
   const present = (await describeInstances(context.ec2, [instanceId])).filter(
-    ({ State }) => State?.Name === 'shutting-down',
+    ({ State, IamInstanceProfile }) => State?.Name === 'shutting-down' && IamInstanceProfile !== undefined,
   );
   const foreign = refuseForeign(present, context);
   if (foreign !== undefined) return foreign;

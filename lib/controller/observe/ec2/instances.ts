@@ -57,14 +57,15 @@ async function listInstances(ec2: EC2Client, Filters: Filter[]): Promise<Instanc
 
 /**
  * Converts EC2's description of an instance, or returns `undefined` if the instance doesn't belong to the cluster. A
- * terminated instance has lost its subnet, its IP addresses, its volumes and perhaps its profile. For such an instance
- * the cluster's tag is enough, because no action can affect it.
+ * terminated instance has lost its subnet, its IP addresses, its volumes and its profile. For such an instance the
+ * cluster's tag is enough, because no action can affect it.
  */
 function toInstanceSeen(instance: Instance, cluster: string): InstanceSeen | undefined {
   const id = requireField(instance.InstanceId, CALL, 'InstanceId', 'an instance');
   const state = stateAmong(instance.State?.Name, STATES);
   const group = groupOfProfile(instance.IamInstanceProfile?.Arn, cluster);
-  if (group === undefined && state !== 'terminated') return undefined;
+  const lostProfile = hasLostProfileInShutdown(instance);
+  if (group === undefined && state !== 'terminated' && !lostProfile) return undefined;
   const launchedAs = readLaunchToken(instance.ClientToken);
   return {
     id,
@@ -82,7 +83,17 @@ function toInstanceSeen(instance: Instance, cluster: string): InstanceSeen | und
     ...readKeyTrial(instance),
     endedAt: parseTransitionTime(instance.StateTransitionReason),
     ...(tagOf(instance.Tags, TAG.cluster) !== cluster && { untagged: true }),
+    ...(lostProfile && { lostProfile }),
   };
+}
+
+/**
+ * True for an instance that a controller has launched, and that is in the last seconds of its termination. EC2 takes
+ * the profile away while the state is still `shutting-down`. The client token stays, and nobody can change it.
+ */
+function hasLostProfileInShutdown({ State, IamInstanceProfile, ClientToken }: Instance): boolean {
+  if (State?.Name !== 'shutting-down' || IamInstanceProfile !== undefined) return false;
+  return readLaunchToken(ClientToken) !== undefined || readKeyTrialToken(ClientToken) !== undefined;
 }
 
 const ON_REQUEST = 'Client.UserInitiatedShutdown';

@@ -190,6 +190,9 @@ describe('RunInstances', () => {
     assert.equal(await run({ Placement: { AvailabilityZone: 'us-east-1b' } }), 'InvalidParameterValue');
     assert.equal(await run({ KernelId: 'aki-1' }), 'UnknownParameter');
     assert.equal(await run({ DryRun: true }), 'DryRunOperation');
+    assert.equal(await run({ DryRun: true, ImageId: 'ami-x' }), 'InvalidAMIID.Malformed');
+    assert.equal(await run({ DryRun: true, MinCount: 0 }), 'InvalidParameterValue');
+    assert.equal(await run({ DryRun: true, ClientToken: 'x'.repeat(65) }), 'InvalidParameterValue');
     lab.region.linkInstanceProfiles({ find: () => undefined });
     assert.equal(await run({ IamInstanceProfile: { Name: 'unknown' } }), 'InvalidParameterValue');
     assert.equal((await lab.ec2.describeNetworkInterfaces({})).NetworkInterfaces?.length, 0);

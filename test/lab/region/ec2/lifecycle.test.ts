@@ -27,6 +27,29 @@ describe('an instance', () => {
     assert.equal((await lab.ec2.describeInstances({})).Reservations?.length, 0);
   });
 
+  for (const isEarly of [true, false]) {
+    it(`loses its profile and then its interface, which is free ${isEarly ? 'early' : 'late'}`, async () => {
+      const lab = labRegion({ ...PACES.ec2, freesInterfaceEarly: isEarly, refusesTokenEarly: isEarly });
+      const { subnetA } = await network(lab);
+      const request = { ...SMALL, SubnetId: subnetA, IamInstanceProfile: { Name: 'workers' }, ClientToken: 'once' };
+      const InstanceIds = [given((await lab.ec2.runInstances(request)).Instances?.[0]?.InstanceId)];
+      const describeAfter = async (milliseconds: number) => {
+        await lab.clock.advance(milliseconds);
+        const seen = given((await lab.ec2.describeInstances({ InstanceIds })).Reservations?.[0]?.Instances?.[0]);
+        return [seen.State?.Name, seen.IamInstanceProfile !== undefined, seen.NetworkInterfaces?.length];
+      };
+      await lab.clock.advance(20_000);
+      await lab.ec2.terminateInstances({ InstanceIds });
+      assert.deepEqual(await describeAfter(17_000), ['shutting-down', true, 1]);
+      assert.deepEqual(await describeAfter(5_000), ['shutting-down', false, 1]);
+      assert.deepEqual(await describeAfter(5_000), ['shutting-down', false, 0]);
+      assert.equal((await lab.ec2.describeNetworkInterfaces({})).NetworkInterfaces?.length, isEarly ? 0 : 1);
+      if (isEarly) assert.equal(await codeOf(lab.ec2.runInstances(request)), 'IdempotentInstanceTerminated');
+      else assert.equal((await lab.ec2.runInstances(request)).Instances?.[0]?.InstanceId, InstanceIds[0]);
+      assert.deepEqual(await describeAfter(5_000), ['terminated', false, 0]);
+    });
+  }
+
   it('can be terminated while its machine boots', async () => {
     const lab = labRegion();
     const { subnetA } = await network(lab);

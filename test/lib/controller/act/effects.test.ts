@@ -86,6 +86,7 @@ describe('terminating', () => {
     for (const [instance, sent] of [
       [{ State: { Name: 'shutting-down' }, ...ours }, [{ InstanceIds: ['i-1'], Force: true }]],
       [{ State: { Name: 'terminated' }, ...ours }, []],
+      [{ State: { Name: 'shutting-down' } }, []],
       [{ State: { Name: 'shutting-down' }, IamInstanceProfile: profileOf('other') }, []],
     ] as const) {
       const it = await actor({ ec2: () => listed({ InstanceId: 'i-1', ...instance }) });

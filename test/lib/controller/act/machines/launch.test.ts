@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { LeaseLostError } from '../../../../../lib/aws/store/store.ts';
+import { judgeLaunchOutcome } from '../../../../../lib/cluster/launches/launches.ts';
 import { LIMITS } from '../../../../../lib/cluster/limits.ts';
 import { performAction } from '../../../../../lib/controller/act/perform.ts';
 import { NOW } from '../../../../support/cluster.ts';
@@ -81,6 +82,21 @@ describe('launch', () => {
     const { outcome, record } = await refusedWith(awsError('IdempotentInstanceTerminated'));
     assert.equal(outcome.retry, 'soon');
     assert.deepEqual([record.state, record.failures], ['failed', 2]);
+  });
+
+  it('counts a failure if an unlisted machine has ended before it was healthy, and otherwise none', async () => {
+    for (const [confirmedAt, failures] of [
+      [undefined, 3],
+      [NOW, 0],
+    ] as const) {
+      const { record, store, context } = await refusedWith(awsError('IdempotentInstanceTerminated'));
+      const { lease } = await context();
+      await store.put(lease, 'launches', { ...record, state: 'launched', instanceIds: ['i-1'], confirmedAt });
+      await performAction({ ...addressed, replay: true }, await context());
+      const { records } = await store.load();
+      const outcome = judgeLaunchOutcome({ records, instancesById: new Map(), now: NOW }, SLOT);
+      assert.equal(outcome.kind === 'settled' && outcome.failures, failures);
+    }
   });
 
   for (const [code, status] of [

@@ -205,6 +205,25 @@ describe('observation', () => {
     );
   });
 
+  it('recognises a machine that has lost its profile in its shutdown, but no stranger that shuts down', async () => {
+    const { IamInstanceProfile: _, ...ending } = { ...running, State: { Name: 'shutting-down' as const } };
+    const Instances = [
+      ending,
+      { ...ending, InstanceId: 'i-2', ClientToken: 'terraform-1' },
+      { ...ending, InstanceId: 'i-3', IamInstanceProfile: { Arn: profile('everswarm/other/managers/x') } },
+    ];
+    const { instances, strangers } = await observe({ instances: [{ Reservations: [{ Instances }] }], launched: [] })
+      .result;
+    assert.deepEqual(
+      instances.map(({ id, lostProfile }) => [id, lostProfile]),
+      [['i-1', true]],
+    );
+    assert.deepEqual(
+      strangers?.map(({ id }) => id),
+      ['i-2', 'i-3'],
+    );
+  });
+
   it('finds and identifies a machine without tags', async () => {
     const { Tags: _, ...untagged } = running;
     const { instances, strangers } = await observe({ instances: [{}], launched: [untagged] }).result;
