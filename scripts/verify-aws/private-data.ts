@@ -67,7 +67,7 @@ export function withoutPrivateData(text: string): string {
   return PRIVATE.reduce((rest, [pattern, hide]) => rest.replace(pattern, hide), withoutHome);
 }
 
-/** Keeps the service, the kind of resource and the run's own names, which show the statement of a policy that is wrong. */
+/** Keeps the service, the kind of resource and the run's own names, which show where a policy is wrong. */
 function hideNamesInArn(arn: string): string {
   const [, partition, service = '', region = '', account = '', ...rest] = arn.split(':');
   const resource = rest.join(':');

@@ -51,7 +51,10 @@ function takeFitting(lines: readonly string[], room: number): readonly string[] 
   });
 }
 
-/** Describes the machines in at most `room` characters. The first failure gets the most, because others often follow from it. */
+/**
+ * Describes the machines in at most `room` characters. The first failure gets the most, because others often follow
+ * from it.
+ */
 export function describeCollections(collections: readonly Collection[], room: number): readonly string[] {
   const ordered = collections.toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
   const shown = new Set<string>();

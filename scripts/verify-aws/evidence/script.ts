@@ -8,7 +8,9 @@ const COMMANDS = {
   'failed or starting units': 'systemctl list-units --state=failed,activating --plain --no-legend',
   'journal of the boot': `${JOURNAL} -n 30 -u everswarm-boot.service -u "everswarm-install@*"; grep -H . /run/everswarm/boot`,
   'nodes and services': `${IF_DOCKER_RUNS} docker node ls 2> /dev/null && docker service ls`,
-  'failed or waiting tasks': `${IF_DOCKER_RUNS} docker service ls -q 2> /dev/null | xargs -r docker service ps --no-trunc | grep -E "Failed|Rejected|Pending|Preparing|Starting" | sed -E "s/@sha256:[0-9a-f]+//"`,
+  'failed or waiting tasks':
+    `${IF_DOCKER_RUNS} docker service ls -q 2> /dev/null | xargs -r docker service ps --no-trunc | ` +
+    'grep -E "Failed|Rejected|Pending|Preparing|Starting" | sed -E "s/@sha256:[0-9a-f]+//"',
   'journal of Docker': `${JOURNAL} -n 500 -u docker.service | grep -v level=info`,
   'warnings of the kernel': 'dmesg --level=emerg,alert,crit,err,warn | tail -n 10',
 };

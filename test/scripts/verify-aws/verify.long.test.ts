@@ -78,7 +78,7 @@ describe('npm run verify:aws', () => {
     const different = markdown.split('\n').filter((line) => /\*\*different\*\*|^\*\*|^- [^`]/.test(line));
     assert.deepEqual(
       different.map((line) => line.split('`')[1]),
-      ['first-deploy'],
+      ['plain-deploy', 'first-deploy'],
       `${output}\n${markdown}`,
     );
     assert.match(markdown, /`denied-command` \| as assumed/);
