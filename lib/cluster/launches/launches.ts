@@ -33,10 +33,7 @@ export function judgeLaunchOutcome({ records, instancesById: listed, now }: Fact
   const record = records.launches.get(slot);
   if (record === undefined) return { kind: 'never' };
   if (record.state === 'intended') return { kind: 'unfinished', record };
-  if (record.state === 'failed') {
-    // A launch with healthy machines ends a row of failures, also if EC2 has refused to repeat its request.
-    return { kind: 'settled', record, alive: 0, failures: record.confirmedAt === undefined ? record.failures : 0 };
-  }
+  if (record.state === 'failed') return { kind: 'settled', record, alive: 0, failures: record.failures };
   const missing = record.instanceIds.filter((id) => !listed.has(id));
   const age = now - (record.launchedAt ?? record.intendedAt);
   if (missing.length > 0 && age < LIMITS.replay) {

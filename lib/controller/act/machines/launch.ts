@@ -121,7 +121,8 @@ function listRecentLaunches(previous: LaunchRecord | undefined, now: Timestamp):
  * counts as transient, which never pauses launches for hours.
  */
 function countUnseenEnd({ state, confirmedAt, failures }: LaunchRecord): number {
-  return state === 'launched' && confirmedAt === undefined ? countLaunchFailure(failures, true) : failures;
+  if (confirmedAt !== undefined) return 0;
+  return state === 'launched' ? countLaunchFailure(failures, true) : failures;
 }
 
 async function handleRefusal(
