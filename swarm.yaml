@@ -46,7 +46,7 @@ groups:
     # engine: {} # for daemon.json, e.g. { registry-mirrors: [https://mirror.example.com] }
     # logs: docker # cloudwatch keeps what containers write when their machine is gone; see docs/apps/logs.md
     # sysctls: {} # kernel settings, e.g. { vm.max_map_count: 262144 }
-    # initCommands: [] # run as root at the first boot, e.g. [dnf -y install nfs-utils]; never put secrets here
+    # initCommands: [] # run as root at the first boot, e.g. [mkdir -p /srv/cache]; never put secrets here
     # labels: {} # e.g. { disk: ssd }, for services with --constraint node.labels.disk==ssd; needs no new machines
 
     # How a rollout replaces machines after a change of a field that needs new ones, such as instanceType or ami:

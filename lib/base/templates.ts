@@ -5,6 +5,7 @@ import Handlebars from 'handlebars';
 import { EverswarmError } from './errors.ts';
 import { packageRoot } from './package-root.ts';
 import { pythonProgram } from './python-program.ts';
+import { compactPython, compactShell } from './text/compact-source.ts';
 import { withUnixLineEnds } from './text/line-ends.ts';
 import { shellQuote } from './text/shell-words.ts';
 
@@ -23,7 +24,7 @@ export function renderTemplate(name: string, values: object): string {
   if (template === undefined) {
     const options = { strict: true, noEscape: kind === 'shell' };
     const source = readTemplate(name);
-    template = getHandlebars().compile(kind === 'shell' ? withoutComments(source) : source, options);
+    template = getHandlebars().compile(kind === 'shell' ? prepareShell(name, source) : source, options);
     compiled.set(name, template);
   }
   try {
@@ -67,7 +68,7 @@ function getHandlebars(): typeof Handlebars {
   );
   for (const file of readdirSync(join(findTemplatesFolder(), 'partials'))) {
     if (!file.endsWith('.hbs')) continue;
-    handlebars.registerPartial(basename(file, '.sh.hbs'), withoutComments(readTemplate(join('partials', file))));
+    handlebars.registerPartial(basename(file, '.sh.hbs'), prepareShell(file, readTemplate(join('partials', file))));
   }
   shared = handlebars;
   return handlebars;
@@ -77,9 +78,15 @@ const DOCSTRING = /^ *""".*?"""\n/gms;
 
 function readProgram(name: unknown): string {
   if (typeof name !== 'string') throw new TypeError(`{{program}} takes the name of a file, not ${typeof name}`);
-  return withoutComments(readTemplate(`programs/${name}`))
-    .trimEnd()
-    .replace(DOCSTRING, '');
+  return compactPython(withoutComments(readTemplate(`programs/${name}`)).replace(DOCSTRING, ''));
+}
+
+/** The sources that only the user data contains. The others stay as they are, because documents are named by a hash. */
+const ONLY_IN_USER_DATA = /^(boot|port-guard|restored-names|serve-roles)\.sh\.hbs$/;
+
+function prepareShell(file: string, source: string): string {
+  const code = withoutComments(source);
+  return ONLY_IN_USER_DATA.test(file) ? compactShell(code) : code;
 }
 
 /** Removes comment lines, except those that say what a script is and those for ShellCheck. */

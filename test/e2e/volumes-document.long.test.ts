@@ -209,6 +209,7 @@ for (const docker of ['recent', ...variants('oldest', 'newest')] as const)
       const reserve = renderTemplate('partials/restored-names.sh.hbs', { paths: MACHINE_PATHS, reserved: 'restored' });
       await worker.run(`systemctl stop docker.socket docker.service
         docker_directory=${MACHINE_PATHS.docker} state_directory=${MACHINE_PATHS.state}
+        begin() { :; }
         ${reserve}
         systemctl start docker.service`);
       assert.match(await worker.inContainer('restored', 'true'), REFUSED);

@@ -27,6 +27,7 @@ export const ALLOWED_CALLS: ReadonlySet<string> = new Set([
   'DescribeVolumes',
   'DetachVolume',
   'GetCommandInvocation',
+  'GetConsoleOutput',
   'GetEbsDefaultKmsKeyId',
   'GetParameter',
   'ListCommandInvocations',

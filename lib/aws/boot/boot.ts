@@ -57,7 +57,7 @@ export function renderBoot(options: BootOptions, paths: MachinePaths = MACHINE_P
   // The CloudWatch log group for the containers' logs, or an empty text if there is none. A CloudFormation stack that
   // was deployed before the setting `logs` existed has no log group, and its machines must boot anyway.
   const logGroup = group.logs === 'cloudwatch' ? (options.committed.deployment.logGroup ?? '') : '';
-  const text = renderTemplate('boot.sh.hbs', {
+  const values = {
     // The header describes the machine as JSON in the boot script, for people and for simulated machines that read the
     // user data.
     header: JSON.stringify({
@@ -91,11 +91,19 @@ export function renderBoot(options: BootOptions, paths: MachinePaths = MACHINE_P
       .join('\n'),
     software: software && { ...software, packed: packSoftware(software) },
     initCommands: commands.map((command, index) => ({ number: index + 1, total: commands.length, command })),
-  });
+  };
+  return renderWithinLimit(values, options.group);
+}
+
+function renderWithinLimit(values: object, group: string): string {
+  const complete = renderTemplate('boot.sh.hbs', { ...values, explainsDocker: true });
+  if (encodeUserData(complete).length <= USER_DATA_LIMIT) return complete;
+  // The user's own commands and files matter more than Docker's reason for a failed start. Systemd's reason remains.
+  const text = renderTemplate('boot.sh.hbs', { ...values, explainsDocker: false });
   const size = encodeUserData(text).length;
   if (size > USER_DATA_LIMIT) {
     throw new BootScriptError(
-      `the compressed boot script of group "${options.group}" has ${size} bytes, but EC2 accepts only ` +
+      `the compressed boot script of group "${group}" has ${size} bytes, but EC2 accepts only ` +
         `${USER_DATA_LIMIT}. Shorten its flavors or \`initCommands\`: download files in a command, and check their hash.`,
     );
   }

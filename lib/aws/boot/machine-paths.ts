@@ -23,6 +23,8 @@ export interface MachinePaths {
   readonly units: string;
   /** The folder in which disk devices are named by their EBS volume IDs. */
   readonly devices: string;
+  /** The serial console, whose output EC2 keeps. */
+  readonly console: string;
 }
 
 export const MACHINE_PATHS: MachinePaths = {
@@ -38,4 +40,5 @@ export const MACHINE_PATHS: MachinePaths = {
   program: '/usr/local/lib/everswarm/boot',
   units: '/etc/systemd/system',
   devices: '/dev/disk/by-id',
+  console: '/dev/console',
 };

@@ -9,5 +9,12 @@ export const USER_DATA_LIMIT = 16_384;
  */
 export function encodeUserData(text: string): Buffer {
   const plain = Buffer.from(text);
-  return plain.length <= USER_DATA_LIMIT ? plain : gzipSync(plain, { level: 9 });
+  if (plain.length <= USER_DATA_LIMIT) return plain;
+  // What fits in this form must keep it, because EC2 refuses a repeated launch request whose bytes differ.
+  const usual = gzipSync(plain, { level: 9 });
+  if (usual.length <= USER_DATA_LIMIT) return usual;
+  // With less memory, zlib writes smaller blocks with their own codes. That suits a script with packed flavors in it.
+  return [4, 5, 6, 7]
+    .map((memLevel) => gzipSync(plain, { level: 9, memLevel }))
+    .reduce((smallest, other) => (other.length < smallest.length ? other : smallest), usual);
 }

@@ -70,6 +70,8 @@ export const STATUS = z.object({
   loads: LOADS_NOTED.optional(),
   /** Events for EventBridge that could not be written to the event log yet. @default none */
   unlogged: z.array(EVENT).optional(),
+  /** Why new machines were terminated in the current incident, by fixed IP address or group. @default none was */
+  failedBoots: z.array(z.object({ subject: z.string(), reason: z.string() })).optional(),
   /** Actions whose last attempt has failed. @default none */
   failures: z.array(ACTION_FAILURE).optional(),
   /**

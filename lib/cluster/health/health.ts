@@ -4,6 +4,7 @@ import type { HeldRule, HeldSymptom } from '../held-rules.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, MachineProbe, ProbeOutcome, SwarmNode } from '../seen/observation.ts';
 import { until, type WaitReason } from '../waits/wait-kinds.ts';
+import { describeBootStep } from './boot-step.ts';
 
 /** The health of a machine. */
 export type Health =
@@ -123,7 +124,7 @@ export const NEVER_BOOTED: ReadonlySet<string> = new Set<HeldSymptom>(['boot-fai
  * not the machine's age, because a machine may reboot after it has worked as a manager.
  */
 export function judgeMachineBoot(
-  { boot, uptimeSeconds, engine }: MachineProbe,
+  { boot, bootStep, uptimeSeconds, engine }: MachineProbe,
   instanceId: string,
 ): Health | undefined {
   // A Docker engine that is active in the Swarm may vote, so a failed boot script no longer matters.
@@ -133,7 +134,9 @@ export function judgeMachineBoot(
     return { kind: 'broken', symptom: 'boot-failed', reason, remedies: ['replace'] };
   }
   if (boot.state === 'done') return undefined;
-  if (uptimeSeconds * SECOND < LIMITS.bootScript) return { kind: 'starting', awaits: until('bootFinished') };
-  const reason = `the boot script of ${instanceId} has not finished after ${uptimeSeconds} s`;
+  const steps = bootStep === undefined ? [] : [bootStep];
+  if (uptimeSeconds * SECOND < LIMITS.bootScript) return { kind: 'starting', awaits: until('bootFinished', ...steps) };
+  const progress = bootStep === undefined ? '' : `, and ${describeBootStep(bootStep)}`;
+  const reason = `the boot script of ${instanceId} has not finished after ${uptimeSeconds} s${progress}`;
   return { kind: 'broken', symptom: 'boot-stuck', reason, remedies: ['replace'] };
 }

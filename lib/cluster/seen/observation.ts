@@ -225,6 +225,8 @@ export interface MachineProbe {
   /** The time on the machine's own clock. */
   readonly clock: Timestamp;
   readonly boot: { readonly state: 'running' | 'done' } | { readonly state: 'failed'; readonly reason: string };
+  /** What an unfinished boot script is doing (`describeBootStep`). Machines launched by 0.4.0 or older don't say. */
+  readonly bootStep?: string;
   /** Packages that the boot script can't install, and why; `undefined` if there are none. */
   readonly missingPackages: string | undefined;
   /** The state of the user-defined system services (custom flavors) on the machine. @default none */

@@ -1,3 +1,5 @@
+import { describeBootStep } from '../health/boot-step.ts';
+
 /**
  * Everything that the controller can wait for. The key is the wait's kind: timers and decisions use it, and DynamoDB
  * stores it, so never rename a key. The text follows "waiting for", and you can reword it freely.
@@ -18,7 +20,8 @@ export const WAIT_CLAUSES = {
   launchOutcomeKnown: (subject: string) => `EC2 to show whether the last launch for ${subject} succeeded`,
   resourcesListed: () => "EC2 to list the cluster's EBS volumes and network interfaces",
   agentAnswered: (subject: string) => `the SSM agent on ${subject} to answer for the first time`,
-  bootFinished: (subject: string) => `${subject} to finish booting`,
+  bootFinished: (subject: string, ...[step]: string[]) =>
+    `${subject} to finish booting${step === undefined ? '' : ` (its boot script ${describeBootStep(step)})`}`,
   engineAnswered: (subject: string) => `Docker to start on ${subject}`,
   systemServicesHealthy: (subject: string) => `the system services on ${subject} to become healthy`,
   restartFinished: (subject: string) => `${subject} to finish restarting`,

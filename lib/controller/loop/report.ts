@@ -9,6 +9,7 @@ import { findUnreportedStartFaults } from '../plan/repair/starts.ts';
 import { findFailedAmiHolds } from '../plan/rollout/failed-amis.ts';
 import { createActionEvents, createDroppedActionEvent, createStatusEvents } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
+import { noteFailedBoots, withBootCauses } from './failed-boots.ts';
 import { isMaintenanceOnTrack } from './maintenance.ts';
 import { noteFailures } from './note-failures.ts';
 import { withFindings } from './note-findings.ts';
@@ -61,7 +62,9 @@ function buildStatusAfterPass(
   { keeper, side, recorder }: ConvergenceRun,
   at: number,
 ): ClusterStatus {
-  const { cluster, plan, asked } = result;
+  const { cluster, asked } = result;
+  const failedBoots = noteFailedBoots(result, recorder.status?.failedBoots);
+  const plan = withBootCauses(result.plan, failedBoots);
   return buildClusterStatus(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
     specVersion: cluster.committed.version,
     fence: keeper.lease.fence,
@@ -80,6 +83,7 @@ function buildStatusAfterPass(
       ...findCertificateHolds(cluster),
     ],
     isOnTrack: isMaintenanceOnTrack(result),
+    failedBoots,
     slow: side.slow,
     failures: noteFailures(result, at),
   });

@@ -20,7 +20,8 @@ import type { Held, Plan } from '../plan/action.ts';
 const HEARTBEAT_INTERVAL = 5 * MINUTE;
 
 /** The facts from one round of the repair loop that go into the cluster's status. */
-interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'known'> {
+interface PassFacts
+  extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'failedBoots' | 'known'> {
   /** What the controller found out about the managers' quorum in this round. @default `notJudged` */
   readonly quorum?: QuorumVerdict['kind'];
   /** The Swarm's nodes that are on no machine of the cluster, or `undefined` if they are unknown in this round. */
@@ -51,7 +52,7 @@ export function buildClusterStatus(
   facts: PassFacts,
 ): ClusterStatus {
   const { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes } = facts;
-  const { failing = [], failures = [], slow, known } = facts;
+  const { failing = [], failures = [], failedBoots = [], slow, known } = facts;
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const foreignNodes = noteForeignNodes(before?.strangers, strangers, at);
   const hasNoWork = plan.actions.length === 0 && plan.waiting.length === 0;
@@ -77,6 +78,7 @@ export function buildClusterStatus(
     ...(!whole && !isOnSchedule && noteSilence(before, facts)),
     ...(slow && { slow }),
     ...(!whole && failures.length > 0 && { failures }),
+    ...(!whole && failedBoots.length > 0 && { failedBoots }),
     ...(loads && { loads }),
   };
 }
@@ -208,6 +210,7 @@ function serializeForComparison(status: ClusterStatus): string {
     confirmed,
     lasting,
     status.machines,
+    status.failedBoots,
     status.loads,
     status.slow,
     status.silentSince,

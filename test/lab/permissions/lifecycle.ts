@@ -94,6 +94,7 @@ export async function runLifecycle(world: DeployedWorld, roles: Roles, spec: Clu
         fail("the controller can't read the status checks");
       const [{ instanceId } = assert.fail()] = running(managers);
       const suspicion = { instanceId, symptom: 'silent', since: 0, restartedAt: 0 };
+      await testCluster.readConsole(instanceId);
       await testCluster.askAboutKey();
       await testCluster.askAboutLoads(instanceId, workerGroup.instanceType);
       await act({ kind: 'rebootMachine', instanceId, suspicion, reason: 'it hangs' });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { explainBoot } from '../../../lib/aws/boot/boot-console.ts';
 import type { ClusterStatus } from '../../../lib/aws/store/status.ts';
 import { TAG } from '../../../lib/base/names.ts';
 import { textHash } from '../../../lib/base/text/text-hash.ts';
@@ -168,6 +169,13 @@ export async function startTestCluster(world: DeployedWorld, roles: Roles, clust
       const loads = await untilSettled(asked);
       if (loads?.seen !== true) fail("the controller can't read what the services reserve");
       else if (!loads.value.types?.has(instanceType)) fail(`the controller can't read what a ${instanceType} has`);
+    },
+
+    async readConsole(instanceId: string): Promise<void> {
+      for (const tools of [controller, deployment]) {
+        const boot = await untilSettled(explainBoot(instanceId, tools, STEP_TIMEOUT));
+        if (!boot?.endsWith('has finished')) fail(`a function doesn't see the finished boot: ${boot}`);
+      }
     },
 
     async askAboutKey(): Promise<void> {

@@ -42,6 +42,7 @@ export class StubMachine implements AsyncDisposable {
       program: join(directory, 'program'),
       units: join(directory, 'units'),
       devices: join(directory, 'devices'),
+      console: join(directory, 'console'),
     };
   }
 

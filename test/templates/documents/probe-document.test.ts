@@ -102,6 +102,17 @@ describe('probe', () => {
     assert.equal((await probed(runnerOf(made))).unsentLogs, 'AccessDeniedException: no');
   });
 
+  it("reports the boot's step, also of a script that never started, and reads the state of older scripts", async () => {
+    await using made = await manager(3);
+    const readStep = async () => (await probed(runnerOf(made))).bootStep;
+    await made.run(`rm -f ${made.paths.run}/boot`);
+    assert.equal(await readStep(), 'none');
+    await made.put('run/boot', 'running\n');
+    assert.equal(await readStep(), undefined);
+    await made.put('run/boot-step', 'mounting the volume\n');
+    assert.equal(await readStep(), 'mounting the volume');
+  });
+
   it('reports why tasks get no TCP keepalive, in one line', async () => {
     await using made = await manager(3);
     assert.equal((await probed(runnerOf(made))).keepaliveFailure, undefined);

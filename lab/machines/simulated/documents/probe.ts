@@ -31,6 +31,9 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
     `uptime ${seconds(world.clock.now() - machine.poweredAt)}`,
     `clock ${seconds(world.clock.now() + machine.clockSkew)}`,
     `boot ${machine.boot.state}${machine.boot.state === 'failed' ? ` ${machine.boot.reason}` : ''}`,
+    ...(text.includes('boot-step') && machine.boot.state === 'running'
+      ? [`boot-step ${machine.bootStep ?? 'none'}`]
+      : []),
     `free ${freeBytes(disk ?? machine.root)}`,
     // A released controller refuses a report with lines that its own script doesn't print.
     ...(text.includes('root-free')

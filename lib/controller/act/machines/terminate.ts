@@ -1,14 +1,19 @@
 import { type Instance, TerminateInstancesCommand, type TerminateInstancesRequest } from '@aws-sdk/client-ec2';
+import { explainBoot } from '../../../aws/boot/boot-console.ts';
 import { splitIntoBatches } from '../../../aws/calls/in-batches.ts';
 import { describeInstances } from '../../../aws/ec2/describe-instances.ts';
 import { isProtectedInstance } from '../../../aws/errors.ts';
 import { groupOfProfile } from '../../../base/names.ts';
+import { SECOND } from '../../../base/time.ts';
+import { isLaunchUnconfirmed } from '../../../cluster/launches/unconfirmed.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
 
 /** States of instances that need no termination. */
 const LEAVING: ReadonlySet<string> = new Set(['shutting-down', 'terminated']);
+
+const CONSOLE_TIMEOUT = 2 * SECOND;
 
 /**
  * Terminates instances after reading each one again. An instance without an instance profile of the cluster is never
@@ -18,6 +23,7 @@ export async function terminateOwnInstances(
   { instanceIds, skipShutdown = [] }: ActionOf<'terminate'>,
   context: ActContext,
 ): Promise<ActionOutcome> {
+  const boot = await explainSilentBoot(instanceIds, context);
   const present = (await describeInstances(context.ec2, instanceIds)).filter(
     ({ State }) => !LEAVING.has(State?.Name ?? ''),
   );
@@ -34,7 +40,18 @@ export async function terminateOwnInstances(
     ...(skipped.length === 0 ? [] : [{ InstanceIds: skipped, SkipOsShutdown: true }]),
   ];
   await Promise.all(requests.map((request) => terminateUnprotected(request, context)));
-  return succeededOutcome(`terminated ${ids.join(', ')}`);
+  return succeededOutcome(`terminated ${ids.join(', ')}${boot === undefined ? '' : `; ${boot}`}`);
+}
+
+/**
+ * Reads the console of a new machine that has reported no fault, so that its termination's event keeps the cause. This
+ * must come first, because the right to read depends on the instance profile, which a terminated machine loses.
+ */
+async function explainSilentBoot(instanceIds: readonly string[], context: ActContext): Promise<string | undefined> {
+  const { records } = context;
+  const hasKnownFault = (id: string) => ![undefined, 'silent'].includes(records.suspicions.get(id)?.symptom);
+  const silent = instanceIds.find((id) => !hasKnownFault(id) && isLaunchUnconfirmed(records, id));
+  return silent === undefined ? undefined : await explainBoot(silent, context, CONSOLE_TIMEOUT);
 }
 
 /**

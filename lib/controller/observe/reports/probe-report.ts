@@ -35,6 +35,9 @@ export type ParsedReport =
 
 const VERSION = 'everswarm-probe 1';
 
+/** The cluster's status stores the step of each booting machine, so a step must be short. */
+const MAX_STEP_LENGTH = 60;
+
 const infoSchema = z.strictObject({
   version: z.string(),
   nodeId: optionalText,
@@ -51,6 +54,7 @@ const FACTS = [
   'uptime',
   'clock',
   'boot',
+  'boot-step',
   'missing',
   'logs',
   'keepalive',
@@ -99,6 +103,7 @@ function parseProbe(text: string): { probe: MachineProbe; more: PagedList | unde
   const disks = facts.optional('disks');
   const roles = facts.optional('roles');
   const keepaliveFailure = printableIfPresent(facts.optional('keepalive'));
+  const bootStep = printableIfPresent(facts.optional('boot-step')?.slice(0, MAX_STEP_LENGTH));
   const used = facts.optional('used');
   const rootFree = facts.optional('root-free');
   const probe = {
@@ -107,6 +112,7 @@ function parseProbe(text: string): { probe: MachineProbe; more: PagedList | unde
     uptimeSeconds: parseWholeNumber('uptime', fact('uptime')),
     clock,
     boot: parseBootState(fact('boot')),
+    ...(bootStep && { bootStep }),
     missingPackages: printableIfPresent(facts.optional('missing')),
     unsentLogs: printableIfPresent(facts.optional('logs')),
     ...(keepaliveFailure && { keepaliveFailure }),

@@ -41,7 +41,14 @@ export function controllerStatements(scope: Construct, props: ControllerPolicyPr
   const { cluster } = props.spec;
   return [
     ...launchStatements(scope, props),
-    machineStatement(scope, cluster, 'ec2:TerminateInstances', 'ec2:RebootInstances', 'ec2:AttachVolume'),
+    machineStatement(
+      scope,
+      cluster,
+      'ec2:TerminateInstances',
+      'ec2:RebootInstances',
+      'ec2:AttachVolume',
+      'ec2:GetConsoleOutput',
+    ),
     ...volumeStatements(scope, cluster),
     restoreTagStatement(scope, cluster),
     commandStatement(scope, cluster),
@@ -141,7 +148,13 @@ export function tableStatement(tableArn: string, ...more: readonly string[]): ia
 export function machineStatement(
   scope: Construct,
   cluster: string,
-  ...actions: readonly ('ec2:TerminateInstances' | 'ec2:RebootInstances' | 'ec2:AttachVolume' | 'ec2:DetachVolume')[]
+  ...actions: readonly (
+    | 'ec2:TerminateInstances'
+    | 'ec2:RebootInstances'
+    | 'ec2:AttachVolume'
+    | 'ec2:DetachVolume'
+    | 'ec2:GetConsoleOutput'
+  )[]
 ): iam.PolicyStatement {
   return new iam.PolicyStatement({
     sid: 'Own',

@@ -57,7 +57,7 @@ export function deploymentStatements(scope: Construct, props: DeploymentPolicyPr
       resources: [reconcileFunctionArn],
     }),
     tableStatement(tableArn, 'dynamodb:ConditionCheckItem'),
-    machineStatement(scope, spec.cluster, 'ec2:TerminateInstances'),
+    machineStatement(scope, spec.cluster, 'ec2:TerminateInstances', 'ec2:GetConsoleOutput'),
     replaceProfileStatement(scope, spec.cluster),
     retireStatement(scope, spec.cluster),
     passRoleStatement(nodeRoles),

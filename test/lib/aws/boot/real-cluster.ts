@@ -68,6 +68,12 @@ export class RealCluster implements AsyncDisposable {
 
   /** Boots a manager if there is a volume, otherwise a worker. */
   async boot(machine: Machine, volumeId?: string): Promise<void> {
+    await this.launch(machine, volumeId);
+    await this.settled(machine);
+  }
+
+  /** Like `boot`, but doesn't wait for the boot script. */
+  async launch(machine: Machine, volumeId?: string): Promise<void> {
     const number = machine.privateIp.split('.').map((part) => Number(part).toString(16).padStart(2, '0'));
     const order = { ...machine, macAddress: `02:00:${number.join(':')}`, vpcCidr: '10.42.0.0/16' };
     const identity = volumeId === undefined ? {} : { logicalId: machine.privateIp, volumeId };
@@ -78,7 +84,6 @@ export class RealCluster implements AsyncDisposable {
     });
     await this.fleet.boot(order);
     if (volumeId !== undefined) await this.fleet.attach(machine.instanceId, volumeId);
-    await this.settled(machine);
   }
 
   async settled(machine: Machine): Promise<void> {

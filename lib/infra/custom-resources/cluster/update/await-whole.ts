@@ -8,6 +8,7 @@ import { machineCount } from '../../../../spec/groups/groups.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 import { pollWithinLimit } from '../poll-within-limit.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
+import { explainUnfinishedBoots } from './unfinished-boots.ts';
 import { isAfterCommit, whyNotWhole } from './why-not-whole.ts';
 
 const PAUSES = backoff({ first: SECOND, factor: 1.25, max: 5 * SECOND });
@@ -36,7 +37,8 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
   if (await pollWithinLimit(checkWhole, { clock, interval: PAUSES }, limit)) return;
 
   await throwIfUnverified(committed, tools);
-  const why = await whyNotWhole(status, committed, store);
+  const boots = isAfterCommit(status, committed) ? await explainUnfinishedBoots(status, tools) : [];
+  const why = [...boots, await whyNotWhole(status, committed, store)].join('; ');
   throw new DeploymentError('NotWhole', `cluster "${cluster}" did not become whole in time: ${why}`);
 }
 

@@ -1,6 +1,7 @@
 import type { EventRecord } from '../../../../aws/store/events.ts';
 import type { ClusterStatus } from '../../../../aws/store/status.ts';
 import type { Store } from '../../../../aws/store/store.ts';
+import { describeWait } from '../../../../cluster/waits/waits.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 
 /** The most reasons that a failed deployment lists, because a response to CloudFormation is limited to 4,096 bytes. */
@@ -37,7 +38,10 @@ export async function whyNotWhole(
     ...[...Map.groupBy(status.held, ({ rule, reason }) => `${rule} ${reason}`).values()].map(
       (alike) => `held: ${alike[0]?.rule} ${alike.map(({ subject }) => subject).join(', ')}: ${alike[0]?.reason}`,
     ),
-    ...status.waiting.map(({ what, subject }) => `waiting: ${what} ${subject}`),
+    ...status.waiting.filter(({ kind }) => kind === 'bootFinished').map(describeWait),
+    ...status.waiting
+      .filter(({ kind }) => kind !== 'bootFinished')
+      .map(({ what, subject }) => `waiting: ${what} ${subject}`),
     ...describeFailures(events),
   ];
   return reasons.length === 0

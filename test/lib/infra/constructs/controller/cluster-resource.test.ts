@@ -65,7 +65,7 @@ test('the function can find images, wake the reconciler, and terminate only mach
     `arn:\${AWS::Partition}:ssm:\${AWS::Region}::parameter/aws/service/*`,
   ]);
   assert.match(String(actionsOf('Wake')?.resources), /^\$\{SwarmControllerReconcileFunction\w+\.Arn\}$/);
-  assert.deepEqual(actionsOf('Own')?.actions, ['ec2:TerminateInstances']);
+  assert.deepEqual(actionsOf('Own')?.actions.toSorted(), ['ec2:GetConsoleOutput', 'ec2:TerminateInstances']);
   assert.deepEqual(actionsOf('Own')?.conditions, OWN_PROFILE);
   const elsewhere = statements.filter((statement) => statement.resources.includes('*'));
   for (const action of elsewhere.flatMap((statement) => statement.actions)) assert.match(action, /^ec2:Describe/);

@@ -1,0 +1,50 @@
+import { type EC2Client, GetConsoleOutputCommand } from '@aws-sdk/client-ec2';
+import { awaitAtMost, type Clock } from '../../base/clock.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import type { Milliseconds } from '../../base/time.ts';
+import { describeBootStep } from '../../cluster/health/boot-step.ts';
+import { errorCode } from '../errors.ts';
+
+/** A line of `announce` in `templates/boot.sh.hbs`. A login prompt may precede it. */
+const BOOT_LINE = /everswarm-boot: (?:step (?<step>.{1,60})|failed (?<reason>.{1,600})|done)/g;
+const KERNEL_START = '] Linux version ';
+
+interface ConsoleTools {
+  readonly ec2: EC2Client;
+  readonly clock: Clock;
+}
+
+/**
+ * Says how far a machine's boot has come according to its serial console, which needs no SSM agent. It never throws and
+ * never outlasts the timeout, because a repair must not depend on an explanation.
+ */
+export async function explainBoot(
+  instanceId: string,
+  { ec2, clock }: ConsoleTools,
+  timeout: Milliseconds,
+): Promise<string> {
+  const reading = ec2.send(new GetConsoleOutputCommand({ InstanceId: instanceId, Latest: true })).then(
+    ({ Output = '' }) => describeBootConsole(Buffer.from(Output, 'base64').toString()),
+    (error: unknown) => `can't be read (${errorCode(error)})`,
+  );
+  const finding = await awaitAtMost(reading, { clock, timeout });
+  return `the console of ${instanceId} ${finding ?? "can't be read in time"}`;
+}
+
+/**
+ * Describes the latest boot in words that follow "the console". Only the boot script's own lines are used, because
+ * other programs may print secrets.
+ */
+export function describeBootConsole(output: string): string {
+  if (output.trim() === '') return 'is empty';
+  const bootStart = output.lastIndexOf(KERNEL_START);
+  const last = [...output.slice(Math.max(0, bootStart)).matchAll(BOOT_LINE)].at(-1);
+  if (last === undefined) {
+    // EC2 returns only the end of a long output, and the scripts of 0.4.0 and older write no lines.
+    return `has no line of the boot script${bootStart === -1 ? '' : ', so cloud-init has probably not started it'}`;
+  }
+  const { step, reason } = last.groups ?? {};
+  if (step !== undefined) return `shows that the boot script ${describeBootStep(printableLine(step))}`;
+  if (reason !== undefined) return `shows that the boot script failed: ${printableLine(reason).replace(/:$/, '')}`;
+  return 'shows that the boot script has finished';
+}
