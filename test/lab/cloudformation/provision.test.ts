@@ -131,6 +131,17 @@ describe('a stack that fails', () => {
     },
   };
 
+  test('keeps its resources until its deletion if the rollback is disabled', async () => {
+    const stage = createStage();
+    await stage.clients.logs.send(new CreateLogGroupCommand({ logGroupName: '/taken' }));
+    const options = stage.options(colliding);
+    const { remaining } = await failed(provision({ ...options, disableRollback: true }));
+    assert.equal(remaining.status, 'CREATE_FAILED');
+    assert.notEqual((await left(stage)).queues, 0);
+    await deleteStack({ ...options, stack: remaining });
+    assert.deepEqual(await left(stage), { queues: 0, groups: ['/taken'] });
+  });
+
   test('is rolled back, and reports what failed and why', async () => {
     const stage = createStage();
     await stage.clients.logs.send(new CreateLogGroupCommand({ logGroupName: '/taken' }));
