@@ -23,7 +23,8 @@ export async function terminateOwnInstances(
   { instanceIds, skipShutdown = [] }: ActionOf<'terminate'>,
   context: ActContext,
 ): Promise<ActionOutcome> {
-  const boot = await explainSilentBoot(instanceIds, context);
+  // The termination doesn't wait for the console, because a slow answer could make the plan too old in every pass.
+  const explaining = explainSilentBoot(instanceIds, context);
   const present = (await describeInstances(context.ec2, instanceIds)).filter(
     ({ State }) => !LEAVING.has(State?.Name ?? ''),
   );
@@ -40,12 +41,13 @@ export async function terminateOwnInstances(
     ...(skipped.length === 0 ? [] : [{ InstanceIds: skipped, SkipOsShutdown: true }]),
   ];
   await Promise.all(requests.map((request) => terminateUnprotected(request, context)));
+  const boot = await explaining;
   return succeededOutcome(`terminated ${ids.join(', ')}${boot === undefined ? '' : `; ${boot}`}`);
 }
 
 /**
  * Reads the console of a new machine that has reported no fault, so that its termination's event keeps the cause. This
- * must come first, because the right to read depends on the instance profile, which a terminated machine loses.
+ * must start first, because the right to read depends on the instance profile, which a terminated machine loses.
  */
 async function explainSilentBoot(instanceIds: readonly string[], context: ActContext): Promise<string | undefined> {
   const { records } = context;

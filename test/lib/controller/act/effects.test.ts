@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { EC2Client, GetConsoleOutputCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { systemClock } from '../../../../lib/base/system-clock.ts';
+import type { LaunchRecord } from '../../../../lib/cluster/records.ts';
 import { performAction } from '../../../../lib/controller/act/perform.ts';
 import type { Action } from '../../../../lib/controller/plan/action.ts';
 import { NOW } from '../../../support/cluster.ts';
@@ -64,6 +67,23 @@ describe('terminating', () => {
     });
     assert.ok((await performAction(terminate, await it.context())).ok);
     assert.deepEqual(terminated(it.calls), [['i-1']]);
+  });
+
+  it('does not wait for the console of a new machine', async () => {
+    const termination = Promise.withResolvers<void>();
+    const ec2 = Object.assign(new EC2Client({}), {
+      async send(command: unknown) {
+        if (command instanceof TerminateInstancesCommand) termination.resolve();
+        if (!(command instanceof GetConsoleOutputCommand)) return listed({ InstanceId: 'i-1', ...ours });
+        await termination.promise;
+        return { Output: btoa('everswarm-boot: step starting') };
+      },
+    });
+    const context = await (await actor()).context();
+    const launches = new Map([['10.42.0.10', { instanceIds: ['i-1'] } as unknown as LaunchRecord]]);
+    const records = { ...context.records, launches };
+    const outcome = await performAction(terminate, { ...context, records, ec2, clock: systemClock });
+    assert.match(outcome.ok ? outcome.detail : '', /terminated i-1; .* at the step "starting"/);
   });
 
   it('skips the shutdown only of the machines that need none', async () => {
