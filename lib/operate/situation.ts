@@ -118,7 +118,8 @@ async function readPassError(
 ): Promise<string | undefined> {
   const since = Math.max(0, clock.now() - SILENT_AFTER_MS);
   if (status !== undefined && status.at >= since) return undefined;
-  const events = await store.events(MAX_RECENT_EVENTS, since);
+  // The events only explain the silence, so a command must also work if they can't be read.
+  const events = await store.events(MAX_RECENT_EVENTS, since).catch(() => []);
   // Only the controller's own events have a fence.
   const error = events.find(({ kind, fence }) => kind === 'error' && fence !== undefined);
   return error && printableLine(`${error.name}: ${error.reason}`);

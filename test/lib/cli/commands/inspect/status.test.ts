@@ -158,6 +158,12 @@ describe('everswarm status', () => {
     assert.match((await it.run('status')).out.join('\n'), /not reported yet, because it fails with Denied: not you/);
   });
 
+  it("works if the events of a silent controller can't be read", async () => {
+    const it = await createCliWorld(wholeCluster());
+    it.store.events = () => Promise.reject(new Error('throttled'));
+    assert.match((await it.run('status')).out.join('\n'), /has not reported yet/);
+  });
+
   it('shows a pause, a rollout, a drained node and a silent controller', async () => {
     const cluster = wholeCluster();
     outdate(cluster, 'workers');
