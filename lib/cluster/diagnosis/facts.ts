@@ -24,6 +24,8 @@ export interface DiagnosisFacts {
   readonly warnings?: readonly ServiceWarning[];
   /** The machines that ended without the controller's intention, and whose replacements don't work yet. */
   readonly lost: readonly LostMachine[];
+  /** Why the last new machine of a fixed IP address or a group was terminated. @default none was */
+  readonly failedBoots?: readonly { readonly subject: string; readonly reason: string }[] | undefined;
   /** Since when too few managers have answered the controller. @default unknown */
   readonly silentSince?: number | undefined;
   /** When the controller last reported. @default the controller itself asks, so it is running */

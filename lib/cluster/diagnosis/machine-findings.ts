@@ -130,6 +130,7 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
   const { slot, group, failures } = record;
   const error = findLaunchError(record, facts.cluster.instancesById);
   const hasLogicalId = slot === record.request.tags[TAG.logicalId];
+  const failedBoot = facts.failedBoots?.find(({ subject }) => subject === (hasLogicalId ? slot : group));
   const effect = `The group ${group} gets no new machine until a launch succeeds.`;
   const outage = hasLogicalId ? describeOutage(facts, slot) : { effect, symptoms: listDisplacedServiceSymptoms(facts) };
   const postponedLaunchKeys = ['refused', 'parked', 'backoff'].flatMap((rule) =>
@@ -139,7 +140,7 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
     kind: 'launch-fails',
     subject: slot,
     severity: failures >= LIMITS.failuresToPark || outage.symptoms.includes(SYMPTOM.quorum) ? 'error' : 'warning',
-    cause: describeLaunchError(record, error),
+    cause: describeLaunchError(record, error ?? failedBoot?.reason),
     effect: outage.effect,
     nextStep: chooseLaunchStep(record, error),
     symptoms: [...outage.symptoms, ...postponedLaunchKeys, SYMPTOM.alarm('launches-parked')],

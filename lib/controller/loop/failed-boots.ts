@@ -26,7 +26,7 @@ export function noteFailedBoots({ cluster, performed }: PassResult, before: Fail
   return [...new Map([...before, ...added].map((entry) => [entry.subject, entry])).values()].slice(-MAX_ENTRIES);
 }
 
-/** Adds the cause to the pauses after failed launches, because `status` and mails show only those. */
+/** Adds the cause to the pauses after failed launches, because the notification about a pause quotes its reason. */
 export function withBootCauses(plan: Plan, failedBoots: FailedBoots): Plan {
   const held = plan.held.map((hold) => {
     const failed = failedBoots.find(({ subject }) => subject === hold.subject);

@@ -45,6 +45,7 @@ export function diagnoseFromRecords(
     scaledToZero,
     warnings,
     lost: status?.machines?.lost ?? [],
+    failedBoots: status?.failedBoots,
     silentSince: status?.silentSince,
   });
 }

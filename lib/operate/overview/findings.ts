@@ -28,6 +28,7 @@ export function diagnoseSituation(
     failedReleases: listStackFailures(stacks, troubled, cluster.now).filter(isCurrent),
     scaledToZero: services.scaledToZero,
     lost: status?.machines?.lost ?? [],
+    failedBoots: status?.failedBoots,
     silentSince: status?.silentSince,
     lastPassAt: status?.at,
     passError,

@@ -20,10 +20,12 @@ for (const [amiFlaw, agent, cause] of [
   });
 }
 
-it("the notification about failing launches has Docker's reason", async () => {
+it("the notification and the diagnosis about failing launches have Docker's reason", async () => {
   const overrides = { settings: { amiFlaw: 'breaks-docker' } } as const;
   const { clock, store } = await createWorld({ seed: 7, spec: specOf(1, 0), overrides });
   await clock.run(() => false, HOUR / 2);
   const notified = (await store.events(500)).filter(({ notice }) => notice !== undefined);
   assert.match(notified.map(({ reason }) => reason).join('\n'), /launches in a row failed.*both as a flag/);
+  const diagnosed = (await store.status())?.findings?.find(({ kind }) => kind === 'launch-fails');
+  assert.match(diagnosed?.cause ?? '', /both as a flag/);
 });
