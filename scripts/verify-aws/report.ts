@@ -9,7 +9,7 @@ const MAX_REPORT = 62_000;
 /** Characters for all failures together, for one failure, and for a cell of a table. */
 const [MAX_FAILURES, MAX_FAILURE, MAX_CELL] = [18_000, 3_000, 400];
 
-export interface Report extends ClusterEvidence {
+export interface Report extends Partial<ClusterEvidence> {
   /** For example the version and the Region. */
   readonly facts: readonly string[];
   readonly findings: Findings;
@@ -17,7 +17,8 @@ export interface Report extends ClusterEvidence {
   readonly failure: string | undefined;
   /** Why something could not be removed; `undefined` if everything was. */
   readonly left: string | undefined;
-  readonly collections: readonly Collection[];
+  /** @default nothing was read from the machines */
+  readonly collections?: readonly Collection[];
 }
 
 /** Whether everything was measured, and nothing is different from what the code assumes. */
@@ -34,7 +35,7 @@ export function isGood({
 
 /** The report in Markdown, ready for a GitHub issue: without private data. */
 export function markdownOf(report: Report): string {
-  const { facts, findings, failure, left, events, warnings, setup, collections } = report;
+  const { facts, findings, failure, left, events = [], warnings = [], setup = [], collections = [] } = report;
   const { heals } = findings;
   const lines = [
     '# Everswarm on AWS',

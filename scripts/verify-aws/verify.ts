@@ -108,7 +108,7 @@ interface Performing {
 async function perform(
   run: Run,
   { account, zones, ebsKeys, tell }: Performing,
-): Promise<Pick<Report, 'findings' | 'failure' | 'collections'>> {
+): Promise<Required<Pick<Report, 'findings' | 'failure' | 'collections'>>> {
   const { names, type, clients, awaitsBackup } = run;
   const interrupted = run.interruption();
   const collector = new EvidenceCollector({ names, clients, clock: stoppable(run.clock, interrupted) });

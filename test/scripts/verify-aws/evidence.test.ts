@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { GetConsoleOutputCommand } from '@aws-sdk/client-ec2';
 import { systemClock } from '../../../lib/base/system-clock.ts';
+import { readClusterEvidence } from '../../../scripts/verify-aws/evidence/cluster.ts';
 import { EvidenceCollector } from '../../../scripts/verify-aws/evidence/collector.ts';
 import { describeCollections } from '../../../scripts/verify-aws/evidence/excerpts.ts';
 import type { EvidenceSource } from '../../../scripts/verify-aws/evidence/machines.ts';
@@ -29,6 +30,21 @@ describe('the evidence of npm run verify:aws', () => {
       /not whole/,
     );
     assert.match(describeCollections(collector.collections, 9_000).join(), /failed.*not registered.*THE-CAUSE/);
+  });
+
+  it("says what it can't read instead of throwing, so that the removal follows", async () => {
+    const client = { send: () => Promise.reject(new Error('denied')) };
+    const source = {
+      names: { cluster: 'verify-1a2b3c' },
+      clients: { ssm: client, ec2: client, cloudformation: client },
+    };
+    const machines = [{ id: 'i-1', imageId: 'ami-1', summary: '', topics: new Map() }];
+    const collection = { after: 'the deployment', hasFailed: true, machines, error: undefined };
+    const { events, warnings, setup } = await readClusterEvidence(source as never, [collection]);
+    assert.deepEqual(
+      [...events, ...warnings, ...setup].map((line) => /^can't read (.*?):/.exec(line)?.[1]),
+      ['the events', 'all of them', 'the AMIs', 'the security groups'],
+    );
   });
 
   it("has the end of long journals within the output limit, and doesn't start a stopped engine", async (test) => {
