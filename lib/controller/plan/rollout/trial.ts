@@ -136,9 +136,14 @@ function findCandidate(step: TrialStep): void {
   if (instanceId !== undefined) {
     const candidate = { instanceId, since: cluster.now, setbacks: 0 };
     recordTrialProgress(step, { candidate }, `${instanceId} tries ${trial.subject.imageId}`);
-  } else if (trial.needsMachine && members.length >= machineCount(group.spec) && !members.some(isOutdated)) {
+  } else if (trial.needsMachine && members.length >= machineCount(group.spec) && !members.some(mayBeOutdated)) {
     recordAmiPassed(step, 'no machine is left to try it');
   }
+}
+
+/** While EC2 can't describe a machine's zone, nothing shows that the machine has the new AMI (Safety 7). */
+function mayBeOutdated(machine: Machine): boolean {
+  return machine.instance.state === 'unknown' || isOutdated(machine);
 }
 
 function examineTestMachine(step: TrialStep, baseline: TrialBaseline, candidate: TrialCandidate): void {
@@ -225,7 +230,7 @@ function judgeTestMachine(step: TrialStep, evidence: TrialEvidence): void {
 function acceptIfTested(step: TrialStep, { candidate, services }: TrialEvidence, why: string): void {
   const { cluster, trial, members } = step;
   const isIdle = services.every(({ runningHere }) => runningHere === 0);
-  if (isIdle && members.some((machine) => isOutdated(machine) && hasTasks(cluster, machine))) {
+  if (isIdle && members.some((machine) => mayBeOutdated(machine) && hasTasks(cluster, machine))) {
     const idle = [...(trial.record?.idle ?? []), candidate.instanceId];
     recordTrialProgress(
       step,
