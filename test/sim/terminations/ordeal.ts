@@ -5,8 +5,9 @@ export const UNRECORDED_ANSWERS = [true, false].flatMap((freesInterfaceEarly) =>
   [true, false].map((refusesTokenEarly) => ({ freesInterfaceEarly, refusesTokenEarly })),
 );
 
+/** New AMIs come in every ninth seed, so a multiple of three would never combine the two. */
 export function hasSlowTerminations(seed: number): boolean {
-  return seed % 3 === 1;
+  return seed % 4 === 2;
 }
 
 /** Until the faults end, terminations take as long as recorded, so the controller meets machines without a profile. */
