@@ -1,5 +1,6 @@
 import { errorMessage } from '../../../lib/aws/errors.ts';
 import type { Account } from '../account.ts';
+import { checkRules } from '../balancer/rules.ts';
 import { readCreated } from '../created.ts';
 import { openCluster } from '../evidence/cluster.ts';
 import { CHECKS, type CheckName, StepError } from '../findings.ts';
@@ -17,14 +18,25 @@ export async function measureFailedStack(stack: FailedStack): Promise<void> {
   tell('continuing with the checks that need no machine of the cluster');
   const noteError = (what: string) => (error: unknown) =>
     void findings.problems.push(`${what}: ${errorMessage(error)}`);
-  await checkWithoutMachines(stack).catch(noteError('the checks without machines'));
+  const status = await openCluster(stack)
+    .then(({ store }) => store.status())
+    .catch(noteError("the controller's status"));
+  const hasControllerRun = status !== undefined;
+  await checkWithoutMachines(stack, { hasControllerRun }).catch(noteError('the checks without machines'));
+  await checkRulesIfCreated(stack).catch(noteError("the load balancer's rules"));
   await prepareTrials(stack)
     .then((trials) => runTrials(trials, findings, tell))
     .catch(noteError('the trial machines'));
   for (const name of Object.keys(CHECKS) as CheckName[]) {
-    const isOpen = !findings.checks.has(name) && name !== 'leftovers';
+    const isOpen = !findings.checks.has(name) && !findings.skipped.has(name) && name !== 'leftovers';
     if (isOpen) findings.skipped.set(name, 'skipped: the deployment failed');
   }
+}
+
+async function checkRulesIfCreated(stack: FailedStack): Promise<void> {
+  const operator = await openCluster(stack);
+  const ingress = (await operator.store.load()).committed?.deployment.ingress;
+  if (ingress) await checkRules({ operator, clients: stack.clients, ingress }, stack.findings);
 }
 
 /** A failed stack has no outputs, so this finds the resources of `app.ts` in the stack's events. */

@@ -99,11 +99,16 @@ export async function measure(measuring: Measuring): Promise<void> {
 /** The checks that need the stack's resources, but no working machine. */
 export async function checkWithoutMachines(
   measuring: Pick<Measuring, 'names' | 'clients' | 'clock' | 'findings'>,
+  { hasControllerRun } = { hasControllerRun: true },
 ): Promise<void> {
   const { names, clients, clock, findings } = measuring;
   await findings.experiment('the hash of a document', () => checkDocumentHash(clients, names.cluster, findings));
   await findings.experiment('the preferences for sessions', () => readPreferences(clients.ssm, findings));
   await findings.experiment('the policy for backups', async () => {
+    if (!hasControllerRun) {
+      findings.skipped.set('backup-policy', 'skipped: it needs a pass of the controller, which tags the volumes');
+      return;
+    }
     const ids = (await readCreated(clients.cloudformation, names))('AWS::DLM::LifecyclePolicy');
     await checkBackupPolicy({ clients, clock }, await managersPolicy(clients.ssm, ids), findings);
   });

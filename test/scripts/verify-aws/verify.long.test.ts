@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { PLANTED_FAULTS } from '../../../lab/bench/verify/faults.ts';
 import { findLeftovers } from '../../../lab/bench/verify/leftovers.ts';
 import { exportedVariables } from '../../../lab/cli/environment.ts';
 import { LAB_REGION, type Lab, startLab } from '../../../lab/lab.ts';
@@ -104,6 +105,15 @@ describe('npm run verify:aws', () => {
     assert.doesNotMatch(earlyReport, /^\| from .*unknown/m);
     assert.doesNotMatch(earlyReport, new RegExp(LAB_REGION.account));
     assert.doesNotMatch(await readFile(report, 'utf8'), /Not everything was removed/);
+    assert.deepEqual(await findLeftovers(lab), []);
+  });
+
+  it('blames no check for a controller that never completes a pass, and still tries the rules', async () => {
+    PLANTED_FAULTS['controller-denied']?.plant(lab);
+    const { earlyReport } = await verify();
+    assert.match(earlyReport, /The run failed:.*not authorized to perform: ec2:DescribeInstances/);
+    assert.doesNotMatch(earlyReport, /\*\*different\*\*/);
+    assert.match(earlyReport, /`rule-hosts` \| as assumed/);
     assert.deepEqual(await findLeftovers(lab), []);
   });
 
