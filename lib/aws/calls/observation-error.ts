@@ -16,7 +16,7 @@ export class ObservationError extends EverswarmError {
 
   constructor(call: string, code: string, found: string, cause?: unknown) {
     const reason = `${call} failed (${code}): ${found}`;
-    super(`${reason}. The controller changes nothing and tries again in the next pass.`, { cause });
+    super(`${reason.replace(/\.$/, '')}. The controller changes nothing and tries again in the next pass.`, { cause });
     this.reason = reason;
     this.name = 'ObservationError';
     this.code = code;
