@@ -46,6 +46,8 @@ const RECOVERY = 'recovery';
 const BACKUPS = 'backups';
 
 const BALANCER = 'load balancer';
+/** The name under which the cluster's status reports a failed change of the load balancer. */
+export const BALANCER_CHANGES = 'changing the load balancer';
 const BALANCER_KINDS: ReadonlySet<ActionKind> = new Set([
   'openAddress',
   'guardAddress',
@@ -289,7 +291,7 @@ export function concernsBalancer({ kind }: Action): boolean {
  * of a machine needs such work. Returns `undefined` for all other actions.
  */
 export function describeSideWork(action: Action): string | undefined {
-  if (concernsBalancer(action)) return 'changing the load balancer';
+  if (concernsBalancer(action)) return BALANCER_CHANGES;
   return laneOf(action) === BACKUPS ? 'looking after backups' : undefined;
 }
 

@@ -23,8 +23,8 @@ export interface AddressOverview {
    * @default false
    */
   readonly hasLeak?: true;
-  /** True if the controller keeps failing to set up the URL. `reason` then has AWS's error. @default false */
-  readonly isRefused?: true;
+  /** The controller's last failure at the load balancer, while the URL waits for the controller. @default none */
+  readonly balancerFailure?: string;
   /** True if a person has scaled the service to 0, so that no answer is expected. @default false */
   readonly isScaledToZero?: true;
   /**

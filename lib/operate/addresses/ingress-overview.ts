@@ -6,14 +6,13 @@ import { findRedirectedHosts } from '../../cluster/addresses/redirected.ts';
 import type { AddressProblem } from '../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, hasVisitFailed, isCutOffByBalancer } from '../../cluster/addresses/site-verdict.ts';
 import { describeVisit } from '../../cluster/addresses/sites.ts';
-import type { ActionFailure } from '../../cluster/input.ts';
 import type { BalancerSeen, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import { type AddressOverview, buildAddressOverview } from './address-overview.ts';
-import { withRefusedChange } from './refused-changes.ts';
+import { withBalancerFailure } from './refused-changes.ts';
 
 /** The URLs of the services, and the load balancer that serves them. */
 export interface IngressOverview {
@@ -49,8 +48,8 @@ export const NO_BALANCER = {
 interface ServiceReports {
   /** The services with a manager's visits to their sites. */
   readonly list?: Sighting<ServiceList> | undefined;
-  /** The actions at which the controller currently fails. */
-  readonly failures?: readonly ActionFailure[];
+  /** Why the controller can't change the load balancer. */
+  readonly failure?: string | undefined;
 }
 
 /**
@@ -63,7 +62,7 @@ export function buildIngressOverview(
   ingress: IngressDeployment | undefined,
   balancer: Sighting<BalancerSeen> | undefined,
   requested: ServiceAddresses | undefined,
-  { list, failures = [] }: ServiceReports = {},
+  { list, failure }: ServiceReports = {},
 ): IngressOverview | undefined {
   if (ingress === undefined || balancer === undefined) {
     const problems =
@@ -82,7 +81,7 @@ export function buildIngressOverview(
         route,
         visits.get(address.service),
       );
-      return withRefusedChange(seen, { route, port: address.port }, failures);
+      return withBalancerFailure(seen, failure);
     })
     .map((address) => (scaledToZero.includes(address.service) ? markAsScaledToZero(address) : address));
   return {

@@ -6,7 +6,7 @@ import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { type Operator, observeBalancerAsVisitor } from '../operator.ts';
 import { listWithSites } from '../services/list-with-sites.ts';
 import { buildIngressOverview, type IngressOverview } from './ingress-overview.ts';
-import { readCurrentFailures } from './refused-changes.ts';
+import { readBalancerFailure } from './refused-changes.ts';
 import { buildSitesOverview } from './site-overview.ts';
 
 interface IngressReader extends Disposable {
@@ -37,18 +37,18 @@ export function beginIngressOverview(operator: Operator, cluster: Cluster): Ingr
       if (services.length === 0) return undefined;
       if (hasOwnProxy && visits) return buildSitesOverview(await visits);
       const ids = services.map(({ id }) => id);
-      const [balancer, list, failures] = await Promise.all([
+      const [balancer, list, failure] = await Promise.all([
         ingress && observeBalancerAsVisitor(operator, ingress, ids),
         // Without the visits, the load balancer's checks still tell enough to list the services.
         visits?.catch((error: unknown) => ({ seen: false, reason: errorMessage(error) }) as const),
-        readCurrentFailures(operator, services),
+        readBalancerFailure(operator),
       ]);
       const addresses = assignServiceAddresses(
         services,
         balancer?.seen ? balancer.value : undefined,
         ingress?.secureHosts,
       );
-      return buildIngressOverview(ingress, balancer, addresses, { list, failures });
+      return buildIngressOverview(ingress, balancer, addresses, { list, failure });
     },
     [Symbol.dispose]: () => unneeded.abort(),
   };

@@ -1,59 +1,25 @@
 /** Finds AWS's error for a URL that the controller can't set up at the load balancer. */
 import type { ClusterStatus } from '../../aws/store/status.ts';
-import { MINUTE, type Timestamp } from '../../base/time.ts';
-import type { ActionFailure } from '../../cluster/input.ts';
-import { LIMITS } from '../../cluster/limits.ts';
-import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
-import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import type { BalancerAction } from '../../controller/plan/addresses/actions.ts';
+import { BALANCER_CHANGES } from '../../controller/plan/action-table.ts';
 import type { Operator } from '../operator.ts';
 import type { AddressOverview } from './address-overview.ts';
 
-/** The controller retries an action that it still needs within this time, so an older failure is out of date. */
-const MAX_FAILURE_AGE = LIMITS.failingPause + 2 * MINUTE;
-
-/** Lists the actions that have failed repeatedly and recently, except those for an earlier service of the same name. */
-export function listCurrentFailures(
-  status: Pick<ClusterStatus, 'failures'> | undefined,
-  services: readonly AddressedService[],
-  now: Timestamp,
-): readonly ActionFailure[] {
-  return (status?.failures ?? [])
-    .filter(({ since, at, isLasting }) => (isLasting || at > since) && now - at < MAX_FAILURE_AGE)
-    .filter(({ subject, at }) => !services.some(({ name, createdAt }) => name === subject && createdAt > at));
+/** Describes why the controller can't change the load balancer, if it has failed at that in the last minutes. */
+export function findBalancerFailure(status: Pick<ClusterStatus, 'held'> | undefined): string | undefined {
+  const hold = status?.held.find(({ rule, subject }) => rule === 'side-work' && subject === BALANCER_CHANGES);
+  return hold && `${hold.subject} last failed with ${hold.reason}`;
 }
 
-/** Reads the controller's current failures. They only explain a wait, so a table that doesn't answer ends no command. */
-export async function readCurrentFailures(
-  { store, clock }: Pick<Operator, 'store' | 'clock'>,
-  services: readonly AddressedService[],
-): Promise<readonly ActionFailure[]> {
-  const status = await store.status().catch(() => undefined);
-  return listCurrentFailures(status, services, clock.now());
+/** The failure only explains a wait, so a table that doesn't answer ends no command. */
+export async function readBalancerFailure({ store }: Pick<Operator, 'store'>): Promise<string | undefined> {
+  return findBalancerFailure(await store.status().catch(() => undefined));
 }
 
-/** If a failing action keeps this URL from opening, makes that failure the URL's reason. */
-export function withRefusedChange(
-  overview: AddressOverview,
-  { route, port }: { readonly route: RouteSeen | undefined; readonly port: number },
-  failures: readonly ActionFailure[],
-): AddressOverview {
-  if (overview.state !== 'opening') return overview;
-  const ofKind = (kind: BalancerAction['kind']) => failures.filter((failure) => failure.kind === kind);
-  const own = [...ofKind('guardAddress'), ...ofKind('openAddress')].filter(
-    ({ subject }) => subject === overview.service,
-  );
-  // Two actions serve all services at once: one registers a manager in every target group, and the other orders the
-  // rules, which must succeed before any rule is created.
-  const lacksRule = route?.rule === undefined;
-  const lacksTargets =
-    !lacksRule && !route.targets.some((target) => target.port === port && target.state !== 'draining');
-  const [failure] = [
-    ...own,
-    ...(lacksRule ? ofKind('orderAddresses') : []),
-    ...(lacksTargets ? ofKind('registerManager') : []),
-  ];
-  if (failure === undefined) return overview;
-  const reason = overview.hasLeak ? `${overview.reason}, because ${failure.reason}` : failure.reason;
-  return { ...overview, reason, isRefused: true };
+/**
+ * Adds the controller's failure to a URL that is still waiting for the controller. The URL keeps its state, because the
+ * failure may be about another service.
+ */
+export function withBalancerFailure(overview: AddressOverview, failure: string | undefined): AddressOverview {
+  if (overview.state !== 'opening' || failure === undefined) return overview;
+  return { ...overview, reason: `${overview.reason}; ${failure}`, balancerFailure: failure };
 }

@@ -10,7 +10,7 @@ import { describeForeignSwarmNode, findForeignNodes } from '../../cluster/swarm/
 import type { Held } from '../../controller/plan/action.ts';
 import type { FlavorName } from '../../spec/spec.ts';
 import { buildIngressOverview, type IngressOverview } from '../addresses/ingress-overview.ts';
-import { listCurrentFailures } from '../addresses/refused-changes.ts';
+import { findBalancerFailure } from '../addresses/refused-changes.ts';
 import { buildSitesOverview } from '../addresses/site-overview.ts';
 import { computeRolloutStatus, type RolloutStatus } from '../change/rollout.ts';
 import { buildVolumeOverviews, type SpareDisk, spareDisks, type VolumeOverview } from '../disks/volume-overview.ts';
@@ -136,12 +136,11 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
   const others = cluster.instances
     .filter(({ id, state }) => state !== 'terminated' && !shown.has(id))
     .map((instance) => readMachine(undefined, instance.logicalId, instance));
-  const addressed = cluster.swarm.kind === 'quorum' ? cluster.swarm.services?.addressed : undefined;
   const ingress =
     buildSitesOverview(situation.services) ??
     buildIngressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses, {
       list: situation.services,
-      failures: listCurrentFailures(status, addressed ?? [], cluster.now),
+      failure: findBalancerFailure(status),
     });
   const observed = buildServicesOverview(situation, ingress);
   const findings = diagnoseSituation(situation, observed);

@@ -1,5 +1,4 @@
 import { parseDenialFromReason } from '../../aws/errors.ts';
-import type { Timestamp } from '../../base/time.ts';
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
 import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
@@ -8,7 +7,7 @@ import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { buildAddressOverview } from '../../operate/addresses/address-overview.ts';
 import { isAnswering } from '../../operate/addresses/in-words.ts';
 import { asVisitorsSeeIt } from '../../operate/addresses/ingress-overview.ts';
-import { readCurrentFailures, withRefusedChange } from '../../operate/addresses/refused-changes.ts';
+import { readBalancerFailure, withBalancerFailure } from '../../operate/addresses/refused-changes.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployContext } from '../model/tools.ts';
@@ -21,8 +20,6 @@ interface BalancedUrls {
   readonly ingress: IngressDeployment;
   readonly services: readonly AddressedService[];
   readonly workingPages?: WorkingPages | undefined;
-  /** When the services changed. Earlier failures of the controller were about their previous labels. @default 0 */
-  readonly changedAt?: Timestamp | undefined;
 }
 
 /**
@@ -32,7 +29,7 @@ interface BalancedUrls {
  */
 export async function checkUrlsAtBalancer(
   tools: Pick<DeployContext, 'operator' | 'requestPage'>,
-  { ingress, services, workingPages, changedAt = 0 }: BalancedUrls,
+  { ingress, services, workingPages }: BalancedUrls,
 ) {
   const ids = services.map(({ id }) => id);
   const balancer = await tools.operator.observeBalancer(ingress, ids);
@@ -44,16 +41,15 @@ export async function checkUrlsAtBalancer(
     ingress.secureHosts,
   );
   const routes = balancer.seen ? routesByService(balancer.value) : undefined;
-  let reading: ReturnType<typeof readCurrentFailures> | undefined;
+  let reading: ReturnType<typeof readBalancerFailure> | undefined;
   let visiting: ReturnType<typeof readVisits> | undefined;
   return await Promise.all(
     addresses.map(async (address) => {
       const route = routes?.get(address.serviceId);
       let seen = buildAddressOverview(address, ingress, balancer);
       if (seen.state === 'opening') {
-        reading ??= readCurrentFailures(tools.operator, services);
-        const failures = (await reading).filter(({ at }) => at >= changedAt);
-        seen = withRefusedChange(seen, { route, port: address.port }, failures);
+        reading ??= readBalancerFailure(tools.operator);
+        seen = withBalancerFailure(seen, await reading);
       }
       const asked = await requestServiceUrl(tools, { address, seen, route, workingPages }, ingress);
       if (asked.isChecked || asked.state !== 'open') return { address, route, result: asked };

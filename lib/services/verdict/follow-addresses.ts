@@ -279,9 +279,8 @@ function createAddressChecker(
       return await Promise.all(sites.map(([serviceId, one]) => judge({ serviceId, service: one.service }, one, false)));
     };
   }
-  const changedAt = options.changed ? options.since : undefined;
   return async () => {
-    const checks = await checkUrlsAtBalancer({ ...tools, operator }, { ...options, ingress, changedAt });
+    const checks = await checkUrlsAtBalancer({ ...tools, operator }, { ...options, ingress });
     return await Promise.all(
       checks.map(({ address, route, result }) =>
         judge(address, result, route?.targets.some(({ state }) => state === 'unhealthy') === true),
@@ -331,10 +330,10 @@ export function createNotAnsweringError(stack: string, { kind, addresses }: Addr
   }
   if (kind === 'failed')
     return new OperateError('StackFailed', `${stack} does not work at ${silent.join(', ')}`, remedy);
-  const refused = addresses.find(({ isRefused }) => isRefused);
-  if (refused !== undefined) {
-    const problem = `${stack} runs, but ${what}. ${refused.service}: ${refused.reason}`;
-    return new OperateError('StackUnfinished', problem, 'See `everswarm docs held-action-fails`.');
+  const [failure] = addresses.flatMap(({ balancerFailure }) => balancerFailure ?? []);
+  if (failure !== undefined) {
+    const retries = "The controller keeps trying, so you only need to fix the cause of AWS's error.";
+    return new OperateError('StackUnfinished', `${stack} runs, but ${what}; ${failure}`, retries);
   }
   if (kind === 'stuck')
     return new OperateError(

@@ -64,9 +64,9 @@ function describeTargetHealth({ state, targets, isScaledToZero }: AddressOvervie
   return targets === undefined ? state : `${targets.healthy} of ${targets.all}`;
 }
 
-function chooseHealthTone({ targets, isScaledToZero, isRefused }: AddressOverview): TextTone {
+function chooseHealthTone({ targets, isScaledToZero }: AddressOverview): TextTone {
   if (isScaledToZero) return 'faint';
-  if (targets === undefined) return isRefused ? 'bad' : 'busy';
+  if (targets === undefined) return 'busy';
   if (targets.healthy === 0) return 'bad';
   return targets.healthy < targets.all ? 'busy' : 'good';
 }

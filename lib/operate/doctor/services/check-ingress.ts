@@ -54,13 +54,13 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
           '`everswarm status` shows why the controller has not changed the load balancer yet.',
         ),
       ),
-      ...silent.map(({ urls, service, state, reason, isRefused }) =>
+      ...silent.map(({ urls, service, state, reason }) =>
         // A URL whose load balancer rule doesn't exist yet gets a warning and not an error, because the controller
-        // creates the rule within a minute, unless AWS refuses it.
+        // creates the rule within a minute.
         ({
           symptom: SYMPTOM.service(service),
           ...finding(
-            state === 'open' || isRefused ? 'error' : 'warning',
+            state === 'open' ? 'error' : 'warning',
             `${urls.join(', ')} (${service}) ${state === 'unknown' ? 'was not checked' : "doesn't answer"}: ${reason}`,
             balancer === undefined ? SEE_PROXY : SEE,
           ),

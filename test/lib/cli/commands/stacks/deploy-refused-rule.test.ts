@@ -1,60 +1,68 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
-import { MINUTE, SECOND } from '../../../../../lib/base/time.ts';
-import type { RouteSeen } from '../../../../../lib/cluster/seen/balancer-seen.ts';
-import { route } from '../../../../support/balancer.ts';
+import { before, describe, it } from 'node:test';
+import { ServiceError } from '../../../../../lab/region/protocol/service-error.ts';
+import type { ClusterStatus } from '../../../../../lib/aws/store/status.ts';
+import { MINUTE } from '../../../../../lib/base/time.ts';
+import { run, runScenario } from '../../../../sim/planted/scenario.ts';
+import { specOf } from '../../../../sim/spec.ts';
+import type { World } from '../../../../sim/world.ts';
+import { variants } from '../../../../support/variants.ts';
 import { createDeployWorld } from '../../deploy-world.ts';
 
-/** The failure's age counts from the command's start. By default, the controller fails shortly after that start. */
-async function createWorld(
-  { kind = 'openAddress', subject = 'shop_web', age = -5 * SECOND, serviceAge = 10 * MINUTE, isLasting = true },
-  routes: RouteSeen[] = [],
-) {
-  const world = await createDeployWorld({ balancer: () => routes });
-  await world.clock.advance(serviceAge);
-  const at = world.clock.now() - age;
-  const failures = [{ kind, subject, instanceIds: [], reason: 'AccessDenied: not you', since: at, at, isLasting }];
-  const status = { whole: false, at, fence: 1, specVersion: 1, held: [], waiting: [], failures };
+/** What the real controller stores while AWS refuses this call for a new site, and once AWS accepts the call again. */
+async function recordStatuses(call: string): Promise<ClusterStatus[]> {
+  const statuses: ClusterStatus[] = [];
+  const story = async (world: World) => {
+    const calls = world.region.internals.balancerOperations;
+    const refuse = () => {
+      throw new ServiceError('AccessDenied', 'not you', 403);
+    };
+    const site = { name: 'site', labels: { 'everswarm.host': 'site.example.com' }, ports: [{ target: 80 }] };
+    void world.fleet.swarm.createService(world.truth.live()[0]?.id ?? '', { ...site, replicas: 1 });
+    for (const answer of [refuse, calls[call]]) {
+      Object.assign(calls, { [call]: answer });
+      await run(world, 4 * MINUTE);
+      statuses.push((await world.store.status()) ?? assert.fail());
+    }
+  };
+  await runScenario(1, {}, story, { ...specOf(1, 0), ingress: {} });
+  return statuses;
+}
+
+async function createWorld({ held }: ClusterStatus = assert.fail()) {
+  const world = await createDeployWorld({ balancer: () => [] });
+  const status = { whole: false, at: world.clock.now(), fence: 1, specVersion: 1, held, waiting: [] };
   await world.write((lease) => world.store.putStatus(lease, status));
   return world;
 }
 
-async function deploy(...story: Parameters<typeof createWorld>): Promise<string> {
-  const { notes } = await (await createWorld(...story)).deploy('--timeout', '30s');
+async function deploy(status: ClusterStatus | undefined): Promise<string> {
+  const { notes } = await (await createWorld(status)).deploy('--timeout', '30s');
   return notes.join('\n');
 }
 
-describe('if AWS refuses a change of the load balancer', () => {
-  it("deploy shows AWS's error while it waits, and in its own error", async () => {
-    const notes = await deploy({});
-    assert.match(notes, /^shop_web: AccessDenied: not you$/m);
-    assert.match(notes, /^error: .*AccessDenied: not you/m);
-  });
+for (const call of ['CreateRule', ...variants('CreateTargetGroup', 'RegisterTargets')]) {
+  describe(`if AWS refuses the controller's ${call}`, () => {
+    let [refused, recovered]: (ClusterStatus | undefined)[] = [];
+    before(async () => {
+      [refused, recovered] = await recordStatuses(call);
+    });
 
-  it('deploy shows a refused target', async () => {
-    assert.match(
-      await deploy({ kind: 'registerManager', subject: '10.42.0.10' }, [route('web', { targets: [] })]),
-      /not you/,
-    );
-  });
+    it("deploy shows AWS's error while it waits, and in its own error", async () => {
+      const notes = await deploy(refused);
+      assert.match(notes, /^shop_web: .*AccessDenied.*not you/m);
+      assert.match(notes, /^error: shop runs, .*AccessDenied.*not you/m);
+    });
 
-  it("deploy shows no failure that is old, single, unrelated or another stack's", async () => {
-    for (const failure of [
-      { age: 5 * MINUTE },
-      { age: MINUTE },
-      { age: MINUTE, serviceAge: 0 },
-      { isLasting: false },
-      { kind: 'registerManager' },
-      { subject: 'blog_web' },
-    ]) {
-      const notes = await deploy(failure);
+    it("ps shows AWS's error", async () => {
+      const { out, notes } = await (await createWorld(refused)).runFor(MINUTE, 'ps', '--all');
+      assert.match([...out, ...notes].join('\n'), /not you/);
+    });
+
+    it('deploy no longer shows the error after its cause is fixed', async () => {
+      const notes = await deploy(recovered);
       assert.match(notes, /has not changed the load balancer yet/);
       assert.doesNotMatch(notes, /not you/);
-    }
+    });
   });
-
-  it("ps shows AWS's error", async () => {
-    const { out, notes } = await (await createWorld({})).runFor(MINUTE, 'ps', '--all');
-    assert.match([...out, ...notes].join('\n'), /not you/);
-  });
-});
+}
