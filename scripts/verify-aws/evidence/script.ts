@@ -11,13 +11,14 @@ const COMMANDS = {
   'failed or waiting tasks':
     `${IF_DOCKER_RUNS} docker service ls -q 2> /dev/null | xargs -r docker service ps --no-trunc | ` +
     'grep -E "Failed|Rejected|Pending|Preparing|Starting" | sed -E "s/@sha256:[0-9a-f]+//"',
+  'firewall rules that have blocked packets': 'iptables-save -c | grep -E "DROP|REJECT" | grep -vF "[0:0]"',
   'journal of Docker': `${JOURNAL} -n 500 -u docker.service | grep -v level=info`,
   'warnings of the kernel': 'dmesg --level=emerg,alert,crit,err,warn | tail -n 10',
 };
 
 const HEADING = '@@ ';
 /** Keeps the last lines of a topic, because Systems Manager returns only the first 24,000 characters of all output. */
-const LAST_LINES = `tr -s ' ' | cut -c 1-600 | tac | awk '(size += length + 1) < 3300' | tac`;
+const LAST_LINES = `tr -s ' ' | cut -c 1-600 | tac | awk '(size += length + 1) < 2900' | tac`;
 
 /** Each command has a timeout, so that a hanging engine doesn't hide the other topics. */
 export const EVIDENCE_SCRIPT = Object.entries(COMMANDS).flatMap(([topic, command]) => [

@@ -7,7 +7,7 @@ export async function checkIpvs(asking: Asking, findings: Findings): Promise<voi
   const values: string[] = [];
   for (const { id } of await runningMachines(asking.operator)) {
     const { output, refusal } = await runScript(asking, id, SERVICE.readIpvs);
-    values.push(refusal?.trim() ?? output);
+    values.push(refusal === undefined ? output : `unreadable (${refusal.trim()})`);
   }
   const found = [...Map.groupBy(values, (value) => value)].map(([value, all]) => `${value} on ${all.length}`);
   const holds = values.length > 0 && values.every((value) => value === '1');

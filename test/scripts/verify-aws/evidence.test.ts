@@ -56,6 +56,7 @@ describe('the evidence of npm run verify:aws', () => {
       docker: 'echo STARTED',
       dockerd: '',
       dmesg: '',
+      'iptables-save': 'printf "%s\\n" "[0:0] -A UNUSED -j DROP" "[9:90] -A INPUT -j DROP" "[9:90] -A OPEN -j ACCEPT"',
     };
     for (const [name, body] of Object.entries(programs)) {
       await writeFile(join(directory, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
@@ -63,6 +64,7 @@ describe('the evidence of npm run verify:aws', () => {
     const env = { PATH: `${directory}:${process.env['PATH']}` };
     const output = execFileSync('sh', ['-c', EVIDENCE_SCRIPT.join('\n')], { env, encoding: 'utf8' });
     assert.match(parseTopics(output).get('journal of Docker') ?? '', /20000\nTHE-CAUSE$/);
+    assert.equal(parseTopics(output).get('firewall rules that have blocked packets'), '[9:90] -A INPUT -j DROP');
     assert.ok(output.length < 24_000);
     assert.doesNotMatch(output, /STARTED/);
   });
