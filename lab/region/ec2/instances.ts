@@ -37,6 +37,7 @@ function named(params: Params, world: Ec2World): readonly Instance[] {
 function change(
   refused: readonly InstanceState[],
   make: (world: Ec2World, instance: Instance, params: Params) => void,
+  errorCode = 'IncorrectInstanceState',
 ) {
   return (params: Params, world: Ec2World): XmlElement => {
     const instances = named(params, world);
@@ -44,7 +45,7 @@ function change(
       checkZoneIsUp(world, zone);
       if (!refused.includes(state)) continue;
       throw new ServiceError(
-        'IncorrectInstanceState',
+        errorCode,
         `The instance '${id}' is in the state '${state}', which does not allow this change.`,
       );
     }
@@ -70,8 +71,9 @@ function terminateInstances(params: Params, world: Ec2World): XmlElement {
   return terminateNamed(params, world);
 }
 
+/** A recording shows that EC2 refuses a stopped instance and ignores a terminated one. The other refusals are assumed. */
 function rebootInstances(params: Params, world: Ec2World): XmlElement {
-  change(['pending', 'stopping', 'stopped', 'shutting-down', 'terminated'], reboot)(params, world);
+  change(['pending', 'stopping', 'stopped', 'shutting-down'], reboot, 'IncorrectState')(params, world);
   return DONE;
 }
 

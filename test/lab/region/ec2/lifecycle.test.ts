@@ -77,7 +77,7 @@ describe('an instance', () => {
     assert.equal(await stateOf(lab, id), 'stopped');
     assert.equal(lab.fleet.machines.get(id)?.volumes.size, 0);
     assert.equal((await lab.ec2.describeVolumes({ VolumeIds: [VolumeId] })).Volumes?.[0]?.State, 'in-use');
-    assert.equal(await codeOf(lab.ec2.rebootInstances({ InstanceIds: [id] })), 'IncorrectInstanceState');
+    assert.equal(await codeOf(lab.ec2.rebootInstances({ InstanceIds: [id] })), 'IncorrectState');
     await lab.ec2.startInstances({ InstanceIds: [id] });
     await lab.region.idle();
     assert.equal(await stateOf(lab, id), 'running');
@@ -86,6 +86,19 @@ describe('an instance', () => {
     await lab.region.idle();
     assert.equal(lab.fleet.log.at(-1), `reboot ${id}`);
     assert.deepEqual(states(lab), ['pending', 'running', 'stopping', 'stopped', 'pending', 'running']);
+    assert.deepEqual(lab.region.faults, []);
+  });
+
+  it('ignores a reboot after its termination', async () => {
+    const lab = labRegion();
+    const { subnetA } = await network(lab);
+    const id = await launched(lab, subnetA);
+    await lab.ec2.terminateInstances({ InstanceIds: [id] });
+    await lab.region.idle();
+    await lab.ec2.rebootInstances({ InstanceIds: [id] });
+    await lab.region.idle();
+    assert.equal(await stateOf(lab, id), 'terminated');
+    assert.ok(!lab.fleet.log.includes(`reboot ${id}`));
     assert.deepEqual(lab.region.faults, []);
   });
 
