@@ -332,7 +332,7 @@ export function createNotAnsweringError(stack: string, { kind, addresses }: Addr
     return new OperateError('StackFailed', `${stack} does not work at ${silent.join(', ')}`, remedy);
   const [failure] = addresses.flatMap(({ balancerFailure }) => balancerFailure ?? []);
   if (failure !== undefined) {
-    const retries = "The controller keeps trying, so you only need to fix the cause of AWS's error.";
+    const retries = "Fix the cause of AWS's error. The controller keeps trying.";
     return new OperateError('StackUnfinished', `${stack} runs, but ${what}; ${failure}`, retries);
   }
   if (kind === 'stuck')
