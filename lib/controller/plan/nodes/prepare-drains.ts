@@ -126,10 +126,12 @@ function splitDrain(
 /** The time for a node's tasks to end counts from the start of the operation, and the preparation must not use it up. */
 function renewOperation(cluster: Cluster, { actions }: Plan, instance: InstanceSeen): readonly Action[] {
   const operation = isBeingRemoved(cluster, instance) ? cluster.records.operations.get(instance.id) : undefined;
-  const isRenewed = actions.some(
-    (action) => action.kind === 'beginOperation' && action.operation.instanceId === instance.id,
+  const isRenewedOrEnded = actions.some(
+    (action) =>
+      (action.kind === 'beginOperation' && action.operation.instanceId === instance.id) ||
+      (action.kind === 'endOperation' && action.instanceId === instance.id),
   );
-  if (operation === undefined || isRenewed || cluster.now - operation.since < LIMITS.drain / 2) return [];
+  if (operation === undefined || isRenewedOrEnded || cluster.now - operation.since < LIMITS.drain / 2) return [];
   const reason = `${instance.logicalId ?? instance.id} is ready for its drain`;
   return [{ kind: 'beginOperation', operation: { ...operation, since: cluster.now }, reason }];
 }

@@ -3,10 +3,10 @@ import { describe, it } from 'node:test';
 import type { SwarmNode } from '../../../../../lib/cluster/seen/observation.ts';
 import { applyToModel } from '../../../../../lib/operate/preview/forecast/effects.ts';
 import type { ClusterModel } from '../../../../../lib/operate/preview/forecast/model.ts';
-import { changeGroup, NOW, nodeIdOf, type TestCluster, wholeCluster } from '../../../../support/cluster.ts';
+import { changeGroup, MINUTE, NOW, nodeIdOf, type TestCluster, wholeCluster } from '../../../../support/cluster.ts';
 import { converge } from '../../../../support/cluster-loop.ts';
 import { wholeModel } from '../../../../support/cluster-model.ts';
-import { heldBy, M1, M2, ofKind, planned } from '../planned.ts';
+import { heldBy, inOperation, kinds, M1, M2, ofKind, planned } from '../planned.ts';
 import { down, relist } from '../worlds.ts';
 
 /** A cluster whose managers are declared without workloads. @param how changes the list of nodes */
@@ -22,6 +22,12 @@ function drained(cluster: TestCluster): readonly string[] {
 }
 
 describe('managers declared without workloads', () => {
+  it('are no longer being removed once they are declared again, although they are drained', () => {
+    const cluster = keptFree();
+    inOperation(cluster, M1, 'leaving', 3 * MINUTE);
+    assert.deepEqual(kinds(planned(cluster).actions).sort(), ['drainNodes', 'endOperation']);
+  });
+
   it('are drained one at a time', () => {
     assert.deepEqual(drained(keptFree()), [nodeIdOf(M1)]);
     const after = (tasks: number) =>
