@@ -102,7 +102,8 @@ describe('npm run verify:aws', () => {
     assert.match(earlyReport, /^AMI ami-\w+: \w/m);
     assert.match(earlyReport, /Z action launch /);
     assert.match(earlyReport, /`document-hash` \| as assumed/);
-    assert.doesNotMatch(earlyReport, /^\| from .*unknown/m);
+    // The trial machines measure every delay but this one, which comes from the repair of a working cluster.
+    assert.doesNotMatch(earlyReport, /^\| from (?!TerminateInstances with SkipOsShutdown).*unknown/m);
     assert.doesNotMatch(earlyReport, new RegExp(LAB_REGION.account));
     assert.doesNotMatch(await readFile(report, 'utf8'), /Not everything was removed/);
     assert.deepEqual(await findLeftovers(lab), []);
