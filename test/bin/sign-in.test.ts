@@ -42,6 +42,6 @@ describe('the sign-in of a command', () => {
       const channel = openDataChannel(ticket, resume, { silent: 100, lost: 0, retry: 100 });
       channel.on('error', ({ message }) => console.log(message));`;
     const { said } = await stage.node(['--input-type=module', '-e', program], stage.behindProxy);
-    assert.match(said, /ended: proxied: true/);
+    assert.match(said, /through the proxy .*: proxied: true/);
   });
 });
