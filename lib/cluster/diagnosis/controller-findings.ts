@@ -81,7 +81,7 @@ export const WAKE_CONTROLLER = askToRun(
 );
 
 const READ_ERRORS = askToRun(
-  'everswarm events',
+  'everswarm cluster events',
   (command) => `Run ${command} to see all errors, and follow \`everswarm docs reconciler-failing\`.`,
 );
 
