@@ -41,14 +41,7 @@ export function controllerStatements(scope: Construct, props: ControllerPolicyPr
   const { cluster } = props.spec;
   return [
     ...launchStatements(scope, props),
-    machineStatement(
-      scope,
-      cluster,
-      'ec2:TerminateInstances',
-      'ec2:RebootInstances',
-      'ec2:AttachVolume',
-      'ec2:GetConsoleOutput',
-    ),
+    machineStatement(scope, cluster, 'ec2:TerminateInstances', 'ec2:RebootInstances', 'ec2:AttachVolume'),
     ...volumeStatements(scope, cluster),
     restoreTagStatement(scope, cluster),
     commandStatement(scope, cluster),
