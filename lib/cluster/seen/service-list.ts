@@ -85,6 +85,8 @@ export interface SiteVisit {
   readonly answer: number | 'refused' | 'silent' | 'uncertified' | 'lost' | 'expired' | 'unknown';
   /** Set if the page redirects to itself, so that no browser shows it. */
   readonly isLoop?: true | undefined;
+  /** How long the first response took, before any redirect. @default there was none, or the cluster is older */
+  readonly firstAnswerMs?: Milliseconds | undefined;
   /** Set if the request went to the service's published port. @default it went to the cluster's own proxy */
   readonly isBehindBalancer?: true;
   /** The period in which the site's TLS certificate is valid. */

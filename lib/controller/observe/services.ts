@@ -110,6 +110,7 @@ const VISIT = z.object({
   path: PRINTABLE,
   answer: z.union([z.int(), z.enum(['refused', 'silent', 'uncertified', 'expired', 'unknown'])]),
   isLoop: z.literal(true).optional(),
+  firstAnswerMs: z.int().optional(),
   // A container chooses the dates in its certificate, so invalid dates must not invalidate the whole list.
   certificate: SITE_CERTIFICATE.omit({ host: true }).optional().catch(undefined),
 });

@@ -101,9 +101,11 @@ def request_page(stream: socket.socket, host: str, visit: Json, to: Destination)
     if to.is_forwarded:
         port, client = HTTPS if scheme == "https" else 80, stream.getsockname()[0]
         head += [f"X-Forwarded-Proto: {scheme}", f"X-Forwarded-Port: {port}", f"X-Forwarded-For: {client}"]
+    began = time.monotonic()
     stream.sendall("\r\n".join([*head, "", ""]).encode())
     with http.client.HTTPResponse(stream) as answer:
         answer.begin()
+        visit["firstAnswerMs"] = round((time.monotonic() - began) * 1000)
         page, location = f"{scheme}://{host}{path}", answer.getheader("Location")
         # After a redirect that sets a cookie, the next answer may differ.
         is_plain_redirect = 300 <= answer.status < 400 and answer.getheader("Set-Cookie") is None
