@@ -37,10 +37,16 @@ export async function requestPage(
   try {
     const [answer] = await once(request, 'response');
     const { statusCode = 0, headers }: IncomingMessage = answer;
-    const common = { status: statusCode, server: headers.server?.toString() };
+    const { location, 'set-cookie': setCookies } = headers;
+    const common = {
+      status: statusCode,
+      server: headers.server?.toString(),
+      ...(location !== undefined && { location }),
+      ...(setCookies !== undefined && { setCookies }),
+    };
     if (!(request.socket instanceof TLSSocket)) return common;
     const certificateEndsAt = Date.parse(request.socket.getPeerCertificate().valid_to);
-    return { ...common, certificateEndsAt, ...(isLoop(page, answer) && { isLoop: true }) };
+    return { ...common, certificateEndsAt };
   } catch (error) {
     if (isConnected && options.signal.aborted) return { status: undefined, server: undefined };
     return findCertificateProblem(error);
@@ -49,14 +55,6 @@ export async function requestPage(
     request.on('error', () => {});
     request.destroy();
   }
-}
-
-/** Whether a page redirects to itself. A redirect that sets a cookie is no loop, since the next answer may differ. */
-function isLoop({ host, path }: ServicePage, { statusCode = 0, headers }: IncomingMessage): boolean {
-  const { location, 'set-cookie': cookies } = headers;
-  if (statusCode < 300 || statusCode > 399 || location === undefined || cookies !== undefined) return false;
-  const requestedUrl = `https://${host}${path}`;
-  return URL.canParse(location, requestedUrl) && new URL(location, requestedUrl).href === new URL(requestedUrl).href;
 }
 
 /** The IP addresses to which a name leads. @returns none without a record; `undefined` if no DNS server answers */

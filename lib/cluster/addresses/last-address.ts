@@ -26,6 +26,11 @@ export function lastRuleOf(route: RouteSeen | undefined): RuleSeen | undefined {
   return route?.rule ?? route?.strayRule;
 }
 
+/** Reads the path of a service's URL from its rule. An empty path stands for every path. */
+export function readRulePath({ paths }: RuleSeen): string {
+  return paths.find((pattern) => !pattern.endsWith('*')) ?? '';
+}
+
 /** Stands for the port of a service whose targets are unknown. The controller doesn't change such a service. */
 const UNKNOWN_PORT = 0;
 
@@ -38,12 +43,11 @@ export function readLastAddress(route: RouteSeen | undefined, service: string): 
   const rule = lastRuleOf(route);
   if (route === undefined || rule === undefined || port === undefined || hasGate(rule)) return undefined;
   const { serviceId, healthPath, protocol } = route;
-  const path = rule.paths.find((pattern) => !pattern.endsWith('*')) ?? '';
   return {
     serviceId,
     service,
     hosts: rule.hosts.length === 0 ? [EVERY_HOST] : rule.hosts,
-    path,
+    path: readRulePath(rule),
     port,
     healthPath,
     protocol,

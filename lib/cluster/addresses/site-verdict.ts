@@ -13,10 +13,18 @@ export function hasVisitFailed({ answer, isLoop }: Pick<SiteVisit, 'answer' | 'i
   return answer !== 'unknown' && answer !== 'uncertified';
 }
 
+/**
+ * Whether a visit has had its turn. A slow site with many hosts has no time for all of them in one check, so the hosts
+ * that were asked speak for the others.
+ */
+export function hadTurn({ unfinished }: SiteVisit): boolean {
+  return unfinished !== 'other-hosts';
+}
+
 /** Says whether any of these visits has failed, or returns `undefined` if that is unknown. */
 export function hasDeadSite(visits: readonly SiteVisit[]): boolean | undefined {
   if (visits.some(hasVisitFailed)) return true;
-  return visits.some(({ answer }) => answer === 'unknown') ? undefined : false;
+  return visits.filter(hadTurn).some(({ answer }) => answer === 'unknown') ? undefined : false;
 }
 
 /** Whether the load balancer has checked a service, and has found no healthy target. */

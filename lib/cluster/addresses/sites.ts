@@ -49,10 +49,13 @@ export function buildSiteQuestion({
 }
 
 /** Describes the result of a manager's HTTP request to a site, in a clause that contains no text from containers. */
-export function describeVisit({ host, path, answer, isLoop, isBehindBalancer }: SiteVisit): string {
+export function describeVisit(visit: Omit<SiteVisit, 'url'>): string {
+  const { host, path, answer, isLoop, isRedirected, unfinished, isBehindBalancer } = visit;
   // The query string is left out, because it may contain a token.
   const request = `GET ${path.split('?')[0]}`;
-  if (isLoop) return `${host} answers ${request} with a redirect to the same page`;
+  if (isLoop) return `${host} answers ${request} with a redirect loop`;
+  if (unfinished === 'redirects') return `${host} answers ${request} with more redirects than a check follows`;
+  if (unfinished !== undefined) return `the time ran out before ${host} gave its last answer to ${request}`;
   switch (answer) {
     case 'unknown':
       return `no manager could ask ${host}`;
@@ -69,7 +72,7 @@ export function describeVisit({ host, path, answer, isLoop, isBehindBalancer }: 
     case 'expired':
       return `the certificate of ${host} has expired`;
     default:
-      return `${host} answers ${request} with status ${answer}`;
+      return `${host} answers ${request} with ${isRedirected ? 'a redirect that ends in ' : ''}status ${answer}`;
   }
 }
 

@@ -79,12 +79,19 @@ export interface SiteVisit {
   /** The path that the manager has requested. */
   readonly path: string;
   /**
-   * The HTTP status, or why there is none. A certificate that never existed is `uncertified`, and one that is gone is
-   * `lost`.
+   * The last HTTP status after the site's own redirects, or why there is none. A certificate that never existed is
+   * `uncertified`, and one that is gone is `lost`.
    */
   readonly answer: number | 'refused' | 'silent' | 'uncertified' | 'lost' | 'expired' | 'unknown';
-  /** Set if the page redirects to itself, so that no browser shows it. */
+  /** Set if the redirects lead to the same URL a third time, so that no browser shows the page. */
   readonly isLoop?: true | undefined;
+  /** Set if the status is that of a page to which the requested page redirects. */
+  readonly isRedirected?: true | undefined;
+  /**
+   * What an `unknown` visit has run out of. `other-hosts`: the visits to the service's other hosts have used the time.
+   * @default the manager could not connect, or did not try
+   */
+  readonly unfinished?: 'redirects' | 'time' | 'other-hosts' | undefined;
   /** How long the first response took, before any redirect. @default there was none, or the cluster is older */
   readonly firstAnswerMs?: Milliseconds | undefined;
   /** Set if the request went to the service's published port. @default it went to the cluster's own proxy */

@@ -1,6 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import { isSiteDown } from '../addresses/site-verdict.ts';
+import { hadTurn, isSiteDown } from '../addresses/site-verdict.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import {
   ALERT_TIMES,
@@ -50,11 +50,12 @@ export function judgeServices(before: readonly WatchedService[], check: Services
   const down = chooseServicesForEvent(notYetDown, check.now);
   const back = chooseServicesForEvent(alreadyDown, check.now);
 
-  const markNotified = ({ watched: { name, kind, cause, why, since } }: ServiceJudgement): WatchedService => ({
+  const markNotified = ({ watched: { name, kind, cause, why, host, since } }: ServiceJudgement): WatchedService => ({
     name,
     kind,
     cause,
     why,
+    ...(host !== undefined && { host }),
     since,
     toldAt: check.now,
   });
@@ -111,7 +112,8 @@ function judgeService(
   if (service.wanted === 0) {
     return judgeRecovery(before, service.done > 0 ? 'it has finished' : 'it has no replicas', check.now);
   }
-  if (before?.kind === 'address' && isUrlDead === undefined) return keepUnchanged(before);
+  const isFailedHostUnasked = service.visits?.some((visit) => visit.host === before?.host && !hadTurn(visit));
+  if (before?.kind === 'address' && (isUrlDead === undefined || isFailedHostUnasked)) return keepUnchanged(before);
   if (before?.toldAt !== undefined) return judgeWorkingAgain(before, service, check.now);
   // The service has no problem at this moment, but its recent task failures still count as a crash loop. Each
   // deployment gives a crashing service a new task, which works for a moment.

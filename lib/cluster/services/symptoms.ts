@@ -17,6 +17,8 @@ export interface ServiceSymptom {
    * The service's problem as a clause, such as `0 of 2 tasks run`. It never contains text from containers or machines.
    */
   readonly why: string;
+  /** The host whose visit has failed. @default the problem is not that of one host */
+  readonly host?: string;
 }
 
 /** Task failures that are further apart than this don't belong to one crash loop. */
@@ -77,7 +79,8 @@ export function findServiceSymptom(service: ListedService, isUrlDead: boolean | 
   if (isLooping && (running >= wanted || !isCrashLoopOver(service))) return describeCrashLoop(service);
   if (running < wanted) return describeMissingTasks(service);
   const visit = service.visits?.find(hasVisitFailed);
-  if (visit !== undefined) return { kind: 'address', cause: findVisitCause(visit), why: describeVisit(visit) };
+  if (visit !== undefined)
+    return { kind: 'address', cause: findVisitCause(visit), why: describeVisit(visit), host: visit.host };
   return isUrlDead === true
     ? { kind: 'address', cause: 'no-answer', why: 'its URL has no healthy target in the load balancer' }
     : undefined;

@@ -110,6 +110,8 @@ const VISIT = z.object({
   path: PRINTABLE,
   answer: z.union([z.int(), z.enum(['refused', 'silent', 'uncertified', 'expired', 'unknown'])]),
   isLoop: z.literal(true).optional(),
+  isRedirected: z.literal(true).optional(),
+  unfinished: z.enum(['redirects', 'time', 'other-hosts']).optional(),
   firstAnswerMs: z.int().optional(),
   // A container chooses the dates in its certificate, so invalid dates must not invalidate the whole list.
   certificate: SITE_CERTIFICATE.omit({ host: true }).optional().catch(undefined),

@@ -1,5 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import { hadTurn, hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
 import { describeVisit } from '../../cluster/addresses/sites.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
@@ -27,7 +27,7 @@ export function buildSiteOverview(service: string, visits: readonly SiteVisit[])
   const failedVisit = visits.find(hasVisitFailed);
   if (failedVisit !== undefined)
     return { ...common, state: 'open', targets: { healthy: 0, all: 1 }, reason: describeVisit(failedVisit) };
-  const inconclusiveVisit = visits.find(({ answer }) => typeof answer !== 'number');
+  const inconclusiveVisit = visits.filter(hadTurn).find(({ answer }) => typeof answer !== 'number');
   if (inconclusiveVisit === undefined)
     return { ...common, state: 'open', targets: { healthy: 1, all: 1 }, reason: undefined };
   const state = inconclusiveVisit.answer === 'uncertified' ? 'opening' : 'unknown';

@@ -107,10 +107,12 @@ export interface FollowedAddress extends AddressOverview {
   /** Whether the service answers at its URL, as far as this computer can see. */
   readonly answers: boolean;
   /**
-   * False if no request of this computer reached the load balancer. Then a manager's visit or AWS's health checks
-   * say that the service works.
+   * False if this computer's visit has no result, as when it can't reach the load balancer. Then a manager's visit or
+   * AWS's health checks say that the service works.
    */
   readonly isChecked: boolean;
+  /** Why this computer's visit has no result, although it has reached the load balancer. */
+  readonly whyUnfinished?: string;
   /** Set if a manager has visited the site, because this computer could not. */
   readonly isVisited?: true;
   /** The HTTP status of the service's own answer, if that answer fails the release. */

@@ -10,7 +10,7 @@ export interface ServicePage {
   readonly path: string;
   /** Whether to use HTTPS. @default false */
   readonly isSecure?: boolean;
-  /** The cookie with the access key that a private URL requires. @default none */
+  /** The `Cookie` header, such as the access key that a private URL requires. @default none */
   readonly cookie?: string;
 }
 
@@ -19,10 +19,10 @@ export interface PageAnswer {
   readonly status: number | undefined;
   /** The `Server` header of the answer. */
   readonly server: string | undefined;
-  /**
-   * The service redirects this page to itself, so browsers never show the page. Only requests over HTTPS notice that.
-   */
-  readonly isLoop?: true;
+  /** The `Location` header of the answer. @default none */
+  readonly location?: string;
+  /** The `Set-Cookie` headers of the answer. @default none */
+  readonly setCookies?: readonly string[];
   /** When the load balancer's certificate expires. Absent without HTTPS. */
   readonly certificateEndsAt?: Timestamp;
 }

@@ -66,9 +66,6 @@ const RUN = z.object({
 });
 export type StepRun = z.output<typeof RUN>;
 
-/** The HTTP statuses of the checked pages that worked before a deployment, by a hash of each page's URL. */
-export type WorkingPages = Readonly<Record<string, number>>;
-
 /** What a release says about itself when it begins. */
 export const RELEASE_METADATA = z.object({
   number: z.number().int(),

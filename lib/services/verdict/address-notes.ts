@@ -9,8 +9,18 @@ export function listAddressNotes(
   addresses: readonly FollowedAddress[],
   ingress: IngressDeployment | undefined,
 ): readonly string[] {
-  const unreached = addresses.filter((one) => !one.isChecked && !isShutOut(one));
-  return [...describeUncheckedUrls(unreached, ingress), ...addresses.flatMap(describeIpRangeChecks)];
+  const unreached = addresses.filter((one) => !one.isChecked && !isShutOut(one) && one.whyUnfinished === undefined);
+  return [
+    ...describeUncheckedUrls(unreached, ingress),
+    ...addresses.flatMap(describeUnfinishedVisit),
+    ...addresses.flatMap(describeIpRangeChecks),
+  ];
+}
+
+function describeUnfinishedVisit(address: FollowedAddress): readonly string[] {
+  const { service, whyUnfinished } = address;
+  if (whyUnfinished === undefined) return [];
+  return [`could not check the page of ${service}, because ${whyUnfinished}. ${describeOtherEvidence([address])}`];
 }
 
 function describeIpRangeChecks(address: FollowedAddress): readonly string[] {

@@ -2,6 +2,8 @@ import { NO_SERVICE } from '../../cluster/addresses/guards.ts';
 import { formatKeyCookie } from '../../cluster/addresses/key-page.ts';
 import { chooseCheckedPath, type ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
+import { describeVisit } from '../../cluster/addresses/sites.ts';
+import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import {
   type AddressOverview,
@@ -9,12 +11,12 @@ import {
   formatServiceUrls,
   makeExampleUrl,
 } from '../../operate/addresses/address-overview.ts';
-import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
-import type { PageAnswer, RequestPage, ServicePage } from '../model/page.ts';
-import type { WorkingPages } from '../swarm/about.ts';
+import type { ServicePage } from '../model/page.ts';
 import { chooseWorstPage, judgePage } from './judge-page.ts';
+import type { ServedUrls } from './visit/own-paths.ts';
+import { type PageVisit, toAnsweredPage, type VisitTools, visitPage } from './visit/visit-page.ts';
 
 /** Returns the request for the start page of a service's first URL, which is the page that a visitor opens first. */
 export function createFirstPageRequest(
@@ -42,6 +44,8 @@ interface UrlQuestion {
   readonly seen: AddressOverview;
   readonly route?: RouteSeen | undefined;
   readonly workingPages?: WorkingPages | undefined;
+  /** The URLs of all services, because a redirect to another service is not followed. @default none */
+  readonly neighbours?: readonly ServedUrls[];
 }
 
 /** Leaves out the hosts that the load balancer redirects, because no request for them reaches the service. */
@@ -55,7 +59,7 @@ function withoutRedirected(address: ServiceAddress, { redirects = [] }: IngressD
  * DNS records yet.
  */
 export async function requestServiceUrl(
-  tools: { readonly requestPage: RequestPage },
+  tools: VisitTools,
   question: UrlQuestion,
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
@@ -93,30 +97,39 @@ export function isShutOut({ admits = [], withoutKey }: TriedAddress): boolean {
 }
 
 /** Requests a private host's pages without the key. @returns `undefined` if this computer can't reach the balancer */
-async function askWithoutKey(
-  tools: { readonly requestPage: RequestPage },
-  pages: readonly ServicePage[],
-): Promise<FollowedAddress['withoutKey']> {
-  const all = await Promise.all(pages.map(({ cookie: _, ...page }) => tools.requestPage(page)));
-  const answers = all.filter((answer) => answer !== undefined && 'status' in answer);
-  if (answers.some((answer) => answer.status !== NO_SERVICE.status || !isBalancerAnswer(answer))) return 'admitted';
-  return answers.length === pages.length ? 'refused' : undefined;
+async function askWithoutKey(tools: VisitTools, pages: readonly ServicePage[]): Promise<FollowedAddress['withoutKey']> {
+  let refusals = 0;
+  for (const { cookie: _, ...page } of pages) {
+    const answer = await tools.requestPage(page);
+    if (answer === undefined || 'refused' in answer) continue;
+    if (answer.status !== NO_SERVICE.status || !isBalancerAnswer(answer)) return 'admitted';
+    refusals += 1;
+  }
+  return refusals === pages.length ? 'refused' : undefined;
 }
 
 async function askService(
-  tools: { readonly requestPage: RequestPage },
+  tools: VisitTools,
   question: UrlQuestion,
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
-  const { address, seen } = question;
+  const { address, seen, neighbours = [] } = question;
+  const visit = (page: ServicePage) => visitPage(tools, page, { address, neighbours });
   const pages = listCheckedPages(address, ingress);
-  const all = await Promise.all(pages.map(async (page) => judgeAnswer(question, page, await tools.requestPage(page))));
-  const firstProblem = all.find(({ answers }) => !answers) ?? all.find(({ isChecked }) => !isChecked);
-  if (firstProblem !== undefined) return firstProblem;
+  const all: FollowedAddress[] = [];
+  // The hosts are asked in turn, because a server with few workers would let the requests queue up.
+  for (const page of pages) {
+    const answer = await visit(page);
+    const result = judgeAnswer(question, page, answer);
+    if (answer === undefined || (result.isChecked && !result.answers)) return result;
+    all.push(result);
+  }
+  const unfinished = all.find(({ isChecked }) => !isChecked);
+  if (unfinished !== undefined) return unfinished;
   // Servers that redirect to HTTPS often exempt their health path, so the start page is requested as well, to detect a
   // redirect loop.
   const first = { ...pages[0], ...createFirstPageRequest(withoutRedirected(address, ingress), ingress) };
-  const answer = first.isSecure && first.path !== pages[0]?.path ? await tools.requestPage(first) : undefined;
+  const answer = first.isSecure && first.path !== pages[0]?.path ? await visit(first) : undefined;
   if (answer !== undefined && 'isLoop' in answer) return judgeAnswer(question, first, answer);
   return chooseWorstPage(all) ?? { ...seen, answers: true, isChecked: true };
 }
@@ -131,10 +144,14 @@ const NO_CONTACT: ReadonlySet<number> = new Set([502, 504]);
 function judgeAnswer(
   { seen, route, workingPages }: UrlQuestion,
   page: ServicePage,
-  answer: PageAnswer | CertificateProblem | undefined,
+  answer: PageVisit,
 ): FollowedAddress {
   const isHealthy = (seen.targets?.healthy ?? 0) > 0;
   if (answer === undefined) return { ...seen, answers: isHealthy, isChecked: false };
+  if ('unfinished' in answer) {
+    const whyUnfinished = describeVisit({ ...page, ...answer, answer: 'unknown' });
+    return { ...seen, answers: isHealthy, isChecked: false, whyUnfinished };
+  }
   const failed = { ...seen, answers: false, isChecked: true };
   const request = `GET ${page.path} for ${page.host}`;
   // Whether the HTTP response is worth showing as the reason for a failure. Until the load balancer's health check
@@ -144,12 +161,12 @@ function judgeAnswer(
   // Before the load balancer's first checks, a new rule may not be in force, so another service may have answered.
   const isRuleInForce = isReady || route === undefined || failsEveryCheck(route);
   if ('refused' in answer) return isRuleInForce ? { ...failed, reason: answer.refused, isStuck: true } : failed;
-  const { status, isLoop } = answer;
+  const { status } = answer;
   if (status === undefined) return because(`the service doesn't answer ${request} in time`);
   if (isBalancerAnswer(answer)) {
     const balancerAnswer = because(`the load balancer answers itself, with status ${status}`);
     return NO_CONTACT.has(status) ? { ...balancerAnswer, isDeaf: true } : balancerAnswer;
   }
   if (!isRuleInForce && status < 500) return failed;
-  return { ...seen, isChecked: true, ...judgePage({ ...page, answer: status, isLoop }, workingPages) };
+  return { ...seen, isChecked: true, ...judgePage(toAnsweredPage(page, { ...answer, status }), workingPages) };
 }

@@ -1,6 +1,7 @@
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
-import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import { hadTurn, hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
 import { listSitePorts } from '../../cluster/addresses/sites.ts';
+import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
@@ -11,7 +12,6 @@ import { LACKS_DOCUMENT, listWithSites } from '../../operate/services/list-with-
 import { readMachines } from '../../operate/situation.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
-import type { WorkingPages } from '../swarm/about.ts';
 import { judgeVisitedPages } from './judge-page.ts';
 
 /**
@@ -51,6 +51,7 @@ export function createSiteChecker(operator: Operator, services: readonly Address
   const { clock } = operator;
   const began = clock.monotonic();
   const failures = new Set<string>();
+  const lastVisits = new Map<string, SiteVisit>();
   let knownCluster: Cluster | undefined;
   const judge = (id: string, { address, timeout }: SiteReading): FollowedAddress => {
     // Normally, a release stops waiting for a URL that can't be checked within `timeout`. That doesn't apply if the URL
@@ -68,22 +69,39 @@ export function createSiteChecker(operator: Operator, services: readonly Address
     // Remembers the cluster's machines for the next check, unless the request to the manager has failed, because that
     // manager may have been replaced.
     knownCluster = list.seen ? cluster : undefined;
-    return new Map(services.map((one) => [one.id, judge(one.id, readSite(one, list, { cluster, ...release }))]));
+    const check = { cluster, lastVisits, ...release };
+    return new Map(services.map((one) => [one.id, judge(one.id, readSite(one, list, check))]));
   };
 }
 
 const UNCHECKED = { answers: false, isChecked: false };
 const CLUSTER_TOO_OLD = 'the cluster or your IAM role is too old for this check. Run `npx cdk deploy`';
 
+interface SiteCheck extends CheckedRelease {
+  readonly cluster: Cluster;
+  /** The last visit to each URL that has had its turn during this release. */
+  readonly lastVisits: Map<string, SiteVisit>;
+}
+
+/**
+ * A slow site has no time for all its hosts in one check, but a release must see each of them. So a host that has had no
+ * turn keeps its last result, and is unknown until it has one.
+ */
+function completeVisit(visit: SiteVisit, lastVisits: Map<string, SiteVisit>): SiteVisit {
+  if (hadTurn(visit)) lastVisits.set(visit.url, visit);
+  return lastVisits.get(visit.url) ?? { ...visit, unfinished: 'time' };
+}
+
 function readSite(
   { name, createdAt }: AddressedService,
   list: Sighting<ServiceList>,
-  { cluster, since, workingPages }: CheckedRelease & { readonly cluster: Cluster },
+  { cluster, since, workingPages, lastVisits }: SiteCheck,
 ): SiteReading {
   const unknown = { service: name, urls: [], state: 'unknown', targets: undefined, ...UNCHECKED } as const;
   if (!list.seen && list.reason !== LACKS_DOCUMENT)
     return { address: { ...unknown, reason: list.reason }, timeout: TIMEOUTS.manager };
-  const visits = list.seen ? list.value.services.find((one) => one.name === name)?.visits : undefined;
+  const listed = list.seen ? list.value.services.find((one) => one.name === name) : undefined;
+  const visits = listed?.visits?.map((visit) => completeVisit(visit, lastVisits));
   if (visits === undefined) return { address: { ...unknown, reason: CLUSTER_TOO_OLD }, timeout: 0 };
   const seen = buildSiteOverview(name, visits);
   const page = judgeVisitedPages(visits, workingPages);

@@ -1,6 +1,7 @@
 import { parseDenialFromReason } from '../../aws/errors.ts';
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
-import { routesByService } from '../../cluster/addresses/last-address.ts';
+import { readRulePath, routesByService } from '../../cluster/addresses/last-address.ts';
+import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { SiteVisit } from '../../cluster/seen/service-list.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
@@ -11,10 +12,10 @@ import { readBalancerFailure, withBalancerFailure } from '../../operate/addresse
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployContext } from '../model/tools.ts';
-import type { WorkingPages } from '../swarm/about.ts';
 import { requestServiceUrl } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
 import { judgeVisitedPages } from './judge-page.ts';
+import type { ServedUrls } from './visit/own-paths.ts';
 
 interface BalancedUrls {
   readonly ingress: IngressDeployment;
@@ -28,7 +29,7 @@ interface BalancedUrls {
  * @throws AWS's error if the person may not read the load balancer
  */
 export async function checkUrlsAtBalancer(
-  tools: Pick<DeployContext, 'operator' | 'requestPage'>,
+  tools: Pick<DeployContext, 'operator' | 'requestPage' | 'clock'>,
   { ingress, services, workingPages }: BalancedUrls,
 ) {
   const ids = services.map(({ id }) => id);
@@ -41,6 +42,8 @@ export async function checkUrlsAtBalancer(
     ingress.secureHosts,
   );
   const routes = balancer.seen ? routesByService(balancer.value) : undefined;
+  const isOfOtherStack = ({ serviceId }: RouteSeen) => !ids.includes(serviceId);
+  const neighbours = [...addresses, ...listRuleUrls([...(routes?.values() ?? [])].filter(isOfOtherStack))];
   let reading: ReturnType<typeof readBalancerFailure> | undefined;
   let visiting: ReturnType<typeof readVisits> | undefined;
   return await Promise.all(
@@ -51,13 +54,17 @@ export async function checkUrlsAtBalancer(
         reading ??= readBalancerFailure(tools.operator);
         seen = withBalancerFailure(seen, await reading);
       }
-      const asked = await requestServiceUrl(tools, { address, seen, route, workingPages }, ingress);
+      const asked = await requestServiceUrl(tools, { address, seen, route, workingPages, neighbours }, ingress);
       if (asked.isChecked || asked.state !== 'open') return { address, route, result: asked };
       visiting ??= readVisits(tools.operator);
       const visits = (await visiting).get(address.service) ?? [];
       return { address, route, result: judgeByVisits(asked, { route, visits }, workingPages) };
     }),
   );
+}
+
+function listRuleUrls(routes: readonly RouteSeen[]): readonly ServedUrls[] {
+  return routes.flatMap(({ rule }) => (rule === undefined ? [] : { hosts: rule.hosts, path: readRulePath(rule) }));
 }
 
 function judgeByVisits(

@@ -1,61 +1,55 @@
 /** Judges the answer for a page after a release, whether this computer or a manager has sent the request. */
 
 import { ADDRESS_LABELS } from '../../base/names.ts';
+import { printableLine } from '../../base/text/printable.ts';
 import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import {
+  type AnsweredPage,
+  BAD_REQUEST,
+  findLostStatus,
+  selectAnsweredPages,
+  type WorkingPages,
+} from '../../cluster/addresses/working-pages.ts';
 import type { SiteVisit } from '../../cluster/seen/service-list.ts';
-import { shortHash } from '../compose/mounts/paths.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
-import type { WorkingPages } from '../swarm/about.ts';
+import type { VisitedPage } from './visit/visit-page.ts';
 
-export type AnsweredPage = Pick<SiteVisit, 'host' | 'path' | 'isLoop'> & { readonly answer: number };
+/** Only this computer's visit names the page at which the redirects end, because a manager reports no such text. */
+type JudgedPage = AnsweredPage & Pick<VisitedPage, 'redirectedTo'>;
 type PageVerdict = Pick<FollowedAddress, 'answers' | 'errorStatus' | 'clientError' | 'symptom'> & {
   readonly reason?: string;
 };
 
-const BAD_REQUEST = 400;
-const NOT_FOUND = 404;
-const LOGIN_STATUSES: ReadonlySet<number> = new Set([401, 403]);
-
 const HOST_ADVICE = "Check that the app accepts this host name, as in Django's ALLOWED_HOSTS";
-const LOOP_SYMPTOM = 'the service redirects this page to itself';
-const LOOP =
-  `${LOOP_SYMPTOM}, probably because it takes the request for plain HTTP. Let the app ` +
+const LOOP_ADVICE =
+  'Often, an app takes the request for plain HTTP. Then let the app ' +
   "trust the header X-Forwarded-Proto, as with Django's SECURE_PROXY_SSL_HEADER. An nginx in front of the app must " +
   'pass that header on, with `proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto;`. Only a server that ' +
   `speaks TLS itself needs the label ${ADDRESS_LABELS.protocol}: https`;
 
-/** A page is stored as a hash, because its path may contain a token. */
-const hashPage = ({ host, path }: AnsweredPage): string => shortHash(host.replace('*', 'any') + path);
-
-export function selectAnsweredPages(visits: readonly SiteVisit[]): readonly AnsweredPage[] {
-  return visits.flatMap(({ answer, ...page }) => (typeof answer === 'number' ? { ...page, answer } : []));
-}
-
-export function toWorkingPages(pages: readonly AnsweredPage[]): WorkingPages {
-  const works = (page: AnsweredPage) =>
-    !hasVisitFailed(page) && (page.answer < BAD_REQUEST || LOGIN_STATUSES.has(page.answer));
-  return Object.fromEntries(pages.filter(works).map((page) => [hashPage(page), page.answer]));
-}
-
-export function judgePage(page: AnsweredPage, workingPages: WorkingPages = {}): PageVerdict {
+export function judgePage(page: JudgedPage, workingPages: WorkingPages | undefined): PageVerdict {
   const { host, path, answer, isLoop } = page;
-  const found = `it answers GET ${path.split('?')[0]} for ${host} with status ${answer}`;
+  const request = `GET ${path.split('?')[0]} for ${host}`;
   const failed = { answers: false, errorStatus: answer };
-  if (isLoop) return { ...failed, symptom: LOOP_SYMPTOM, reason: LOOP };
+  if (isLoop) {
+    const symptom = `the service redirects ${request} in a loop`;
+    return { ...failed, symptom, reason: `${symptom}. ${LOOP_ADVICE}` };
+  }
+  const found = `it answers ${request} with ${describeStatus(page)}`;
   if (hasVisitFailed(page)) return { ...failed, reason: found };
   if (answer < BAD_REQUEST) return { answers: true };
 
   const advice = answer === BAD_REQUEST ? `. ${HOST_ADVICE}` : '';
-  const before = workingPages[hashPage(page)];
-  if (before === undefined || !hasStoppedWorking(before, answer)) return { answers: true, clientError: found + advice };
+  const before = findLostStatus(page, workingPages);
+  if (before === undefined) return { answers: true, clientError: found + advice };
   const otherPage = `If the new status is right, choose another page with a label such as ${ADDRESS_LABELS.health}: /health`;
   const symptom = `${found}, but with ${before} before the release`;
   return { ...failed, symptom, reason: `${symptom}${advice}. ${otherPage}` };
 }
 
-/** A login may have hidden that a page never existed, so a 404 counts only after a real answer. */
-function hasStoppedWorking(before: number, now: number): boolean {
-  return now === BAD_REQUEST || (now === NOT_FOUND && !LOGIN_STATUSES.has(before));
+function describeStatus({ answer, isRedirected, redirectedTo }: JudgedPage): string {
+  if (redirectedTo !== undefined) return `a redirect to ${printableLine(redirectedTo)}, which gives status ${answer}`;
+  return isRedirected ? `a redirect that ends in status ${answer}` : `status ${answer}`;
 }
 
 /** Chooses the result that matters most among those for a service's hosts. */

@@ -1,4 +1,5 @@
 import type { Timestamp } from '../../base/time.ts';
+import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
@@ -11,7 +12,6 @@ import type { RequestPage } from '../model/page.ts';
 import { resultOrError } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ProbeVersion } from '../plan/record/settle.ts';
-import type { WorkingPages } from '../swarm/about.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { checkUrlsAtBalancer } from './check-urls.ts';
@@ -72,6 +72,6 @@ async function checkUrlsOnce(
   const { ingress } = (await loadSpecAndRecords(operator)).committed.deployment;
   if (ingress === undefined)
     return [...(await createSiteChecker(operator, services, { since: Infinity, workingPages })()).values()];
-  const checks = await checkUrlsAtBalancer({ operator, requestPage }, { ingress, services, workingPages });
+  const checks = await checkUrlsAtBalancer({ ...deployment, requestPage }, { ingress, services, workingPages });
   return checks.map(({ result }) => result);
 }

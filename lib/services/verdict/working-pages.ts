@@ -1,29 +1,35 @@
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
+import {
+  type AnsweredPage,
+  noteWorkingPages,
+  selectAnsweredPages,
+  type WorkingPages,
+} from '../../cluster/addresses/working-pages.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import type { IngressDeployment } from '../../spec/spec.ts';
+import type { ServicePage } from '../model/page.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
 import { hasServed } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
-import type { WorkingPages } from '../swarm/about.ts';
 import { toAddressedService } from '../swarm/addressed-service.ts';
 import { numberReleases } from '../swarm/history.ts';
 import { listCheckedPages } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
-import { type AnsweredPage, selectAnsweredPages, toWorkingPages } from './judge-page.ts';
+import type { SiteScope } from './visit/own-paths.ts';
+import { toAnsweredPage, type VisitTools, visitPage } from './visit/visit-page.ts';
 
 /** Notes in a deployment's release which checked pages work now, because those pages must still work afterwards. */
 export async function withWorkingPages(
   deployment: DeployContext,
   planned: PlannedDeployment,
 ): Promise<PlannedDeployment> {
-  const { release, plan, ingress } = planned;
+  const { release, plan } = planned;
   if (release === undefined) return planned;
   const services = plan.before.services
     .flatMap((service) => toAddressedService(service) ?? [])
     .filter(({ name }) => hasServed(plan.before, name));
-  const pages = await requestPages(deployment, services, ingress?.deployment);
-  const workingPages = { ...recallWorkingPages(planned), ...toWorkingPages(pages) };
+  const pages = await requestPages(deployment, services, planned);
+  const workingPages = noteWorkingPages(pages, recallWorkingPages(planned));
   if (Object.keys(workingPages).length === 0) return planned;
   return { ...planned, release: { ...release, about: { ...release.about, workingPages } } };
 }
@@ -38,21 +44,35 @@ function recallWorkingPages({ plan, release }: PlannedDeployment): WorkingPages 
 
 /** Requests the checked pages through the load balancer. A manager visits the services that this doesn't reach. */
 async function requestPages(
-  { operator, requestPage }: DeployContext,
+  deployment: DeployContext,
   services: readonly AddressedService[],
-  ingress: IngressDeployment | undefined,
+  { ingress, known }: PlannedDeployment,
 ): Promise<readonly AnsweredPage[]> {
-  const { addresses } = assignServiceAddresses(services, undefined, ingress?.secureHosts);
-  const requests = addresses.flatMap((address) =>
-    (ingress === undefined ? [] : listCheckedPages(address, ingress)).map(async (page) => {
-      const answer = await requestPage(page);
-      if (answer === undefined || 'refused' in answer || answer.status === undefined) return [];
-      return isBalancerAnswer(answer) ? [] : [{ ...page, ...answer, answer: answer.status, service: address.service }];
-    }),
-  );
+  const listAddresses = (some: readonly AddressedService[]) =>
+    assignServiceAddresses(some, undefined, ingress?.deployment.secureHosts).addresses;
+  const neighbours = listAddresses(known?.addressed.flatMap((service) => toAddressedService(service) ?? []) ?? []);
+  const requests = listAddresses(services).map(async (address) => {
+    const pages = ingress === undefined ? [] : listCheckedPages(address, ingress.deployment);
+    const answered = await visitInTurn(deployment, pages, { address, neighbours });
+    return answered.map((page) => ({ ...page, service: address.service }));
+  });
   const answered = (await Promise.all(requests)).flat();
   const unreached = services.filter(({ name }) => !answered.some(({ service }) => service === name));
   if (unreached.length === 0) return answered;
-  const visits = await readVisits(operator);
+  const visits = await readVisits(deployment.operator);
   return [...answered, ...unreached.flatMap(({ name }) => selectAnsweredPages(visits.get(name) ?? []))];
+}
+
+/** Visits the pages of one service. It stops at a request without an answer, so that a dead site delays no fix. */
+async function visitInTurn(tools: VisitTools, pages: readonly ServicePage[], scope: SiteScope) {
+  const answered: AnsweredPage[] = [];
+  for (const page of pages) {
+    const visit = await visitPage(tools, page, scope);
+    if (visit === undefined) break;
+    if (!('status' in visit)) continue;
+    const { status } = visit;
+    if (status === undefined) break;
+    if (!isBalancerAnswer(visit)) answered.push(toAnsweredPage(page, { ...visit, status }));
+  }
+  return answered;
 }

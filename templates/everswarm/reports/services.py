@@ -270,7 +270,8 @@ def main() -> None:
         places = {key: places_of(one, tasks.get(key, [])) for key, one in judged.items()}
         if sites in ("http", "https"):
             running = [one for one in services if places[one["ID"]]]
-            visits = visit_behind_balancer(sites, running, list(nodes.values()), deadline)
+            idle = [one for one in services if not places[one["ID"]]]
+            visits = visit_behind_balancer(sites, running, list(nodes.values()), deadline, idle)
         else:
             visits = visit_sites(list(map(int, sites.split(","))), services, places, deadline)
     ranked = [one.line(tasks.get(key, []), opt_out, visits.get(key, [])) for key, one in judged.items()]

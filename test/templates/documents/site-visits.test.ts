@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer as createPlainServer } from 'node:http';
+import { createServer as createPlainServer, type RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { it } from 'node:test';
@@ -11,11 +11,18 @@ import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { parseServiceReport } from '../../../lib/controller/observe/services.ts';
 import { StubMachine } from '../../lib/aws/machine.ts';
 import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
+import { createCertificate } from '../../support/certificate.ts';
+import { describeOutcome, hostOfCase, REDIRECT_CASES, serveRedirectCases } from '../../support/redirect-cases.ts';
 
 const AT = '2026-01-05T12:00:00Z';
 
 /** Runs the document with a service for each set of labels. `port` takes the place of 443. */
-async function visited(port: number, labels: readonly Record<string, string>[], now = Date.now(), sites = '443,80') {
+async function visited(
+  port: number | Record<number, number>,
+  labels: readonly Record<string, string>[],
+  now = Date.now(),
+  sites = '443,80',
+) {
   const services = labels.map((own, index) => {
     const Labels = Object.fromEntries(Object.entries(own).map(([name, value]) => [`everswarm.${name}`, value]));
     const Spec = { Name: `s${index}`, Labels, TaskTemplate: {}, Mode: { Replicated: { Replicas: 1 } } };
@@ -37,11 +44,12 @@ async function visited(port: number, labels: readonly Record<string, string>[], 
       */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
   );
   const asked = sites === 'https' ? 30_000 : 443;
+  const ports = typeof port === 'number' ? { [asked]: port } : port;
   const outside = [
     'import socket, time',
     `time.time = lambda: ${now / 1000}`,
     'connect = socket.create_connection',
-    `socket.create_connection = lambda to, seconds: connect((to[0], {${asked}: ${port}}[to[1]]), seconds)\n`,
+    `socket.create_connection = lambda to, seconds: connect((to[0], ${JSON.stringify(ports)}[str(to[1])]), seconds)\n`,
   ];
   const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, outside.join('\n'));
   const { stdout, stderr } = await made.run(script, { sites });
@@ -118,4 +126,68 @@ it('a manager sends the request that the load balancer would forward', async (te
     visits.map(({ url, answer, isLoop }) => `${url} ${isLoop ? 'loops' : answer}`),
     ['https://shop.test/ 200', 'https://loop.test/ loops', 'https://staging.test/ 200'],
   );
+});
+
+it('a manager follows redirects as the table of cases says', async () => {
+  await using server = await serveRedirectCases();
+  const labels = REDIRECT_CASES.flatMap(({ path = '', neighbours = [] }, index) => [
+    { host: hostOfCase(index), path },
+    // A neighbour without a published port gets no visit of its own.
+    ...neighbours.map((one) => ({ host: one.host ?? hostOfCase(index), path: one.path, port: '81' })),
+  ]);
+  const visits = await visited(server.port, labels, Date.now(), 'https');
+  assert.deepEqual(
+    REDIRECT_CASES.map(({ what }, index) => {
+      const visit = visits.find(({ host }) => host === hostOfCase(index));
+      return `${what}: ${visit && describeOutcome(visit)}`;
+    }),
+    REDIRECT_CASES.map(({ what, outcome }) => `${what}: ${outcome}`),
+  );
+});
+
+it("a manager follows redirects between the two ports of the cluster's own proxy", async (test) => {
+  const answer: RequestListener = ({ headers: { host, cookie }, url, socket }, response) => {
+    const isSecure = 'encrypted' in socket;
+    const location = `${isSecure ? 'http' : 'https'}://${host}/`;
+    if (host === 'loop.test' || isSecure) response.writeHead(301, { location, 'set-cookie': ['a=1; Secure', 'b=2'] });
+    else response.writeHead(url === '/' && cookie === 'b=2' ? 200 : 500);
+    response.end();
+  };
+  const servers = [
+    createServer(await createCertificate(['loop.test', 'plain.test'], 30), answer),
+    createPlainServer(answer),
+  ];
+  for (const server of servers) {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    test.after(() => server.close());
+  }
+  const [secure = 0, plain = 0] = servers.map((server) => (server.address() as AddressInfo).port);
+  const labels = [{ host: 'loop.test,plain.test' }];
+  assert.deepEqual((await visited({ 443: secure, 80: plain }, labels)).map(describeOutcome), ['loop', '200']);
+  assert.deepEqual((await visited(secure, labels, Date.now(), '443')).map(describeOutcome), ['301', '301']);
+});
+
+it("a manager asks a service's hosts in turn, and begins with different ones", async (test) => {
+  const asked: string[] = [];
+  let open = 0;
+  const server = createPlainServer(({ headers }, response) => {
+    asked.push(headers.host ?? '');
+    open += 1;
+    setTimeout(() => response.writeHead(open-- > 1 ? 503 : 200).end(), 10);
+  }).listen(0, '127.0.0.1');
+  test.after(() => server.close());
+  await once(server, 'listening');
+  const hosts = Array.from({ length: 20 }, (_, index) => `host${index}.test`);
+  const firstHosts = new Set<string | undefined>();
+  for (let check = 0; check < 8 && firstHosts.size < 2; check++) {
+    asked.length = 0;
+    const visits = await visited((server.address() as AddressInfo).port, [{ host: hosts.join() }], Date.now(), 'https');
+    assert.deepEqual(
+      visits.map(({ host, answer }) => [host, answer]),
+      hosts.map((host) => [host, 200]),
+    );
+    assert.ok(visits.every(({ firstAnswerMs }) => firstAnswerMs !== undefined && firstAnswerMs > 0));
+    firstHosts.add(asked[0]);
+  }
+  assert.equal(firstHosts.size, 2);
 });

@@ -2,11 +2,12 @@
  * Finds out afterwards whether a release has worked. This is needed if the command that deployed the release ended
  * without seeing the services run, for example because of `--no-wait` or Ctrl-C.
  */
+
+import type { WorkingPages } from '../../../cluster/addresses/working-pages.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
-import type { WorkingPages } from '../../swarm/about.ts';
 import {
   findStandingRelease,
   isBlindReturn,

@@ -44,9 +44,8 @@ describe('a request over HTTPS', { skip: withoutPrograms('openssl') }, () => {
   const page = { host: 'shop.example.com', path: '/', isSecure: true };
   const serve = (days: number) =>
     TlsServer.create(['example.com', '*.example.com'], days, ({ headers, url }, response) => {
-      const location = { '/': 'https://shop.example.com/', '/login': '/login', '/old': '/new' }[url ?? ''];
-      if (location === undefined) response.writeHead(headers.host === 'shop.example.com' ? 200 : 404);
-      else response.writeHead(301, { location, ...(url === '/login' && { 'set-cookie': 'a=b' }) });
+      if (url === '/login') response.writeHead(301, { location: '/form', 'set-cookie': 'a=b' });
+      else response.writeHead(headers.host === 'shop.example.com' ? 200 : 404);
       response.end();
     });
 
@@ -70,13 +69,11 @@ describe('a request over HTTPS', { skip: withoutPrograms('openssl') }, () => {
     assert.match(JSON.stringify(answer), /this computer doesn't trust who issued the certificate/);
   });
 
-  it('notices a page that redirects to itself, but not one that sets a cookie first', async () => {
+  it('returns where a redirect leads, and its cookies', async () => {
     await using server = await serve(30);
-    const isLoop = async (path: string) => {
-      const answer = await server.ask({ ...page, path });
-      return answer !== undefined && 'status' in answer && answer.isLoop === true;
-    };
-    assert.deepEqual([await isLoop('/'), await isLoop('/login'), await isLoop('/old')], [true, false, false]);
+    const answer = await server.ask({ ...page, path: '/login' });
+    assert.ok(answer !== undefined && 'status' in answer, JSON.stringify(answer));
+    assert.deepEqual([answer.status, answer.location, answer.setCookies], [301, '/form', ['a=b']]);
   });
 });
 

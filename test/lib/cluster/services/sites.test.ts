@@ -20,6 +20,17 @@ describe('a site without a load balancer', () => {
     assert.match(rest.join('\n'), /^15 back[^\n]*$/);
   });
 
+  it('is down once and back once, although each check has time for only one of its hosts', () => {
+    const visitsAt = (minute: number) =>
+      ['a.test', 'b.test'].map((host, index) => {
+        if (minute % 2 !== index) return visit('unknown', { host, unfinished: 'other-hosts' });
+        return visit(host === 'a.test' && minute < 20 ? 500 : 200, { host, isRedirected: true });
+      });
+    const [down, ...rest] = heard(35, (minute) => ({ visits: visitsAt(minute) }));
+    assert.match(down ?? '', /down: a\.test answers GET \/ with a redirect that ends in status 500/);
+    assert.match(rest.join('\n'), /^2\d back[^\n]*$/);
+  });
+
   it('is down for each kind of failure, and for nothing else', () => {
     const answers = [404, 'uncertified', 'unknown', 'refused', 'silent', 'lost', 'expired'] as const;
     const told = answers.filter((answer) => when(15, () => ({ visits: [visit(200), visit(answer)] })).length > 0);

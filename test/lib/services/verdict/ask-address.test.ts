@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { systemClock } from '../../../../lib/base/system-clock.ts';
 import type { ServiceAddress } from '../../../../lib/cluster/addresses/service-address.ts';
 import type { ServicePage } from '../../../../lib/services/model/page.ts';
 import { requestServiceUrl } from '../../../../lib/services/verdict/ask-address.ts';
@@ -15,12 +17,19 @@ describe('the check of an address', () => {
     const address = { ...common, hosts: ['a.example.com'], path: '', healthPath: '/up', ...change };
     const seen = { service: 'shop_web', urls: [], state: 'open', targets: undefined, reason: undefined } as const;
     const pages: string[] = [];
-    const requestPage = async ({ host, path }: ServicePage) => void pages.push(host + path);
-    await requestServiceUrl({ requestPage }, { address, seen }, INGRESS);
+    let open = 0;
+    const requestPage = async ({ host, path }: ServicePage) => {
+      assert.equal(++open, 1, 'a server with one worker would let a second request wait');
+      await setImmediate();
+      open -= 1;
+      pages.push(host + path);
+      return { status: 200, server: 'app' };
+    };
+    await requestServiceUrl({ requestPage, clock: systemClock }, { address, seen }, INGRESS);
     return pages;
   }
 
-  it('asks the health path of each host', async () => {
+  it('asks the health path of each host in turn', async () => {
     assert.deepEqual(await asked({ hosts: ['a.example.com', '*.b.example.com'] }), [
       'a.example.com/up',
       'any.b.example.com/up',
@@ -58,6 +67,16 @@ describe('everswarm deploy at an address', () => {
   it("succeeds if the real host gets an answer, although the server drops AWS's checks", async () => {
     const balancer = () => [route('web', { targets: targets('unhealthy', 'Target.FailedHealthChecks') })];
     assert.equal((await deploy(() => 200, { balancer })).exit, 0);
+  });
+
+  it('follows a redirect, unless it leads to a service of another stack', async () => {
+    const exitBeside = async (otherPath: string) => {
+      const balancer = () => [route('web', { targets: targets('healthy') }), route('other', { path: otherPath })];
+      const it = await createDeployWorld({ balancer });
+      it.web.answer = ({ path }) => ({ status: path === '/' ? 302 : 500, server: undefined, location: '/auth/form' });
+      return (await it.deploy()).exit;
+    };
+    assert.deepEqual([await exitBeside('/api'), await exitBeside('/auth')], [1, 0]);
   });
 
   it('waits for a server that starts, and for one whose database does', async () => {

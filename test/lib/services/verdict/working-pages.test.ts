@@ -9,15 +9,20 @@ import { withIngress } from '../../../support/ingress.ts';
 import { createCliWorld } from '../../cli/world.ts';
 import { wishing } from '../../controller/plan/disks/with-disk.ts';
 
-/** A site whose start page answers with the status in its image's tag. Its other pages work. */
-async function createSite() {
+/**
+ * A site whose start page answers with the status in its image's tag, and whose page /health works.
+ * @param landing the page to which the start page redirects, and which has the status instead
+ */
+async function createSite(landing?: string) {
   const world = new World(await createCliWorld(withIngress(wishing())), {});
   const status = () => Number(/:(\d+)/.exec(imageOf(world.swarm.servicesOf(null)[0]?.spec))?.[1]);
+  const answer = (path: string) => {
+    if (path === '/health') return { status: 200 };
+    if (landing === undefined) return { status: status() };
+    return path === '/' ? { status: 302, location: landing } : { status: status(), location: `${path}1` };
+  };
   const product: Product = (cli, words) =>
-    runCli(
-      { ...cli, requestPage: async ({ path }) => ({ status: path === '/' ? status() : 200, server: 'app' }) },
-      words,
-    );
+    runCli({ ...cli, requestPage: async ({ path }) => ({ ...answer(path), server: 'app' }) }, words);
   return async (line: string, tag?: number, more: Record<string, string> = {}) => {
     const labels = { 'everswarm.host': 'shop.example.com', ...more };
     const fields = { healthcheck: { test: ['CMD', 'check'] }, ports: ['80'], deploy: { labels } };
@@ -38,7 +43,10 @@ describe('a page that worked before a release', () => {
     [401, 400, 1],
     [404, 404, 0],
     [200, 401, 0],
-    [200, 403, 0],
+    [200, 403, 1],
+    [302, 403, 0],
+    [401, 403, 0],
+    [200, 429, 0],
   ] as const) {
     it(`${exit === 0 ? 'may' : 'must not'} go from ${before} to ${after}`, async () => {
       const run = await createSite();
@@ -50,15 +58,34 @@ describe('a page that worked before a release', () => {
     });
   }
 
-  it('fails the release again and again, until the label chooses another page', async () => {
-    const run = await createSite();
-    await run('deploy shop', 200);
-    for (let attempt = 0; attempt < 3; attempt++) {
-      const { exit, said } = await run('deploy shop', 404);
-      assert.equal(exit, 1, said);
-      assert.match(said, /404, but with 200 before the release.* everswarm\.health: \/health/s);
-    }
-    assert.equal((await run('deploy shop', 404, { 'everswarm.health': '/health' })).exit, 0);
+  for (const status of [403, 404]) {
+    it(`fails the release with ${status} again and again, until the label chooses another page`, async () => {
+      const run = await createSite();
+      await run('deploy shop', 200);
+      for (let attempt = 0; attempt < 3; attempt++) {
+        const { exit, said } = await run('deploy shop', status);
+        assert.equal(exit, 1, said);
+        assert.match(said, /40\d, but with 200 before the release.* everswarm\.health: \/health/s);
+      }
+      assert.equal((await run('deploy shop', status, { 'everswarm.health': '/health' })).exit, 0);
+    });
+  }
+
+  for (const status of [500, 403, 404]) {
+    it(`must not give ${status} behind a redirect`, async () => {
+      const run = await createSite('/login');
+      await run('deploy shop', 200);
+      const ended = await run('deploy shop --rollback', status);
+      assert.deepEqual([ended.exit, ended.status], [1, 200], ended.said);
+      assert.match(ended.said, new RegExp(`a redirect to /login, which gives status ${status}`));
+    });
+  }
+
+  it('passes with a note if its redirects never end', async () => {
+    const run = await createSite('/1');
+    const { exit, said } = await run('deploy shop', 302);
+    assert.equal(exit, 0, said);
+    assert.match(said.replace(/\s+/g, ' '), /could not check the page of shop_web, because .* more redirects than/);
   });
 
   it('keeps a rollback from returning to a release that broke the page unseen', async () => {

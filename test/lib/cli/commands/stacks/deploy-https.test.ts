@@ -72,7 +72,7 @@ describe('everswarm deploy with a certificate', () => {
 
   it('names the header first for a service that redirects each page to itself', async () => {
     const it = await createDeployWorld({ ingress: ZONE });
-    it.web.answer = () => ({ status: 301, server: undefined, isLoop: true });
+    it.web.answer = () => ({ status: 301, server: undefined, location: '/' });
     const { exit, notes } = await it.deploy();
     assert.equal(exit, 1);
     assert.match(
@@ -89,7 +89,7 @@ describe('everswarm deploy with a certificate', () => {
       it.web.answer = ({ path }) => (path === '/up' ? { status: 200, server: undefined } : page);
       return (await it.deploy()).exit;
     };
-    assert.equal(await exitWith({ status: 301, server: undefined, isLoop: true }), 1);
+    assert.equal(await exitWith({ status: 301, server: undefined, location: '/' }), 1);
     assert.equal(await exitWith({ status: 500, server: undefined }), 0);
   });
 

@@ -15,7 +15,7 @@ import { createServicesWorld, task } from '../../services-world.ts';
 const LABELLED = `services:\n  web: { image: "nginx:1", deploy: { labels: { everswarm.host: "${HOST}" } } }\n`;
 
 /** `late`: no manager answers. `older`: the cluster's document takes no parameters. */
-type Answer = SiteVisit['answer'] | 'late' | 'older';
+type Answer = SiteVisit['answer'] | 'late' | 'older' | readonly SiteVisit[];
 
 async function createWorld(
   answerAt: (seconds: number, isReleased: boolean) => Answer,
@@ -28,7 +28,7 @@ async function createWorld(
     if (answer === 'older' && sites) return { kind: 'failed', code: 'InvalidParameters', reason: '' };
     const visits =
       answer !== 'older' && sites === (cluster.committed.spec.ingress ? 'http' : '443,80')
-        ? ` ${JSON.stringify(visit(answer))}`
+        ? (typeof answer === 'object' ? answer : [visit(answer)]).map((one) => ` ${JSON.stringify(one)}`).join('')
         : '';
     const stdout = packedReport('services', id, [`shop_web replicated 1 1 0 0 5 - - -${visits}`]);
     return { kind: 'finished', exitCode: 0, stdout, stderr: '' };
@@ -68,6 +68,21 @@ describe('deploy with a host and no load balancer', () => {
 
   it('fails if the site answers with an error', async () => {
     assert.match(await deployed(() => 500), /status 500.*shop does not work at https:.*exit 1/s);
+  });
+
+  it('sees each host of a slow site, although a check has time for only one', async () => {
+    const deployedWith = (status: number) => {
+      let checks = 0;
+      return deployed(() => {
+        checks += 1;
+        return [200, 200, status].map((answer, index) => {
+          const page = { url: `https://${index}.test/`, host: `${index}.test` };
+          return checks % 3 === index ? visit(answer, page) : visit('unknown', { ...page, unfinished: 'other-hosts' });
+        });
+      });
+    };
+    assert.match(await deployedWith(200), /shop answers after.*exit 0$/s);
+    assert.match(await deployedWith(500), /for 2\.test with status 500.*exit 1$/s);
   });
 
   it('fails if the page has stopped working, but not if it never worked', async () => {

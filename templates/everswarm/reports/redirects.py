@@ -1,0 +1,87 @@
+"""Opens a page as a browser would, with its redirects and cookies.
+
+lib/services/verdict/visit/visit-page.ts does the same in the command, and both must pass
+test/support/redirect-cases.ts. Why: docs/decisions/0101-a-visit-follows-redirects.md
+"""
+
+from typing import Callable, NamedTuple, Optional, Union
+from urllib.parse import quote, urljoin, urlsplit
+
+from everswarm.reports.cookies import CookieJar
+from everswarm.swarm import Json
+
+# Enough for a loop of five pages to show its first page a third time.
+MAX_REDIRECTS = 10
+REDIRECT_STATUSES = (301, 302, 303, 307, 308)
+PORTS = {"http": 80, "https": 443}
+# The characters besides letters and digits that a browser sends as they are.
+UNQUOTED = "!#$%&'()*+,/:;=?@[\\]^|"
+
+
+class Page(NamedTuple):
+    scheme: str
+    # The path with its query.
+    target: str
+
+    def path(self) -> str:
+        return self.target.partition("?")[0]
+
+
+class Response(NamedTuple):
+    status: int
+    location: str
+    set_cookies: list[str]
+
+
+class Site(NamedTuple):
+    host: str
+    # Whether the visited service gets the request for this page at the host.
+    serves: Callable[[Page], bool]
+    # Requests a page with these cookies. Without a response, it returns the word for the visit's answer.
+    request: Callable[[Page, list[str]], Union[Response, str]]
+    # The load balancer answers each request over HTTP itself, with a redirect to the same page over HTTPS.
+    is_upgraded: bool
+
+
+def find_next_page(response: Response, page: Page, host: str) -> Optional[Page]:
+    """Returns the page to which a response redirects, unless that page is at another host or port."""
+    if response.status not in REDIRECT_STATUSES or not response.location:
+        return None
+    # A browser takes a backslash before the query for a slash.
+    before, mark, query = quote(response.location.strip(), UNQUOTED, "latin-1").partition("?")
+    try:
+        url = urlsplit(urljoin(f"{page.scheme}://{host}{page.target}", before.replace("\\", "/") + mark + query))
+        if url.scheme not in PORTS or url.hostname != host or url.port not in (None, PORTS[url.scheme]):
+            return None
+    except ValueError:
+        return None
+    # urljoin leaves ".." in an absolute URL.
+    path = urlsplit(urljoin("http://host", "/." + url.path)).path if "/." in url.path else url.path or "/"
+    return Page(url.scheme, f"{path}?{url.query}" if url.query else path)
+
+
+def follow_redirects(site: Site, page: Page) -> Json:
+    """Returns the fields of the visit that describe its last answer."""
+    cookies = CookieJar(site.host)
+    requested: list[Page] = []
+    result: Json = {}
+    while len(requested) <= MAX_REDIRECTS:
+        requested.append(page)
+        following: Optional[Page] = page._replace(scheme="https")
+        if page.scheme == "https" or not site.is_upgraded:
+            response = site.request(page, cookies.select(page.path(), page.scheme == "https"))
+            is_redirected = len(requested) > 1
+            if response == "silent" and is_redirected:
+                return {"answer": "unknown", "unfinished": "time"}
+            if isinstance(response, str):
+                return {"answer": response}
+            result = {"answer": response.status, **({"isRedirected": True} if is_redirected else {})}
+            for header in response.set_cookies:
+                cookies.store(header, page.path())
+            following = find_next_page(response, page, site.host)
+        if following is None or not site.serves(following):
+            return result
+        if requested.count(following) == 2:
+            return {**result, "isLoop": True}
+        page = following
+    return {"answer": "unknown", "unfinished": "redirects"}
