@@ -1,3 +1,4 @@
+import { noteWorkingPages, selectAnsweredPages } from '../addresses/working-pages.ts';
 import type { ClusterWithQuorum } from '../cluster.ts';
 import { machinesWithWrongNames } from '../health/tasks-network.ts';
 import { LIMITS } from '../limits.ts';
@@ -28,10 +29,12 @@ export function takeTrialBaseline(cluster: ClusterWithQuorum, seen: TrialSeen): 
     .slice(0, MAX.services);
   const listeners = [...(seen.listeners?.values() ?? [])];
   const isListening = ({ name }: PlacedService) => listeners.some((onMachine) => onMachine.get(name) === true);
+  const pages = selectAnsweredPages(working.flatMap(({ visits = [] }) => visits));
   return {
     services: listVersions(working),
     listening: listVersions(working.filter(isListening)),
     withSites: listVersions(working.filter(hasAnsweringSites)),
+    ...(pages.length > 0 && { workingPages: noteWorkingPages(pages) }),
     ...findFailedChecks(cluster, working),
     cutNetworks: findNetworksCutEverywhere(cluster, [...seen.reach.values()]).slice(0, MAX.networks),
     hadWrongNames: machinesWithWrongNames(cluster).some(({ wrong }) => wrong.lastFor >= LIMITS.names),

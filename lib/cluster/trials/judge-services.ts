@@ -4,6 +4,8 @@
  */
 
 import { hasVisitFailed } from '../addresses/site-verdict.ts';
+import { describeVisit } from '../addresses/sites.ts';
+import { findLostStatus, selectAnsweredPages } from '../addresses/working-pages.ts';
 import type { ClusterWithQuorum } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { PlacedService } from '../seen/trial-seen.ts';
@@ -27,6 +29,7 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
       symptomJudgement ??
       (isUnhealthyTarget ? describeUnhealthyTarget(evidence, service) : undefined) ??
       judgeUnreachableSite(cluster, evidence, service) ??
+      judgeLostPage(evidence, service) ??
       judgePastFailures(evidence, service) ??
       []
     );
@@ -127,6 +130,18 @@ function judgeUnreachableSite(
 ): TrialJudgement | undefined {
   const visit = findUnreachableSite(cluster, evidence, service);
   return visit && { kind: 'fails', why: `${visit.host} answered before, but now takes no connections` };
+}
+
+/**
+ * Finds a page that worked before the new AMI, and now gives a status such as 404. A proxy that has just started answers
+ * like that until it has found its routes, so this failure never rules out a slow start.
+ */
+function judgeLostPage({ baseline }: TrialEvidence, { visits = [] }: PlacedService): TrialJudgement | undefined {
+  for (const page of selectAnsweredPages(visits)) {
+    const before = findLostStatus(page, baseline.workingPages);
+    if (before !== undefined) return { kind: 'fails', why: `${describeVisit(page)}, but with ${before} before` };
+  }
+  return undefined;
 }
 
 /** Counts repeated task failures against the new AMI, even if the service works again on another machine. */

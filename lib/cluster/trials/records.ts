@@ -16,6 +16,8 @@ const BASELINE = z.object({
    * without a load balancer. @default none
    */
   withSites: z.array(z.string()).optional(),
+  /** The pages of the working services that answered (`WorkingPages`). @default none */
+  workingPages: z.record(z.string(), z.number()).optional(),
   /** The IP addresses of the managers that failed the load balancer's checks already. @default none */
   unhealthyManagers: z.array(z.string()).optional(),
   /** The working services that failed the load balancer's checks on every manager, as hashes. @default none */

@@ -58,7 +58,7 @@ export function chooseVisitor(cluster: Cluster, candidateId: string): string | u
 export function findUnreachableSite(cluster: ClusterWithQuorum, evidence: TrialEvidence, service: PlacedService) {
   const mayBeFiltered = cluster.machines.length > 1 && !areSitesPublic(cluster.committed.spec);
   if (mayBeFiltered || !evidence.baseline.withSites?.includes(service.version)) return undefined;
-  return service.visits?.find(({ answer }) => answer === 'unknown');
+  return service.visits?.find(({ answer, unfinished }) => answer === 'unknown' && unfinished === undefined);
 }
 
 function areSitesPublic(spec: ClusterSpec): boolean {

@@ -7,6 +7,7 @@ import { baselineOf, hasFailureLasted, judgeTrial } from '../../../../lib/cluste
 import { addressed, balance, route, targets } from '../../../support/balancer.ts';
 import { nodeIdOf, planInput, terminate, wholeCluster } from '../../../support/cluster.ts';
 import { withIngress } from '../../../support/ingress.ts';
+import { openTo } from '../../../support/sites.ts';
 import { W1, W2 } from '../../controller/plan/planned.ts';
 
 const WEB: PlacedService = {
@@ -64,6 +65,27 @@ describe('a machine on trial', () => {
     assert.equal(found({}, { web }), 'fails');
     assert.equal(found({ web }, { web }), 'works');
     assert.equal(found({}, { web: { ...web, version: 'two' } }), 'works');
+  });
+
+  it('fails by a page that worked before, and now gives 400, 403 or 404', () => {
+    const foundFor = (before: number, now: number) => found({ web: answering(before) }, { web: answering(now) });
+    assert.deepEqual([foundFor(200, 400), foundFor(200, 403), foundFor(200, 404)], ['fails', 'fails', 'fails']);
+    assert.deepEqual([foundFor(404, 404), foundFor(200, 401), foundFor(200, 429)], ['works', 'works', 'works']);
+    assert.equal(found({ web: answering(200) }, { web: { ...answering(404), version: 'two' } }), 'works');
+  });
+
+  it('gives a proxy that listens already time to find its routes', () => {
+    const finding = judged({ web: answering(200), listens: true }, { web: answering(404), listens: true });
+    assert.equal(finding.why, 'a.example answers GET / with status 404, but with 200 before');
+    assert.deepEqual([finding.rulesOutSlowStart, finding.isVerdictAfter(100_000)], [undefined, false]);
+  });
+
+  it("doesn't take a visit that has run out of time for a closed port", () => {
+    const foundFor = (more: object) => {
+      const visits = answering(200).visits.map((one) => ({ ...one, answer: 'unknown' as const, ...more }));
+      return found({ web: answering(200) }, { web: { visits } }, { world: openTo() });
+    };
+    assert.deepEqual([foundFor({}), foundFor({ unfinished: 'other-hosts' })], ['fails', 'works']);
   });
 
   it('fails if Swarm has moved its failing tasks elsewhere', () => {
