@@ -7,6 +7,7 @@ export const BENCHMARKS: ReadonlyMap<string, readonly [program: string, about: s
   ['deploy', ['deploy/main.ts', 'the time until a changed page answers']],
   ['domains', ['addresses/domains.ts', 'failed requests while other domains come and go']],
   ['full-disks', ['volumes/full-disks.ts', "the runbook's remedies for full disks"]],
+  ['idle', ['idle/main.ts', "the processor time that the load balancer's checks cost an idle WordPress"]],
   ['mounts', ['mounts/main.ts', 'mounted files, compared with Docker Compose']],
   ['one-machine', ['one-machine/main.ts', 'the pauses of a site on one machine']],
   ['outage', ['one-machine/outage.ts', 'the replacement of the only manager']],

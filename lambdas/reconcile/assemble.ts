@@ -107,7 +107,8 @@ export function assembleReconciler(
         list: (via, signal, sites) => listServices(runner, via, signal, sites),
         tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
         askMonitors: (seen, signal) => askMonitors(runner, seen, signal),
-        refreshTargets: (seen, signal) => access.refreshTargets(seen, signal, surroundings.askBalancer),
+        refreshTargets: (seen, signal, addresses) =>
+          access.refreshTargets(seen, signal, { addresses, ask: surroundings.askBalancer }),
         chores: [
           create.jobs(createJobChoreOptions({ ...parts, onEvents: () => sender.start() })),
           create.replicas(createReplicaChoreOptions(parts)),

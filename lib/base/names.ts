@@ -219,12 +219,21 @@ export const ADDRESS_LABELS = {
    * several.
    */
   port: 'everswarm.port',
-  /** The label with the URL path that the load balancer requests to check the service's health. */
+  /** The label with the page by which releases and alerts judge the service's site. */
   health: 'everswarm.health',
   /** `https` if the container's port speaks TLS. */
   protocol: 'everswarm.protocol',
 } as const;
 export type AddressLabel = keyof typeof ADDRESS_LABELS;
+
+/** Labels with a path that only the load balancer's check requests (docs/apps/addresses.md). */
+export const BALANCER_CHECK_LABELS = {
+  /** The path that a person has chosen. */
+  balancerCheck: 'everswarm.balancer-check',
+  /** The path that `deploy` has found in the service's own health check. */
+  derivedCheck: 'everswarm.derived-check',
+} as const;
+export type BalancerCheckLabel = keyof typeof BALANCER_CHECK_LABELS;
 
 /** Labels for a URL that only some visitors may use (docs/apps/private.md). */
 export const PRIVATE_LABELS = {

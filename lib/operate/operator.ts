@@ -23,7 +23,7 @@ import type { EventNotice } from '../cluster/swarm-events.ts';
 import { type AddressList, observeAddresses } from '../controller/observe/addresses.ts';
 import { BalancerMemory } from '../controller/observe/balancer/memory.ts';
 import { type ReaderParts, readBalancer } from '../controller/observe/balancer/reader.ts';
-import { verifyFailedChecks } from '../controller/observe/balancer/verify-failed-checks.ts';
+import { type SitesToVerify, verifyFailedChecks } from '../controller/observe/balancer/verify-failed-checks.ts';
 import { observeInfrastructure } from '../controller/observe/ec2/infrastructure.ts';
 import { probeMachines } from '../controller/observe/probe.ts';
 import type { IngressDeployment } from '../spec/spec.ts';
@@ -133,13 +133,12 @@ export function createBalancerObserver(
   return (ingress, services) => readBalancer(reader, ingress, { services });
 }
 
-/** Reads the load balancer, and tests whether visitors get through to the services that fail its checks. */
-export async function observeBalancerAsVisitor(
-  operator: Pick<Operator, 'observeBalancer' | 'askBalancer'>,
-  ingress: IngressDeployment,
-  services?: readonly string[],
-): Promise<Sighting<BalancerSeen>> {
-  const balancer = await operator.observeBalancer(ingress, services);
-  if (!balancer.seen) return balancer;
-  return { seen: true, value: await verifyFailedChecks(balancer.value, ingress, operator.askBalancer) };
+/** Tests whether visitors get through to the services that fail the load balancer's checks. */
+export async function seeBalancerAsVisitor(
+  { askBalancer }: Pick<Operator, 'askBalancer'>,
+  balancer: Sighting<BalancerSeen> | undefined,
+  { ingress, addresses }: { readonly ingress: IngressDeployment | undefined } & Pick<SitesToVerify, 'addresses'>,
+): Promise<Sighting<BalancerSeen> | undefined> {
+  if (ingress === undefined || balancer?.seen !== true) return balancer;
+  return { seen: true, value: await verifyFailedChecks(balancer.value, { ingress, addresses }, askBalancer) };
 }

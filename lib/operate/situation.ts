@@ -21,7 +21,7 @@ import type { CommittedSpec } from '../spec/spec.ts';
 import { OperateError } from './errors.ts';
 import { withImpactHolds } from './impact-holds.ts';
 import { fromTable } from './lost-table.ts';
-import { type Operator, observeBalancerAsVisitor } from './operator.ts';
+import { type Operator, seeBalancerAsVisitor } from './operator.ts';
 
 /** The current state of the cluster. The operator reads it itself, so it doesn't depend on the controller. */
 export interface ClusterSituation {
@@ -66,7 +66,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
   const { ingress } = committed.deployment;
   const [configurations, balancer, passError] = await Promise.all([
     readConfigurations(store, { committed, records }),
-    ingress && observeBalancerAsVisitor(operator, ingress),
+    ingress && operator.observeBalancer(ingress),
     readPassError(operator, status),
   ]);
   const memory = {
@@ -95,6 +95,12 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     currentPlan = plan(cluster);
   }
   refuseDeniedCaller(cluster.observation);
+  // This comes after the probes, because only a manager's answer tells the page of each site.
+  const verified = await seeBalancerAsVisitor(operator, balancer, {
+    ingress,
+    addresses: cluster.serviceAddresses?.addresses,
+  });
+  cluster = new Cluster({ ...memory, observation: { ...cluster.observation, balancer: verified }, now: cluster.now });
   currentPlan = withImpactHolds(cluster, currentPlan, status);
   const held = [
     ...currentPlan.held,

@@ -15,6 +15,7 @@ export type RemarkKind =
   | 'longStartPeriod'
   | 'keepsHostName'
   | 'earlyHealthChecks'
+  | 'derivedBalancerCheck'
   // The line in the plan of `everswarm deploy` which says that a service runs only once. The short form of the plan
   // shows this in the service's first line.
   | 'runsOnce'

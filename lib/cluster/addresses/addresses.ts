@@ -82,12 +82,12 @@ export function assignServiceAddresses(
 }
 
 function keepLastAddress(
-  { id, name, labels }: AddressedService,
+  service: AddressedService,
   route: RouteSeen | undefined,
   services: readonly AddressedService[],
 ): RequestedAddress | undefined {
-  const currentAddress = hasPrivateLabels(labels) ? undefined : readLastAddress(route, name);
-  return currentAddress === undefined || listBarredPorts(services, id).includes(currentAddress.port)
+  const currentAddress = hasPrivateLabels(service.labels) ? undefined : readLastAddress(route, service);
+  return currentAddress === undefined || listBarredPorts(services, service.id).includes(currentAddress.port)
     ? undefined
     : currentAddress;
 }

@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
+import { ADDRESS_LABELS, BALANCER_CHECK_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import type { AddressedService } from '../seen/services-seen.ts';
@@ -42,18 +42,18 @@ export function readRequestedAddress(service: AddressedService): {
     ? checkPrivateRuleLimits({ hosts: declaredHosts, path: path ?? '' }, access, report)
     : checkPublicRuleLimits(declaredHosts, path ?? '', report);
   const port = readPort(service, report);
-  const healthPath = readHealthPath(labels.health, report);
+  const checkPaths = readCheckPaths(labels, report);
   const protocol = readProtocol(labels.protocol, report);
   if (
     path === undefined ||
     port === undefined ||
-    healthPath === undefined ||
+    checkPaths === undefined ||
     protocol === undefined ||
     hosts.length === 0
   )
     return { wish: undefined, problems };
   return {
-    wish: { serviceId, service: name, hosts, path, port, healthPath, protocol, ...(access && { access }) },
+    wish: { serviceId, service: name, hosts, path, port, ...checkPaths, protocol, ...(access && { access }) },
     problems,
   };
 }
@@ -61,7 +61,7 @@ export function readRequestedAddress(service: AddressedService): {
 /** Finds the mistakes in the labels of a service behind the cluster's own proxy, where no published port is needed. */
 export function findSiteProblems(service: AddressedService): readonly AddressProblem[] {
   const { problems, report } = createReporter(service);
-  const { host, path, health } = service.labels;
+  const { host, path } = service.labels;
   if (readHosts(service.labels, report).includes(EVERY_HOST))
     report(
       ADDRESS_LABELS.host,
@@ -70,7 +70,7 @@ export function findSiteProblems(service: AddressedService): readonly AddressPro
       'the name that your proxy serves, such as shop.example.com',
     );
   readPath(path, report);
-  readHealthPath(health, report);
+  readCheckPaths(service.labels, report);
   return problems;
 }
 
@@ -82,11 +82,27 @@ function createReporter({ id: serviceId, name }: AddressedService) {
   return { problems, report };
 }
 
-function readHealthPath(label: string, report: ReportLabel): string | undefined {
-  const path = label.trim() || '/';
-  if (HEALTH_PATH.test(path) && path.length <= 1024) return path;
-  report(ADDRESS_LABELS.health, path, 'is not a path', 'a path such as /health');
-  return undefined;
+/** Whether a target group accepts a text as the path of its health check. */
+export function isHealthPath(text: string): boolean {
+  return HEALTH_PATH.test(text) && text.length <= 1024;
+}
+
+/** Reads the page for visits, and the load balancer's own path if there is one. Returns `undefined` after a mistake. */
+function readCheckPaths(
+  { health, balancerCheck = '', derivedCheck = '' }: AddressedService['labels'],
+  report: ReportLabel,
+): Pick<ServiceAddress, 'healthPath' | 'balancerCheckPath'> | undefined {
+  const page = health.trim();
+  const chosen = balancerCheck.trim();
+  const written = Object.entries({ [ADDRESS_LABELS.health]: page, [BALANCER_CHECK_LABELS.balancerCheck]: chosen });
+  const mistakes = written.filter(([, path]) => path !== '' && !isHealthPath(path));
+  for (const [label, path] of mistakes) report(label, path, 'is not a path', 'a path such as /health');
+  if (mistakes.length > 0) return undefined;
+
+  const healthPath = page || '/';
+  if (chosen !== '') return { healthPath, balancerCheckPath: chosen };
+  // Nobody has written the derived label, so a wrong value is ignored, and doesn't cost the service its URL.
+  return page === '' && isHealthPath(derivedCheck) ? { healthPath, balancerCheckPath: derivedCheck } : { healthPath };
 }
 
 function readHosts({ host, privateHost }: AddressedService['labels'], report: ReportLabel): readonly string[] {

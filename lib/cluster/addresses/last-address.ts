@@ -1,7 +1,8 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen, RuleSeen } from '../seen/balancer-seen.ts';
+import type { AddressedService } from '../seen/services-seen.ts';
 import { hasGate } from './conditions.ts';
-import { EVERY_HOST, type RequestedAddress } from './labels.ts';
+import { EVERY_HOST, isHealthPath, type RequestedAddress } from './labels.ts';
 
 /**
  * Maps each service ID to the service's target group and load balancer rule. If a service has several target groups, a
@@ -38,20 +39,37 @@ const UNKNOWN_PORT = 0;
  * Reads the URL that a service currently has from its load balancer rule and target group, in the same form as a URL
  * that labels ask for. Returns `undefined` if the service has no working public URL.
  */
-export function readLastAddress(route: RouteSeen | undefined, service: string): RequestedAddress | undefined {
+export function readLastAddress(
+  route: RouteSeen | undefined,
+  { name: service, labels }: AddressedService,
+): RequestedAddress | undefined {
   const port = route?.unread === undefined ? route && findTargetPort(route) : UNKNOWN_PORT;
   const rule = lastRuleOf(route);
   if (route === undefined || rule === undefined || port === undefined || hasGate(rule)) return undefined;
-  const { serviceId, healthPath, protocol } = route;
+  const { serviceId, protocol } = route;
   return {
     serviceId,
     service,
     hosts: rule.hosts.length === 0 ? [EVERY_HOST] : rule.hosts,
     path: readRulePath(rule),
     port,
-    healthPath,
+    ...readLastCheckPaths(route, labels),
     protocol,
   };
+}
+
+/**
+ * The target group keeps the path of its check. That path replaces a wrong `everswarm.health` as the page for visits,
+ * unless it may be a path for the load balancer alone.
+ */
+function readLastCheckPaths(
+  { healthPath }: RouteSeen,
+  { health, balancerCheck, derivedCheck }: AddressedService['labels'],
+): Pick<RequestedAddress, 'healthPath' | 'balancerCheckPath'> {
+  const labelled = health.trim() || '/';
+  const lastPage = balancerCheck === undefined && derivedCheck === undefined ? healthPath : '/';
+  const page = isHealthPath(labelled) ? labelled : lastPage;
+  return page === healthPath ? { healthPath } : { healthPath: page, balancerCheckPath: healthPath };
 }
 
 /**

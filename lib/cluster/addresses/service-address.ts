@@ -1,3 +1,5 @@
+import { SECOND } from '../../base/time.ts';
+
 /** A service's URL on the load balancer and the port behind it, read from the service's labels and ports. */
 export interface ServiceAddress {
   readonly serviceId: string;
@@ -9,7 +11,10 @@ export interface ServiceAddress {
   readonly path: string;
   /** The service's published port, which is open on every machine of the Swarm. */
   readonly port: number;
+  /** The path of the label `everswarm.health`, or `/`. `chooseCheckedPath` makes the page for visits from it. */
   readonly healthPath: string;
+  /** A path that only the load balancer's check requests, because it is cheap. @default `healthPath` */
+  readonly balancerCheckPath?: string;
   /** What the service speaks at this port. The load balancer accepts any certificate. */
   readonly protocol: 'http' | 'https';
   /** Who may use the URL if it is private. @default everybody */
@@ -43,3 +48,11 @@ export interface AddressProblem {
 export function chooseCheckedPath({ path, healthPath }: Pick<ServiceAddress, 'path' | 'healthPath'>): string {
   return healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`) ? healthPath : path;
 }
+
+/** The path for the health check of a service's target group. No visit may use it, because it can hide a dead site. */
+export function chooseBalancerCheckPath(address: Pick<ServiceAddress, 'healthPath' | 'balancerCheckPath'>): string {
+  return address.balancerCheckPath ?? address.healthPath;
+}
+
+/** How often each node of the load balancer checks each manager. A dead manager gets requests until two checks fail. */
+export const BALANCER_CHECK_INTERVAL = 5 * SECOND;

@@ -18,6 +18,7 @@ export interface RouteSeen {
   /** The ID of the Swarm service, from the target group's tag. */
   readonly serviceId: string;
   readonly targetGroupArn: string;
+  /** The path that the target group's health check requests. It need not be the page by which the site is judged. */
   readonly healthPath: string;
   /** The protocol of the requests to the targets. AWS can't change it in an existing target group. */
   readonly protocol: 'http' | 'https';

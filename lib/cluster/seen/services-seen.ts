@@ -1,4 +1,4 @@
-import type { AddressLabel, PrivateLabel } from '../../base/names.ts';
+import type { AddressLabel, BalancerCheckLabel, PrivateLabel } from '../../base/names.ts';
 import type { Timestamp } from '../../base/time.ts';
 
 /**
@@ -34,8 +34,11 @@ export interface AddressedService {
    * The service's labels for its URL. A missing label of `ADDRESS_LABELS` is `''`. So is `host` if only the containers
    * have it (in Compose, `labels` instead of `deploy.labels`). A label that is too long is replaced by its length,
    * which is invalid. A missing label of `PRIVATE_LABELS` is absent instead, because an empty one closes the URL.
+   * So is a missing label of `BALANCER_CHECK_LABELS`, which the managers of older versions never report.
    */
-  readonly labels: { readonly [K in AddressLabel]: string } & { readonly [K in PrivateLabel]?: string | undefined };
+  readonly labels: { readonly [K in AddressLabel]: string } & {
+    readonly [K in PrivateLabel | BalancerCheckLabel]?: string | undefined;
+  };
   /** The service's published TCP ports. With the mode `host`, only machines with a task answer. */
   readonly ports: readonly {
     /** The port inside the container. */

@@ -1,5 +1,6 @@
 import type { AskBalancer } from '../../aws/calls/ask-balancer.ts';
 import { type BalancerCalls, BalancerPace } from '../../aws/calls/balancer-pace.ts';
+import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
@@ -18,6 +19,12 @@ export interface BalancerReadOptions {
    */
   readonly isHurried: boolean;
   readonly signal: AbortSignal;
+}
+
+/** What the controller needs to request the page of a service that fails the load balancer's checks. */
+interface SiteRequests {
+  readonly addresses?: readonly ServiceAddress[] | undefined;
+  readonly ask?: AskBalancer | undefined;
 }
 
 /**
@@ -42,9 +49,14 @@ export class BalancerAccess {
     return readBalancer(this.#parts, ingress, options);
   }
 
-  async refreshTargets(seen: BalancerSeen, signal: AbortSignal, ask?: AskBalancer): Promise<BalancerSeen> {
+  async refreshTargets(
+    seen: BalancerSeen,
+    signal: AbortSignal,
+    { addresses, ask }: SiteRequests = {},
+  ): Promise<BalancerSeen> {
     const refreshed = await refreshTargets(this.#parts, seen, signal);
-    return this.#ingress === undefined ? refreshed : await verifyFailedChecks(refreshed, this.#ingress, ask);
+    const ingress = this.#ingress;
+    return ingress === undefined ? refreshed : await verifyFailedChecks(refreshed, { ingress, addresses }, ask);
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Store } from '../../aws/store/store.ts';
 import { awaitAtMost, type Clock } from '../../base/clock.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
+import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import { buildSiteQuestion, type SiteQuestion, updateCertificates } from '../../cluster/addresses/sites.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import type { ClusterFinding } from '../../cluster/diagnosis/finding.ts';
@@ -37,7 +38,7 @@ export interface ServiceWatchOptions {
   /** Has each machine start a test container. Machines that don't answer are missing from the result. */
   tryStarts(instanceIds: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, StartTrial>>;
   /** Reads the load balancer's targets again if their known state is too old to judge a service by. */
-  refreshTargets(seen: BalancerSeen, signal: AbortSignal): Promise<BalancerSeen>;
+  refreshTargets(seen: BalancerSeen, signal: AbortSignal, addresses?: readonly ServiceAddress[]): Promise<BalancerSeen>;
   /** Asks the machines' monitors about memory and disk space. @default no machine answers */
   askMonitors?(cluster: Cluster, signal: AbortSignal): Promise<readonly MachineFindings[]>;
   /** The background work (cron jobs, autoscaling) to start each time the services have been listed. @default none */
@@ -289,12 +290,14 @@ export class ServiceWatch {
     throw new ServicesUnknownError(reason);
   }
 
-  async #refreshBalancer({ observation: { balancer } }: Cluster): Promise<Sighting<BalancerSeen> | undefined> {
+  async #refreshBalancer(cluster: Cluster): Promise<Sighting<BalancerSeen> | undefined> {
+    const { balancer } = cluster.observation;
     if (balancer?.seen !== true) return balancer;
     const { refreshTargets } = this.#options;
+    const addresses = cluster.serviceAddresses?.addresses;
     return {
       seen: true,
-      value: await this.#readWithin(TARGETS_TIMEOUT, (signal) => refreshTargets(balancer.value, signal)),
+      value: await this.#readWithin(TARGETS_TIMEOUT, (signal) => refreshTargets(balancer.value, signal, addresses)),
     };
   }
 

@@ -90,6 +90,8 @@ const addressSchema = z.strictObject({
   privateHost: z.string().optional(),
   key: z.string().optional(),
   allow: z.string().optional(),
+  balancerCheck: z.string().optional(),
+  derivedCheck: z.string().optional(),
   /** The published ports as `<container port>:<machine port>:<mode>`, separated by spaces. */
   ports: z.string(),
 });

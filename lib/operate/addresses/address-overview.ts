@@ -71,7 +71,7 @@ export function buildAddressOverview(
     return { ...common, state: 'opening', targets: undefined, reason: explainOpening(address, balancer.value) };
   }
   const healthy = targets.filter(({ state }) => state === 'healthy').length;
-  const reason = explainUnhealthyTargets(targets, address);
+  const reason = explainUnhealthyTargets(route, address);
   return { ...common, state: 'open', targets: { healthy, all: targets.length }, reason };
 }
 
@@ -98,14 +98,15 @@ function listStayingTargets({ targets }: RouteSeen, address: ServiceAddress): re
  */
 function explainOpening(address: ServiceAddress, { routes }: BalancerSeen): string {
   const spareRoute = routes.find(({ serviceId, isSpare }) => isSpare && serviceId === address.serviceId);
-  const reason = spareRoute && explainUnhealthyTargets(listStayingTargets(spareRoute, address), address);
+  const reason = spareRoute && explainUnhealthyTargets(spareRoute, address);
   return reason ?? 'the controller has not changed the load balancer yet';
 }
 
 /** Says why a target is not healthy, or returns `undefined` if all targets are healthy. */
-function explainUnhealthyTargets(targets: readonly TargetSeen[], address: ServiceAddress): string | undefined {
+function explainUnhealthyTargets(route: RouteSeen, address: ServiceAddress): string | undefined {
+  const targets = listStayingTargets(route, address);
   const target = targets.find(({ state }) => state === 'unhealthy') ?? targets.find(({ state }) => state !== 'healthy');
-  return target && describeTargetReason(target, address);
+  return target && describeTargetReason(target, route, address);
 }
 
 type BalancerNames = Pick<IngressDeployment, 'dnsName' | 'secureHosts'>;
@@ -140,9 +141,13 @@ export function makeExampleUrl(url: string): URL {
  * Puts AWS's reason for an unhealthy target into words.
  * Source: https://docs.aws.amazon.com/elasticloadbalancing/latest/application/target-group-health-checks.html
  */
-function describeTargetReason({ state, reason = '', address: machine }: TargetSeen, address: ServiceAddress): string {
-  const { healthPath, port, protocol } = address;
-  const check = `GET ${healthPath}`;
+function describeTargetReason(
+  { state, reason = '', address: machine }: TargetSeen,
+  { healthPath }: RouteSeen,
+  { port, protocol }: ServiceAddress,
+): string {
+  // The query string is left out, because it may contain a token.
+  const check = `GET ${healthPath.split('?')[0]}`;
   switch (reason) {
     case 'Target.Timeout':
       return `${machine} doesn't answer ${check} within 4 s`;

@@ -3,7 +3,7 @@ import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { listSitePorts } from '../../cluster/addresses/sites.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { type Operator, observeBalancerAsVisitor } from '../operator.ts';
+import { type Operator, seeBalancerAsVisitor } from '../operator.ts';
 import { listWithSites } from '../services/list-with-sites.ts';
 import { buildIngressOverview, type IngressOverview } from './ingress-overview.ts';
 import { readBalancerFailure } from './refused-changes.ts';
@@ -38,7 +38,7 @@ export function beginIngressOverview(operator: Operator, cluster: Cluster): Ingr
       if (hasOwnProxy && visits) return buildSitesOverview(await visits);
       const ids = services.map(({ id }) => id);
       const [balancer, list, failure] = await Promise.all([
-        ingress && observeBalancerAsVisitor(operator, ingress, ids),
+        ingress && operator.observeBalancer(ingress, ids),
         // Without the visits, the load balancer's checks still tell enough to list the services.
         visits?.catch((error: unknown) => ({ seen: false, reason: errorMessage(error) }) as const),
         readBalancerFailure(operator),
@@ -48,7 +48,8 @@ export function beginIngressOverview(operator: Operator, cluster: Cluster): Ingr
         balancer?.seen ? balancer.value : undefined,
         ingress?.secureHosts,
       );
-      return buildIngressOverview(ingress, balancer, addresses, { list, failure });
+      const verified = await seeBalancerAsVisitor(operator, balancer, { ingress, addresses: addresses.addresses });
+      return buildIngressOverview(ingress, verified, addresses, { list, failure });
     },
     [Symbol.dispose]: () => unneeded.abort(),
   };

@@ -13,6 +13,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { DiskBackups } from '../../cluster/disks/backups.ts';
 import type { MachineDiskUse } from '../../cluster/resources/findings.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
+import type { ServiceList } from '../../cluster/seen/service-list.ts';
 import type { NetworkUse } from '../../cluster/services/network-use.ts';
 import { findMissingImages, type MissingImage } from '../../controller/observe/impact.ts';
 import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
@@ -33,6 +34,8 @@ import type { RoleUser } from './services/check-credentials.ts';
 export interface DoctorFacts {
   readonly overview: ClusterOverview;
   readonly cluster: Cluster;
+  /** A manager's list of the services, with its visits to their sites. @default no manager was asked */
+  readonly services?: Sighting<ServiceList> | undefined;
   /**
    * The Everswarm versions of the cluster and of this command. The cluster's is unknown until its controller reports.
    */
@@ -189,6 +192,7 @@ export async function gatherFacts(
   return {
     overview,
     cluster,
+    services: situation.services,
     versions: { cluster: situation.status && (situation.status.version ?? FIRST_VERSION), command: EVERSWARM_VERSION },
     answers: outcomes.flatMap(([, outcome]) => (outcome.kind === 'answered' ? [outcome.probe] : [])),
     silent: new Map(outcomes.flatMap(([id, outcome]) => (outcome.kind === 'silent' ? [[id, outcome.reason]] : []))),

@@ -28,6 +28,7 @@ import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyAgainAfterRestore, copyCommand, mountFilesWithoutDisk } from './disks/copy-steps.ts';
 import { adjustFolders, makeScratchWritable } from './disks/mounted-folders.ts';
 import { checkAmbiguousNames } from './requests/ambiguous-names.ts';
+import { derivedBalancerCheck } from './requests/balancer-check.ts';
 import { noteInheritedCheck } from './requests/inherited-check.ts';
 import { noteTaskAddressBehindProxy } from './requests/task-address.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
@@ -88,6 +89,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: boundLastTask },
   { adjust: runOnce, commands: DEPLOY },
   { check: checkScaling },
+  { adjust: keepDefault(derivedBalancerCheck), commands: DEPLOY },
   { adjust: recordEnvReading, commands: DEPLOY },
   { adjust: markPullPolicy, commands: DEPLOY },
   { adjust: passKeepaliveLabel, commands: DEPLOY },
@@ -143,6 +145,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   // No later step changes a service's tasks. So the last steps can choose how Swarm replaces the tasks
   // (`update_config`), and check whether Swarm can run them.
   { adjust: addWhenDue(safeUpdates) },
+  { adjust: addWhenDue(derivedBalancerCheck), commands: DEPLOY },
   { check: announcePause },
   { check: noteInheritedCheck, commands: DEPLOY },
   { check: noteTaskAddressBehindProxy, commands: DEPLOY },

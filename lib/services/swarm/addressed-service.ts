@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
+import { ADDRESS_LABELS, BALANCER_CHECK_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { nameOf, type Service, type ServiceSpec } from '../docker/service-spec.ts';
 
@@ -28,14 +28,14 @@ export function toAddressedService(service: Service): AddressedService | undefin
 export function addressLabels(read: (name: string) => string | undefined): AddressedService['labels'] {
   const { host, path, port, health, protocol } = ADDRESS_LABELS;
   const text = (name: string): string => read(name) ?? '';
-  const privateLabels = Object.entries(PRIVATE_LABELS).filter(([, name]) => read(name) !== undefined);
-  const access = Object.fromEntries(privateLabels.map(([field, name]) => [field, text(name)]));
+  const optionalLabels = Object.entries({ ...PRIVATE_LABELS, ...BALANCER_CHECK_LABELS });
+  const presentLabels = optionalLabels.filter(([, name]) => read(name) !== undefined);
   return {
     host: text(host),
     path: text(path),
     port: text(port),
     health: text(health),
     protocol: text(protocol),
-    ...access,
+    ...Object.fromEntries(presentLabels.map(([field, name]) => [field, text(name)])),
   };
 }

@@ -11,6 +11,9 @@ from everswarm.swarm import ADDRESS, PRIVATE_ADDRESS, Json, labels_of, seconds
 FIELDS = ("host", "path", "port", "health", "protocol")
 # `PRIVATE_LABELS`. A missing one is left out, because an empty one closes the address.
 PRIVATE_FIELDS = {"privateHost": PRIVATE_ADDRESS, "key": "everswarm.key", "allow": "everswarm.allow"}
+# `BALANCER_CHECK_LABELS`. A missing one is left out, too, so that it takes no room in the report.
+CHECK_FIELDS = {"balancerCheck": "everswarm.balancer-check", "derivedCheck": "everswarm.derived-check"}
+OPTIONAL_FIELDS = {**PRIVATE_FIELDS, **CHECK_FIELDS}
 LONGEST_VALUE_BYTES = 700
 MOST_PORTS = 8
 MOST_SERVICES = 4095
@@ -48,7 +51,7 @@ def describe(service: Json) -> Json:
         "name": service["Spec"]["Name"],
         "created": seconds(service["CreatedAt"]),
         **values,
-        **{field: shown_value(labels[name]) for field, name in PRIVATE_FIELDS.items() if name in labels},
+        **{field: shown_value(labels[name]) for field, name in OPTIONAL_FIELDS.items() if name in labels},
         "ports": shown_ports(service, values["port"]),
     }
 

@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../../../lib/base/names.ts';
+import { ADDRESS_LABELS, BALANCER_CHECK_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../../../lib/base/names.ts';
 import type { Machine } from '../machine.ts';
 import type { SwarmState } from '../swarm/log.ts';
 import type { Outcome, Script } from './document.ts';
@@ -24,6 +24,8 @@ function linesOf({ clockSkew }: Machine, state: SwarmState): readonly string[] {
       privateHost: labels[PRIVATE_LABELS.privateHost],
       key: labels[PRIVATE_LABELS.key],
       allow: labels[PRIVATE_LABELS.allow],
+      balancerCheck: labels[BALANCER_CHECK_LABELS.balancerCheck],
+      derivedCheck: labels[BALANCER_CHECK_LABELS.derivedCheck],
       ports: ports.map(({ target, published }) => `${target}:${published}:ingress `).join(''),
     }),
   );

@@ -3,6 +3,7 @@ import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { MAX_CONDITION_VALUES } from '../../../cluster/addresses/conditions.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
+import { chooseBalancerCheckPath } from '../../../cluster/addresses/service-address.ts';
 import type { BalancerTarget, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 import type { ActionOf } from '../../plan/action.ts';
@@ -51,7 +52,8 @@ async function prepareTargetGroup(
   const groupArn =
     seen?.targetGroupArn ?? (await createTargetGroup(balancer, address, committed.spec.cluster, ingress));
   if (!isInUse(seen)) await setDeregistrationDelay(balancer, groupArn);
-  if (seen !== undefined && seen.healthPath !== address.healthPath) await changeHealthPath(balancer, groupArn, address);
+  if (seen !== undefined && seen.healthPath !== chooseBalancerCheckPath(address))
+    await changeHealthPath(balancer, groupArn, address);
   await setTargets(action, groupArn, context);
   return groupArn;
 }

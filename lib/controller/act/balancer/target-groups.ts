@@ -9,7 +9,12 @@ import {
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { IncompleteAnswerError } from '../../../aws/calls/incomplete-answer.ts';
 import { TAG, TARGET_GROUP_PREFIX } from '../../../base/names.ts';
-import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
+import { SECOND } from '../../../base/time.ts';
+import {
+  BALANCER_CHECK_INTERVAL,
+  chooseBalancerCheckPath,
+  type ServiceAddress,
+} from '../../../cluster/addresses/service-address.ts';
 import type { BalancerTarget } from '../../../cluster/seen/balancer-seen.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 
@@ -21,11 +26,13 @@ export const DEREGISTRATION_DELAY = 70;
 
 const PROTOCOLS = { http: 'HTTP', https: 'HTTPS' } as const;
 
+type CheckedAddress = Pick<ServiceAddress, 'healthPath' | 'balancerCheckPath' | 'protocol'>;
+
 /** A target group's health check, for which any status below 500 is healthy. Without a protocol, AWS would use HTTP. */
-const buildHealthCheck = ({ healthPath, protocol }: Pick<ServiceAddress, 'healthPath' | 'protocol'>) => ({
-  HealthCheckProtocol: PROTOCOLS[protocol],
-  HealthCheckPath: healthPath,
-  HealthCheckIntervalSeconds: 5,
+const buildHealthCheck = (address: CheckedAddress) => ({
+  HealthCheckProtocol: PROTOCOLS[address.protocol],
+  HealthCheckPath: chooseBalancerCheckPath(address),
+  HealthCheckIntervalSeconds: BALANCER_CHECK_INTERVAL / SECOND,
   HealthCheckTimeoutSeconds: 4,
   HealthyThresholdCount: 2,
   UnhealthyThresholdCount: 2,
@@ -56,7 +63,7 @@ export function buildBalancerTags(cluster: string, serviceId: string) {
 /** Creates a service's target group, unless it exists. Returns its ARN. @throws IncompleteAnswerError */
 export async function createTargetGroup(
   client: ElasticLoadBalancingV2Client,
-  address: Pick<ServiceAddress, 'serviceId' | 'healthPath' | 'protocol'>,
+  address: CheckedAddress & Pick<ServiceAddress, 'serviceId'>,
   cluster: string,
   ingress: IngressDeployment,
 ): Promise<string> {
@@ -80,7 +87,7 @@ export async function createTargetGroup(
 export async function changeHealthPath(
   client: ElasticLoadBalancingV2Client,
   TargetGroupArn: string,
-  address: Pick<ServiceAddress, 'healthPath' | 'protocol'>,
+  address: CheckedAddress,
 ): Promise<void> {
   await client.send(new ModifyTargetGroupCommand({ TargetGroupArn, ...buildHealthCheck(address) }));
 }

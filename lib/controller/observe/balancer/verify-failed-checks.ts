@@ -1,8 +1,14 @@
 import type { AskBalancer } from '../../../aws/calls/ask-balancer.ts';
-import { chooseCheckedPath } from '../../../cluster/addresses/service-address.ts';
+import { chooseCheckedPath, type ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, hasVisitFailed, isBalancerAnswer } from '../../../cluster/addresses/site-verdict.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
+
+export interface SitesToVerify {
+  readonly ingress: IngressDeployment;
+  /** The services' URLs. Only they tell the page of a site, because a target group may check a cheaper path. */
+  readonly addresses: readonly ServiceAddress[] | undefined;
+}
 
 /**
  * For each service that fails all checks of the load balancer, finds out whether a request with the real host still
@@ -10,12 +16,12 @@ import type { IngressDeployment } from '../../../spec/spec.ts';
  */
 export async function verifyFailedChecks(
   seen: BalancerSeen,
-  ingress: IngressDeployment,
+  sites: SitesToVerify,
   ask: AskBalancer | undefined,
 ): Promise<BalancerSeen> {
   if (ask === undefined) return seen;
   const verify = async (route: RouteSeen): Promise<RouteSeen> => {
-    const request = failsEveryCheck(route) ? createVisitorRequest(route, ingress) : undefined;
+    const request = failsEveryCheck(route) ? createVisitorRequest(route, sites) : undefined;
     const reply = request && (await ask(request));
     if (reply === undefined || reply.answer === 'unknown') return route;
     if (hasVisitFailed(reply)) return { ...route, servesVisitors: false };
@@ -25,12 +31,11 @@ export async function verifyFailedChecks(
   return { ...seen, routes: await Promise.all(seen.routes.map(verify)) };
 }
 
-function createVisitorRequest(
-  { rule, healthPath }: RouteSeen,
-  { dnsName, secureHosts, redirects = [] }: IngressDeployment,
-) {
+function createVisitorRequest({ serviceId, rule }: RouteSeen, { ingress, addresses }: SitesToVerify) {
+  const { dnsName, secureHosts, redirects = [] } = ingress;
+  const healthPath = addresses?.find((address) => address.serviceId === serviceId)?.healthPath;
   const host = rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
-  if (host === undefined) return undefined;
+  if (host === undefined || healthPath === undefined) return undefined;
   const path = rule?.paths.find((one) => !one.endsWith('*')) ?? '';
   const scheme = secureHosts === undefined ? 'http' : 'https';
   return { url: `${scheme}://${dnsName}${chooseCheckedPath({ path, healthPath })}`, host: host.replace('*', 'any') };

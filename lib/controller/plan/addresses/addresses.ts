@@ -5,7 +5,7 @@ import {
   haveSameHostsAndPaths,
 } from '../../../cluster/addresses/conditions.ts';
 import { findTargetPort, routesByService } from '../../../cluster/addresses/last-address.ts';
-import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
+import { chooseBalancerCheckPath, type ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
@@ -258,5 +258,5 @@ function whyRuleMustChange(
   if (!haveSameConditions(serving.rule, buildRuleConditions(address))) return 'the service now admits others';
   if (former !== undefined && wanted?.isSpare !== true) return `the service now speaks ${address.protocol}`;
   if (former?.keepsRequests === false) return `it is ready for requests over ${address.protocol}`;
-  return wanted?.healthPath === address.healthPath ? undefined : 'the path of its health check changed';
+  return wanted?.healthPath === chooseBalancerCheckPath(address) ? undefined : 'the path of its health check changed';
 }

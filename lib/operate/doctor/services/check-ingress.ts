@@ -7,6 +7,7 @@ import { formatDnsRecord, listMissingRecords } from '../../addresses/dns-records
 import { answersInWords, describeAddressProblem, listSilentAddresses } from '../../addresses/in-words.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
+import { noteCostlyChecks } from './costly-checks.ts';
 
 const SEE = 'See `everswarm docs an-address-does-not-answer`.';
 const SEE_PROXY = 'Read the logs of the service and its proxy. See `everswarm docs one-machine`.';
@@ -69,6 +70,7 @@ export function checkServiceUrls(facts: DoctorFacts): CheckResult {
       ...problems.map((problem) =>
         finding('warning', `${problem.service}: ${describeAddressProblem(problem)}`, `Use ${problem.remedy}.`),
       ),
+      ...noteCostlyChecks(facts),
     ],
   };
 }

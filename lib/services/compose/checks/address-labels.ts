@@ -1,8 +1,11 @@
-import { ADDRESS_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../../base/names.ts';
+import { ADDRESS_LABELS, BALANCER_CHECK_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../labels.ts';
 import { fieldAt, fieldsOf, type Tree, type TreeFields } from '../values/tree.ts';
 
-export const ADDRESS_LABEL_NAMES: readonly string[] = Object.values({ ...ADDRESS_LABELS, ...PRIVATE_LABELS });
+export const ADDRESS_LABEL_NAMES: readonly string[] = [
+  ...Object.values({ ...ADDRESS_LABELS, ...PRIVATE_LABELS }),
+  BALANCER_CHECK_LABELS.balancerCheck,
+];
 
 /** Returns the labels below `deploy.labels` that give a service a URL. Labels of its containers don't count. */
 export function addressLabelsOf(service: Tree | undefined): ReadonlyMap<string, Tree> {

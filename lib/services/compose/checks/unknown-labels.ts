@@ -5,6 +5,7 @@
 
 import {
   ADDRESS_LABELS,
+  BALANCER_CHECK_LABELS,
   JOB_LABELS,
   KEEPALIVE_LABEL,
   NOTIFY_LABEL,
@@ -28,6 +29,7 @@ const KNOWN_NAMES: readonly string[] = [
   ...Object.values(JOB_LABELS),
   ...Object.values(REPLICA_LABELS),
   ...Object.values(SERVICE_LABELS).map(({ key }) => key),
+  BALANCER_CHECK_LABELS.balancerCheck,
   KEEPALIVE_LABEL.key,
   NOTIFY_LABEL.key,
   RELEASE_LABEL,
@@ -38,7 +40,7 @@ const KNOWN_NAMES: readonly string[] = [
 
 /** Everswarm writes these labels itself. Some of them are in the output of `everswarm config`, which people deploy. */
 const GENERATED =
-  /^everswarm\.((mount|copied|disk|replicas\.at-home|rolled-back)(\.|$)|(copies|file|part|versioned|env-file|entrypoint|project|variables|translated|job|once|runs|lock|restored|stopped-(at|for))$)/;
+  /^everswarm\.((mount|copied|disk|replicas\.at-home|rolled-back)(\.|$)|(copies|file|part|versioned|env-file|entrypoint|project|variables|translated|derived-check|job|once|runs|lock|restored|stopped-(at|for))$)/;
 
 export interface UnknownLabel {
   readonly label: string;

@@ -2,6 +2,7 @@
 
 import {
   ADDRESS_LABELS,
+  BALANCER_CHECK_LABELS,
   JOB_LABELS,
   KEEPALIVE_LABEL,
   NOTIFY_LABEL,
@@ -38,6 +39,7 @@ import { withAvoidedMachines } from '../updates/avoid-full-machines.ts';
 const CHOSEN_LABELS: ReadonlySet<string> = new Set([
   ...[ADDRESS_LABELS, JOB_LABELS, REPLICA_LABELS].flatMap((labels) => Object.values(labels)),
   PRIVATE_LABELS.privateHost,
+  BALANCER_CHECK_LABELS.balancerCheck,
   KEEPALIVE_LABEL.key,
   NOTIFY_LABEL.key,
   ROLE_LABEL,
