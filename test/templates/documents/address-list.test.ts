@@ -56,6 +56,14 @@ describe("a manager's list of addresses", () => {
     assert.deepEqual([host, privateHost, key, allow], ['', 'a.example.com', '', undefined]);
   });
 
+  it("has the paths for the load balancer's check", async () => {
+    await using made = await manager([
+      listed('web', { 'everswarm.host': '*', 'everswarm.balancer-check': '/a', 'everswarm.derived-check': '/b' }),
+    ]);
+    const { balancerCheck, derivedCheck } = (await listOf(made)).addressed?.[0]?.labels ?? assert.fail();
+    assert.deepEqual([balancerCheck, derivedCheck], ['/a', '/b']);
+  });
+
   it('has the services with a host, with labels and ports', async () => {
     const services = [
       listed('web', { 'everswarm.host': 'web.example.com', 'everswarm.path': '/api', 'everswarm.port': '80' }),

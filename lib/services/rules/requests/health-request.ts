@@ -93,16 +93,17 @@ function readClientArguments(words: readonly string[], client: ClientOptions): R
   const urls: string[] = [];
   const rest = [...words];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (!word.startsWith('-')) urls.push(word);
-    if (!word.startsWith('-') || client.switches.has(word)) continue;
     const [option, attached] = splitOption(word);
-    if (client.withValue.has(option)) {
-      const value = attached || rest.shift();
-      if (METHOD_OPTIONS.has(option) && value !== 'GET' && value !== 'HEAD') return undefined;
-    } else if (client.switches.has(option) && !word.startsWith('--')) rest.unshift(`-${attached}`);
-    else return undefined;
+    if (!word.startsWith('-')) urls.push(word);
+    else if (client.switches.has(word)) continue;
+    else if (client.switches.has(option) && !word.startsWith('--')) rest.unshift(`-${attached}`);
+    else if (!client.withValue.has(option) || isOtherMethod(option, attached || rest.shift())) return undefined;
   }
   return urls;
+}
+
+function isOtherMethod(option: string, value: string | undefined): boolean {
+  return METHOD_OPTIONS.has(option) && value !== 'GET' && value !== 'HEAD';
 }
 
 /** Splits `--timeout=3` and `-T3` into the option and its value, and `-fsS` into `-f` and the further letters. */

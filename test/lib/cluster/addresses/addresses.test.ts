@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { assignServiceAddresses } from '../../../../lib/cluster/addresses/addresses.ts';
 import { buildRuleConditions, MAX_RULE_VALUES } from '../../../../lib/cluster/addresses/conditions.ts';
+import { chooseBalancerCheckPath, chooseCheckedPath } from '../../../../lib/cluster/addresses/service-address.ts';
 import type { BalancerSeen } from '../../../../lib/cluster/seen/balancer-seen.ts';
 import type { AddressedService } from '../../../../lib/cluster/seen/services-seen.ts';
 import { addressed, anyAddressed, anyBalancer, route, targets } from '../../../support/balancer.ts';
@@ -200,5 +201,34 @@ describe('for any services, even with garbage in their labels,', () => {
         assert.equal(named.size, services.length);
       }),
     );
+  });
+});
+
+describe("the path of the load balancer's check", () => {
+  /** The paths for the load balancer and for visits. */
+  function pathsOf(labels: Partial<AddressedService['labels']>, seen?: BalancerSeen) {
+    const [address = assert.fail()] = assignServiceAddresses([addressed('web', labels)], seen, undefined).addresses;
+    return [chooseBalancerCheckPath(address), chooseCheckedPath(address)];
+  }
+
+  it('comes from its own label, everswarm.health or the health check, and leaves visits their page', () => {
+    assert.deepEqual(pathsOf({ balancerCheck: ' /a ', health: '/b', derivedCheck: '/c' }), ['/a', '/b']);
+    assert.deepEqual(pathsOf({ balancerCheck: '/a' }), ['/a', '/']);
+    assert.deepEqual(pathsOf({ balancerCheck: '', health: '/b', derivedCheck: '/c' }), ['/b', '/b']);
+    assert.deepEqual(pathsOf({ health: '/', derivedCheck: '/c' }), ['/', '/']);
+    assert.deepEqual(pathsOf({ derivedCheck: '/c' }), ['/c', '/']);
+    assert.deepEqual(pathsOf({ derivedCheck: 'c' }), ['/', '/']);
+  });
+
+  it('must be a path', () => {
+    assert.deepEqual(problemOf({ balancerCheck: 'up' }), ['web everswarm.balancer-check: up']);
+  });
+
+  it("stays during a mistake in the labels, and doesn't become the page for visits", () => {
+    const seen = { routes: [{ ...route('web', { targets: targets() }), healthPath: '/up' }], foreignPriorities: [] };
+    assert.deepEqual(pathsOf({ host: 'shop', derivedCheck: '/up' }, seen), ['/up', '/']);
+    assert.deepEqual(pathsOf({ balancerCheck: 'a b', health: '/shop' }, seen), ['/up', '/shop']);
+    assert.deepEqual(pathsOf({ balancerCheck: '/up', health: 'a b' }, seen), ['/up', '/']);
+    assert.deepEqual(pathsOf({ health: 'a b' }, seen), ['/up', '/up']);
   });
 });

@@ -7,6 +7,7 @@ import { type AskBalancer, askBalancer, type BalancerReply } from '../../../../l
 import { assignServiceAddresses } from '../../../../lib/cluster/addresses/addresses.ts';
 import { isCutOffByBalancer, isSiteDown } from '../../../../lib/cluster/addresses/site-verdict.ts';
 import type { SiteVisit } from '../../../../lib/cluster/seen/service-list.ts';
+import type { AddressedService } from '../../../../lib/cluster/seen/services-seen.ts';
 import { verifyFailedChecks } from '../../../../lib/controller/observe/balancer/verify-failed-checks.ts';
 import { answersInWords } from '../../../../lib/operate/addresses/in-words.ts';
 import { buildIngressOverview } from '../../../../lib/operate/addresses/ingress-overview.ts';
@@ -20,6 +21,9 @@ function balancerWith(check: string, path = '') {
   const targets = [{ address: '10.42.0.10', port: 30_000, state, reason: `Target.${check}` }] as const;
   return { routes: [route('web', { targets, path })], foreignPriorities: [] };
 }
+
+const addressesOf = (labels: Partial<AddressedService['labels']>) =>
+  assignServiceAddresses([addressed('web', labels)], undefined, undefined).addresses;
 
 const fromBalancer = (answer: number): BalancerReply => ({ answer, server: 'awselb/2.0' });
 
@@ -41,7 +45,11 @@ describe('a site behind the load balancer', () => {
   for (const [what, check, through, answer, isDown] of ROWS) {
     it(`is ${isDown ? 'down' : 'up'} for alerts and for status if it ${what}`, async () => {
       const ask: AskBalancer = async () => through ?? assert.fail('a passed check needs no request');
-      const value = await verifyFailedChecks(balancerWith(check), INGRESS, ask);
+      const value = await verifyFailedChecks(
+        balancerWith(check),
+        { ingress: INGRESS, addresses: addressesOf({}) },
+        ask,
+      );
       const visits = [visit(answer, { isBehindBalancer: true })];
       assert.equal(isSiteDown(visits, isCutOffByBalancer(value.routes[0] ?? assert.fail(), visits)), isDown);
 
@@ -62,7 +70,30 @@ describe('a site behind the load balancer', () => {
     await once(server, 'listening');
     const ingress = { ...INGRESS, dnsName: `127.0.0.1:${(server.address() as AddressInfo).port}` };
     const serves = async (path: string) =>
-      (await verifyFailedChecks(balancerWith('Timeout', path), ingress, askBalancer)).routes[0]?.servesVisitors;
+      (
+        await verifyFailedChecks(
+          balancerWith('Timeout', path),
+          { ingress, addresses: addressesOf({ path }) },
+          askBalancer,
+        )
+      ).routes[0]?.servesVisitors;
     assert.deepEqual([await serves('/api'), await serves('/other')], [true, false]);
+  });
+
+  it("is requested at its page, and never at the load balancer's own path", async () => {
+    const seen = balancerWith('Timeout');
+    const balancer = { ...seen, routes: seen.routes.map((one) => ({ ...one, healthPath: '/up' })) };
+    const requested: string[] = [];
+    const ask: AskBalancer = async ({ url }) => {
+      requested.push(new URL(url).pathname);
+      return { answer: 200 };
+    };
+    for (const addresses of [
+      addressesOf({ derivedCheck: '/up' }),
+      addressesOf({ balancerCheck: '/up', health: '/shop' }),
+      undefined,
+    ])
+      await verifyFailedChecks(balancer, { ingress: INGRESS, addresses }, ask);
+    assert.deepEqual(requested, ['/', '/shop']);
   });
 });

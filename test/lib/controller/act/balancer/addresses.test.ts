@@ -83,6 +83,15 @@ describe('the address of a service', () => {
     ]);
   });
 
+  it("checks the load balancer's own path, from the start and after a change", async () => {
+    const stage = await addressStage();
+    await stage.act(open({ address: { ...WEB, balancerCheckPath: '/up' } }));
+    const [seen] = (await stage.look()).routes;
+    assert.equal(seen?.healthPath, '/up');
+    await stage.act(open({ address: { ...WEB, healthPath: '/up', balancerCheckPath: '/ping' }, seen }));
+    assert.equal((await stage.look()).routes[0]?.healthPath, '/ping');
+  });
+
   it('begins only with the targets that it should have', async () => {
     const stage = await addressStage();
     const { rule } = await opened(stage);

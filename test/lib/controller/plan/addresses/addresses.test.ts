@@ -32,13 +32,25 @@ describe('a service with an address', () => {
 
   it('gets a new rule if its host, path or health check changes', () => {
     const seen = route('web', { targets: targets() });
-    for (const labels of [{ host: 'a.example.com' }, { path: '/api' }, { health: '/up' }]) {
+    for (const labels of [
+      { host: 'a.example.com' },
+      { path: '/api' },
+      { health: '/up' },
+      { balancerCheck: '/up' },
+      { derivedCheck: '/up' },
+    ]) {
       const { actions } = planned(balanced([addressed('web', labels)], [seen]));
       assert.deepEqual(kinds(actions), ['openAddress']);
       assert.equal(ofKind(actions, 'openAddress')[0]?.priority, seen.rule?.priority);
     }
     const cut = { ...seen, rule: undefined };
     assert.deepEqual(kinds(planned(balanced([web], [cut])).actions), ['openAddress'], 'after a crash');
+  });
+
+  it("needs nothing once the target group checks the load balancer's own path", () => {
+    const seen = { ...route('web', { targets: targets() }), healthPath: '/up' };
+    const service = addressed('web', { balancerCheck: '/up', health: '/shop' });
+    assert.deepEqual(planned(balanced([service], [seen])).actions, []);
   });
 
   it('keeps it while a mistake is in its labels', () => {
