@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { AskBalancer } from '../../../../lib/aws/calls/ask-balancer.ts';
 import type { BalancerSeen } from '../../../../lib/cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../../../lib/cluster/seen/observation.ts';
 import type { AddressedService } from '../../../../lib/cluster/seen/services-seen.ts';
-import { addressed, route } from '../../../support/balancer.ts';
+import { addressed, route, targets } from '../../../support/balancer.ts';
 import { NOW } from '../../../support/cluster-spec.ts';
 import { INGRESS, withIngress } from '../../../support/ingress.ts';
 import { report } from '../../../support/services.ts';
+import { visit } from '../../../support/sites.ts';
+import { LISTED } from '../listed-services.ts';
 import type { OperateWorld } from '../world.ts';
 import { expect, findings, healthyCluster } from './findings.ts';
 
@@ -125,5 +128,42 @@ describe('everswarm doctor, about several domains', () => {
       all.map(({ what }) => what.split(' ')[0]),
       ['browsers', 'client.io:', 'unused.io:'],
     );
+  });
+});
+
+describe("everswarm doctor, about the load balancer's checks", () => {
+  /** The target group checks this path, and a manager's visits to `/` took these times. */
+  const checking = (healthPath: string, ...durations: readonly (number | undefined)[]) => ({
+    before(world: OperateWorld) {
+      withRoutes({ ...route('web', { targets: targets() }), healthPath }).before(world);
+      const visits = durations.map((firstAnswerMs) => JSON.stringify(visit(200, { firstAnswerMs })));
+      world.services.push([LISTED.healthy('web'), ...visits].join(' '));
+    },
+  });
+
+  it('notes how often they request a slow page, and names the label', async () => {
+    const text = /^web: .* request \/ about 155,520 times a day, .* took 200 ms → .*everswarm\.balancer-check/;
+    await expect('ingress note', text, clusterWith(addressed('web')), checking('/', 200));
+  });
+
+  it('says nothing if they have another path, or the page is fast once or was not timed', async () => {
+    for (const options of [checking('/up', 200), checking('/', 200, 3), checking('/', undefined)])
+      assert.deepEqual(await findings(clusterWith(addressed('web')), options), []);
+  });
+
+  it("verifies their failure with a request for the site's page", async () => {
+    const requested: string[] = [];
+    const failed = { ...TARGET, state: 'unhealthy', reason: 'Target.ResponseCodeMismatch' } as const;
+    const found = await findings(clusterWith(addressed('web', { derivedCheck: '/up' })), {
+      before(world) {
+        withRoutes({ ...route('web', { targets: [failed] }), healthPath: '/up' }).before(world);
+        const askBalancer: AskBalancer = async ({ url }) => {
+          requested.push(new URL(url).pathname);
+          return { answer: 200 };
+        };
+        Object.assign(world.operator, { askBalancer });
+      },
+    });
+    assert.deepEqual([requested, found], [['/'], []]);
   });
 });
