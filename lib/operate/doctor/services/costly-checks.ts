@@ -11,7 +11,7 @@ import type { Finding } from '../finding.ts';
 const SLOW_PAGE: Milliseconds = 50;
 
 const REMEDY =
-  `Give the checks a cheap path, such as a small file, with the label \`${BALANCER_CHECK_LABELS.balancerCheck}: /up\`. ` +
+  `Give the checks a cheap path, such as a small file, with the label ${BALANCER_CHECK_LABELS.balancerCheck}. ` +
   'Releases and alerts still request the page. See `everswarm docs addresses`.';
 
 /** Notes the services whose slow page is requested by every check of the load balancer. */
@@ -29,7 +29,8 @@ export function noteCostlyChecks({ cluster, services }: Pick<DoctorFacts, 'clust
     const checks = (nodes * managers * (DAY / BALANCER_CHECK_INTERVAL)).toLocaleString('en-US');
     // The query string is left out, because it may contain a token.
     const [page] = route.healthPath.split('?');
-    const what = `${name}: the load balancer's checks request ${page} about ${checks} times a day, and that page took ${duration} ms`;
+    const load = `the load balancer's checks request ${page} about ${checks} times a day`;
+    const what = `${name}: ${load}, and that page took ${duration} ms`;
     return [{ check: 'ingress', severity: 'note', what, remedy: REMEDY }];
   });
 }
