@@ -55,8 +55,9 @@ export function parseServiceReport(
   });
 }
 
-function mayBeDown({ isWatched, running, wanted, failures, visits }: ListedService): boolean {
-  return visits !== undefined || (isWatched && (running < wanted || failures.length > 0));
+function mayBeDown({ isWatched, running, wanted, failures, visits, isBetweenRounds }: ListedService): boolean {
+  const isSuspect = running < wanted || failures.length > 0 || isBetweenRounds === true;
+  return visits !== undefined || (isWatched && isSuspect);
 }
 
 /**
@@ -86,6 +87,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
     isStarting: flags.includes('s'),
     isWatched: !flags.includes('q'),
     ...(flags.includes('a') && { repeats: true }),
+    ...(flags.includes('b') && { isBetweenRounds: true }),
     ...(flags.includes('h') && { mayBeUnhealthy: true }),
     ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('x') && { isAbandoned: true }),

@@ -1,7 +1,8 @@
 """Finds out whether a task exited with 0 because Docker stopped it after failed health checks.
 
 Most servers exit with 0 on SIGTERM, and Swarm then records only `complete`. The container knows more, but a manager
-can inspect only the containers of its own machine.
+can inspect only the containers of its own machine. For other machines, the check's settings say how long a task lives
+if it never passes the check.
 """
 
 import time
@@ -10,6 +11,7 @@ from everswarm.engine import read_engine, seconds_until
 from everswarm.swarm import Json
 
 DEFAULT_RETRIES = 3
+DEFAULT_INTERVAL = 30
 # Seconds for all containers together, because the list of services matters more.
 TIMEOUT = 1
 
@@ -17,6 +19,32 @@ TIMEOUT = 1
 def declares_check(task: Json) -> bool:
     check = (task["Spec"].get("ContainerSpec") or {}).get("Healthcheck")
     return bool(check and check.get("Test") != ["NONE"])
+
+
+def check_settings(task: Json) -> tuple[float, float, int]:
+    """Returns the start period and the interval in seconds, and the retries, of a task that declares a check."""
+    check = task["Spec"]["ContainerSpec"]["Healthcheck"]
+    interval = check.get("Interval", 0) / 10**9 or DEFAULT_INTERVAL
+    return check.get("StartPeriod", 0) / 10**9, interval, check.get("Retries") or DEFAULT_RETRIES
+
+
+def could_fail_check(task: Json, duration: int) -> bool:
+    """Whether Docker had the time to stop the task. Without a declared interval, the image may have a shorter one."""
+    if not declares_check(task):
+        return False
+    _, interval, retries = check_settings(task)
+    return not task["Spec"]["ContainerSpec"]["Healthcheck"].get("Interval") or duration >= (retries - 1) * interval
+
+
+def fits_failed_start(task: Json, duration: int) -> bool:
+    """Whether the task ended about when Docker stops a task that has never passed its check."""
+    start_period, interval, retries = check_settings(task)
+    return abs(duration - start_period - retries * interval) < max(interval / 2, 10)
+
+
+def overdue_after(task: Json, duration: int) -> float:
+    """Returns the seconds after which a successor that is still starting suggests that this task never was healthy."""
+    return duration * (2 / 3 if fits_failed_start(task, duration) else 5 / 6)
 
 
 def was_unhealthy(container: Json) -> bool:

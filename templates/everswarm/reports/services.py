@@ -12,7 +12,7 @@ from everswarm.engine import read_engine
 from everswarm.interrupted import has_server_port, interrupted_tasks, is_meant_to_end
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
-from everswarm.reports.health_checks import declares_check, judge_completed_tasks
+from everswarm.reports.health_checks import could_fail_check, fits_failed_start, judge_completed_tasks, overdue_after
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
@@ -59,6 +59,10 @@ class Service:
         policy = self.listed["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
         return int(policy.get("Delay", 5 * 10**9)) // 10**9
 
+    def duration(self, task: Json) -> int:
+        """The seconds for which the container of an ended task ran. Swarm creates a task before its restart delay."""
+        return lifetime(task) - self.delay()
+
     def is_up(self, task: Json) -> bool:
         """A new leader lists nodes as unknown until it hears from them."""
         return self.nodes.get(task.get("NodeID", ""), {}).get("Status", {}).get("State") in ("ready", "unknown")
@@ -75,7 +79,9 @@ class Service:
         return self.unhealthy.get(task.get("ID", ""), False)
 
     def may_have_been_unhealthy(self, task: Json) -> bool:
-        return state(task) == "complete" and self.unhealthy.get(task.get("ID", ""), declares_check(task))
+        if state(task) != "complete":
+            return False
+        return self.unhealthy.get(task.get("ID", ""), could_fail_check(task, self.duration(task)))
 
     def is_stopped_server(self, task: Json) -> bool:
         """A server exits with 0 when it is stopped, which doesn't mean that its work is done."""
@@ -84,7 +90,7 @@ class Service:
 
     def failures(self, slot: list[Json]) -> list[Json]:
         def is_brief(task: Json) -> bool:
-            return lifetime(task) - self.delay() < BRIEF and self.delay() < BRIEF
+            return self.duration(task) < BRIEF and self.delay() < BRIEF
 
         return [
             task for index, task in enumerate(slot)
@@ -108,10 +114,38 @@ class Service:
         """True also while Swarm waits to start the next round of a task that has done its work."""
         if state(slot[0]) == "complete":
             return not self.is_abandoned(slot)
-        if len(slot) < 2 or state(slot[0]) in ENDED or state(slot[1]) != "complete" or slot[1] in self.failures(slot):
+        if not self.follows_round(slot):
             return False
+        if self.works_in_rounds(slot) and state(slot[0]) == "starting" and self.is_up(slot[0]):
+            return not self.is_overdue(slot)
         is_waiting = self.now - seconds(slot[0]["CreatedAt"]) <= self.delay() + BRIEF
-        return is_waiting and (self.delay() >= BRIEF or self.repeats(slot))
+        return is_waiting and (self.delay() >= BRIEF or self.works_in_rounds(slot))
+
+    def follows_round(self, slot: list[Json]) -> bool:
+        """Whether the slot's current task follows a task that has exited with 0, and is not known to have failed."""
+        if len(slot) < 2 or state(slot[0]) in ENDED:
+            return False
+        return state(slot[1]) == "complete" and slot[1] not in self.failures(slot)
+
+    def works_in_rounds(self, slot: list[Json]) -> bool:
+        """Whether the slot's tasks seem to end by themselves, like those of a worker with a time limit."""
+        if has_server_port(self.listed) and not is_meant_to_end(self.listed):
+            return False
+        # A single exit after more than a minute proves nothing, because a reboot ends a database in the same way.
+        return self.delay() >= BRIEF or self.has_exited(slot, 1 if lifetime(slot[1]) < 2 * BRIEF else 2)
+
+    def is_overdue(self, slot: list[Json]) -> bool:
+        """Whether the slot's task has been starting for about as long as the task before it has lived."""
+        previous, duration = slot[1], self.duration(slot[1])
+        limit = overdue_after(previous, duration) if self.may_have_been_unhealthy(previous) else duration + BRIEF
+        return self.now - seconds(slot[0]["UpdatedAt"]) > limit
+
+    def may_never_be_healthy(self, slot: list[Json], running: int) -> bool:
+        """Whether a slot that waits for its next round would look the same if its tasks never passed their check."""
+        if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1]):
+            return False
+        # Of many healthy replicas, some replica is nearly always between two rounds.
+        return running == 0 or fits_failed_start(slot[1], self.duration(slot[1]))
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
@@ -171,21 +205,26 @@ class Service:
         recent = [[task for task in self.failures(slot) if age(task) < FORGOTTEN][:3] for slot in slots]
         return max(filter(None, recent), key=rank, default=[])
 
-    def has_just_exited(self, slot: list[Json], times: int) -> bool:
-        """Whether so many tasks in a row have exited with 0 after a short run, and the next has followed at once."""
-        if len(slot) <= times or state(slot[0]) in ENDED or self.delay() >= BRIEF:
+    def has_exited(self, slot: list[Json], times: int) -> bool:
+        """Whether so many tasks in a row have exited with 0, and Swarm has replaced each of them at once."""
+        if len(slot) <= times or state(slot[0]) in ENDED:
             return False
-        are_restarted = all(state(slot[at]) == "complete" and was_restarted(slot, at) for at in range(1, times + 1))
-        return are_restarted and max(lifetime(slot[1]), self.now - seconds(slot[1]["UpdatedAt"])) < FORGOTTEN
+        return all(state(slot[at]) == "complete" and was_restarted(slot, at) for at in range(1, times + 1))
+
+    def has_just_exited(self, slot: list[Json], times: int) -> bool:
+        """Whether so many tasks in a row have exited with 0 after a short run, and the next has started at once."""
+        if not self.has_exited(slot, times) or self.delay() >= BRIEF:
+            return False
+        return max(lifetime(slot[1]), self.now - seconds(slot[1]["UpdatedAt"])) < FORGOTTEN
 
     def keeps_failing_checks(self, slot: list[Json]) -> bool:
-        return self.has_just_exited(slot, 2) and self.may_have_been_unhealthy(slot[1])
+        """For a slot that lacks its task: whether failed health checks are the likely cause."""
+        if not self.has_exited(slot, 2) or not self.may_have_been_unhealthy(slot[1]):
+            return False
+        return state(slot[0]) == "starting" if self.works_in_rounds(slot) else self.has_just_exited(slot, 2)
 
     def repeats(self, slot: list[Json]) -> bool:
-        """A single exit after more than a minute proves nothing, because a reboot ends a database in the same way."""
-        if not self.has_just_exited(slot, 1) or self.is_stopped_server(slot[1]):
-            return False
-        return lifetime(slot[1]) < 2 * BRIEF or self.has_just_exited(slot, 2)
+        return self.has_just_exited(slot, 1) and self.works_in_rounds(slot) and not self.is_stopped_server(slot[1])
 
     def lacks_address(self, task: Json) -> bool:
         is_wanted = task["DesiredState"] in ("ready", "running", "complete")
@@ -214,6 +253,7 @@ class Service:
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
             "h": any(map(self.may_have_been_unhealthy, failures[:1])) or any(map(self.keeps_failing_checks, lacking)),
+            "b": any(self.may_never_be_healthy(slot, running) for slot in idle if self.is_done(slot)),
             "n": lacks_address,
             "x": any(map(self.is_abandoned, lacking)),
             "w": self.was_just_whole(slots),
@@ -228,7 +268,7 @@ class Service:
             "".join(flag for flag, is_set in flags.items() if is_set), ages, end,
             *starts, *map(json_line, visits),
         ]
-        is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
+        is_suspect = not flags["q"] and (running < wanted or len(failures) > 0 or flags["b"])
         has_address = ADDRESS in labels or PRIVATE_ADDRESS in labels
         is_needed = has_address or flags["j"] or flags["r"] or flags["a"] or len(starts) > 0
         urgency = 0 if is_suspect or visits else 1 if is_needed else 2

@@ -176,9 +176,21 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [exits(0, [600, 2], local('sick'))] },
     { wanted: 1, isAbandoned: true },
   ],
-  'may-be-unhealthy-on-another-machine': [
-    { hasCheck: true, tasks: [exits(0, [200, 101]), exits(0, [101, 2]), waits(2)] },
+  'may-be-an-unhealthy-site-on-another-machine': [
+    {
+      hasCheck: true,
+      spec: { Labels: { 'everswarm.host': '*' } },
+      tasks: [exits(0, [200, 101]), exits(0, [101, 2]), waits(2)],
+    },
     { wanted: 1, isStarting: false, mayBeUnhealthy: true },
+  ],
+  'has-a-health-check-and-is-between-two-rounds': [
+    { hasCheck: true, tasks: [exits(0, [200, 101]), exits(0, [101, 2]), waits(2)] },
+    { wanted: 0, done: 1, isBetweenRounds: true },
+  ],
+  'finds-no-machine-for-its-next-round': [
+    { hasCheck: true, tasks: [exits(0, [260, 160]), exits(0, [160, 60]), waits(60)] },
+    { wanted: 1, unplaced: 1 },
   ],
   'runs-each-hour': [
     { delay: 3600, tasks: [exits(0, [902, 900]), waits(900)] },
