@@ -29,7 +29,9 @@ export interface TrialJudgement extends TrialFinding {
 /** The services that worked before the new AMI, have had no release since, and should run now. */
 export function servicesOnTrial({ baseline, services }: TrialEvidence): readonly PlacedService[] {
   const worked = new Set(baseline.services);
-  return services.filter(({ version, wanted }) => worked.has(version) && wanted > 0);
+  return services.filter(
+    ({ version, wanted, isBetweenRounds }) => worked.has(version) && (wanted > 0 || isBetweenRounds),
+  );
 }
 
 /** How many tasks have failed on the machine with the new AMI, of those services that have no running task there. */

@@ -31,6 +31,7 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
       judgeUnreachableSite(cluster, evidence, service) ??
       judgeLostPage(evidence, service) ??
       judgePastFailures(evidence, service) ??
+      judgeNextRound(service) ??
       []
     );
   });
@@ -142,6 +143,12 @@ function judgeLostPage({ baseline }: TrialEvidence, { visits = [] }: PlacedServi
     if (before !== undefined) return { kind: 'fails', why: `${describeVisit(page)}, but with ${before} before` };
   }
   return undefined;
+}
+
+/** A service that is only ever seen between two rounds may never pass its health check, so it hasn't worked yet. */
+function judgeNextRound({ name, running, isBetweenRounds }: PlacedService): TrialJudgement | undefined {
+  if (!isBetweenRounds || running > 0) return undefined;
+  return { kind: 'starting', why: `${name} worked before, but now its task has not passed the health check yet` };
 }
 
 /** Counts repeated task failures against the new AMI, even if the service works again on another machine. */

@@ -67,6 +67,12 @@ describe('a machine on trial', () => {
     assert.equal(found({}, { web: { ...web, version: 'two' } }), 'works');
   });
 
+  it('does not pass while a service that exits with 0 has no healthy task', () => {
+    const waiting = { isBetweenRounds: true, done: 1 } as const;
+    assert.equal(found({}, { web: { ...waiting, wanted: 0, running: 0 } }), 'starting');
+    assert.equal(found({}, { web: waiting }), 'works');
+  });
+
   it('fails by a page that worked before, and now gives 400, 403 or 404', () => {
     const foundFor = (before: number, now: number) => found({ web: answering(before) }, { web: answering(now) });
     assert.deepEqual([foundFor(200, 400), foundFor(200, 403), foundFor(200, 404)], ['fails', 'fails', 'fails']);
