@@ -12,7 +12,13 @@ import {
   type SymptomaticService,
 } from './judgement.ts';
 import type { WatchedService } from './records.ts';
-import { describeCrashLoop, findCrashLoop, findServiceSymptom, isCrashLoopOver } from './symptoms.ts';
+import {
+  describeCrashLoop,
+  findContinuingSymptom,
+  findCrashLoop,
+  findServiceSymptom,
+  isCrashLoopOver,
+} from './symptoms.ts';
 import { judgeEarlySlowLoop, judgeUnreportedFailure } from './unreported-failure.ts';
 
 /**
@@ -109,11 +115,8 @@ function judgeService(
   const symptom = findServiceSymptom(hasLoopEnded ? { ...service, failures: [] } : service, isUrlDead);
   if (symptom !== undefined) return judgeSymptom(before, { service, symptom }, check);
 
-  // A manager sees only late in each task's life that the task never becomes healthy. That trouble continues through
-  // the early part of the next task's life, until a check finds the task running.
-  if (service.isBetweenRounds && before?.kind === 'tasks' && before.cause === 'unhealthy') {
-    return judgeSymptom(before, { service, symptom: { kind: 'tasks', cause: 'unhealthy', why: before.why } }, check);
-  }
+  const continuing = findContinuingSymptom(service, before);
+  if (continuing !== undefined) return judgeSymptom(before, { service, symptom: continuing }, check);
 
   if (service.wanted === 0) {
     return judgeRecovery(before, service.done > 0 ? 'it has finished' : 'it has no replicas', check.now);

@@ -8,6 +8,7 @@ import type { ListedService, SiteVisit } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
 import type { ServiceCause } from './causes.ts';
 import { NO_IP_ADDRESS } from './network-use.ts';
+import type { WatchedService } from './records.ts';
 
 /** What is wrong with a service right now. The symptom may still end by itself. */
 export interface ServiceSymptom {
@@ -84,6 +85,18 @@ export function findServiceSymptom(service: ListedService, isUrlDead: boolean | 
   return isUrlDead === true
     ? { kind: 'address', cause: 'no-answer', why: 'its URL has no healthy target in the load balancer' }
     : undefined;
+}
+
+/**
+ * A manager sees only late in each task's life that the task never becomes healthy. That symptom continues through the
+ * early part of the next task's life, until a check finds the task running.
+ */
+export function findContinuingSymptom(
+  { isBetweenRounds }: ListedService,
+  before: Pick<WatchedService, 'kind' | 'cause' | 'why'> | undefined,
+): ServiceSymptom | undefined {
+  const continues = isBetweenRounds && before?.kind === 'tasks' && before.cause === 'unhealthy';
+  return continues ? { kind: 'tasks', cause: 'unhealthy', why: before.why } : undefined;
 }
 
 function describeMissingTasks(service: ListedService): ServiceSymptom {

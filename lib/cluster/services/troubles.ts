@@ -8,6 +8,7 @@ import type { WatchedService } from './records.ts';
 import {
   type AddressFacts,
   createDeadUrlCheck,
+  findContinuingSymptom,
   findServiceSymptom,
   type ServiceSymptom,
   withMachineNames,
@@ -79,7 +80,9 @@ export function listServiceHealth(
     .map((service) => ({
       ...service,
       trouble: troubles.get(service.name),
-      symptom: findServiceSymptom(service, hasDeadAddress(service.name, service.visits)),
+      symptom:
+        findServiceSymptom(service, hasDeadAddress(service.name, service.visits)) ??
+        findContinuingSymptom(service, troubles.get(service.name)),
     }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
 }

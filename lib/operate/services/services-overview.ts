@@ -245,10 +245,11 @@ function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefin
 }
 
 function judgeWithoutSymptom(state: ServiceHealth): Pick<Verdict, 'condition' | 'why' | 'since' | 'next'> {
-  const { repeats, trouble, wanted, follows, done } = state;
+  const { repeats, trouble, wanted, follows, done, isBetweenRounds } = state;
   if (repeats && trouble === undefined) return { condition: 'repeating', ...NO_TROUBLE, why: REPEATS };
   if (wanted !== 0) return { condition: trouble ? 'recovering' : 'healthy', ...NO_TROUBLE };
   if (follows === 'clock') return { condition: 'scheduled', ...NO_TROUBLE };
+  if (isBetweenRounds) return { condition: 'starting', ...NO_TROUBLE, why: 'its next task is starting' };
   return { condition: done > 0 ? 'done' : 'stopped', ...NO_TROUBLE };
 }
 

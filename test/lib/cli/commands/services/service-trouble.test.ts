@@ -137,6 +137,16 @@ describe('everswarm status with services', () => {
     );
   });
 
+  it('shows a worker between two rounds as starting, unless it has been reported as never healthy', async () => {
+    const listed = ['worker replicated 0 0 1 0 5000 b - -'];
+    const shown = async (watched: readonly WatchedService[]) =>
+      (await (await clusterWith(listed, watched)).run('status')).out.join('\n');
+    assert.match(await shown([]), /services {2}1 starting/);
+    const why = '0 of 1 task runs';
+    const trouble = { name: 'worker', kind: 'tasks', cause: 'unhealthy', why, since: NOW - HOUR, toldAt: NOW } as const;
+    assert.match(await shown([trouble]), /worker {2}down for 60 min: 0 of 1 task runs/);
+  });
+
   it('excuses a start for ten minutes', async () => {
     const title = async (seconds: number) =>
       titleOf((await (await clusterWith([LISTED.starting('web', seconds)])).run('status')).out);
