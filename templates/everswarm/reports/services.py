@@ -17,6 +17,8 @@ from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING,
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
 BRIEF = 30
+# Seconds. A restart delay of this length is a schedule, and not a wait after a failure.
+LONG_PAUSE = 300
 # Seconds after which a failure says nothing about the present.
 FORGOTTEN = 1800
 # Seconds. Swarm gives a task its IP addresses at once, if there are any.
@@ -144,8 +146,12 @@ class Service:
         """Whether a slot that waits for its next round would look the same if its tasks never passed their check."""
         if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1]):
             return False
+        fits_check = fits_failed_start(slot[1], self.duration(slot[1]))
+        # A pause on purpose must not count as a start, because an AMI fails its trial if a start takes too long.
+        if self.delay() >= BRIEF and state(slot[0]) != "starting":
+            return fits_check and self.delay() < LONG_PAUSE
         # Of many healthy replicas, some replica is nearly always between two rounds.
-        return running == 0 or fits_failed_start(slot[1], self.duration(slot[1]))
+        return running == 0 or fits_check
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""

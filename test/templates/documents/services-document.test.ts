@@ -192,6 +192,14 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { hasCheck: true, tasks: [exits(0, [260, 160]), exits(0, [160, 60]), waits(60)] },
     { wanted: 1, unplaced: 1 },
   ],
+  'has-a-health-check-and-pauses-for-an-hour': [
+    { hasCheck: true, delay: 3600, tasks: [exits(0, [4590, 900]), waits(900)] },
+    { wanted: 0, done: 1 },
+  ],
+  'has-a-health-check-and-pauses-for-two-minutes': [
+    { hasCheck: true, delay: 120, tasks: [exits(0, [220, 60]), waits(60)] },
+    { wanted: 0, done: 1 },
+  ],
   'runs-each-hour': [
     { delay: 3600, tasks: [exits(0, [902, 900]), waits(900)] },
     { wanted: 0, done: 1 },
@@ -229,6 +237,13 @@ describe("a manager's list of services", () => {
       'has-seeded-again',
       'works-in-rounds',
     ]);
+  });
+
+  it('suspects no failed health check in a service that pauses between its rounds', () => {
+    assert.deepEqual(
+      services.flatMap(({ name, isBetweenRounds }) => (isBetweenRounds ? [name] : [])),
+      ['has-a-health-check-and-is-between-two-rounds'],
+    );
   });
 
   it('says only of one that it was whole just now', () => {
