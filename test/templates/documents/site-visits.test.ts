@@ -16,7 +16,10 @@ import { describeOutcome, hostOfCase, REDIRECT_CASES, serveRedirectCases } from 
 
 const AT = '2026-01-05T12:00:00Z';
 
-/** Runs the document with a service for each set of labels. `port` takes the place of 443. */
+/**
+ * Runs the document with a service for each set of labels. A service with the label `idle` has no task. `port` takes the
+ * place of 443.
+ */
 async function visited(
   port: number | Record<number, number>,
   labels: readonly Record<string, string>[],
@@ -29,7 +32,8 @@ async function visited(
     const Ports = [{ Protocol: 'tcp', PublishMode: 'ingress', TargetPort: 80, PublishedPort: 30_000 }];
     return { ID: Spec.Name, UpdatedAt: AT, Spec, Endpoint: { Ports } };
   });
-  const tasks = services.map(({ ID }) => ({
+  const running = services.filter(({ Spec }) => !('everswarm.idle' in Spec.Labels));
+  const tasks = running.map(({ ID }) => ({
     ...{ ServiceID: ID, Version: { Index: 1 }, Spec: {}, CreatedAt: AT, UpdatedAt: AT, Slot: 1, NodeID: 'n' },
     ...{ DesiredState: 'running', Status: { State: 'running' } },
   }));
@@ -143,6 +147,15 @@ it('a manager follows redirects as the table of cases says', async () => {
     }),
     REDIRECT_CASES.map(({ what, outcome }) => `${what}: ${outcome}`),
   );
+});
+
+it('a manager follows no redirect to the path of a service that has no task', async (test) => {
+  const server = createPlainServer((_, response) => response.writeHead(302, { location: '/auth/form' }).end());
+  test.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const labels: Record<string, string>[] = [{ host: 'shop.test' }, { host: 'shop.test', path: '/auth', idle: '' }];
+  const visits = await visited((server.address() as AddressInfo).port, labels, Date.now(), 'https');
+  assert.deepEqual(visits.map(describeOutcome), ['302']);
 });
 
 it("a manager follows redirects between the two ports of the cluster's own proxy", async (test) => {
