@@ -114,7 +114,7 @@ export const REDIRECT_CASES: readonly RedirectCase[] = [
   },
   {
     what: 'cookies with a future or a wrong date',
-    site: expecting('a=1; b=2; old=1', ['a=1; Expires=Fri, 01 Jan 2100 00:00:00 GMT', 'b=2; Expires=never']),
+    site: expecting('a=1; b=2; old=1', ['a=1; Expires=Fri, 01 Jan 2100 00:00:00 GMT', 'b=2; Expires=0']),
     outcome: '200',
   },
   {

@@ -21,6 +21,14 @@ export function hadTurn({ unfinished }: SiteVisit): boolean {
   return unfinished !== 'other-hosts';
 }
 
+/**
+ * Whether the requested page has redirected, and only a later page is unknown. That ends an earlier failure of the
+ * requested page, but not a failure behind its redirect.
+ */
+export function isUnknownBehindRedirect({ answer, firstAnswerMs }: SiteVisit): boolean {
+  return answer === 'unknown' && firstAnswerMs !== undefined;
+}
+
 /** Says whether any of these visits has failed, or returns `undefined` if that is unknown. */
 export function hasDeadSite(visits: readonly SiteVisit[]): boolean | undefined {
   if (visits.some(hasVisitFailed)) return true;

@@ -1,6 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
-import { hadTurn, isSiteDown } from '../addresses/site-verdict.ts';
+import { hadTurn, isSiteDown, isUnknownBehindRedirect } from '../addresses/site-verdict.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import {
   ALERT_TIMES,
@@ -56,12 +56,12 @@ export function judgeServices(before: readonly WatchedService[], check: Services
   const down = chooseServicesForEvent(notYetDown, check.now);
   const back = chooseServicesForEvent(alreadyDown, check.now);
 
-  const markNotified = ({ watched: { name, kind, cause, why, host, since } }: ServiceJudgement): WatchedService => ({
+  const markNotified = ({ watched: { name, kind, cause, why, visit, since } }: ServiceJudgement): WatchedService => ({
     name,
     kind,
     cause,
     why,
-    ...(host !== undefined && { host }),
+    ...(visit !== undefined && { visit }),
     since,
     toldAt: check.now,
   });
@@ -121,14 +121,21 @@ function judgeService(
   if (service.wanted === 0) {
     return judgeRecovery(before, service.done > 0 ? 'it has finished' : 'it has no replicas', check.now);
   }
-  const isFailedHostUnasked = service.visits?.some((visit) => visit.host === before?.host && !hadTurn(visit));
-  if (before?.kind === 'address' && (isUrlDead === undefined || isFailedHostUnasked)) return keepUnchanged(before);
+  if (before?.kind === 'address' && mayStillBeDown(before, service, check)) return keepUnchanged(before);
   if (before?.toldAt !== undefined) return judgeWorkingAgain(before, service, check.now);
   // The service has no problem at this moment, but its recent task failures still count as a crash loop. Each
   // deployment gives a crashing service a new task, which works for a moment.
   if (findCrashLoop(service).length > 0)
     return judgeUnreportedFailure(before, { service, symptom: describeCrashLoop(service) }, check);
   return judgeEarlySlowLoop(service, check.now);
+}
+
+/** True if nothing fails now, but this check has not seen the part of the site that failed before. */
+function mayStillBeDown({ visit: failed }: WatchedService, service: ListedService, check: ServicesCheck): boolean {
+  const { name, visits = [] } = service;
+  if (visits.some((visit) => visit.host === failed?.host && !hadTurn(visit))) return true;
+  const relevant = failed?.isRedirected ? visits : visits.filter((visit) => !isUnknownBehindRedirect(visit));
+  return isSiteDown(relevant, check.hasDeadAddress(name, service.visits && relevant)) === undefined;
 }
 
 /**

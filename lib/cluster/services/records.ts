@@ -19,8 +19,8 @@ const WATCHED_SERVICE = z.object({
    * The service's problem as a clause, such as `0 of 2 tasks run`. It never contains text from containers or machines.
    */
   why: z.string(),
-  /** The host whose visit has failed. @default the problem is not that of one host */
-  host: z.string().optional(),
+  /** The host whose visit has failed, and whether behind a redirect. @default the problem is not that of one host */
+  visit: z.object({ host: z.string(), isRedirected: z.boolean() }).optional(),
   /** When the controller first saw the service fail, or when the crash loop began. */
   since: time,
   /**

@@ -18,8 +18,8 @@ export interface ServiceSymptom {
    * The service's problem as a clause, such as `0 of 2 tasks run`. It never contains text from containers or machines.
    */
   readonly why: string;
-  /** The host whose visit has failed. @default the problem is not that of one host */
-  readonly host?: string;
+  /** The visit that has failed. @default the problem is not that of one host */
+  readonly visit?: NonNullable<WatchedService['visit']>;
 }
 
 /** Task failures that are further apart than this don't belong to one crash loop. */
@@ -80,8 +80,7 @@ export function findServiceSymptom(service: ListedService, isUrlDead: boolean | 
   if (isLooping && (running >= wanted || !isCrashLoopOver(service))) return describeCrashLoop(service);
   if (running < wanted) return describeMissingTasks(service);
   const visit = service.visits?.find(hasVisitFailed);
-  if (visit !== undefined)
-    return { kind: 'address', cause: findVisitCause(visit), why: describeVisit(visit), host: visit.host };
+  if (visit !== undefined) return describeFailedVisit(visit);
   return isUrlDead === true
     ? { kind: 'address', cause: 'no-answer', why: 'its URL has no healthy target in the load balancer' }
     : undefined;
@@ -97,6 +96,11 @@ export function findContinuingSymptom(
 ): ServiceSymptom | undefined {
   const continues = isBetweenRounds && before?.kind === 'tasks' && before.cause === 'unhealthy';
   return continues ? { kind: 'tasks', cause: 'unhealthy', why: before.why } : undefined;
+}
+
+function describeFailedVisit(failed: SiteVisit): ServiceSymptom {
+  const visit = { host: failed.host, isRedirected: failed.isRedirected === true };
+  return { kind: 'address', cause: findVisitCause(failed), why: describeVisit(failed), visit };
 }
 
 function describeMissingTasks(service: ListedService): ServiceSymptom {

@@ -1,5 +1,5 @@
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
-import { hadTurn, hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
+import { hadTurn, hasVisitFailed, isUnknownBehindRedirect } from '../../cluster/addresses/site-verdict.ts';
 import { listSitePorts } from '../../cluster/addresses/sites.ts';
 import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -41,6 +41,8 @@ interface SiteReading {
    * responded to the manager's request, whether with success or with an error.
    */
   readonly timeout?: Milliseconds;
+  /** True if the requested pages answer, and only a page behind a redirect fails or is unknown. @default false */
+  readonly isBehindRedirect?: boolean;
 }
 
 /**
@@ -50,17 +52,23 @@ interface SiteReading {
 export function createSiteChecker(operator: Operator, services: readonly AddressedService[], release: CheckedRelease) {
   const { clock } = operator;
   const began = clock.monotonic();
-  const failures = new Set<string>();
+  const failures = new Map<string, SiteReading>();
+  const recoveredAt = new Map<string, number>();
   const lastVisits = new Map<string, SiteVisit>();
   let knownCluster: Cluster | undefined;
-  const judge = (id: string, { address, timeout }: SiteReading): FollowedAddress => {
-    // Normally, a release stops waiting for a URL that can't be checked within `timeout`. That doesn't apply if the URL
-    // has failed an earlier check, because the release could then succeed merely because the failure can no longer be
-    // seen.
-    if (address.state === 'unknown' && failures.has(id)) return address;
-    if (address.isChecked && !address.answers) failures.add(id);
+  const judge = (id: string, reading: SiteReading): FollowedAddress => {
+    const { address, timeout = Infinity } = reading;
+    const failure = failures.get(id);
+    if (address.state === 'unknown' && failure !== undefined) {
+      // Normally, a release stops waiting for a URL that can't be checked within `timeout`. That doesn't apply if the URL
+      // has failed an earlier check, because the release could then succeed merely because the failure can no longer be
+      // seen.
+      if (failure.isBehindRedirect || !reading.isBehindRedirect) return address;
+      recoveredAt.set(id, clock.monotonic());
+    }
+    if (address.isChecked && !address.answers) failures.set(id, reading);
     else failures.delete(id);
-    return clock.monotonic() - began >= (timeout ?? Infinity) ? { ...address, isExcused: true } : address;
+    return clock.monotonic() - (recoveredAt.get(id) ?? began) >= timeout ? { ...address, isExcused: true } : address;
   };
   return async (): Promise<ReadonlyMap<string, FollowedAddress>> => {
     const cluster = knownCluster ?? (await readMachines(operator));
@@ -105,13 +113,24 @@ function readSite(
   if (visits === undefined) return { address: { ...unknown, reason: CLUSTER_TOO_OLD }, timeout: 0 };
   const seen = buildSiteOverview(name, visits);
   const page = judgeVisitedPages(visits, workingPages);
-  if (page?.answers === false) return { address: { ...seen, state: 'open', isChecked: true, ...page } };
+  const isBehindRedirect = visits.every(hasPassedFirstPage) && visits.some(hasLeftFirstPage);
+  if (page?.answers === false)
+    return { address: { ...seen, state: 'open', isChecked: true, ...page }, isBehindRedirect };
   if (seen.state === 'open')
     return { address: { ...seen, isChecked: true, ...page, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
-  if (seen.state === 'unknown') return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy };
+  if (seen.state === 'unknown')
+    return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy, isBehindRedirect };
   const target = cluster.committed.deployment.publicAddresses?.join(' or ') ?? 'its machine';
   const reason = `${seen.reason}. The proxy can get one once DNS leads to ${target}`;
   return { address: { ...seen, ...UNCHECKED, reason }, timeout: createdAt >= since ? TIMEOUTS.firstCertificate : 0 };
+}
+
+function hasLeftFirstPage(visit: SiteVisit): boolean {
+  return visit.isRedirected === true || isUnknownBehindRedirect(visit);
+}
+
+function hasPassedFirstPage(visit: SiteVisit): boolean {
+  return hasLeftFirstPage(visit) || (typeof visit.answer === 'number' && !hasVisitFailed(visit));
 }
 
 function judgeFailedVisit(failed: SiteVisit | undefined): Pick<FollowedAddress, 'answers' | 'isStuck' | 'isDown'> {

@@ -4,7 +4,7 @@ import http.client
 import socket
 import ssl
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple, Union
 
 from everswarm.reports.certificate import covers, validity_of
@@ -45,8 +45,8 @@ class Client:
     host: str
     # By the scheme of the page.
     destinations: dict[str, Destination]
-    # The fields of the visit that the requests find on their way: `certificate` and `firstAnswerMs`.
-    findings: Json = field(default_factory=dict)
+    # Gets `certificate` and `firstAnswerMs` at once, because the deadline may come before the visit's last answer.
+    visit: Json
 
     def request(self, page: Page, cookies: list[str]) -> Union[Response, str]:
         """Without a response, returns the word for the visit's answer."""
@@ -80,7 +80,7 @@ class Client:
         stream.sendall("\r\n".join([*head, "Connection: close", "", ""]).encode("latin-1"))
         with http.client.HTTPResponse(stream) as answer:
             answer.begin()
-            self.findings.setdefault("firstAnswerMs", round((time.monotonic() - began) * 1000))
+            self.visit.setdefault("firstAnswerMs", round((time.monotonic() - began) * 1000))
             return Response(answer.status, answer.headers.get("Location", ""), answer.headers.get_all("Set-Cookie", []))
 
     def send_securely(self, stream: socket.socket, page: Page, cookies: list[str]) -> Union[Response, str]:
@@ -103,5 +103,5 @@ class Client:
             if not covers(certificate, self.host):
                 return "uncertified"
             start, end = validity_of(certificate)
-            self.findings["certificate"] = {"startsAt": start * 1000, "endsAt": end * 1000}
+            self.visit["certificate"] = {"startsAt": start * 1000, "endsAt": end * 1000}
             return "expired" if end < time.time() else self.send(secure, page, cookies)

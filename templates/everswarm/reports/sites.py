@@ -163,11 +163,11 @@ def visit_in_turn(visits: list[Json], route: Route) -> None:
         visit["unfinished"] = "time" if visit is visits[start] else "other-hosts"
     for visit in visits[start:] + visits[:start]:
         host = visit["host"].replace("*", "any")
-        client = Client(host, route.destinations)
+        client = Client(host, route.destinations, visit)
         site = Site(host, partial(route.serves, host), client.request, route.is_upgraded)
         result = follow_redirects(site, Page(visit["url"].partition(":")[0], visit["path"]))
         # One update, because the report may copy the visit at any moment.
-        visit.update({"unfinished": None, **client.findings, **result})
+        visit.update({"unfinished": None, **result})
 
 
 def make_visits(visits: Json, routes: dict[str, Route], deadline: float) -> Json:

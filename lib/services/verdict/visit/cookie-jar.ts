@@ -52,5 +52,7 @@ function splitPair(text: string): readonly [name: string, value: string] {
 function hasExpired(attributes: ReadonlyMap<string, string>, now: Timestamp): boolean {
   const maxAge = attributes.get('max-age') ?? '';
   if (/^-?\d+$/.test(maxAge)) return Number(maxAge) <= 0;
-  return Date.parse(attributes.get('expires') ?? '') <= now;
+  const date = attributes.get('expires') ?? '';
+  // A browser ignores a date without a time of day, while `Date.parse` takes even `0` for a year.
+  return date.includes(':') && Date.parse(date) <= now;
 }

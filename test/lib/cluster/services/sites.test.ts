@@ -31,6 +31,12 @@ describe('a site without a load balancer', () => {
     assert.match(rest.join('\n'), /^2\d back[^\n]*$/);
   });
 
+  it('is back although its login is too slow for a visit, unless that login has failed', () => {
+    const slow = visit('unknown', { unfinished: 'time', firstAnswerMs: 5 });
+    const eventsAfter = (failed: SiteVisit) => heard(20, (minute) => ({ visits: [minute < 5 ? failed : slow] })).length;
+    assert.deepEqual([eventsAfter(visit(502)), eventsAfter(visit(500, { isRedirected: true }))], [2, 1]);
+  });
+
   it('is down for each kind of failure, and for nothing else', () => {
     const answers = [404, 'uncertified', 'unknown', 'refused', 'silent', 'lost', 'expired'] as const;
     const told = answers.filter((answer) => when(15, () => ({ visits: [visit(200), visit(answer)] })).length > 0);

@@ -85,6 +85,13 @@ describe('deploy with a host and no load balancer', () => {
     assert.match(await deployedWith(500), /for 2\.test with status 500.*exit 1$/s);
   });
 
+  it('passes with a note if the login is too slow for a visit, unless that login has failed', async () => {
+    const slow = visit('unknown', { unfinished: 'time', firstAnswerMs: 5 });
+    const deployedAfter = (failed: SiteVisit) => deployed((seconds) => [seconds < 30 ? failed : slow]);
+    assert.match(await deployedAfter(visit(502)), /could not check .* the time ran out.*exit 0$/s);
+    assert.match(await deployedAfter(visit(502, { isRedirected: true })), /exit 3$/);
+  });
+
   it('fails if the page has stopped working, but not if it never worked', async () => {
     assert.match(await deployed((_, isReleased) => (isReleased ? 404 : 200)), /404, but with 200 before.*exit 1/s);
     assert.match(await deployed(() => 404), /exit 0$/);
