@@ -96,6 +96,7 @@ export type AmiFlaw =
   | 'drops-vxlan'
   | 'closes-ports'
   | 'breaks-sites'
+  | 'refuses-old-api'
   | 'hangs-boot'
   | 'breaks-docker'
   | 'ignores-user-data';

@@ -24,6 +24,21 @@ const RABBITMQ_VARIABLES = 'HOME=/var/lib/rabbitmq LANG=C.UTF-8 PATH=/usr/lib/ra
 const NODE = recipe('node', ['nodejs']);
 const WORDPRESS = ['wordpress', 'wordpress-theme-twentytwentythree', 'libapache2-mod-php8.2', 'php8.2-xml', 'tar'];
 
+export const NGINX: data.Image = {
+  name: 'nginx:1.22',
+  program: 'nginx',
+  recipe: recipe('nginx', ['nginx']),
+  settings: ['CMD ["nginx", "-g", "daemon off;"]', 'EXPOSE 80', 'STOPSIGNAL SIGQUIT'],
+};
+
+/** Traefik 3.0.0 asks Docker for version 1.24 of its API, which Docker 29 refuses. It needs `micromamba`. */
+export const OLD_TRAEFIK: data.Image = {
+  name: 'traefik:v3.0',
+  program: 'Traefik',
+  recipe: recipe('oldtraefik', ['libc6']),
+  settings: ['ENTRYPOINT ["traefik"]', 'EXPOSE 80'],
+};
+
 /** Real programs with the names and habits of their official images. */
 export const IMAGES: readonly data.Image[] = [
   official('postgres:15', data.POSTGRES, 'EXPOSE 5432'),
@@ -36,12 +51,7 @@ export const IMAGES: readonly data.Image[] = [
     settings: [ENTRYPOINT, 'CMD ["redis-server"]', 'WORKDIR /data', 'VOLUME /data', 'EXPOSE 6379'],
   },
   { name: 'nicolas/webdis:0.1', program: 'Webdis', recipe: REDIS, settings: ['EXPOSE 7379'] },
-  {
-    name: 'nginx:1.22',
-    program: 'nginx',
-    recipe: recipe('nginx', ['nginx']),
-    settings: ['CMD ["nginx", "-g", "daemon off;"]', 'EXPOSE 80', 'STOPSIGNAL SIGQUIT'],
-  },
+  NGINX,
   {
     name: 'python:3.11',
     program: 'Django',
