@@ -21,6 +21,7 @@ import { defaultStateDirectory } from '../../lab/state.ts';
 const declared = (zone: string) => `
 cluster: private
 network: { cidr: 10.76.0.0/16 }
+notify: { email: [ops@example.com] }
 ingress: { domain: example.com, zone: ${zone}, apex: true, www: redirect }
 groups:
   managers: { flavor: swarm-manager, allocation: { logicalIds: [10.76.0.10] } }
@@ -123,5 +124,5 @@ export async function privateStage(name: string, ends: AsyncDisposableStack) {
     }
     return lines;
   }
-  return { lab, address, outputs, logLines, everswarm, deploy, ask };
+  return { lab, address, directory, progress, outputs, logLines, everswarm, deploy, ask };
 }
