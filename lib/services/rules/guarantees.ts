@@ -42,6 +42,7 @@ import { checkRoleInFiles, checkRoleMachines, giveRole } from './settings/give-r
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { checkScaling, keepAutoscaledReplicas } from './settings/keep-scaled-replicas.ts';
 import { keepVariableValues } from './settings/keep-variable-values.ts';
+import { keepWholeVolumes } from './settings/keep-whole-volumes.ts';
 import { outlastRepairs } from './settings/outlast-repairs.ts';
 import { passKeepaliveLabel } from './settings/pass-keepalive-label.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
@@ -84,6 +85,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: adjustFolders },
   { adjust: makeScratchWritable, commands: DEPLOY },
   { adjustAll: adjustVolumes }, // A service with a disk has one task, unless its volumes are shared
+  { adjust: keepWholeVolumes, commands: DEPLOY }, // Safety 28: a newer Docker hides no files
   { adjust: copyAgainAfterRestore },
   { adjust: mountFilesWithoutDisk, commands: DEPLOY },
   { adjust: boundLastTask },

@@ -141,7 +141,10 @@ export const FATES: readonly FieldFateRow[] = [
   mount.works('consistency read_only source target type'),
   mount.works(withInner('bind', 'create_host_path propagation')),
   mount.works(`${withInner('tmpfs', 'mode size')} ${withInner('volume', 'nocopy')}`),
-  mount.works('volume.subpath', 'with Docker 28 on the machines. A note says that older ones mount the whole volume'),
+  mount.works(
+    'volume.subpath',
+    'with Docker 28 on the machines. Older ones mount the whole volume, which the service then keeps',
+  ),
   mount.leftOut('bind.recursive', 'a folder is mounted with all mounts below it', { usual: /^enabled$/ }),
   mount.leftOut('bind.selinux', 'files keep their labels for SELinux'),
   mount.leftOut('volume.labels', 'the volume has only the labels of the top-level `volumes`'),

@@ -17,7 +17,6 @@ describe('a running service with a disk', () => {
   const refused = [
     ['another volume', [mount('shop_store')], renamed, /Use `store: \{ name: shop_data \}`/],
     ['no volume', [], undefined, /Use the mount `data:\/data`, with `data:` below/],
-    ['a part of its disk', [mount('shop_data', {}, { Subpath: 'a' })], undefined, /another `subpath`/],
   ] as const;
   for (const [what, mounts, file, remedy] of refused) {
     it(`gets ${what} only if the command names the disk, or in a rollback`, async () => {
