@@ -24,11 +24,12 @@ export function renderTemplate(name: string, values: object): string {
   if (template === undefined) {
     const options = { strict: true, noEscape: kind === 'shell' };
     const source = readTemplate(name);
-    template = getHandlebars().compile(kind === 'shell' ? prepareShell(name, source) : source, options);
+    const code = kind === 'shell' ? withoutComments(source) : source;
+    template = getHandlebars().compile(name === USER_DATA ? compactShell(code) : code, options);
     compiled.set(name, template);
   }
   try {
-    return template(values);
+    return template(values, name === USER_DATA ? { partials: getCompactPartials() } : {});
   } catch (error) {
     throw new TemplateError(name, error instanceof Error ? error.message : String(error), error);
   }
@@ -66,10 +67,7 @@ function getHandlebars(): typeof Handlebars {
   handlebars.registerHelper('python', (...words: unknown[]) =>
     pythonProgram(words.slice(0, -1).map(String), readTemplate),
   );
-  for (const file of readdirSync(join(findTemplatesFolder(), 'partials'))) {
-    if (!file.endsWith('.hbs')) continue;
-    handlebars.registerPartial(basename(file, '.sh.hbs'), prepareShell(file, readTemplate(join('partials', file))));
-  }
+  for (const [name, code] of readPartials()) handlebars.registerPartial(name, code);
   shared = handlebars;
   return handlebars;
 }
@@ -81,12 +79,20 @@ function readProgram(name: unknown): string {
   return compactPython(withoutComments(readTemplate(`programs/${name}`)).replace(DOCSTRING, ''));
 }
 
-/** The sources that only the user data contains. The others stay as they are, because documents are named by a hash. */
-const ONLY_IN_USER_DATA = /^(boot|port-guard|restored-names|serve-roles)\.sh\.hbs$/;
+function readPartials(): readonly (readonly [name: string, code: string])[] {
+  return readdirSync(join(findTemplatesFolder(), 'partials'))
+    .filter((file) => file.endsWith('.hbs'))
+    .map((file) => [basename(file, '.sh.hbs'), withoutComments(readTemplate(join('partials', file)))]);
+}
 
-function prepareShell(file: string, source: string): string {
-  const code = withoutComments(source);
-  return ONLY_IN_USER_DATA.test(file) ? compactShell(code) : code;
+/** The only template that is compacted. The others stay as they are, because documents are named by a hash. */
+const USER_DATA = 'boot.sh.hbs';
+let compactPartials: Record<string, HandlebarsTemplateDelegate> | undefined;
+
+function getCompactPartials(): Record<string, HandlebarsTemplateDelegate> {
+  const compile = (code: string) => getHandlebars().compile(compactShell(code), { strict: true, noEscape: true });
+  compactPartials ??= Object.fromEntries(readPartials().map(([name, code]) => [name, compile(code)]));
+  return compactPartials;
 }
 
 /** Removes comment lines, except those that say what a script is and those for ShellCheck. */

@@ -95,19 +95,28 @@ export function renderBoot(options: BootOptions, paths: MachinePaths = MACHINE_P
   return renderWithinLimit(values, options.group);
 }
 
+/**
+ * The optional parts of the boot script, from all to none, because the user's own commands and files matter more. Docker's
+ * reason for a failed start is left out first, as systemd's reason remains. Then the settings that make a newer engine
+ * behave like an older one are left out.
+ */
+const OPTIONAL_PARTS = [
+  { explainsDocker: true, adjustsEngine: true },
+  { explainsDocker: false, adjustsEngine: true },
+  { explainsDocker: false, adjustsEngine: false },
+];
+
 function renderWithinLimit(values: object, group: string): string {
-  const complete = renderTemplate('boot.sh.hbs', { ...values, explainsDocker: true });
-  if (encodeUserData(complete).length <= USER_DATA_LIMIT) return complete;
-  // The user's own commands and files matter more than Docker's reason for a failed start. Systemd's reason remains.
-  const text = renderTemplate('boot.sh.hbs', { ...values, explainsDocker: false });
-  const size = encodeUserData(text).length;
-  if (size > USER_DATA_LIMIT) {
-    throw new BootScriptError(
-      `the compressed boot script of group "${group}" has ${size} bytes, but EC2 accepts only ` +
-        `${USER_DATA_LIMIT}. Shorten its flavors or \`initCommands\`: download files in a command, and check their hash.`,
-    );
+  let size = 0;
+  for (const parts of OPTIONAL_PARTS) {
+    const text = renderTemplate('boot.sh.hbs', { ...values, ...parts });
+    size = encodeUserData(text).length;
+    if (size <= USER_DATA_LIMIT) return text;
   }
-  return text;
+  throw new BootScriptError(
+    `the compressed boot script of group "${group}" has ${size} bytes, but EC2 accepts only ` +
+      `${USER_DATA_LIMIT}. Shorten its flavors or \`initCommands\`: download files in a command, and check their hash.`,
+  );
 }
 
 export class BootScriptError extends EverswarmError {

@@ -61,9 +61,9 @@ describe('the boot script', () => {
 });
 
 describe("a group's settings for the machine", () => {
-  async function booted(change: Partial<GroupSpec>): Promise<StubMachine> {
+  async function booted(change: Partial<GroupSpec>, stubs: Record<string, string> = {}): Promise<StubMachine> {
     const made = await StubMachine.create();
-    for (const name of ['dockerd', 'amazon-ssm-agent', 'systemctl']) await made.stub(name, 'exit 0');
+    for (const name of ['dockerd', 'amazon-ssm-agent', 'systemctl']) await made.stub(name, stubs[name] ?? 'exit 0');
     for (const path of ['vm/max_map_count', 'net/core/somaxconn']) await made.put(`kernel/${path}`, '');
     const ended = await made.run(renderBoot({ committed: specWith(change), group: 'workers' }, made.paths), {}, [
       'env',
@@ -119,6 +119,30 @@ describe("a group's settings for the machine", () => {
     // A machine must be able to boot even if the stack is older than the spec.
     await using older = await boot(undefined);
     assert.ok(!existsSync(join(older.directory, 'logs.py')));
+  });
+
+  it('allow old API versions only if the engine starts with them', async () => {
+    const dropIn = 'units/docker.service.d/00-everswarm.conf';
+    await using able = await booted({});
+    assert.match(await able.read(dropIn), /^\[Service\]\nEnvironment=DOCKER_MIN_API_VERSION=1\.24$/m);
+    const calls = await able.calls();
+    assert.ok(calls.lastIndexOf('systemctl daemon-reload') > calls.indexOf('dockerd --validate'));
+    await using unable = await booted({}, { dockerd: '[ -z "$DOCKER_MIN_API_VERSION" ]' });
+    assert.doesNotMatch(await unable.read(dropIn), /Environment/);
+    assert.equal(await unable.read('run/boot'), 'done');
+  });
+
+  it("raise containerd's limit of open files only if it is low", async () => {
+    const dropIn = 'units/containerd.service.d/00-everswarm.conf';
+    const bootedWith = (limit: string) => booted({}, { systemctl: `[ "$1" != show ] || echo ${limit}` });
+    await using low = await bootedWith('1024');
+    assert.match(await low.read(dropIn), /^LimitNOFILE=1048576$/m);
+    const order = (await low.calls()).filter((call) => /stop containerd|start docker/.test(call));
+    assert.deepEqual(order, ['systemctl stop containerd', 'systemctl start docker.service']);
+    for (const limit of ['1073741816', 'infinity']) {
+      await using high = await bootedWith(limit);
+      assert.ok(!existsSync(join(high.directory, dropIn)), limit);
+    }
   });
 
   it('replace the limits that Amazon Linux sets as a flag', () => {

@@ -15,10 +15,10 @@ const RELEASED_ROOM = [
   10025, 9468, 7040, 7952, 5587, 5189, 2923,
 ];
 
-it('everything that fitted into the user data of 0.4.0 still fits', () => {
+it('everything that fitted into the user data of 0.4.0 still fits, with the settings for a newer Docker', () => {
   assert.equal(RELEASED_ROOM.length, VARIANTS);
   for (const [variant, length] of RELEASED_ROOM.entries()) {
-    assert.doesNotThrow(() => renderBoot(bootVariant(variant, length)), `variant ${variant}`);
+    assert.ok(renderBoot(bootVariant(variant, length)).includes('DOCKER_MIN_API_VERSION'), `variant ${variant}`);
   }
 });
 
