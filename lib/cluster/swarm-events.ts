@@ -107,6 +107,8 @@ export interface SwarmEventDetail {
    * In `Action Held`: the name of the rule under which the controller postpones the action. The runbook explains each.
    */
   readonly rule?: string;
+  /** In `Action Held`: true if people get no mail for this event, because another mail reports the same cause. */
+  readonly isQuiet?: boolean;
   /** The first 50 services that `Service Down` or `Service Back` is about. */
   readonly services?: readonly ServiceNews[];
   /** In `Service Down` and `Service Still Down`: the causes and what to do, as paragraphs for people. */

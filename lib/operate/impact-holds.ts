@@ -16,9 +16,9 @@ export function withImpactHolds(cluster: Cluster, plan: Plan, status: ClusterSta
   const machinesToStop = plan.askAboutImpact?.instanceIds.flatMap((id) => cluster.instancesById.get(id) ?? []) ?? [];
   if (machinesToStop.length === 0) return plan;
   const isAsked = (subject: string) => machinesToStop.some(({ id, logicalId = id }) => logicalId === subject);
-  const holds = (status?.held ?? []).flatMap(({ rule, subject, reason }): readonly Held[] => {
+  const holds = (status?.held ?? []).flatMap(({ rule, subject, reason, localVolumes }): readonly Held[] => {
     const isKnown = rule === 'impact' || (rule === 'tasks-fail' && isAsked(subject));
-    return isKnown ? [{ rule, subject, reason, until: undefined }] : [];
+    return isKnown ? [{ rule, subject, reason, until: undefined, ...(localVolumes && { localVolumes }) }] : [];
   });
   const waits = listStoredWaits(status).filter((wait) => isWaitForWork(wait) || wait.kind === 'serviceMoved');
   const isHeld = (subject: string) => [...holds, ...waits].some((delay) => delay.subject === subject);

@@ -265,6 +265,11 @@ export interface PinnedImage {
    * Working machines get that configuration only in the weekly window.
    */
   readonly automaticFor?: string | undefined;
+  /**
+   * When the controller chose the AMIs before this one whose rollouts never finished, the oldest first. A machine has
+   * been outdated since the first such time after its launch. @default none
+   */
+  readonly unfinishedPins?: readonly Timestamp[] | undefined;
 }
 
 export interface AmiRefresh {

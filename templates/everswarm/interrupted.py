@@ -6,7 +6,8 @@ Swarm calls both kinds of task `complete`, and the restart policy `on-failure` s
 import re
 
 from everswarm.engine import Refused, read_engine
-from everswarm.swarm import ADDRESS, ONCE, PRIVATE_ADDRESS, RUN, SCHEDULE, Json, labels_of, seconds
+from everswarm.restarts import always_restarts, is_meant_to_end
+from everswarm.swarm import ADDRESS, PRIVATE_ADDRESS, Json, labels_of, seconds
 
 # All times are in seconds. An engine that shuts down has stopped all its containers within this time.
 SHUTDOWN_DURATION = 20
@@ -25,17 +26,6 @@ def moment(stamp: str) -> float:
 
 def reported_at(task: Json) -> float:
     return moment(task["Status"].get("Timestamp") or task["UpdatedAt"])
-
-
-def always_restarts(task: Json) -> bool:
-    return bool((task["Spec"].get("RestartPolicy") or {}).get("Condition", "any") == "any")
-
-
-def is_meant_to_end(service: Json) -> bool:
-    """Jobs, release steps and migrations must never look like a server that needs a restart."""
-    labels = labels_of(service)
-    is_job = not {"Replicated", "Global"} & set(service["Spec"]["Mode"])
-    return is_job or any(name in labels for name in (ONCE, RUN, SCHEDULE, "everswarm.runs"))
 
 
 def has_server_port(service: Json) -> bool:

@@ -92,7 +92,7 @@ export async function buildRefreshedAmiPin(
   { ec2 }: ImageClients,
 ): Promise<PinnedImage> {
   if (spec.flavor === 'vanilla' || goodHash === undefined) return newest;
-  const { refresh, automaticFor: _, ...present } = pinned;
+  const { refresh, automaticFor: _, unfinishedPins: __, ...present } = pinned;
   const from = refresh?.fromHash === goodHash ? refresh.from : present;
   const [former] = await describeAmis([from.imageId], ec2);
   const isWithdrawn = former?.state !== 'available';

@@ -39,6 +39,7 @@ const NOTICE: z.ZodType<EventNotice> = z.object({
   group: z.string().optional(),
   instanceId: z.string().optional(),
   rule: z.string().optional(),
+  isQuiet: z.boolean().optional(),
   services: z
     .array(z.object({ name: cleanText, kind: z.enum(TROUBLE_KINDS), why: cleanText, since: z.string() }))
     .optional(),

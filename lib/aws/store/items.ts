@@ -65,6 +65,7 @@ const COMMITTED = z.object({
       pinnedAt: time.optional(),
       refresh: z.object({ from: PIN, fromHash: z.string(), isWithdrawn: z.boolean().optional() }).optional(),
       automaticFor: z.string().optional(),
+      unfinishedPins: z.array(time).optional(),
     }),
   ),
   committedAt: time,

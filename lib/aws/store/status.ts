@@ -20,6 +20,10 @@ const HELD_NOTED = z.object({
    * a volume's disk. Absent in all other entries.
    */
   waitKind: z.string().optional(),
+  /** Set if nothing but the data in these local volumes keeps the machine. */
+  localVolumes: z.array(z.string()).optional(),
+  /** Set if the hold keeps a machine from its security update, and so raises the alarm `refresh-held`. */
+  isRefresh: z.boolean().optional(),
 });
 
 /** Something that the controller waits for. The optional fields are missing in the statuses of older versions. */

@@ -38,6 +38,8 @@ export interface HeldAction {
   readonly rule: string;
   readonly subject: string;
   readonly reason: string;
+  /** Set if nothing but the data in these local volumes keeps the machine. */
+  readonly localVolumes?: readonly string[] | undefined;
 }
 
 export interface DiagnosedService {

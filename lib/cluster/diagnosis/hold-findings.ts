@@ -1,4 +1,5 @@
 /** Reports actions that the controller postpones (holds) as problems, where no more specific diagnosis exists. */
+import { shortList } from '../../base/text/few.ts';
 import { volumeSubject } from '../disks/disks.ts';
 import { holdsRefresh, isKeptForPerson } from '../groups/refresh-window.ts';
 import { type HeldRule, HOLD_MESSAGES } from '../held-rules.ts';
@@ -65,16 +66,29 @@ export const findControllerHolds: FindingSource = ({ held }) =>
     .filter(hasRule(CONTROLLER_RULES))
     .map((hold) => describeHold(hold, 'The controller cannot finish this step, but continues its other repairs.'));
 
-/** Reports the working machines that the controller keeps, because something on them could not come back. */
-export const findHeldMachines: FindingSource = ({ cluster, held }) =>
-  held.filter(isKeptForPerson).map((hold) => {
+/**
+ * Reports the working machines that the controller keeps, because something on them could not come back. Machines with
+ * the same local volumes are one problem, because they have one remedy.
+ */
+export const findHeldMachines: FindingSource = ({ cluster, held }) => {
+  const byCause = Map.groupBy(held.filter(isKeptForPerson), (hold) =>
+    hold.localVolumes === undefined ? hold : `${holdsRefresh(cluster, hold)} ${hold.localVolumes.join()}`,
+  );
+  return [...byCause.values()].flatMap(([hold, ...others]): readonly PossibleFinding[] => {
+    if (hold === undefined) return [];
     const isRefresh = holdsRefresh(cluster, hold);
     const lacks = isRefresh ? 'it gets no security updates' : 'the change waits';
-    return {
-      ...describeHold(hold, `The machine keeps running, but ${lacks} until you act.`),
-      kind: 'machine-held',
-      severity: 'warning',
-      cause: toSentence(`The controller is ${hold.reason}`),
-      symptoms: isRefresh ? [SYMPTOM.alarm('refresh-held')] : [],
-    };
+    const likewise =
+      others.length === 0 ? '' : ` The same goes for ${shortList(others.map(({ subject }) => subject))}.`;
+    const otherHolds = others.map(({ rule, subject }) => SYMPTOM.hold(rule, subject));
+    return [
+      {
+        ...describeHold(hold, `The machine keeps running, but ${lacks} until you act.${likewise}`),
+        kind: 'machine-held',
+        severity: 'warning',
+        cause: toSentence(`The controller is ${hold.reason}`),
+        symptoms: [...otherHolds, ...(isRefresh ? [SYMPTOM.alarm('refresh-held')] : [])],
+      },
+    ];
   });
+};

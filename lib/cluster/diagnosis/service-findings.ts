@@ -23,6 +23,12 @@ function chooseServiceStep(service: DiagnosedService): FindingStep {
       return step(
         (command) => `Run ${command} to start it. If it is a server, set its restart_policy.condition to any.`,
       );
+    case 'run-cut':
+      return step(
+        (command) =>
+          `Swarm won't start it again. Run ${command} in its project, which repeats the run from the beginning. ` +
+          'If the service should always run, give it `restart: always` first.',
+      );
     case 'proxy':
       return step((command) => `Run ${command}, which checks the DNS records and the proxy in front of the service.`);
     default:

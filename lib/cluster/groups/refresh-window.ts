@@ -76,9 +76,14 @@ export function hasTimeToWait(cluster: Cluster): boolean {
   return hasTimeFor(cluster, cluster.machines.filter(isOutdated).length + 1);
 }
 
-/** True if long work may still postpone a machine of this group to the next window, which it may do only once. */
-export function mayPostponeRefresh({ committed, now }: Cluster, group: string): boolean {
-  return now - (committed.images[group]?.pinnedAt ?? 0) < FIRST_WEEK;
+/**
+ * True if long work may still postpone this machine to the next window. The week counts from when the machine first
+ * became outdated, because each newer AMI would otherwise postpone the machine again.
+ */
+export function mayPostponeRefresh({ committed, now }: Cluster, { group = '', launchedAt }: InstanceSeen): boolean {
+  const { pinnedAt = 0, unfinishedPins = [] } = committed.images[group] ?? {};
+  const outdatedSince = unfinishedPins.find((at) => at > launchedAt) ?? pinnedAt;
+  return now - outdatedSince < FIRST_WEEK;
 }
 
 /** The holds under which a working machine stays until a person acts. */

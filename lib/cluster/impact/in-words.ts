@@ -50,7 +50,10 @@ export function describeRemedy(loss: ImpactLoss): string {
       if (loss.isRefused) return 'store a new access token in the secret that "registries" in swarm.yaml names';
       return `deploy ${loss.service} again, with an image that the registry has`;
     case 'local-data':
-      return `run "everswarm volumes keep ${loss.volume}"`;
+      return (
+        `run "everswarm volumes keep ${loss.volume}", or, if its data may be lost at any time, ` +
+        'give the volume the label "everswarm.data: disposable"'
+      );
     case 'last-target':
       return loss.movesWithTask
         ? `run ${loss.service} on a second manager`
@@ -66,9 +69,9 @@ function adviseOnLaunch(code: string): string {
 }
 
 /** Messages name this many losses, so that they stay readable. */
-const MAX_NAMED = 3;
+export const MAX_NAMED_LOSSES = 3;
 
 export function describeLosses(losses: readonly ImpactLoss[]): string {
-  const named = losses.slice(0, MAX_NAMED).map(describeLoss).join(', and ');
-  return losses.length <= MAX_NAMED ? named : `${named} (and ${losses.length - MAX_NAMED} more)`;
+  const named = losses.slice(0, MAX_NAMED_LOSSES).map(describeLoss).join(', and ');
+  return losses.length <= MAX_NAMED_LOSSES ? named : `${named} (and ${losses.length - MAX_NAMED_LOSSES} more)`;
 }

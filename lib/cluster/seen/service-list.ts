@@ -58,6 +58,8 @@ export interface ListedService {
   readonly wasJustWhole?: true;
   /** True if the service lacks a task that should still run, and its restart policy forbids Swarm to start another. */
   readonly isAbandoned?: true;
+  /** True if the service runs once, and a drain or the loss of its machine has ended that run before it finished. */
+  readonly wasRunCut?: true;
   /** True if a task stays in the state `new`, which means that an overlay network has no free IP address. */
   readonly lacksIpAddress?: true;
   /** `clock` if the service has a schedule or is a job's run. `load` if its replicas follow its CPU use. */

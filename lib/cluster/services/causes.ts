@@ -10,6 +10,8 @@ export const SERVICE_CAUSES = [
   'tasks-missing',
   /** A task has stopped, and the service's restart policy lets Swarm start no other one. */
   'not-restarted',
+  /** The service runs once, and its machine was drained or lost before the run had finished. */
+  'run-cut',
   'no-suitable-machine',
   'no-ip-address',
   /** Docker can't start the container, so the service has no logs. */
@@ -34,6 +36,9 @@ export function chooseServiceCommand({ name, cause }: { readonly name: string; r
   switch (cause) {
     case 'not-restarted':
       return `everswarm restart ${name}`;
+    case 'run-cut':
+      // `restart` refuses a service that runs once, but `deploy` repeats a run that has not succeeded.
+      return 'everswarm deploy';
     case 'proxy':
       return 'everswarm doctor';
     case 'exits':

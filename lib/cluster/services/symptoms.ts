@@ -108,6 +108,8 @@ function describeMissingTasks(service: ListedService): ServiceSymptom {
   const count = `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}`;
   const lack = (cause: ServiceCause, detail: string) =>
     ({ kind: 'tasks', cause, why: `${count} (${detail})` }) as const;
+  if (service.wasRunCut)
+    return lack('run-cut', 'it runs once, and was stopped with its machine before it had finished');
   if (service.isAbandoned) {
     const stop = lastEnd === 'unhealthy' ? 'its task has failed the health check' : 'its task has stopped';
     return lack('not-restarted', `${stop}, and its restart_policy lets Swarm start no other one`);

@@ -24,6 +24,8 @@ export interface TrialJudgement extends TrialFinding {
   readonly lastFailedAt?: number;
   /** True if tasks have failed on the machine, but Swarm has since started them elsewhere. @default false */
   readonly isPast?: boolean;
+  /** True if nothing is wrong, except that a worker waits for the task of its next round. @default false */
+  readonly isBetweenRounds?: boolean;
 }
 
 /** The services that worked before the new AMI, have had no release since, and should run now. */

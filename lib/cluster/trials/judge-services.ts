@@ -31,7 +31,6 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
       judgeUnreachableSite(cluster, evidence, service) ??
       judgeLostPage(evidence, service) ??
       judgePastFailures(evidence, service) ??
-      judgeNextRound(service) ??
       []
     );
   });
@@ -145,10 +144,18 @@ function judgeLostPage({ baseline }: TrialEvidence, { visits = [] }: PlacedServi
   return undefined;
 }
 
-/** A service that is only ever seen between two rounds may never pass its health check, so it hasn't worked yet. */
-function judgeNextRound({ name, running, isBetweenRounds }: PlacedService): TrialJudgement | undefined {
-  if (!isBetweenRounds || running > 0) return undefined;
-  return { kind: 'starting', why: `${name} worked before, but now its task has not passed the health check yet` };
+/**
+ * Finds a worker that is between two rounds. A worker that is only ever seen like that may never pass its health check,
+ * so the AMI can't pass at this moment. Replicas on other machines don't vouch for a replica on the new machine.
+ */
+export function judgeNextRound(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialJudgement | undefined {
+  const isCandidate = (nodeId: string) => cluster.swarm.machines.get(nodeId) === evidence.candidate.instanceId;
+  const lacksHealthyTask = ({ running, runningHere, troubledNodes }: PlacedService) =>
+    running === 0 || (runningHere === 0 && troubledNodes.some(isCandidate));
+  const worker = servicesOnTrial(evidence).find((service) => service.isBetweenRounds && lacksHealthyTask(service));
+  if (worker === undefined) return undefined;
+  const why = `${worker.name} worked before, but now its task has not passed the health check yet`;
+  return { kind: 'starting', why, isBetweenRounds: true };
 }
 
 /** Counts repeated task failures against the new AMI, even if the service works again on another machine. */

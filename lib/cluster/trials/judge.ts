@@ -6,7 +6,8 @@ import { MESH_NETWORK } from '../seen/trial-seen.ts';
 import { hasProvenFault } from '../starts/faults.ts';
 import { findCutNetworks, hasOneReadyNode, REPEATED_FAILURES } from './baseline.ts';
 import { countFailuresWithoutSuccess, servicesOnTrial, type TrialEvidence, type TrialJudgement } from './evidence.ts';
-import { judgeServicesOnTrial } from './judge-services.ts';
+import { judgeNextRound, judgeServicesOnTrial } from './judge-services.ts';
+import type { TrialCandidate } from './records.ts';
 import { readCandidateHealth } from './visitors.ts';
 
 export { takeTrialBaseline as baselineOf } from './baseline.ts';
@@ -18,10 +19,30 @@ export function judgeTrial(cluster: ClusterWithQuorum, evidence: TrialEvidence):
     judgeNetworks(cluster, evidence) ??
     judgeContainerStarts(cluster, instanceId) ??
     judgeServicesOnTrial(cluster, evidence) ??
-    judgeMachine(cluster, evidence);
+    judgeMachine(cluster, evidence) ??
+    judgeNextRound(cluster, evidence);
   if (finding === undefined) return { kind: 'works', why: `${instanceId} works, and so do the services` };
   if (!isAnotherMachineBroken(cluster, instanceId)) return finding;
-  return { kind: 'unclear', why: `${finding.why}, but another machine is missing or unhealthy` };
+  const why = `${finding.why}, but another machine is missing or unhealthy`;
+  return { kind: 'unclear', why, ...(finding.isBetweenRounds && { isBetweenRounds: true }) };
+}
+
+/**
+ * Returns the finding to store after a check, with the time since which it has lasted. A worker's gap between two
+ * rounds doesn't restart the time for which everything has worked, because its rounds may be shorter than the trial.
+ */
+export function continueFinding(
+  before: TrialCandidate['finding'],
+  { kind, why, isConclusive, isBetweenRounds }: TrialJudgement,
+  now: number,
+): NonNullable<TrialCandidate['finding']> {
+  const worksSince = before?.kind === 'works' ? before.since : before?.worksSince;
+  if (before?.kind === kind) {
+    const hasOtherTrouble = before.worksSince !== undefined && !isBetweenRounds;
+    return hasOtherTrouble ? { ...before, why, worksSince: undefined } : before;
+  }
+  if (kind === 'works') return { kind, why, isConclusive, since: worksSince ?? now };
+  return { kind, why, isConclusive, since: now, ...(isBetweenRounds && { worksSince }) };
 }
 
 /**

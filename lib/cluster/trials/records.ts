@@ -45,7 +45,11 @@ const CANDIDATE = z.object({
   /** When the machine was first healthy. */
   since: time,
   /** The result of the last check of the new AMI, and since when all results have been of that kind. */
-  finding: FINDING.extend({ since: time }).optional(),
+  finding: FINDING.extend({
+    since: time,
+    /** Set while a worker's gap between two rounds interrupts the result `works`: when that result began. */
+    worksSince: time.optional(),
+  }).optional(),
   /** How often the checks of the new AMI have turned to failing, after a check that did not fail. */
   setbacks: count,
   /** The old machine that is drained for a moment, so that the new machine gets tasks. */

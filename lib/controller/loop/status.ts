@@ -111,9 +111,14 @@ function noteHeld(
   { asked, knowsNetwork, at }: { readonly asked: boolean; readonly knowsNetwork: boolean; readonly at: number },
 ): readonly HeldNoted[] {
   const previousByKey = new Map(before.map((entry) => [heldKey(entry), entry]));
-  const currentEntries = held.map(({ rule, subject, reason, waitKind }) => {
+  const currentEntries = held.map(({ rule, subject, reason, waitKind, localVolumes, isRefresh }) => {
     const since = previousByKey.get(heldKey({ rule, subject }))?.since ?? at;
-    return { rule, subject, reason, since, ...(waitKind && { waitKind }) };
+    const details = {
+      ...(waitKind && { waitKind }),
+      ...(localVolumes && { localVolumes }),
+      ...(isRefresh && { isRefresh }),
+    };
+    return { rule, subject, reason, since, ...details };
   });
   const currentKeys = new Set(currentEntries.map(heldKey));
   const isUnknown = (entry: HeldNoted) =>

@@ -89,7 +89,14 @@ const JOB = z.object({
 const HOLD = z.object({
   source: z.literal(SWARM_EVENT_SOURCE),
   'detail-type': z.literal(SWARM_EVENT.actionHeld),
-  detail: z.object({ id: ID, cluster: z.string(), rule: z.string(), subject: line(100), text: line(1_000) }),
+  detail: z.object({
+    id: ID,
+    cluster: z.string(),
+    rule: z.string(),
+    subject: line(100),
+    text: line(1_000),
+    isQuiet: z.boolean().optional(),
+  }),
 });
 
 const STATE = z.object({ value: z.string(), timestamp: TIME });
@@ -181,12 +188,12 @@ function createWarningMessage(
 }
 
 function createPostponedActionMessage(
-  { id, rule, subject, text }: z.output<typeof HOLD>['detail'],
+  { id, rule, subject, text, isQuiet }: z.output<typeof HOLD>['detail'],
   place: ClusterInRegion,
   findings: Findings,
 ): NotifyMessage | undefined {
   const messageTexts = HOLD_MESSAGES.get(rule);
-  if (messageTexts === undefined) return undefined;
+  if (messageTexts === undefined || isQuiet) return undefined;
   const common = { id, kind: 'hold', title: `${place.cluster}: ${subject}: ${messageTexts.title}`, more: 0 } as const;
   const cause = findExplainingFinding(findings, SYMPTOM.hold(rule, subject));
   const advice = adviseOn(cause === undefined ? [] : [cause], place);

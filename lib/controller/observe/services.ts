@@ -91,6 +91,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
     ...(flags.includes('h') && { mayBeUnhealthy: true }),
     ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('x') && { isAbandoned: true }),
+    ...(flags.includes('c') && { wasRunCut: true }),
     ...(flags.includes('w') && { wasJustWhole: true }),
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),

@@ -316,6 +316,10 @@ export interface Held {
    * `diskAttached`.
    */
   readonly waitKind?: WaitKind;
+  /** Set if nothing but the data in these local volumes keeps the machine. */
+  readonly localVolumes?: readonly string[];
+  /** Set if the hold keeps a machine from its security update, and so raises the alarm `refresh-held`. */
+  readonly isRefresh?: true;
 }
 
 export interface Plan {

@@ -2,6 +2,7 @@ import { EverswarmError } from '../../base/errors.ts';
 import { shortList } from '../../base/text/few.ts';
 import type { AwsDelay } from '../../cluster/aws-delays.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { holdsRefresh } from '../../cluster/groups/refresh-window.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import { isWaitForWork } from '../../cluster/jobs/running-work.ts';
@@ -114,7 +115,16 @@ export class Draft {
   }
 
   hold(rule: HeldRule, subject: string, reason: string, until?: number): void {
-    this.#held.push({ rule, subject, reason, until });
+    this.#addHold({ rule, subject, reason, until });
+  }
+
+  /** Keeps a machine for the data in its local volumes. People get one message for all machines with those volumes. */
+  holdForData(subject: string, reason: string, localVolumes: readonly string[]): void {
+    this.#addHold({ rule: 'impact', subject, reason, until: undefined, localVolumes });
+  }
+
+  #addHold(hold: Held): void {
+    this.#held.push(holdsRefresh(this.#cluster, hold) ? { ...hold, isRefresh: true } : hold);
   }
 
   /**

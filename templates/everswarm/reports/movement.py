@@ -2,7 +2,8 @@
 
 import time
 
-from everswarm.swarm import ENDED, ONCE, RUN, Json, labels_of, seconds
+from everswarm.restarts import is_meant_to_end, runs_only_once
+from everswarm.swarm import ENDED, Json, seconds
 
 DEFAULT_GRACE_SECONDS = 10
 # A restart that has failed is tried again in the next weekly window.
@@ -10,12 +11,9 @@ FAILED_RESTART_SECONDS = 6 * 24 * 3600
 
 
 def ends_by_itself(service: Json) -> bool:
-    """A service that never restarts counts as a server if it has ports, unless its labels say that it runs once."""
-    spec = service["Spec"]
-    if {"ReplicatedJob", "GlobalJob"} & set(spec["Mode"]) or {ONCE, RUN, "everswarm.runs"} & set(labels_of(service)):
-        return True
-    never_restarts = (spec["TaskTemplate"].get("RestartPolicy") or {}).get("Condition") == "none"
-    return never_restarts and not (spec.get("EndpointSpec") or {}).get("Ports")
+    """A service that never restarts counts as a server if it has ports, unless it is meant to end."""
+    has_ports = bool((service["Spec"].get("EndpointSpec") or {}).get("Ports"))
+    return is_meant_to_end(service) or (runs_only_once(service) and not has_ports)
 
 
 def grace_of(service: Json) -> float:

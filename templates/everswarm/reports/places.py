@@ -11,9 +11,12 @@ import zlib
 
 from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_packed
+from everswarm.restarts import has_given_up, runs_only_once
 from everswarm.swarm import Json, seconds
 
 MOST_LINES = 4096
+# Seconds. Swarm creates the first tasks for a new machine earlier than its launch, when the old machine is drained.
+DRAIN_TO_LAUNCH = 1800
 
 
 def version_of(service: Json) -> str:
@@ -23,12 +26,24 @@ def version_of(service: Json) -> str:
     return f"{zlib.crc32(text.encode()):08x}"
 
 
+def can_judge_ami(service: Json, tasks: list[Json], node: str, since: float) -> bool:
+    """False for work that Swarm doesn't restart, unless it has used up its attempts on the machine with the new AMI."""
+    def has_ended_on_new_machine(task: Json) -> bool:
+        if task.get("NodeID") != node or task["Status"].get("State") not in ("failed", "rejected", "complete"):
+            return False
+        return seconds(task["UpdatedAt"]) >= since and seconds(task["CreatedAt"]) >= since - DRAIN_TO_LAUNCH
+
+    if runs_only_once(service):
+        return False
+    return not node or not has_given_up(service, tasks) or any(map(has_ended_on_new_machine, tasks))
+
+
 def line_of(service: Json, tasks: list[Json], node: str, since: float) -> str:
     """A node outlives its machine, so only failures after `since` count."""
     running: list[str] = []
     failed: list[str] = []
     waiting: list[str] = []
-    for task in tasks:
+    for task in filter(lambda one: one.get("NodeID"), tasks):
         state = task["Status"].get("State")
         if state in ("failed", "rejected"):
             if seconds(task["CreatedAt"]) >= since:
@@ -46,8 +61,8 @@ def main() -> None:
     with needs_engine():
         services = read_engine("/services", 6)
         tasks = read_engine("/tasks", 6) if node else []
-    placed: dict[str, list[Json]] = {}
+    by_service: dict[str, list[Json]] = {}
     for task in tasks:
-        if task.get("NodeID"):
-            placed.setdefault(task.get("ServiceID", ""), []).append(task)
-    print_packed("places", sorted(line_of(one, placed.get(one["ID"], []), node, since) for one in services), MOST_LINES)
+        by_service.setdefault(task.get("ServiceID", ""), []).append(task)
+    listed = [(one, by_service.get(one["ID"], []), node, since) for one in services]
+    print_packed("places", sorted(line_of(*one) for one in listed if can_judge_ami(*one)), MOST_LINES)

@@ -9,10 +9,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from everswarm.engine import read_engine
-from everswarm.interrupted import has_server_port, interrupted_tasks, is_meant_to_end
+from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
 from everswarm.reports.health_checks import could_fail_check, fits_failed_start, judge_completed_tasks, overdue_after
+from everswarm.restarts import is_meant_to_end, may_stay_stopped
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
@@ -109,8 +110,13 @@ class Service:
         if state(newest) == "complete":
             is_stopped_server = policy.get("Condition") == "on-failure" and has_server_port(self.listed)
             return is_stopped_server or self.was_unhealthy(newest) or newest.get("ID") in self.interrupted
-        # A drain has ended it, and has used up the last attempt.
-        return state(newest) == "shutdown" and bool(policy.get("MaxAttempts"))
+        return self.was_cut(slot)
+
+    def was_cut(self, slot: list[Json]) -> bool:
+        """Whether a drain has ended the slot's task for good. A machine that is gone never reports that end."""
+        newest = slot[0]
+        is_gone = state(newest) in ("shutdown", "orphaned") or (state(newest) not in ENDED and not self.is_up(newest))
+        return is_gone and newest["DesiredState"] == "shutdown" and may_stay_stopped(newest["Spec"])
 
     def is_done(self, slot: list[Json]) -> bool:
         """True also while Swarm waits to start the next round of a task that has done its work."""
@@ -262,6 +268,7 @@ class Service:
             "b": any(self.may_never_be_healthy(slot, running) for slot in idle if self.is_done(slot)),
             "n": lacks_address,
             "x": any(map(self.is_abandoned, lacking)),
+            "c": "everswarm.runs" in labels and any(map(self.was_cut, lacking)),
             "w": self.was_just_whole(slots),
         }
         mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"

@@ -68,12 +68,13 @@ function spreadLocalData(world: World): Promise<void> {
 }
 
 /** On a Monday, all images are six weeks old, and there are newer ones. */
-function oldImages(): Story {
+function oldImages(window?: string): Story {
   return {
     ...stories.NEW_DISK,
     async prepare(world) {
       const { store, region } = world;
       await stories.deployDb(world, 'on a disk');
+      if (window !== undefined) await world.commit((spec) => ({ ...spec, volumes: { ...spec.volumes, window } }));
       await run(world, 3 * MINUTE);
       for (const parameter of region.internals.ec2.publicParameters.keys())
         publishImage(region.internals.ec2, parameter);
@@ -246,12 +247,23 @@ export const volumeBugs: readonly PlantedBug[] = [
     breaks: 'the controller refreshes the home of a disk outside the window',
     caughtBy: ['refresh-keeps-to-the-window'],
     scenario: scenarioOf(oldImages()),
-    plant: changedInput((input) => {
-      const { committed } = input;
-      return { ...input, committed: { ...committed, spec: { ...committed.spec, volumes: { window: 'any' } } } };
-    }),
+    plant: ignoresWindow(),
+  },
+  {
+    name: 'ignores-a-custom-window',
+    breaks: 'the controller refreshes outside a window that swarm.yaml declares',
+    caughtBy: ['refresh-keeps-to-the-window'],
+    scenario: scenarioOf(oldImages('Sat 23:00-02:00 Europe/Berlin')),
+    plant: ignoresWindow(),
   },
 ];
+
+function ignoresWindow(): PlantedBug['plant'] {
+  return changedInput((input) => {
+    const { committed } = input;
+    return { ...input, committed: { ...committed, spec: { ...committed.spec, volumes: { window: 'any' } } } };
+  });
+}
 
 function changedActions(change: (action: Action) => Action): PlantedBug['plant'] {
   return changedPlan((plan) => ({ ...plan, actions: plan.actions.map(change) }));

@@ -9,8 +9,20 @@ import type { Ledger } from './ledger.ts';
 
 /** A task that has run for this long is in each list on which the controller may still act. */
 const KNOWN_AFTER = 120_000;
-/** The default of `volumes.window`, in UTC. */
-const WINDOW = { weekday: 0, fromHour: 3, toHour: 6 } as const;
+const DEFAULT_WINDOW = 'Sun 03:00-06:00';
+const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
+
+/** Reads `volumes.window` without the product's parser, so that a bug in that parser can't hide itself. */
+function isInWindow(window: string, time: number): boolean {
+  if (window === 'any') return true;
+  const [day = '', from = '', to = '', timeZone = 'UTC'] = window.replace('-', ' ').split(' ');
+  // Swedish dates have the form `2026-01-11 03:00:00`.
+  const [date, clock = ''] = new Date(time).toLocaleString('sv', { timeZone }).split(' ');
+  const daysSince = (new Date(`${date}T00:00Z`).getUTCDay() - WEEKDAYS.indexOf(day.toLowerCase()) + 7) % 7;
+  const endsNextDay = to < from;
+  if (daysSince === 0) return clock >= from && (endsNextDay || clock < to);
+  return daysSince === 1 && endsNextDay && clock < to;
+}
 
 interface Parts {
   readonly inside: RegionInternals;
@@ -40,7 +52,8 @@ export class SparingRules {
       commit: async (based, next) => {
         const before = await store.version(based);
         const made = await store.commit(based, next);
-        for (const group of Object.keys(made.images)) if (this.#isRefresh(group, before, made)) this.#refreshes(group);
+        for (const group of Object.keys(made.images))
+          if (this.#isRefresh(group, before, made)) this.#refreshes(group, before?.spec.volumes?.window);
         return made;
       },
     };
@@ -53,12 +66,10 @@ export class SparingRules {
     return former !== next && images.get(former) !== undefined && [...publicParameters.values()].includes(next);
   }
 
-  #refreshes(group: string): void {
-    const { truth, inside, report } = this.#parts;
+  #refreshes(group: string, window = DEFAULT_WINDOW): void {
+    const { inside, report } = this.#parts;
     const now = new Date(inside.ec2.context.clock.now());
-    const hour = now.getUTCHours();
-    const isInWindow = now.getUTCDay() === WINDOW.weekday && hour >= WINDOW.fromHour && hour < WINDOW.toHour;
-    if (isInWindow || truth.spec.volumes?.window !== undefined) return;
+    if (isInWindow(window, now.getTime())) return;
     report('refresh-keeps-to-the-window', `the controller refreshes ${group} at ${now.toUTCString()}`);
   }
 

@@ -34,6 +34,7 @@ interface Given {
   readonly spec?: object;
   readonly delay?: number;
   readonly hasCheck?: boolean;
+  readonly policy?: object;
 }
 
 const runs = (more: Partial<Task> = {}): Task => ({ state: 'running', desired: 'running', ages: [900, 890], ...more });
@@ -62,7 +63,9 @@ async function listed(given: Readonly<Record<string, Given>>) {
     one.tasks.map(({ state, ages, desired = 'shutdown', slot = 1, node = 'up', status }, Index) => ({
       ...{ ServiceID, Version: { Index }, CreatedAt: ago(ages[0]), UpdatedAt: ago(ages[1]) },
       ID: `${ServiceID}-${Index}`,
-      Spec: one.hasCheck ? { ContainerSpec: { Healthcheck: { Test: ['CMD', 'true'] } } } : {},
+      Spec: one.hasCheck
+        ? { ContainerSpec: { Healthcheck: { Test: ['CMD', 'true'] } } }
+        : { RestartPolicy: one.policy },
       ...{ DesiredState: desired, Status: { State: state, ...status } },
       ...(one.spec !== GLOBAL && { Slot: slot }),
       ...(node !== '' && { NodeID: node }),
@@ -175,6 +178,18 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
   'was-unhealthy-and-is-not-restarted': [
     { tasks: [exits(0, [600, 2], local('sick'))] },
     { wanted: 1, isAbandoned: true },
+  ],
+  'was-drained-and-never-restarts': [
+    { policy: { Condition: 'none' }, tasks: [{ state: 'shutdown', ages: [900, 25] }] },
+    { wanted: 1, isAbandoned: true },
+  ],
+  'was-drained-during-its-only-run': [
+    {
+      spec: { Labels: { 'everswarm.runs': 'once' } },
+      policy: { Condition: 'none' },
+      tasks: [{ state: 'shutdown', ages: [900, 25] }],
+    },
+    { wanted: 1, wasRunCut: true },
   ],
   'may-be-an-unhealthy-site-on-another-machine': [
     {

@@ -11,7 +11,9 @@ export async function amiTrial(script: Script): Promise<Outcome> {
     const [nodeId = '', age = 0] = parameter('candidate').split(':');
     const since = world.clock.now() - Number(age) * 1000;
     return await listReport(script, { name: 'places', timeout: 12_000 }, (state) =>
-      [...state.services.values()].map((service) => placesOf(state, service, { nodeId, since })),
+      [...state.services.values()]
+        .filter(({ restart }) => restart !== 'none')
+        .map((service) => placesOf(state, service, { nodeId, since })),
     );
   }
   await world.clock.sleep(world.draw(world.timings.read));

@@ -23,10 +23,15 @@ function lineOf(state: SwarmState, service: ServiceRecord, now: number): string 
   const age = (at: number) => Math.floor((now - at) / 1000);
   const failures = replicas === 0 ? [] : failedAt.map(age).filter((seconds) => seconds < 1800);
   const isStarting = running < replicas && failedAt.every((at) => at < changedAt) && lostAt < changedAt;
+  const { single } = service;
+  const wasCut = single?.isWanted === false && !['complete', 'failed'].includes(single.state) && running < replicas;
+  const runsOnce = 'everswarm.runs' in labels;
   const flags = Object.entries({
     u: updater !== undefined,
     h: service.isUnhealthy === true && failures.length > 0,
-    s: isStarting,
+    s: isStarting && !wasCut,
+    c: wasCut && runsOnce,
+    x: wasCut && !runsOnce && !(RUN_LABEL in labels),
     w: running < replicas && age(service.wholeUntil ?? -Infinity) <= 25,
     q: labels[NOTIFY_LABEL.key] === NOTIFY_LABEL.off || RUN_LABEL in labels,
     j: JOB_LABELS.schedule in labels || RUN_LABEL in labels,

@@ -14,6 +14,9 @@ import { commitChange } from './commit.ts';
 
 type Refresh = ActionOf<'refreshImage'>;
 
+/** Older times can be forgotten, because it only matters whether a machine has been outdated for a week. */
+const MAX_UNFINISHED_PINS = 10;
+
 /** The group whose AMI is refreshed, and the AMI that it has now. */
 interface PinnedGroup {
   readonly spec: GroupSpec;
@@ -90,9 +93,14 @@ async function adoptImage(
   }
   // A person's change that meets a withdrawn AMI is still that person's change, and doesn't wait for the window.
   const group = declaredGroups(context).find((declared) => declared.name === name);
-  const isAutomatic =
-    group !== undefined && (group.rollout.good?.hash === group.hash || isAutomaticRefresh(context, group));
-  const image = onlyIfGone && isAutomatic ? { ...newest, automaticFor: hash } : newest;
+  const isRefreshing = group !== undefined && isAutomaticRefresh(context, group);
+  const isAutomatic = isRefreshing || (group !== undefined && group.rollout.good?.hash === group.hash);
+  const unfinishedPins = [...(pinned.unfinishedPins ?? []), pinned.pinnedAt].slice(-MAX_UNFINISHED_PINS);
+  const image = {
+    ...newest,
+    ...(onlyIfGone && isAutomatic && { automaticFor: hash }),
+    ...(isRefreshing && { unfinishedPins }),
+  };
   const changed = { ...committed, images: { ...committed.images, [name]: image } };
   const what = `replaces the image of ${name}, ${pinned.imageId}, by ${newest.imageId}`;
   const outcome = await commitChange(changed, { name: action.kind, group: name, reason, what }, context);

@@ -45,7 +45,6 @@ export function createNoticeEvents(
   const lostNow = now.machines?.lost ?? [];
   const without = (some: readonly LostMachine[], others: readonly LostMachine[]): readonly LostMachine[] =>
     some.filter(({ instanceId }) => !others.some((other) => other.instanceId === instanceId));
-  const heldBefore = findLastingHolds(before);
   return [
     ...without(lostNow, lostBefore).map(({ instanceId, group, logicalId, reason }) => ({
       kind: 'machine' as const,
@@ -61,13 +60,30 @@ export function createNoticeEvents(
       reason: `${logicalId === undefined ? `a machine of ${group}` : 'its machine'} is no longer missing`,
       notice: { type: SWARM_EVENT.machineBack, id: `machine-back/${instanceId}`, group, instanceId },
     })),
-    ...[...findLastingHolds(now)]
-      .filter(([key]) => !heldBefore.has(key))
-      .map(([, held]) => createPostponedActionEvent(held)),
+    ...createHoldEvents(before, now),
   ];
 }
 
-function createPostponedActionEvent({ rule, subject, reason, since = 0 }: HeldNoted) {
+/**
+ * Creates an event for each hold that has now lasted long enough. A local volume gets one mail, however many machines
+ * it holds. If its hold raises the alarm `refresh-held`, the alarm's mail is that one, because it has the same advice.
+ */
+function createHoldEvents(before: ClusterStatus | undefined, now: ClusterStatus) {
+  const heldBefore = findLastingHolds(before);
+  const earlier = [...heldBefore.values()];
+  const begun = [...findLastingHolds(now)].flatMap(([key, held]) => (heldBefore.has(key) ? [] : held));
+  const isAlarmOn = earlier.some(({ isRefresh }) => isRefresh);
+  return begun.map((held, index) => {
+    const { localVolumes, isRefresh } = held;
+    if (localVolumes === undefined) return createPostponedActionEvent(held, false);
+    const reported = [...earlier, ...begun.slice(0, index)].filter((other) => other.isRefresh === isRefresh);
+    const isKnown = localVolumes.every((volume) => reported.some((other) => other.localVolumes?.includes(volume)));
+    const raisesAlarm = isRefresh === true && !isAlarmOn;
+    return createPostponedActionEvent(held, isKnown || raisesAlarm);
+  });
+}
+
+function createPostponedActionEvent({ rule, subject, reason, since = 0 }: HeldNoted, isQuiet: boolean) {
   const delay = notificationDelayOf(rule);
   // Round the time in the event's id to the hour, so that an action that is postponed on and off sends one mail an
   // hour.
@@ -77,7 +93,12 @@ function createPostponedActionEvent({ rule, subject, reason, since = 0 }: HeldNo
     name: rule,
     subject,
     reason: delay === 0 ? reason : `held for ${formatAge(delay)}: ${reason}`,
-    notice: { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${subject}/${when}`, rule },
+    notice: {
+      type: SWARM_EVENT.actionHeld,
+      id: `action-held/${rule}/${subject}/${when}`,
+      rule,
+      ...(isQuiet && { isQuiet }),
+    },
   };
 }
 

@@ -15,7 +15,7 @@ import { hasOnlyUnhealthyFlavors } from '../../../cluster/health/health.ts';
 import type { HeldRule } from '../../../cluster/held-rules.ts';
 import { classifyDisruption, findUnacceptedLosses, needsForce } from '../../../cluster/impact/consent.ts';
 import { assessImpact, type Disruption, type ImpactLoss, losesOwnDisk } from '../../../cluster/impact/impact.ts';
-import { describeLosses, describeRemedy } from '../../../cluster/impact/in-words.ts';
+import { describeLosses, describeRemedy, MAX_NAMED_LOSSES } from '../../../cluster/impact/in-words.ts';
 import { isKeyTrusted } from '../../../cluster/launches/key-trials.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { hasBegunOperation } from '../../../cluster/operations.ts';
@@ -49,6 +49,8 @@ export interface ImpactRefusal {
   readonly isOwn?: boolean;
   /** True if the machine only waits for a job or other work to end. @default false */
   readonly awaitsWork?: boolean;
+  /** Set if nothing but the data in these local volumes would be lost. */
+  readonly localVolumes?: readonly string[];
 }
 
 interface Verdict {
@@ -124,7 +126,9 @@ export class ImpactCheck {
     const name = disruption.instance.logicalId ?? instanceId;
     for (const wait of waits) this.#draft.wait(wait, name);
     if (refusal?.rule === undefined) return;
-    this.#draft.hold(refusal.rule, name, `not ${DOING[disruption.kind]} ${name}, because ${refusal.reason}`);
+    const reason = `not ${DOING[disruption.kind]} ${name}, because ${refusal.reason}`;
+    if (refusal.localVolumes === undefined) this.#draft.hold(refusal.rule, name, reason);
+    else this.#draft.holdForData(name, reason, refusal.localVolumes);
   }
 
   /** Checks a disruption without planning it, and without reporting a refusal. @returns `undefined` if it is allowed */
@@ -313,7 +317,11 @@ function refuseLosses(disruption: Disruption, losses: readonly ImpactLoss[]): Im
   if (first === undefined) return undefined;
   const override = `to accept that instead, run "${formatOverride(disruption, losses)}"`;
   const isOwn = losses.every(({ kind }) => kind !== 'launch-denied');
-  return { rule: 'impact', reason: `${describeLosses(losses)}; ${describeRemedy(first)}; ${override}`, isOwn };
+  const reason = `${describeLosses(losses)}; ${describeRemedy(first)}; ${override}`;
+  const volumes = losses.flatMap((loss) => (loss.kind === 'local-data' ? loss.volume : []));
+  // A message names only a few volumes, and the stored status must stay small.
+  const localVolumes = volumes.slice(0, MAX_NAMED_LOSSES);
+  return { rule: 'impact', reason, isOwn, ...(volumes.length === losses.length && { localVolumes }) };
 }
 
 function formatOverride({ instance, kind }: Disruption, losses: readonly ImpactLoss[]): string {

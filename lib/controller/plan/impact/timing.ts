@@ -69,7 +69,7 @@ export function findWorkDelay(cluster: Cluster, disruption: Disruption): WorkDel
   if (work.length === 0) return { isDelayed: false, waits: [] };
   const waitFor = ({ name }: RunningWork) => until('workEnded', name);
   if (keepsToWindow(cluster, disruption)) {
-    const postpones = work.some(({ isOnMachine }) => isOnMachine) && mayPostponeRefresh(cluster, instance.group ?? '');
+    const postpones = work.some(({ isOnMachine }) => isOnMachine) && mayPostponeRefresh(cluster, instance);
     // Even when the time for long work is up, a run that has only just begun gets its few minutes.
     const young = hasTimeFor(cluster, 1.5) ? work.filter(({ age }) => age < SHORT_WORK) : [];
     const awaited = postpones || hasTimeToWait(cluster) ? work : young;

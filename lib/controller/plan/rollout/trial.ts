@@ -13,7 +13,7 @@ import type { TrialQuestion, TrialSeen } from '../../../cluster/seen/trial-seen.
 import { takeTrialBaseline } from '../../../cluster/trials/baseline.ts';
 import type { TrialEvidence } from '../../../cluster/trials/evidence.ts';
 import { firstToRefresh } from '../../../cluster/trials/first-machine.ts';
-import { awaitsLoadBalancer, hasFailureLasted, judgeTrial } from '../../../cluster/trials/judge.ts';
+import { awaitsLoadBalancer, continueFinding, hasFailureLasted, judgeTrial } from '../../../cluster/trials/judge.ts';
 import type { TrialBaseline, TrialCandidate, TrialFinding, TrialRecord } from '../../../cluster/trials/records.ts';
 import { type AmiTrial, failedTrials } from '../../../cluster/trials/trial.ts';
 import { chooseVisitor } from '../../../cluster/trials/visitors.ts';
@@ -203,7 +203,7 @@ function judgeTestMachine(step: TrialStep, evidence: TrialEvidence): void {
   const { cluster, group } = step;
   const { candidate } = evidence;
   const finding = judgeTrial(cluster, evidence);
-  const { kind, why, isConclusive } = finding;
+  const { kind, why } = finding;
   if (kind === 'works' && awaitsLoadBalancer(cluster, evidence)) return;
   const withDonor = assignDonor(step, { evidence, finding });
   if (withDonor !== undefined) {
@@ -214,16 +214,19 @@ function judgeTestMachine(step: TrialStep, evidence: TrialEvidence): void {
     );
     return;
   }
-  if (candidate.finding?.kind !== kind) {
-    const setbacks = candidate.setbacks + (kind === 'fails' ? 1 : 0);
-    const begun = { kind, why, isConclusive, since: cluster.now };
-    if (setbacks >= MAX_SETBACKS) recordAmiFailed(step, { why });
-    else recordTrialProgress(step, { candidate: { ...candidate, setbacks, finding: begun } }, why);
+  const continued = continueFinding(candidate.finding, finding, cluster.now);
+  const lasted = cluster.now - continued.since;
+  if (kind === 'works' && lasted >= LIMITS.trialWorks) {
+    acceptIfTested(step, evidence, why);
     return;
   }
-  const lasted = cluster.now - candidate.finding.since;
-  if (kind === 'works' && lasted >= LIMITS.trialWorks) acceptIfTested(step, evidence, why);
-  if (kind === 'fails' && hasFailureLasted(cluster, finding, candidate.finding.since)) recordAmiFailed(step, finding);
+  if (continued !== candidate.finding) {
+    const setbacks = candidate.setbacks + (kind === 'fails' ? 1 : 0);
+    if (setbacks >= MAX_SETBACKS) recordAmiFailed(step, { why });
+    else recordTrialProgress(step, { candidate: { ...candidate, setbacks, finding: continued } }, why);
+    return;
+  }
+  if (kind === 'fails' && hasFailureLasted(cluster, finding, continued.since)) recordAmiFailed(step, finding);
   if (kind === 'starting' && lasted >= group.spec.update.timeout * SECOND) recordAmiFailed(step, finding);
 }
 

@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { Cluster, hasQuorum } from '../../../../lib/cluster/cluster.ts';
 import { LIMITS } from '../../../../lib/cluster/limits.ts';
 import type { PlacedService } from '../../../../lib/cluster/seen/trial-seen.ts';
-import { baselineOf, hasFailureLasted, judgeTrial } from '../../../../lib/cluster/trials/judge.ts';
+import { baselineOf, continueFinding, hasFailureLasted, judgeTrial } from '../../../../lib/cluster/trials/judge.ts';
+import type { TrialCandidate } from '../../../../lib/cluster/trials/records.ts';
 import { addressed, balance, route, targets } from '../../../support/balancer.ts';
 import { nodeIdOf, planInput, terminate, wholeCluster } from '../../../support/cluster.ts';
 import { withIngress } from '../../../support/ingress.ts';
@@ -71,6 +72,23 @@ describe('a machine on trial', () => {
     const waiting = { isBetweenRounds: true, done: 1 } as const;
     assert.equal(found({}, { web: { ...waiting, wanted: 0, running: 0 } }), 'starting');
     assert.equal(found({}, { web: waiting }), 'works');
+    assert.equal(found({}, { web: { ...waiting, troubledNodes: [nodeIdOf(W1)] } }), 'starting');
+  });
+
+  it("counts a worker's gaps between two rounds towards the time for which everything has worked", () => {
+    const gap = { isBetweenRounds: true, done: 1, wanted: 0, running: 0 } as const;
+    const starts = { running: 0, isStarting: true };
+    /** Judges one moment after the other, and returns the last result with the moment at which it began. */
+    const follow = (...moments: Partial<PlacedService>[]) => {
+      let stored: TrialCandidate['finding'];
+      for (const [time, web] of moments.entries()) stored = continueFinding(stored, judged({}, { web }), time);
+      return `${stored?.kind} since ${stored?.since}`;
+    };
+    assert.equal(follow({}, gap, gap, {}, gap, {}), 'works since 0');
+    assert.equal(follow(gap, gap, {}), 'works since 2');
+    assert.equal(follow({}, gap, gap, gap), 'starting since 1');
+    assert.equal(follow({}, gap, starts, gap, {}), 'works since 4');
+    assert.equal(follow({}, gap, downOn(W1), gap, {}), 'works since 4');
   });
 
   it('fails by a page that worked before, and now gives 400, 403 or 404', () => {
