@@ -38,7 +38,7 @@ it('ami-trial counts the tasks of the new machine, and only a release changes th
   assert.notEqual((await placesWith('web:2', 0)).version, version);
 });
 
-it('ami-trial leaves out work that Swarm does not restart, unless it has used up its attempts on the new AMI', async () => {
+it('ami-trial leaves out work that Swarm does not restart, unless it has ended on the new AMI', async () => {
   await using made = await StubMachine.create();
   await made.serveEngine();
   await made.stub('systemctl', 'echo active');
