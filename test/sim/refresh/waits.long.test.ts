@@ -47,6 +47,7 @@ it('work that never ends postpones only its own machine, and by one window', asy
   await cluster.pass(25);
   assert.deepEqual(cluster.listEnds('import'), []);
   await cluster.expectPatched(30);
+  assert.match(cluster.world.outlets.mails.shift() ?? '', /everswarm restart import/);
   cluster.expectNoTrouble();
 });
 
