@@ -39,7 +39,11 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   23: { rules: ['no-forced-detach'], tests: ['deletes the expired snapshots of releases, and no others'] },
   24: {
     rules: ['local-data-is-spared', 'refresh-keeps-to-the-window'],
-    tests: ['refreshes all groups only on Sunday', 'nobody notices the refresh of'],
+    tests: [
+      'refreshes all groups only on Sunday',
+      'nobody notices the refresh of',
+      'no run meets the pause of its database',
+    ],
   },
   25: { rules: ['no-missed-message', 'no-false-message', 'no-doubled-message'] },
   26: { rules: ['due-time-runs-once', 'runs-do-not-overlap'], tests: ['is neither started nor ended by a deployment'] },

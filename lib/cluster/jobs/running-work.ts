@@ -7,11 +7,14 @@ import { volumesAt } from '../disks/homes-in-use.ts';
 import { findVolumeUse } from '../disks/volume-use.ts';
 import { isLive } from '../groups/groups.ts';
 import { isOnlyManager } from '../groups/only-manager.ts';
+import { canDrainWait } from '../groups/replacement.ts';
+import { findUnplaceable } from '../impact/places.ts';
 import type { Wait } from '../input.ts';
 import { LIMITS } from '../limits.ts';
 import { hasBegunOperation } from '../operations.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
 import type { ListedService, ServiceList } from '../seen/service-list.ts';
+import { takesTasks } from '../swarm/swarm-view.ts';
 import { JOB_LIMITS } from './limits.ts';
 import { isRunOpen } from './records.ts';
 
@@ -68,7 +71,7 @@ function listWork({
 }
 
 export function isWaitForWork({ kind }: { readonly kind?: string | undefined }): boolean {
-  return kind === 'workEnded' || kind === 'jobRunsEnded';
+  return kind === 'workEnded' || kind === 'jobRunsEnded' || kind === 'newRunsEnded';
 }
 
 interface RunLimit {
@@ -93,18 +96,36 @@ export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: Ser
   return { maxDuration: waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2, isMaintenance };
 }
 
+/**
+ * Finds the cron jobs that no machine can take while one is paused for its replacement, such as a backup that mounts
+ * the machine's disk. Their runs wait like those during a drain, because they would otherwise time out before they start.
+ */
+export function findJobsWithoutPlace(cluster: Cluster): ReadonlySet<string> {
+  const { swarm, observation, records, instances } = cluster;
+  if (!instances.some((instance) => isInPlannedReplacement(cluster, instance))) return new Set();
+  const { services = [], nodes } = observation.impact?.workloads ?? {};
+  if (nodes === undefined || swarm.kind !== 'quorum') return new Set();
+  const activeIds = new Set(swarm.nodes.filter(takesTasks).map(({ id }) => id));
+  const activeNodes = nodes.filter(({ id }) => activeIds.has(id));
+  const jobs = services.filter(({ name }) => records.jobs?.jobs.some((job) => job.name === name));
+  return new Set(jobs.flatMap((job) => findUnplaceable([job], activeNodes, services)));
+}
+
 function isInPlannedReplacement(cluster: Cluster, instance: InstanceSeen): boolean {
   return isLive(instance) && hasBegunOperation(cluster, instance.id, 'rolling');
 }
 
-/** True from the start of a replacement until the services of the machine's disks run again. */
+/**
+ * True from the drain of a machine until the services of its disks run again. Those services still work while the drain
+ * is only being prepared.
+ */
 function areSharedServicesPaused(cluster: Cluster, list: ServiceList): boolean {
   const machines = cluster.instances.filter(
     (instance) => instance.logicalId !== undefined && pausesSharedServices(cluster, instance),
   );
   return machines.some((instance) => {
     const { logicalId = '', launchedAt } = instance;
-    if (isInPlannedReplacement(cluster, instance)) return true;
+    if (isInPlannedReplacement(cluster, instance)) return !canDrainWait(cluster, instance);
     const isNew = cluster.now - launchedAt < LIMITS.move;
     if (isLive(instance) && !isNew) return false;
     const volumes = volumesAt(cluster.records, logicalId);

@@ -56,6 +56,8 @@ export const WAIT_CLAUSES = {
   tasksEnded: (subject: string) => `the tasks on ${subject} to stop, because the machine is being drained`,
   managerEmptied: (_: string, node: string) => `the tasks on node ${node} to stop, before the next manager is drained`,
   jobRunsEnded: (subject: string) => `running jobs to finish before ${subject} is drained (15 minutes at most)`,
+  newRunsEnded: (subject: string) =>
+    `jobs that started while services moved to finish, before ${subject} is drained (15 minutes at most)`,
   workEnded: (subject: string, service: string) =>
     `${service} to finish, because draining ${subject} would interrupt it`,
   jobStartsDeferred: (subject: string) => `the scheduler to hold back new runs of jobs, before ${subject} is drained`,

@@ -7,7 +7,7 @@ import { isLive } from '../../cluster/groups/groups.ts';
 import { findOngoingOutage } from '../../cluster/groups/only-manager.ts';
 import { findOldestStrayLaunch } from '../../cluster/jobs/places.ts';
 import type { JobsRecord } from '../../cluster/jobs/records.ts';
-import { limitNewRuns } from '../../cluster/jobs/running-work.ts';
+import { findJobsWithoutPlace, limitNewRuns } from '../../cluster/jobs/running-work.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { JobList } from '../../cluster/seen/job-list.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
@@ -103,6 +103,7 @@ export class JobChore implements Chore {
     const newest = context.readNewestPass?.() ?? { cluster, waits: [] };
     const maintenance = {
       ...limitNewRuns(newest.cluster, newest.waits, context.list),
+      jobsWithoutPlace: findJobsWithoutPlace(newest.cluster),
       outageSince: findOngoingOutage(cluster)?.at,
     };
     const plan = this.#options.plan(before.jobs, { ...planContext, ...maintenance, list: listed.value });

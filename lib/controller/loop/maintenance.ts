@@ -12,6 +12,7 @@ import type { PassResult } from './pass.ts';
 const PLANNED_WAITS: readonly (string | undefined)[] = [
   'workEnded',
   'jobRunsEnded',
+  'newRunsEnded',
   'serviceMoved',
   'tasksEnded',
   'trialEnded',

@@ -22,7 +22,7 @@ import { planEngineLabels } from './nodes/engine-labels.ts';
 import { planWorkloads } from './nodes/managers-without-workloads.ts';
 import { planNodeLabels } from './nodes/node-labels.ts';
 import { closeOrders, drainAsOrdered } from './nodes/operator-orders.ts';
-import { deferJobsBeforeDrains, prepareDrains } from './nodes/prepare-drains.ts';
+import { deferJobsBeforeDrains, prepareDrains, waitForWorkAfterMoves } from './nodes/prepare-drains.ts';
 import { pausePlan } from './paused.ts';
 import { removeFormerManagers } from './removal/former-managers.ts';
 import { planReturnedStateVolumes } from './removal/returned-state-volumes.ts';
@@ -72,9 +72,11 @@ const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   deferJobsBeforeDrains,
   prepareDrains,
   // This filter replaces a drain with a restart of the services that have the label `everswarm.drain=start-first`. That
-  // label also counts in repairs. The filter comes last, because the other filters delay only drains, and
+  // label also counts in repairs. The filter follows the filters above, because they delay only drains, and
   // would let that restart through.
   moveServicesBeforeDrains,
+  // This filter sees a drain only after its moves have ended, so cron jobs keep running until then.
+  waitForWorkAfterMoves,
   keepExpiredWorkTimers,
 ];
 

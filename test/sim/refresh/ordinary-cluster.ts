@@ -20,6 +20,8 @@ export const SITE = { labels: { 'everswarm.host': 'shop.example.com' }, ports: [
 
 interface Shape {
   readonly machines: number;
+  /** Workers that a person has added to a cluster of one or three machines. @default none */
+  readonly workers?: number;
   /** @default false: the cluster has a load balancer */
   readonly hasCaddy?: boolean;
   /** @default shortly before the window opens */
@@ -48,13 +50,16 @@ export class OrdinaryCluster {
 
   static async start({
     machines,
+    workers,
     hasCaddy,
     window,
     seed = 1,
     startsAt = WINDOW_OPENS - 10 * MINUTE,
   }: Shape): Promise<OrdinaryCluster> {
     const front = hasCaddy ? { flavor: FLAVOR } : { ingress: { apex: false } };
-    const declared = await parseSpecWithCaddyFlavor(specFile({ name: 'sim', processor: 'arm64', machines, ...front }));
+    const file = specFile({ name: 'sim', processor: 'arm64', machines, ...front });
+    const added = `  workers: { flavor: swarm-worker, allocation: { size: ${workers} }, instanceType: t4g.small }\n`;
+    const declared = await parseSpecWithCaddyFlavor(workers ? file + added : file);
     const spec = window === undefined ? declared : { ...declared, volumes: { ...declared.volumes, window } };
     const world = await createWorld({ seed, spec, overrides: { checksServices: true, startsAt, settings: PACES.ec2 } });
     assert.ok(await isWholeWithin(world, 10 * MINUTE));

@@ -14,7 +14,8 @@ export interface Deferral {
 
 /** Call this only while no run of the job is going on, because a due time during a run is skipped as usual. */
 export function deferRuns(job: JobRecord, schedule: Schedule, context: JobPlanContext): Deferral {
-  const { now, maxDuration = Infinity, outageSince = Infinity, isMaintenance = false } = context;
+  const { now, outageSince = Infinity, isMaintenance = false } = context;
+  const maxDuration = findMaxDuration(job, context);
   const { startedAt = 0, endedAt = startedAt } = job.runs.find((run) => run.startedAt !== undefined) ?? {};
   const isLimited = Math.max(0, endedAt - startedAt) >= maxDuration;
   const pending = listPendingDueTimes(schedule, job.decidedUntil, now);
@@ -38,6 +39,11 @@ export function deferRuns(job: JobRecord, schedule: Schedule, context: JobPlanCo
   const merged = { ...job, runs, decidedUntil: superseded.at(-1) ?? job.decidedUntil, deferredDue: pending.at(-1) };
   if (!isLimited) return { job: withoutDeferral(merged), mustWait: false };
   return { job: { ...merged, deferredSince }, mustWait: now - deferredSince < JOB_LIMITS.deferral };
+}
+
+/** The job may start only if its last run took less than this. */
+function findMaxDuration({ name }: JobRecord, { jobsWithoutPlace, maxDuration = Infinity }: JobPlanContext): number {
+  return jobsWithoutPlace?.has(name) ? 0 : maxDuration;
 }
 
 function withoutDeferral({ deferredSince: _, ...job }: JobRecord): JobRecord {

@@ -29,6 +29,8 @@ export interface JobPlanContext {
   readonly oldestStray?: Timestamp | undefined;
   /** During maintenance, a job starts only if its last run took less than this (`limitNewRuns`). @default no limit */
   readonly maxDuration?: Milliseconds | undefined;
+  /** The jobs that no machine can take until a planned replacement has ended. @default none */
+  readonly jobsWithoutPlace?: ReadonlySet<string> | undefined;
   /** True while the controller prepares a planned drain or replacement. @default false */
   readonly isMaintenance?: boolean | undefined;
   /** When the planned outage of the only manager began, if it has only just ended. @default there was none */

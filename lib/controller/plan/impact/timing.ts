@@ -1,7 +1,8 @@
 /** Decides whether now is the time for a disruption that loses nothing: the window must be open, and jobs must end. */
 
-import { MINUTE } from '../../../base/time.ts';
+import { MINUTE, type Milliseconds } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import {
   hasTimeFor,
   hasTimeForPause,
@@ -17,6 +18,8 @@ import type { RunningWork } from '../../../cluster/jobs/running-work.ts';
 import { findRunningWork, pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { machineNameOf } from '../../../cluster/machine.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
+import { isPausedByUs, takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import type { WaitReason } from '../../../cluster/waits/wait-kinds.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import { refreshWindowOf, windowText } from '../../../spec/settings/disks.ts';
@@ -25,6 +28,7 @@ import { withWaits } from '../waits.ts';
 import type { ImpactRefusal } from './impact-check.ts';
 
 const WORK_TIMER = until('jobRunsEnded');
+const NEW_WORK_TIMER = until('newRunsEnded');
 const SHORT_WORK = 2 * MINUTE;
 
 function keepsToWindow(cluster: Cluster, { instance, kind }: Disruption): boolean {
@@ -62,21 +66,67 @@ export interface WorkDelay {
   readonly waits: readonly WaitReason[];
 }
 
-/** Says whether the machine's drain waits for work that runs to its end, such as a cron job or a migration. */
+const NO_DELAY: WorkDelay = { isDelayed: false, waits: [] };
+
+/**
+ * Says whether the preparation of a drain waits for work that runs to its end, such as a cron job or a migration. Once
+ * the services are moving, work no longer delays them, and only the drain itself waits (`findWorkDelayAfterMoves`).
+ */
 export function findWorkDelay(cluster: Cluster, disruption: Disruption): WorkDelay {
   const { instance } = disruption;
   const work = canDrainWait(cluster, instance) ? findRunningWork(cluster, instance) : [];
-  if (work.length === 0) return { isDelayed: false, waits: [] };
-  const waitFor = ({ name }: RunningWork) => until('workEnded', name);
-  if (keepsToWindow(cluster, disruption)) {
-    const postpones = work.some(({ isOnMachine }) => isOnMachine) && mayPostponeRefresh(cluster, instance);
-    // Even when the time for long work is up, a run that has only just begun gets its few minutes.
-    const young = hasTimeFor(cluster, 1.5) ? work.filter(({ age }) => age < SHORT_WORK) : [];
-    const awaited = postpones || hasTimeToWait(cluster) ? work : young;
-    return { isDelayed: awaited.length > 0, waits: awaited.map(waitFor) };
+  if (work.length === 0) return NO_DELAY;
+  if (haveMovesBegun(cluster, disruption)) {
+    const runningTimers = [WORK_TIMER, NEW_WORK_TIMER].filter((timer) => readTimer(cluster, timer, instance) > 0);
+    return { isDelayed: false, waits: runningTimers };
   }
-  const isDelayed = cluster.now - cluster.waitingSince(WORK_TIMER, instance.logicalId ?? instance.id) < LIMITS.work;
-  return { isDelayed, waits: [WORK_TIMER, ...(isDelayed ? work.map(waitFor) : [])] };
+  if (keepsToWindow(cluster, disruption)) return waitWithinWindow(cluster, instance, work);
+  return waitWithTimer(cluster, instance, { work, timer: WORK_TIMER });
+}
+
+/** Says whether a drain whose services have moved waits for work that has started in the meantime. */
+export function findWorkDelayAfterMoves(cluster: Cluster, disruption: Disruption): WorkDelay {
+  const { instance } = disruption;
+  const work = findRunningWork(cluster, instance);
+  if (keepsToWindow(cluster, disruption)) return waitWithinWindow(cluster, instance, work);
+  // Work that has outlasted the wait before the moves gets no second wait.
+  const overdueFor = readTimer(cluster, WORK_TIMER, instance) - LIMITS.work;
+  const newWork = overdueFor < 0 ? work : work.filter(({ age }) => age < overdueFor);
+  return newWork.length === 0 ? NO_DELAY : waitWithTimer(cluster, instance, { work: newWork, timer: NEW_WORK_TIMER });
+}
+
+function haveMovesBegun(cluster: Cluster, { instance, kind }: Disruption): boolean {
+  const nodes = cluster.nodesOn(instance.id);
+  if (isBeingRemoved(cluster, instance)) return !nodes.some(takesTasks);
+  return kind === 'drain' && nodes.some(isPausedByUs);
+}
+
+function waitWithinWindow(cluster: Cluster, instance: InstanceSeen, work: readonly RunningWork[]): WorkDelay {
+  const postpones = work.some(({ isOnMachine }) => isOnMachine) && mayPostponeRefresh(cluster, instance);
+  // Even when the time for long work is up, a run that has only just begun gets its few minutes. A replacement that has
+  // begun needs less of the window for that, because only its drain is left.
+  const hasTimeForShortWork = hasTimeFor(cluster, isBeingRemoved(cluster, instance) ? 0.3 : 1.5);
+  const young = hasTimeForShortWork ? work.filter(({ age }) => age < SHORT_WORK) : [];
+  const awaited = postpones || hasTimeToWait(cluster) ? work : young;
+  return { isDelayed: awaited.length > 0, waits: awaited.map(waitForEnd) };
+}
+
+function waitWithTimer(
+  cluster: Cluster,
+  instance: InstanceSeen,
+  { work, timer }: { readonly work: readonly RunningWork[]; readonly timer: WaitReason },
+): WorkDelay {
+  const isDelayed = readTimer(cluster, timer, instance) < LIMITS.work;
+  return { isDelayed, waits: [timer, ...(isDelayed ? work.map(waitForEnd) : [])] };
+}
+
+/** How long the machine's drain has had this wait. Returns 0 if the previous plan didn't have the wait. */
+function readTimer(cluster: Cluster, timer: WaitReason, { id, logicalId = id }: InstanceSeen): Milliseconds {
+  return cluster.now - cluster.waitingSince(timer, logicalId);
+}
+
+function waitForEnd({ name }: RunningWork): WaitReason {
+  return until('workEnded', name);
 }
 
 /**

@@ -7,12 +7,14 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { canDrainWait } from '../../../cluster/groups/replacement.ts';
 import type { Wait } from '../../../cluster/input.ts';
+import { pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Action, ActionOf, Plan } from '../action.ts';
 import { findDeregistrationDelay } from '../addresses/leaving-managers.ts';
+import { findWorkDelayAfterMoves } from '../impact/timing.ts';
 import { planServiceMoves } from '../services/service-moves.ts';
 import { createWait, withWaits } from '../waits.ts';
 import { withoutDrains } from '../without-drains.ts';
@@ -34,13 +36,16 @@ function isActive(cluster: Cluster, instance: InstanceSeen): boolean {
   return cluster.nodesOn(instance.id).some(takesTasks);
 }
 
+function hasCronJobs({ records }: Cluster): boolean {
+  return records.jobs?.jobs.some(({ schedule }) => schedule !== undefined) === true;
+}
+
 /**
- * Announces each planned drain one round ahead if the cluster has cron jobs. Runs start beside the repair loop, so a run
- * could otherwise start between the look at what runs and the drain.
+ * Holds back the runs of cron jobs one round before a node is paused or drained. Runs start beside the repair loop, so a
+ * run could otherwise start on the node after the look at what runs there.
  */
 export function deferJobsBeforeDrains(cluster: Cluster, plan: Plan): Plan {
-  const hasJobs = cluster.records.jobs?.jobs.some(({ schedule }) => schedule !== undefined);
-  if (!hasJobs || cluster.observation.impact === undefined) return plan;
+  if (!hasCronJobs(cluster) || cluster.observation.impact === undefined) return plan;
   const waitFor = ({ id, logicalId = id }: InstanceSeen) => createWait(cluster, STARTS_DEFERRED, logicalId);
   const drains = [...findPatientDrains(cluster, plan)].filter(([, instance]) => isActive(cluster, instance));
   const unannounced = drains.filter(([, instance]) => waitFor(instance).since === cluster.now);
@@ -93,6 +98,36 @@ export function prepareDrains(cluster: Cluster, plan: Plan): Plan {
       preparations.flatMap(({ waits }) => waits),
     ),
   };
+}
+
+/**
+ * Delays the drain of a paused node, whose services have moved, until the work that has started meanwhile has ended.
+ * Cron jobs keep running during the moves, so their runs are held back only now.
+ */
+export function waitForWorkAfterMoves(cluster: Cluster, plan: Plan): Plan {
+  if (cluster.observation.impact === undefined) return plan;
+  const drains = [...findPatientDrains(cluster, plan)]
+    .filter(([, instance]) => !isActive(cluster, instance))
+    .map(([nodeId, instance]) => ({ nodeId, instance, ...findLastDelay(cluster, instance) }));
+  if (drains.length === 0) return plan;
+  const delayed = drains.filter(({ isDelayed }) => isDelayed);
+  const actions = withoutDrains(plan.actions, new Map(delayed.map(({ nodeId, instance }) => [nodeId, instance.id])));
+  const waits = drains.flatMap((drain) => drain.waits);
+  return { ...plan, actions, waiting: withWaits(plan, waits) };
+}
+
+function findLastDelay(cluster: Cluster, instance: InstanceSeen): Pick<Preparation, 'isDelayed' | 'waits'> {
+  const { id, logicalId = id } = instance;
+  const work = findWorkDelayAfterMoves(cluster, {
+    instance,
+    kind: isBeingRemoved(cluster, instance) ? 'remove' : 'drain',
+  });
+  const waits = work.waits.map((reason) => createWait(cluster, reason, logicalId));
+  // A paused node gets no new runs, so its drain can harm a new run only by pausing a service that the run uses.
+  const mustHoldRuns = hasCronJobs(cluster) && pausesSharedServices(cluster, instance);
+  if (work.isDelayed || !mustHoldRuns) return { isDelayed: work.isDelayed, waits };
+  const hold = createWait(cluster, STARTS_DEFERRED, logicalId);
+  return { isDelayed: hold.since === cluster.now, waits: [...waits, hold] };
 }
 
 interface Preparation {
