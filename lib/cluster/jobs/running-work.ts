@@ -91,9 +91,13 @@ interface RunLimit {
 export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: ServiceList): RunLimit {
   if (waits.some(({ kind }) => kind === 'jobStartsDeferred')) return { maxDuration: 0, isMaintenance: true };
   const waited = waits.filter(({ kind }) => kind === 'workEnded').map(({ since }) => cluster.now - since);
-  const isMaintenance = waited.length > 0 || cluster.instances.some((one) => isInPlannedReplacement(cluster, one));
+  const replaced = cluster.instances.filter((instance) => isInPlannedReplacement(cluster, instance));
+  const isMaintenance = waited.length > 0 || replaced.length > 0;
   if (areSharedServicesPaused(cluster, list)) return { maxDuration: 0, isMaintenance };
-  return { maxDuration: waited.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...waited) / 2, isMaintenance };
+  const duringWait = waited.length === 0 ? Infinity : Math.max(...waited) / 2;
+  // A run that outlasts the drain's wait after the moves would lose its database halfway.
+  const duringMoves = replaced.some((instance) => pausesSharedServices(cluster, instance)) ? LIMITS.work : Infinity;
+  return { maxDuration: Math.min(duringWait, duringMoves), isMaintenance };
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
-import { MINUTE, SECOND } from '../../../lib/base/time.ts';
+import { HOUR, MINUTE, SECOND } from '../../../lib/base/time.ts';
 import { withGroup } from '../changes.ts';
 import { jobLabels } from '../jobs/calendar.ts';
 import { deployJob } from '../jobs/people.ts';
@@ -138,5 +138,22 @@ it('a job that can run only on the paused machine waits, instead of timing out b
   await watchRuns(cluster, home);
 
   assert.deepEqual(new Set(cluster.listEnds('backup')), new Set(['itself']));
+  cluster.expectNoTrouble();
+});
+
+it('a job that needs longer than the drain would wait does not start during the moves, and runs afterwards', async () => {
+  const cluster = await startWithSlowWorker(3);
+  const { world } = cluster;
+  const { executions } = world.fleet.world;
+  void deployJob(world, { name: 'dump', expression: '0 * * * *', work: { lasts: 25 * MINUTE, exitCode: 0 } });
+  assert.ok(await cluster.pass(90, () => cluster.listEnds('dump').length > 0));
+  await cluster.pass(60, () => world.clock.now() % HOUR >= 58 * MINUTE);
+  const home = findHome(cluster);
+  await orderReplacement(cluster, home);
+  await passUntilMovesBegin(cluster, home);
+
+  const seen = await watchRuns(cluster, home);
+  assert.deepEqual([seen.runsWithoutDatabase, executions.size], [0, 2]);
+  assert.deepEqual(cluster.listEnds('dump'), ['itself']);
   cluster.expectNoTrouble();
 });
