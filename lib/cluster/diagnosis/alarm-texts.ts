@@ -107,7 +107,13 @@ export const ALARM_TEXTS: Readonly<Record<AlarmKey, AlarmText>> = {
   },
   'refresh-held': {
     what: "A machine doesn't get the newer AMI, because a service or a local volume on it could not come back.",
-    firstStep: askToRun(DOCTOR, (run) => `${run} names the machine, the cause and the remedy.`),
+    // Subscribers of the alarms' topic get only this text, and no other mail about a local volume.
+    firstStep: askToRun(
+      DOCTOR,
+      (run) =>
+        `${run} names the machine and the cause. For a local volume, run \`everswarm volumes keep NAME\`. ` +
+        'If its data may be lost at any time, give the volume the label `everswarm.data: disposable` instead.',
+    ),
   },
   'requests-failing': {
     what: 'For 5 minutes, a fifth or more of the requests to your services have failed.',

@@ -32,6 +32,11 @@ test('each alarm has a name with the cluster and the command that prints its sec
   assert.deepEqual(found.toSorted(), ALARMS.map((key) => [alarmName('demo', key), `everswarm docs ${key}`]).toSorted());
 });
 
+test("the alarm refresh-held names the remedies for a local volume, because its topic's subscribers get no other mail", () => {
+  const alarm = alarms.find(({ Properties }) => Properties['AlarmName'] === alarmName('demo', 'refresh-held'));
+  assert.match(String(alarm?.Properties['AlarmDescription']), /volumes keep NAME.*everswarm\.data: disposable/);
+});
+
 test('each alarm notifies the topic when it starts and when it ends', () => {
   const [topic] = Object.keys(template.findResources('AWS::SNS::Topic'));
   for (const { Properties } of alarms) {
