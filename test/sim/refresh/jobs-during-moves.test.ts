@@ -157,3 +157,13 @@ it('a job that needs longer than the drain would wait does not start during the 
   assert.deepEqual(cluster.listEnds('dump'), ['itself']);
   cluster.expectNoTrouble();
 });
+
+it('work that has used up its 15 minutes before the moves gets no second wait after them', async () => {
+  const cluster = await startWithSlowWorker(3);
+  const home = findHome(cluster);
+  await cluster.deploy('import', once(Infinity));
+  await orderReplacement(cluster, home);
+  await passUntilMovesBegin(cluster, home);
+
+  assert.ok(await cluster.pass(14, () => readAvailability(cluster, home) === 'drain' || home.state !== 'running'));
+});
