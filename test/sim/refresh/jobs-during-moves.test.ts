@@ -141,7 +141,7 @@ it('a job that can run only on the paused machine waits, instead of timing out b
   cluster.expectNoTrouble();
 });
 
-it('a job that needs longer than the drain would wait does not start during the moves, and runs afterwards', async () => {
+it("a job that would outlast the drain's wait starts only after the replacement", async () => {
   const cluster = await startWithSlowWorker(3);
   const { world } = cluster;
   const { executions } = world.fleet.world;

@@ -32,7 +32,7 @@ test('each alarm has a name with the cluster and the command that prints its sec
   assert.deepEqual(found.toSorted(), ALARMS.map((key) => [alarmName('demo', key), `everswarm docs ${key}`]).toSorted());
 });
 
-test("the alarm refresh-held names the remedies for a local volume, because its topic's subscribers get no other mail", () => {
+test("the alarm refresh-held names the remedies, because its topic's subscribers get no other mail", () => {
   const alarm = alarms.find(({ Properties }) => Properties['AlarmName'] === alarmName('demo', 'refresh-held'));
   assert.match(String(alarm?.Properties['AlarmDescription']), /volumes keep NAME.*everswarm\.data: disposable/);
 });
