@@ -1,12 +1,13 @@
 /** Says which work a planned drain waits for, and which runs of jobs wait for the drain in turn. */
 
-import type { Milliseconds } from '../../base/time.ts';
+import { MINUTE, type Milliseconds } from '../../base/time.ts';
 import { runName } from '../../spec/jobs/run-name.ts';
 import type { Cluster } from '../cluster.ts';
 import { volumesAt } from '../disks/homes-in-use.ts';
 import { findVolumeUse } from '../disks/volume-use.ts';
 import { isLive } from '../groups/groups.ts';
 import { isOnlyManager } from '../groups/only-manager.ts';
+import { hasTimeToWait, isRefreshedAutomatically } from '../groups/refresh-window.ts';
 import { canDrainWait } from '../groups/replacement.ts';
 import { findUnplaceable } from '../impact/places.ts';
 import type { Wait } from '../input.ts';
@@ -17,6 +18,9 @@ import type { ListedService, ServiceList } from '../seen/service-list.ts';
 import { takesTasks } from '../swarm/swarm-view.ts';
 import { JOB_LIMITS } from './limits.ts';
 import { isRunOpen } from './records.ts';
+
+/** Late in the weekly window, a drain waits only for work that is younger than this. */
+export const SHORT_WORK = 2 * MINUTE;
 
 /** True if replacing the machine pauses services that jobs on any machine may use, such as a database. */
 export function pausesSharedServices(cluster: Cluster, { group, logicalId }: InstanceSeen): boolean {
@@ -95,9 +99,15 @@ export function limitNewRuns(cluster: Cluster, waits: readonly Wait[], list: Ser
   const isMaintenance = waited.length > 0 || replaced.length > 0;
   if (areSharedServicesPaused(cluster, list)) return { maxDuration: 0, isMaintenance };
   const duringWait = waited.length === 0 ? Infinity : Math.max(...waited) / 2;
-  // A run that outlasts the drain's wait after the moves would lose its database halfway.
-  const duringMoves = replaced.some((instance) => pausesSharedServices(cluster, instance)) ? LIMITS.work : Infinity;
-  return { maxDuration: Math.min(duringWait, duringMoves), isMaintenance };
+  const duringMoves = replaced.map((instance) => limitRunsDuringMoves(cluster, instance));
+  return { maxDuration: Math.min(duringWait, ...duringMoves), isMaintenance };
+}
+
+/** A run that outlasts the drain's wait after the moves would lose its database halfway. */
+function limitRunsDuringMoves(cluster: Cluster, instance: InstanceSeen): Milliseconds {
+  if (!pausesSharedServices(cluster, instance)) return Infinity;
+  const isLateInWindow = isRefreshedAutomatically(cluster, instance) && !hasTimeToWait(cluster);
+  return isLateInWindow ? SHORT_WORK : LIMITS.work;
 }
 
 /**

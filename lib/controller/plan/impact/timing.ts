@@ -1,6 +1,6 @@
 /** Decides whether now is the time for a disruption that loses nothing: the window must be open, and jobs must end. */
 
-import { MINUTE, type Milliseconds } from '../../../base/time.ts';
+import type { Milliseconds } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import {
@@ -15,7 +15,7 @@ import {
 import { canDrainWait, needsReplacement } from '../../../cluster/groups/replacement.ts';
 import type { Disruption, MachineImpact } from '../../../cluster/impact/impact.ts';
 import type { RunningWork } from '../../../cluster/jobs/running-work.ts';
-import { findRunningWork, pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
+import { findRunningWork, pausesSharedServices, SHORT_WORK } from '../../../cluster/jobs/running-work.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { machineNameOf } from '../../../cluster/machine.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
@@ -29,7 +29,6 @@ import type { ImpactRefusal } from './impact-check.ts';
 
 const WORK_TIMER = until('jobRunsEnded');
 const NEW_WORK_TIMER = until('newRunsEnded');
-const SHORT_WORK = 2 * MINUTE;
 
 function keepsToWindow(cluster: Cluster, { instance, kind }: Disruption): boolean {
   const isEnd = kind === 'replace' || kind === 'remove';
