@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Host } from './host.ts';
+import type { DockerRelease } from './image/recipe.ts';
 import type { Disk } from './simulated/disk.ts';
 
 /**
@@ -89,6 +90,8 @@ export interface LaunchRequest {
   readonly lacks?: readonly Software[];
   /** @default its AMI works */
   readonly flaw?: AmiFlaw | undefined;
+  /** The Docker that the machine's AMI has, if the machine is real. @default that of the lab */
+  readonly docker?: DockerRelease | undefined;
 }
 
 /** What is wrong with a bad AMI. Each has a folder in `image/flaws`. */

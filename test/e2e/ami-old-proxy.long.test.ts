@@ -97,7 +97,7 @@ describe('a new AMI whose Docker refuses the API version of an old Traefik', { s
   });
 
   it('turns the site into 404', async (test) => {
-    const badImage = await publishNextMonth(get(), 'managers', 'refuses-old-api');
+    const badImage = await publishNextMonth(get(), 'managers', { flaw: 'refuses-old-api' });
     await until('the site goes down', async () => (await visit()) !== 200);
     downAt = Date.now();
     await until('Traefik has no routes', async () => (await currentImage()) === badImage && (await visit()) === 404);

@@ -59,7 +59,7 @@ describe('a new AMI on one machine with a proxy', { skip: FLEET !== 'real' }, ()
       ${CREATE} --name proxy --publish mode=host,published=80,target=80 busybox nc -ll -p 80 -e nc web 8080`);
     await until('the site answers', isSiteUp);
 
-    const badImage = await publishNextMonth(get(), 'managers', 'breaks-sites');
+    const badImage = await publishNextMonth(get(), 'managers', { flaw: 'breaks-sites' });
     await until('the site goes down', async () => !(await isSiteUp()));
     const downAt = Date.now();
     await until('the machine has the new AMI', async () => imageOf(await machine()) === badImage);

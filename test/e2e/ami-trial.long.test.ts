@@ -25,7 +25,7 @@ describe('a new AMI', { skip: FLEET !== 'real' }, () => {
       .lab.region.internals.ec2.instances.filter((one) => one.imageId === imageId)
       .map(({ id }) => id);
 
-  const nextMonth = (flaw?: AmiFlaw) => publishNextMonth(get(), 'workers', flaw);
+  const nextMonth = (flaw?: AmiFlaw) => publishNextMonth(get(), 'workers', { flaw });
 
   /** Waits until one worker is left after the trial of this AMI. @returns the reasons of the events meanwhile */
   async function trialOf(imageId: string): Promise<string> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { AmiFlaw } from '../../lab/machines/fleet.ts';
 import { publishImage } from '../../lab/region/ec2/images.ts';
+import type { Image } from '../../lab/region/ec2/model.ts';
 import type { DeployedCluster } from './deployed-cluster.ts';
 
 const MONTH = 31 * 24 * 3_600_000;
@@ -9,7 +9,7 @@ const MONTH = 31 * 24 * 3_600_000;
 export async function publishNextMonth(
   { stage, lab, progress }: DeployedCluster,
   group: string,
-  flaw?: AmiFlaw,
+  { flaw, docker }: Pick<Image, 'flaw' | 'docker'> = {},
 ): Promise<string> {
   const { store } = stage;
   const lease = await progress.until('the lease is free', 300, async () => {
@@ -19,7 +19,7 @@ export async function publishNextMonth(
   const { committed, records } = await store.load();
   const [pin, source] = [committed?.images[group], committed?.spec.groups[group]?.ami.source];
   assert.ok(committed !== undefined && pin !== undefined && source?.kind === 'parameter');
-  const imageId = publishImage(lab.region.internals.ec2, source.name, flaw);
+  const imageId = publishImage(lab.region.internals.ec2, source.name, flaw, docker);
   const check = records.imageChecks?.get(group);
   if (check !== undefined) await store.put(lease.lease, 'imageChecks', { ...check, at: check.at - MONTH });
   const { version, ...rest } = committed;

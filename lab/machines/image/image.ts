@@ -20,8 +20,13 @@ const AGENT_UNIT = 'systemd/system/amazon-ssm-agent.service';
 export interface Image {
   /** The lab's own files and settings. */
   readonly layer: string;
-  /** Returns the trees of an AMI, the top one first. */
-  treesOf(lacks: readonly Software[], flaw?: AmiFlaw): readonly string[];
+  /** Debian with Docker. */
+  readonly base: string;
+  /**
+   * Returns the trees of an AMI, the top one first.
+   * @param otherBase the `base` of an image with another Docker. An AMI that lacks Docker doesn't use it
+   */
+  treesOf(lacks: readonly Software[], flaw?: AmiFlaw, otherBase?: string): readonly string[];
 }
 
 /** The names of an image's trees in the cache. */
@@ -86,12 +91,12 @@ export async function ensureImage(
   }
   return {
     layer,
-    treesOf: (lacks, flaw) => [
+    base,
+    treesOf: (lacks, flaw, otherBase = base) => [
       ...(flaw === undefined ? [] : [join(import.meta.dirname, 'flaws', flaw)]),
       ...(lacks.includes('agent') ? [] : [pathOf(names.agent)]),
       layer,
-      ...(lacks.includes('docker') ? [join(pathOf(names.plain), 'upper')] : []),
-      base,
+      ...(lacks.includes('docker') ? [join(pathOf(names.plain), 'upper'), base] : [otherBase]),
     ],
   };
 }

@@ -114,6 +114,7 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
         name,
         stateDirectory,
         image,
+        loadImage: (docker) => ensureImage(cacheDirectory, docker, progress),
         cgroups: await readLayout(),
         cleanStopMilliseconds: options.cleanStopMilliseconds ?? 20_000,
         hangUp: (address) => gateway.hangUp(address),

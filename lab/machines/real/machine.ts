@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LaunchRequest, StopMode } from '../fleet.ts';
 import type { Image } from '../image/image.ts';
+import type { DockerRelease } from '../image/recipe.ts';
 import { type CgroupLayout, createCgroups, innerMounts, removeCgroups } from './cgroups.ts';
 import { enterCommand } from './enter-command.ts';
 import { launchMachine, type Running, writeRootDisk } from './launch.ts';
@@ -20,6 +21,8 @@ export interface LabContext {
   readonly name: string;
   readonly stateDirectory: string;
   readonly image: Image;
+  /** Returns the image with another Docker, for an AMI that has it. The first call may have to build that image. */
+  readonly loadImage: (docker: DockerRelease) => Promise<Image>;
   readonly cgroups: CgroupLayout;
   /** How long a machine may take to shut down cleanly. */
   readonly cleanStopMilliseconds: number;
@@ -212,7 +215,9 @@ fi
 
   async #boot(): Promise<void> {
     if (this.#running) throw new MachineStateError(this.#order.instanceId, 'running', 'Stop it first.');
-    const { name, image, cgroups } = this.#site;
+    const { name, image, cgroups, loadImage } = this.#site;
+    const { lacks = [], flaw, docker } = this.#order;
+    const { base } = docker === undefined ? image : await loadImage(docker);
     this.#network = 'up';
     try {
       const [groups] = await Promise.all([
@@ -224,7 +229,7 @@ fi
         ...this.#order,
         directory: this.#directory,
         namespace: this.#namespace,
-        trees: image.treesOf(this.#order.lacks ?? [], this.#order.flaw),
+        trees: image.treesOf(lacks, flaw, base),
         cgroups: groups,
         mounts: innerMounts(cgroups),
         devices: this.#devices(),

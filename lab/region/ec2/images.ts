@@ -85,12 +85,24 @@ export function images(): Collection<Image> {
 }
 
 /** Publishes a newer version of the image that a public parameter names. @returns its id */
-export function publishImage(world: Ec2World, parameter: string, flaw?: Image['flaw']): string {
+export function publishImage(
+  world: Ec2World,
+  parameter: string,
+  flaw?: Image['flaw'],
+  docker?: Image['docker'],
+): string {
   const former = world.images.get(world.publicParameters.get(parameter) ?? '');
   if (former === undefined) throw new Error(`no public parameter ${parameter} names an image`);
   const { random, clock } = world.context;
   const createdAt = new Date(clock.now()).toISOString();
-  const { id } = world.images.add({ ...former, id: resourceId(random, 'ami'), tags: new Map(), createdAt, flaw });
+  const software = { flaw, docker: docker ?? former.docker };
+  const { id } = world.images.add({
+    ...former,
+    id: resourceId(random, 'ami'),
+    tags: new Map(),
+    createdAt,
+    ...software,
+  });
   world.publicParameters.set(parameter, id);
   return id;
 }

@@ -91,10 +91,11 @@ async function switchOn(world: Ec2World, instance: Instance): Promise<void> {
   const { id: instanceId, privateIp, mac: macAddress } = instance;
   if (instance.machine === 'none') {
     const vpcCidr = world.vpcs.get(instance.vpcId)?.cidr ?? '';
-    const { lacks = [], flaw = world.settings.amiFlaw } = world.images.get(instance.imageId) ?? {};
+    const { lacks = [], flaw = world.settings.amiFlaw, docker } = world.images.get(instance.imageId) ?? {};
     try {
       const memoryMiB = memoryOf(instance.type);
-      await world.fleet.boot({ instanceId, privateIp, macAddress, vpcCidr, memoryMiB, lacks, ...(flaw && { flaw }) });
+      const ami = { lacks, ...(flaw && { flaw }), ...(docker && { docker }) };
+      await world.fleet.boot({ instanceId, privateIp, macAddress, vpcCidr, memoryMiB, ...ami });
     } catch (error) {
       instance.stateReason = HOST_FAILED;
       finishTermination(world, instance);

@@ -1,6 +1,6 @@
 /** The state of the region's EC2 as plain records. */
 
-import type { AmiFlaw, Software } from '../../machines/fleet.ts';
+import type { AmiFlaw, LaunchRequest, Software } from '../../machines/fleet.ts';
 
 export type Tags = Map<string, string>;
 
@@ -238,4 +238,6 @@ export interface Image extends Resource {
   readonly parameter: string;
   readonly lacks: readonly Software[];
   readonly flaw?: AmiFlaw | undefined;
+  /** @default the lab's Docker */
+  readonly docker?: LaunchRequest['docker'];
 }
