@@ -10,7 +10,7 @@ import { ServiceFolder } from './service-folder.ts';
 import { waitForController } from './wait-for-controller.ts';
 
 const GRACE_SECONDS = 180;
-/** Services need a second machine to move to. Only the manager, which has the disks, gets the new AMI. */
+/** Services need a second machine to move to. That worker tries the new AMI before the manager, which has the disks. */
 const SPEC = `cluster: demo
 network: { cidr: 10.42.0.0/16, zones: 3, subnetMask: 24 }
 volumes: { window: any }
@@ -23,7 +23,10 @@ groups:
   workers: { flavor: swarm-worker, allocation: { size: 1 }, instanceType: t3.medium }
 `;
 
-/** The service `store` notes on its disk each second in which it works, and each request of the job. */
+/**
+ * The service `store` notes on its disk each second in which it works, and each request of the job. The job retries,
+ * because a task doesn't always reach another service in its first second.
+ */
 const SHOP = `services:
   store:
     image: busybox
@@ -39,7 +42,7 @@ const SHOP = `services:
   tick:
     image: busybox
     init: true
-    command: ["sh", "-c", "sleep 5 | nc store 7000 | grep stored"]
+    command: ["sh", "-c", "until sleep 5 | nc store 7000 | grep stored; do echo retrying; done"]
     depends_on: [store]
     deploy: { labels: { everswarm.schedule: "* * * * *" } }
   worker:
@@ -84,7 +87,7 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
   const { get, lastTests } = deployedCluster('ami-docker', 'recent', SPEC);
   let folder: ServiceFolder;
   let earlier: { openFiles: number; starts: readonly string[] };
-  const moves = { from: Infinity, to: 0 };
+  const moves = { from: 0, to: 0 };
 
   const docker = (...words: string[]) => get().stage.engines.onLeader(['docker', ...words]);
   const readVersion = async () => (await docker('version', '--format', '{{.Server.Version}}')).trim();
@@ -105,7 +108,7 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
 
   /** The controller is left to its own schedule, because additional wake-ups would shorten the job's gap. */
   async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-    await get().progress.until(what, 900, async () => (await isTrue().catch(() => false)) || sleep(3_000, undefined));
+    await get().progress.until(what, 1_500, async () => (await isTrue().catch(() => false)) || sleep(3_000, undefined));
   }
 
   before(async () => {
@@ -152,8 +155,9 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
       const events = (await store.events(200)).filter(({ at }) => at >= since).reverse();
       for (const { at, name, reason } of events) {
         test.diagnostic(`${Math.round((at - since) / 1000)} s ${name}: ${reason}`);
-        if (name === 'moveServices') moves.from = Math.min(moves.from, at / 1000);
-        if (name === 'drainNodes') moves.to ||= at / 1000;
+        // The manager is replaced last, so the last events of these kinds are about the manager.
+        if (name === 'moveServices') moves.from = at / 1000;
+        if (name === 'drainNodes') moves.to = at / 1000;
       }
     }
     test.diagnostic(`the machine has Docker ${await readVersion()}`);
@@ -169,6 +173,10 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
     test.diagnostic(`the job's longest gap was ${gap.seconds} s, and its service was away for ${overlap} s of them`);
     test.diagnostic(
       `seconds of the runs, from the first move: ${runs.map((at) => Math.round(at - moves.from)).join(' ')}`,
+    );
+    const aroundPause = findLongestGap(runs.filter((at) => at > moves.from));
+    test.diagnostic(
+      `since the moves, the longest gap was ${aroundPause.seconds} s, with a pause of ${pause.seconds} s`,
     );
     assert.ok(duringMoves.length >= GRACE_SECONDS / 60 - 1);
     const { jobs = [] } = (await get().stage.store.load()).records.jobs ?? {};
