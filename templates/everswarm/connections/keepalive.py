@@ -42,12 +42,13 @@ class Keepalive:
 
     def run_round(self, containers: Iterable[Json]) -> str:
         """Returns why a task could not be protected, or an empty text."""
-        wanted = [one for one in containers if one["Config"]["Labels"].get(OPT_OUT_LABEL) != "false"]
-        self.ids_with_timers &= {one["Id"] for one in wanted}
+        containers = list(containers)
+        self.ids_with_timers &= {one["Id"] for one in containers}
         failure = ""
-        for container in wanted:
+        for container in containers:
             try:
-                self.protect(container)
+                if container["Config"]["Labels"].get(OPT_OUT_LABEL) != "false":
+                    self.protect(container)
             # No error here may end the monitor, which also protects the memory and the disk.
             except Exception as error:
                 failure = str(error) or repr(error)

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from everswarm.engine import ask_engine, read_engine
 from everswarm.resources.container_data import containers_with_data
 from everswarm.resources.containers import inspect_container, load_json, save_json, service_of
+from everswarm.resources.isolation import isolate
 from everswarm.swarm import Json, seconds
 
 # Until then, Swarm may not have read the exit code, and would take a missing container for a failed task.
@@ -68,8 +69,12 @@ def survey_containers(directories: Directories) -> Survey:
             services.setdefault(service_of(listed), []).append(container)
     # programs/logs.py writes this file while it can't reach CloudWatch. A container's log would go with the container.
     has_unsent_logs = os.path.exists(f"{directories.run}/logs")
-    fates = [judge_containers(containers, has_unsent_logs) for containers in services.values()]
-    return Survey(services, {one: fate for some in fates for one, fate in some.items()})
+    fates: dict[str, str] = {}
+    for service, containers in services.items():
+        # A container without a fate is never removed.
+        with isolate(f"judge the containers of {service}"):
+            fates.update(judge_containers(containers, has_unsent_logs))
+    return Survey(services, fates)
 
 
 def last_two_images(containers: list[Json], remembered: list[str]) -> list[str]:
@@ -104,14 +109,18 @@ def unneeded_images(kept: dict[str, list[str]], removed: set[str]) -> list[Json]
 
 def remove(path: str) -> bool:
     """Without `force`, the engine refuses a container that runs and an image that a container has just begun to use."""
-    return ask_engine("DELETE", path).status < 300
+    with isolate("remove a container or an image"):
+        return ask_engine("DELETE", path).status < 300
+    return False
 
 
 def remove_image(image: Json) -> bool:
     """Returns whether the image is gone. The engine removes an image together with the last of its names."""
     for name in [*names_of(image, "RepoTags"), *names_of(image, "RepoDigests"), image["Id"]]:
         remove(f"/images/{name}")
-    return ask_engine("GET", f"/images/{image['Id']}/json").status == 404
+    with isolate("check whether an image is gone"):
+        return ask_engine("GET", f"/images/{image['Id']}/json").status == 404
+    return False
 
 
 def clean_up(directories: Directories, min_unused_seconds: float) -> Json:
@@ -121,6 +130,8 @@ def clean_up(directories: Directories, min_unused_seconds: float) -> Json:
         history = load_json(history_path(directories), {})
         survey = survey_containers(directories)
         kept = kept_images(survey, history)
+        # If the work on the images fails, the next cleanup must still know the images of the removed containers.
+        save_json(history_path(directories), {**history, "services": kept})
         removed = {one for one, fate in survey.fates.items() if fate == "removable" and remove(f"/containers/{one}")}
 
         now = time.time()

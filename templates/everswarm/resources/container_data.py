@@ -7,6 +7,7 @@ wherever it is, unless its name or an identical file of another task excuses it.
 import re
 from typing import Optional
 
+from everswarm.resources.isolation import isolate
 from everswarm.resources.signs import SIGNS
 from everswarm.session.layers import layers_of, written_below
 from everswarm.session.look import unnamed_volumes
@@ -35,7 +36,10 @@ def files_from_start(files: Optional[list[Json]]) -> set[tuple[str, str]]:
 
 def containers_with_data(containers: list[Json]) -> set[str]:
     """Takes the containers of one service, and returns the ids of those that have data, or whose files are unknown."""
-    written = {container["Id"]: written_files(container) for container in containers}
+    written: dict[str, Optional[list[Json]]] = {container["Id"]: None for container in containers}
+    for container in containers:
+        with isolate("read the files of a container"):
+            written[container["Id"]] = written_files(container)
 
     def has_data(container_id: str, files: list[Json]) -> bool:
         # A file that two tasks wrote alike at their start, such as a generated configuration, is made again.

@@ -9,17 +9,17 @@ import shutil
 import time
 from typing import Iterator, Optional
 
-from everswarm.engine import read_engine
 from everswarm.resources.cleanup import Directories, Survey, history_path, kept_images, survey_containers
-from everswarm.resources.cleanup import unneeded_images
+from everswarm.resources.cleanup import has_ended, unneeded_images
 from everswarm.resources.containers import load_json
+from everswarm.resources.engine_sizes import EngineSizes, read_engine_sizes
+from everswarm.resources.isolation import isolate
 from everswarm.resources.signs import SIGNS
 from everswarm.session.layers import layers_of, walk
 from everswarm.session.look import is_database
 from everswarm.swarm import Json
 
 MAX_USERS = 5
-ENGINE_TIMEOUT = 10
 WALK_SECONDS = 2
 
 
@@ -54,14 +54,14 @@ def largest_path(container: Json) -> Optional[Json]:
 
 def container_users(survey: Survey, written: dict[str, int]) -> Iterator[Json]:
     for service, containers in survey.services.items():
-        is_running = any(one["Id"] not in survey.fates for one in containers)
+        is_running = not all(map(has_ended, containers))
         for container in containers:
             size, fate = written.get(container["Id"], 0), survey.fates.get(container["Id"])
-            if fate is None:
-                slot = container["Name"][len(service) + 2:].split(".")[0]
+            if not has_ended(container):
+                slot = container.get("Name", "")[len(service) + 2:].split(".")[0]
                 yield {"kind": "task", "service": service, "bytes": size, "slot": slot, "container": container}
                 yield {"kind": "log", "service": service, "bytes": log_size(container)}
-            elif fate != "removable":
+            elif fate not in (None, "removable"):
                 size += log_size(container)
                 why = "last" if fate == "newest" and not is_running else fate
                 yield {"kind": "ended", "service": service, "bytes": size, "why": why, "id": container["Id"][:12]}
@@ -71,7 +71,7 @@ def volume_users(survey: Survey, volumes: list[Json]) -> Iterator[Json]:
     """The engine gives no size for a volume that has a disk of its own."""
     owners = {
         mount.get("Name"): service
-        for service, containers in survey.services.items() for one in containers for mount in one["Mounts"]
+        for service, containers in survey.services.items() for one in containers for mount in one.get("Mounts") or []
     }
     for volume in volumes:
         size = (volume.get("UsageData") or {}).get("Size", 0)
@@ -81,25 +81,33 @@ def volume_users(survey: Survey, volumes: list[Json]) -> Iterator[Json]:
 def with_path(user: Json) -> Json:
     """Only the largest users get a path, because finding it takes a walk through all of the task's files."""
     container = user.pop("container", None)
-    return {**user, "largest": largest_path(container)} if container else user
+    if container:
+        user["largest"] = None
+        with isolate("find a task's largest file"):
+            user["largest"] = largest_path(container)
+    return user
+
+
+def cleanup_users(survey: Survey, sizes: EngineSizes, history: Json) -> Iterator[Json]:
+    """Tells what the cleanup would remove, and how large the images are that it would keep."""
+    removable = [one for own in survey.services.values() for one in own if survey.fates.get(one["Id"]) == "removable"]
+    unneeded = unneeded_images(kept_images(survey, history), {one["Id"] for one in removable})
+    images = sum(sizes.own_layers.get(one["Id"], 0) for one in unneeded)
+    containers = sum(sizes.written.get(one["Id"], 0) + log_size(one) for one in removable)
+    yield {"kind": "removable", "bytes": images + containers}
+    yield {"kind": "images", "bytes": sizes.all_layers - images}
 
 
 def describe_disk(directories: Directories, docker_directory: str) -> Json:
-    sizes = read_engine("/system/df", ENGINE_TIMEOUT)
-    written = {one["Id"]: one.get("SizeRw", 0) for one in sizes["Containers"] or []}
-    own_layers = {one["Id"]: one["Size"] - max(0, one["SharedSize"]) for one in sizes["Images"] or []}
-
+    sizes = read_engine_sizes()
     survey = survey_containers(directories)
-    removable = [one for own in survey.services.values() for one in own if survey.fates.get(one["Id"]) == "removable"]
-    kept = kept_images(survey, load_json(history_path(directories), {}))
-    images = sum(own_layers.get(one["Id"], 0) for one in unneeded_images(kept, {one["Id"] for one in removable}))
-
-    users = [
-        {"kind": "removable", "bytes": images + sum(written.get(one["Id"], 0) + log_size(one) for one in removable)},
-        {"kind": "images", "bytes": sizes["LayersSize"] - images},
-        *container_users(survey, written),
-        *volume_users(survey, sizes["Volumes"] or []),
-    ]
+    users: list[Json] = []
+    with isolate("measure the images"):
+        users += cleanup_users(survey, sizes, load_json(history_path(directories), {}))
+    with isolate("measure the containers"):
+        users += container_users(survey, sizes.written)
+    with isolate("measure the volumes"):
+        users += volume_users(survey, sizes.volumes)
     largest = sorted((user for user in users if user["bytes"] > 0), key=lambda user: -int(user["bytes"]))[:MAX_USERS]
     disk = shutil.disk_usage(docker_directory)
     return {"used": disk.used, "free": disk.free, "users": [with_path(user) for user in largest]}

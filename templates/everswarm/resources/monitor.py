@@ -22,6 +22,7 @@ from everswarm.connections.keepalive import watch_connections
 from everswarm.engine import connect_engine, read_engine, with_query
 from everswarm.resources.containers import ENGINE_TIMEOUT, read_text
 from everswarm.resources.early_kill import EarlyKill
+from everswarm.resources.isolation import isolate
 from everswarm.resources.kill_order import (
     AGENT_UNITS, find_process_lists, protect_system, rank_agent_processes, rank_tasks, read_processes,
 )
@@ -102,20 +103,23 @@ class DiskWatch:
 def watch_pressure(kernel: Kernel) -> None:
     early_kill = EarlyKill(kernel)
     while True:
-        early_kill.check(time.monotonic())
+        with isolate("check the pressure on the memory"):
+            early_kill.check(time.monotonic())
         time.sleep(1)
 
 
 def watch_commands(kernel: Kernel) -> None:
     known: list[str] = []
     while True:
-        protect_system(kernel)
+        with isolate("protect Docker and the SSM agent"):
+            protect_system(kernel)
         process_lists = find_process_lists(kernel, AGENT_UNITS)
         for _ in range(MEMORY_CHECK_SECONDS * COMMAND_CHECKS_PER_SECOND):
             time.sleep(1 / COMMAND_CHECKS_PER_SECOND)
             processes = read_processes(process_lists)
             if processes != known:
-                rank_agent_processes(kernel, processes)
+                with isolate("rank the SSM agent's commands"):
+                    rank_agent_processes(kernel, processes)
             known = processes
 
 
@@ -139,14 +143,19 @@ def main() -> None:
         if not is_engine_running(kernel):
             time.sleep(MEMORY_CHECK_SECONDS)
             continue
-        # An OSError means that the engine doesn't answer. The next round asks again.
-        with contextlib.suppress(OSError):
+        # A step also fails if the engine doesn't answer. The next round asks again.
+        with isolate("subscribe to the starts of containers"):
             starts.subscribe()
+        with isolate("list the tasks"):
             reader.refresh()
-        sample = take_sample(kernel, reader.read(), time.monotonic())
-        rank_tasks(kernel, sample.tasks, sample.total)
-        with contextlib.suppress(OSError):
-            recorder.update(sample)
-            disk.check(sample.at)
-        log_meter.update(reader.containers, sample.at)
+        with isolate("measure the memory"):
+            sample = take_sample(kernel, reader.read(), time.monotonic())
+            with isolate("rank the tasks"):
+                rank_tasks(kernel, sample.tasks, sample.total)
+            with isolate("record the kills"):
+                recorder.update(sample)
+        with isolate("check the disk"):
+            disk.check(time.monotonic())
+        with isolate("measure the logs"):
+            log_meter.update(reader.containers, time.monotonic())
         starts.wait(MEMORY_CHECK_SECONDS)

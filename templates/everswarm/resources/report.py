@@ -3,11 +3,12 @@
 Usage: report.py <socket of the engine> <run directory> <state directory> <the engine's data>
 """
 
-import contextlib
 import shutil
 import sys
+import threading
 
 from everswarm.report import print_list
+from everswarm.resources.isolation import isolate
 from everswarm.resources.kill_summary import recent_kills, summarize_kills
 from everswarm.resources.log_meter import summarize_logs
 from everswarm.swarm import Json
@@ -17,6 +18,8 @@ MAX_KILL_ENTRIES = 20
 MAX_LOG_ENTRIES = 20
 # The share of the disk from which the alarms fire: lib/cluster/disks/fullness.ts
 ALMOST_FULL_SHARE = 0.89
+# documents/monitor.sh.hbs ends this program after 18 seconds, and the whole report would be lost then.
+DISK_TIMEOUT = 14
 
 
 def disk_entries(run_directory: str, state_directory: str, docker_directory: str) -> list[Json]:
@@ -24,16 +27,27 @@ def disk_entries(run_directory: str, state_directory: str, docker_directory: str
     disk = shutil.disk_usage(docker_directory)
     if disk.used <= ALMOST_FULL_SHARE * (disk.used + disk.free):
         return []
-    from everswarm.resources.cleanup import Directories
-    from everswarm.resources.disk_use import describe_disk
-    with contextlib.suppress(OSError):
-        return [{"kind": "disk", **describe_disk(Directories(run_directory, state_directory), docker_directory)}]
-    return [{"kind": "disk", "used": disk.used, "free": disk.free, "users": []}]
+    entry = {"kind": "disk", "used": disk.used, "free": disk.free, "users": []}
+
+    def add_users() -> None:
+        with isolate("find out what fills the disk"):
+            from everswarm.resources.cleanup import Directories
+            from everswarm.resources.disk_use import describe_disk
+            entry.update(describe_disk(Directories(run_directory, state_directory), docker_directory))
+
+    search = threading.Thread(target=add_users, daemon=True)
+    search.start()
+    search.join(DISK_TIMEOUT)
+    return [dict(entry)]
 
 
 def main() -> None:
     run_directory, state_directory, docker_directory = sys.argv[2:5]
-    kills = [{"kind": "kills", **entry} for entry in summarize_kills(recent_kills(run_directory))[:MAX_KILL_ENTRIES]]
-    logs = [{"kind": "logs", **entry} for entry in summarize_logs(run_directory)[:MAX_LOG_ENTRIES]]
-    disk = disk_entries(run_directory, state_directory, docker_directory)
-    print_list("findings", [*disk, *kills, *logs], MAX_ENTRIES)
+    entries: list[Json] = []
+    with isolate("report the disk"):
+        entries += disk_entries(run_directory, state_directory, docker_directory)
+    with isolate("report the kills"):
+        entries += [{"kind": "kills", **one} for one in summarize_kills(recent_kills(run_directory))[:MAX_KILL_ENTRIES]]
+    with isolate("report the logs"):
+        entries += [{"kind": "logs", **one} for one in summarize_logs(run_directory)[:MAX_LOG_ENTRIES]]
+    print_list("findings", entries, MAX_ENTRIES)

@@ -5,6 +5,7 @@ from typing import NamedTuple, Optional
 
 from everswarm.engine import read_engine
 from everswarm.resources.containers import ENGINE_TIMEOUT, inspect_container, read_counters, read_text, service_of
+from everswarm.resources.isolation import isolate
 from everswarm.resources.signs import DATABASE_IMAGE, DATABASE_PROCESS
 from everswarm.swarm import Json
 
@@ -91,5 +92,8 @@ class TaskReader:
         self.containers = {one["Id"]: one for one in inspected if one and one["State"]["Pid"]}
 
     def read(self) -> list[RunningTask]:
-        tasks = (describe_task(self.kernel, container) for container in self.containers.values())
+        tasks = []
+        for container in self.containers.values():
+            with isolate("describe a task"):
+                tasks.append(describe_task(self.kernel, container))
         return [task for task in tasks if task]

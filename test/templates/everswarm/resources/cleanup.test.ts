@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { DISK_USE } from '../../../../lib/cluster/resources/findings.ts';
+import { DISK_USE, MACHINE_FINDING } from '../../../../lib/cluster/resources/findings.ts';
 import { python, writeFiles } from './python.ts';
 
 interface Container {
@@ -19,6 +19,24 @@ interface Container {
   readonly volume?: Readonly<Record<string, string>>;
   readonly hasHiddenFiles?: boolean;
 }
+
+interface Engine {
+  /** The oldest and the newest version of its API, without the `1.`. */
+  versions: readonly [number, number];
+  /** It leaves this field out of the answers whose URL matches. */
+  omits?: readonly [RegExp, string];
+  /** It closes the connection, or never answers, if a request's method and URL match. */
+  drops?: RegExp;
+  hangs?: RegExp;
+}
+
+/** Prints the monitor's report for a disk that is almost full. */
+const REPORT = `import shutil, types
+from everswarm.resources import report
+shutil.disk_usage = lambda _: types.SimpleNamespace(used=95, free=5)
+report.DISK_TIMEOUT = int(sys.argv[5]) or report.DISK_TIMEOUT
+report.print_list = lambda name, entries, most: print(json.dumps(entries))
+report.main()`;
 
 const ago = (seconds: number) => new Date(Date.now() - seconds * 1000).toISOString();
 
@@ -57,17 +75,35 @@ async function machineWith(given: Readonly<Record<string, Container>>, unusedIma
       Size: 9,
       SharedSize: 0,
     }));
+  const behaviour: Engine = { versions: [24, 45] };
+  const listSizes = (version: number, isVerbose: boolean) => {
+    const [LayersSize, Containers, Images] = [9 * images.size, listContainers(), listImages()];
+    const Volumes = [{ Name: 'cache', UsageData: { Size: 7 } }];
+    if (version < 52) return { LayersSize, Containers, Images, Volumes };
+    const usage = (Items: object[]) => (isVerbose ? { Items } : {});
+    const ImageUsage = { TotalSize: LayersSize, ...usage(Images) };
+    return { ImageUsage, ContainerUsage: usage(Containers), VolumeUsage: usage(Volumes) };
+  };
   const read = (kind = '', name = '') => {
-    if (kind === 'system')
-      return { LayersSize: 9 * images.size, Containers: listContainers(), Images: listImages(), Volumes: [] };
     if (name === 'json') return kind === 'images' ? listImages() : listContainers();
     return kind === 'images' ? images.has(name) : containers.get(name);
   };
-  const engine = createServer(({ method, url = '' }, response) => {
+  const answer = (method: string, url: string, version: number) => {
+    if (url.startsWith('/system/df')) return listSizes(version, url.endsWith('verbose=1'));
     // A removal with a query could force, or take volumes along. It finds nothing here.
     const [, kind, name = ''] = (method === 'GET' ? url.replace(/\?.*/, '') : url).split('/');
-    const body = method === 'GET' ? read(kind, name) : (kind === 'images' ? images : containers).delete(name);
-    response.writeHead(body ? 200 : 404).end(JSON.stringify(body || {}));
+    return method === 'GET' ? read(kind, name) : (kind === 'images' ? images : containers).delete(name);
+  };
+  const engine = createServer(({ method = '', url = '' }, response) => {
+    const { versions, omits, drops, hangs } = behaviour;
+    const version = Number(/^\/v1\.(\d+)/.exec(url)?.[1] ?? versions[1]);
+    if (hangs?.test(`${method} ${url}`)) return;
+    if (drops?.test(`${method} ${url}`)) return void response.destroy();
+    if (version < versions[0] || version > versions[1]) return void response.writeHead(400).end('{}');
+    const body = answer(method, url.replace(/^\/v1\.\d+/, ''), version);
+    const omitted = omits?.[0].test(url) ? omits[1] : undefined;
+    const text = JSON.stringify(body || {}, (field, value) => (field === omitted ? undefined : value));
+    response.writeHead(body ? 200 : 404).end(text);
   });
   const socket = join(folder.path, 'socket');
   await once(engine.listen(socket), 'listening');
@@ -78,6 +114,11 @@ async function machineWith(given: Readonly<Record<string, Container>>, unusedIma
     );
   return {
     folder: folder.path,
+    engine: behaviour,
+    async report(timeoutSeconds = 0) {
+      const words = [socket, folder.path, folder.path, folder.path, `${timeoutSeconds}`];
+      return MACHINE_FINDING.array().parse(await python(REPORT, words));
+    },
     /** @returns what is left */
     async cleanUp(minUnusedSeconds = 600) {
       await run(`cleanup.clean_up(place, ${minUnusedSeconds})`);
@@ -140,6 +181,22 @@ describe("the cleanup of a machine's disk", { concurrency: true }, () => {
     assert.deepEqual((await machine.cleanUp()).containers, ['old', 'recent', 'newest']);
   });
 
+  it("keeps a container that it can't read or remove, and removes the others", async () => {
+    const old = { image: 'v1', ended: 900 };
+    await using machine = await machineWith({ odd: old, stuck: old, old, ...LAST_TWO });
+    machine.engine.drops = /DELETE .*stuck/;
+    machine.engine.omits = [/odd/, 'Mounts'];
+    assert.deepEqual((await machine.cleanUp()).containers, ['odd', 'stuck', 'newest', 'running']);
+  });
+
+  it("keeps the containers of a service that it can't judge, and removes those of other services", async () => {
+    const old = { image: 'v1', ended: 900 };
+    const job = { ...old, service: 'job' };
+    await using machine = await machineWith({ odd: job, job, old, ...LAST_TWO });
+    machine.engine.omits = [/odd/, 'FinishedAt'];
+    assert.deepEqual((await machine.cleanUp()).containers, ['odd', 'job', 'newest', 'running']);
+  });
+
   it('gives a pulled image time to get its task, and never removes an image that no registry has', async () => {
     await using machine = await machineWith(LAST_TWO, ['pulled', 'local-build']);
     assert.deepEqual((await machine.cleanUp()).images, ['v8', 'v9', 'pulled', 'local-build']);
@@ -173,5 +230,43 @@ describe('the description of what fills a disk', { concurrency: true }, () => {
     for (const path of ['app/export.csv', 'tmp/uploads/a.png', 'tmp/a/shop.db']) {
       assert.partialDeepStrictEqual(await largestOf({ [path]: MUCH }), { isTemporary: false });
     }
+  });
+});
+
+describe("the monitor's report on a disk that is almost full", { concurrency: true }, () => {
+  const running = { image: 'v1', files: { 'tmp/report': 'x'.repeat(100) } };
+  // The time is in the future of the monotonic clock, so that the reading counts as recent.
+  const LOGS = { 'log-readings.json': '[[1e12, "web", 500, 0]]' };
+
+  async function reportWith(engine: Partial<Engine>, files = {}, timeoutSeconds = 0) {
+    await using machine = await machineWith({ running });
+    Object.assign(machine.engine, engine);
+    await writeFiles(machine.folder, { ...LOGS, ...files });
+    return (await machine.report(timeoutSeconds)).map((finding) =>
+      finding.kind === 'disk' ? finding.users.map(({ kind, bytes }) => `${kind} ${bytes}`) : finding.kind,
+    );
+  }
+
+  const engines = { '20.10': [12, 41], '29.0': [44, 52], '29.7': [40, 55], 'of the future': [53, 60] } as const;
+  for (const [name, versions] of Object.entries(engines)) {
+    it(`has all sizes from Docker ${name}`, async () => {
+      assert.deepEqual(await reportWith({ versions }), [['task 100', 'images 9', 'volume 7'], 'logs']);
+    });
+  }
+
+  it('loses only the size that depends on a missing field', async () => {
+    assert.deepEqual(await reportWith({ omits: [/df/, 'LayersSize'] }), [['task 100', 'volume 7'], 'logs']);
+    assert.deepEqual(await reportWith({ omits: [/json/, 'ImageID'] }), [['task 100', 'volume 7'], 'logs']);
+    assert.deepEqual(await reportWith({ omits: [/df/, 'Name'] }), [['task 100', 'images 9'], 'logs']);
+  });
+
+  it("has its other parts if the engine's containers can't be read, or if the engine hangs", async () => {
+    assert.deepEqual(await reportWith({ omits: [/json/, 'Created'] }), [[], 'logs']);
+    assert.deepEqual(await reportWith({ hangs: /containers/ }, {}, 1), [[], 'logs']);
+  });
+
+  it('has its other parts if the record of the kills is damaged', async () => {
+    const report = await reportWith({}, { 'memory-kills.json': '[{}]' });
+    assert.deepEqual(report, [['task 100', 'images 9', 'volume 7'], 'logs']);
   });
 });
