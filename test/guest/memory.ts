@@ -18,6 +18,27 @@ import mmap
 for block in [mmap.mmap(-1, 64 << 20, mmap.MAP_PRIVATE) for _ in range(40)]:
     block.madvise(mmap.MADV_HUGEPAGE); block.madvise(23)"`;
 
+/** Reads a file at random that doesn't fit into its limit, so that it waits for memory most of the time. */
+const THRASH = `python3 -IS -c "
+import os
+file = os.open('/tmp/a', os.O_RDWR | os.O_CREAT | os.O_SYNC)
+for _ in range(64): os.write(file, bytes(1 << 18))
+os.posix_fadvise(file, 0, 0, os.POSIX_FADV_RANDOM)
+for count in range(1 << 40):
+    at = int.from_bytes(os.urandom(1), 'big') << 16
+    os.pread(file, 1 << 16, at); os.pread(file, 1 << 16, at)
+    if count == 1500: os.mkdir('/tmp/warm')"`;
+
+/** A guest emulates slowly, but waits in real time. So the tests are faster if the service mostly waits for its disk. */
+const SLOW_THRASH = `process=$(pgrep -f 'import os.*fadvis[e]') && [ -e /proc/$process/root/tmp/warm ] &&
+  echo "$(cat /sys/block/vdb/dev) riops=20" > /sys/fs/cgroup$(cut -d: -f3 /proc/$process/cgroup)/io.max`;
+
+/** Prints the available MiB as the monitor counts them, without those that ARM sets aside for devices. */
+const USABLE_MIB = `awk '/^MemAvailable/ { kib = $2 } /^CmaFree/ { print int((kib - $2) / 1024) }' /proc/meminfo`;
+
+/** Below this many usable MiB, the monitor takes the guest's memory for exhausted. */
+const EXHAUSTED_MIB = 39;
+
 export function describeMemory(guest: Guest): void {
   const readNumber = async (file: string, pattern: RegExp) => Number(pattern.exec(await guest.run(`cat ${file}`))?.[1]);
   const availableMiB = async () => Math.floor((await readNumber('/proc/meminfo', /MemAvailable: +(\d+)/)) / 1024);
@@ -40,6 +61,18 @@ export function describeMemory(guest: Guest): void {
       await guest.run('sleep 10');
     }
     return reports;
+  }
+
+  async function startLimitedService(): Promise<AsyncDisposable> {
+    await createService(guest, 'limited --limit-memory 16M --stop-signal KILL', THRASH);
+    await guest.until(SLOW_THRASH);
+    return { [Symbol.asyncDispose]: async () => void (await guest.run('docker service rm limited')) };
+  }
+
+  async function letWebTake(mib: number): Promise<void> {
+    await guest.request(`8080/leak/${mib}/0`);
+    // web answers again when it has taken that memory.
+    await guest.request('8080');
   }
 
   async function awaitWarnings() {
@@ -81,17 +114,12 @@ export function describeMemory(guest: Guest): void {
         psql(`create unlogged table large (line text); alter table large alter line set storage plain;
         insert into large select repeat('x', 8000) from generate_series(1, 32000);`),
       );
-      await guest.request(`8080/leak/${(await availableMiB()) - 170}/0`);
-      // web answers again when it has taken that memory.
-      await guest.request('8080');
-      const reread = 'head -c 24M /dev/zero > /tmp/a; sync; while :; do cat /tmp/a /tmp/a > /dev/null; done';
-      await createService(guest, 'limited --limit-memory 8M --stop-signal KILL', `sh -c '${reread}'`);
-      await guest.until('pgrep -x cat');
+      await letWebTake((await availableMiB()) - 170);
+      await using _limited = await startLimitedService();
       const [began, stalled] = [await uptime(), await stalledSeconds()];
       await guest.run(`while ((SECONDS < 13)); do ${psql('select count(*) from large')}\ndone`);
       const share = ((await stalledSeconds()) - stalled) / ((await uptime()) - began);
       test.diagnostic(`processes waited for memory during ${Math.round(100 * share)}% of the time`);
-      await guest.run('docker service rm limited');
       assert.deepEqual(await readKills(), []);
       assert.ok(share > 0.1, 'the pressure alone would have been enough for a kill');
     });
@@ -105,6 +133,31 @@ export function describeMemory(guest: Guest): void {
       await guest.run('sleep 15');
       assert.deepEqual(await readKills(), ['request', 'node']);
       assert.partialDeepStrictEqual(await awaitWarnings(), [{ kind: 'machine-memory', service: 'web' }]);
+      assert.equal(await database(), previous);
+    });
+
+    it('spares the neighbours of a service at its own limit on a nearly full, but stable machine', async (test) => {
+      await using _limited = await startLimitedService();
+      const excessMiB = async () => Number(await guest.run(USABLE_MIB)) - (EXHAUSTED_MIB - 9);
+      for (let excess = await excessMiB(); excess > 0; excess = await excessMiB()) await letWebTake(excess + 2);
+      const [began, stalled] = [await uptime(), await stalledSeconds()];
+      const readings = await guest.run(`for _ in {1..20}; do sleep 1; ${USABLE_MIB}; done`);
+      const share = ((await stalledSeconds()) - stalled) / ((await uptime()) - began);
+      const available = readings.split('\n').map(Number);
+      test.diagnostic(`waited during ${Math.round(100 * share)}% of the time, with usable MiB: ${available}`);
+      assert.deepEqual(await readKills(), []);
+      assert.ok(share > 0.1 && Math.max(...available) < EXHAUSTED_MIB, 'both signs of a stalled machine were there');
+    });
+
+    it('still kills a service that leaks slowly beside a service at its own limit', async (test) => {
+      const previous = await database();
+      await using _limited = await startLimitedService();
+      await guest.request(`8080/leak/${Math.max(0, (await availableMiB()) - 60)}/512`);
+      const began = await uptime();
+      for (const report of await probeUntilKill()) assert.match(report, /^nodes ok/m);
+      test.diagnostic(`the leak began at second ${began}: ${await guest.run('dmesg | grep "Killed process"')}`);
+      await guest.run('sleep 15');
+      assert.deepEqual(await readKills(), ['request', 'node']);
       assert.equal(await database(), previous);
     });
 

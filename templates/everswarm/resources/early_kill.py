@@ -6,10 +6,10 @@ Sources: Documentation/accounting/psi.rst and Documentation/admin-guide/sysrq.rs
 """
 
 import contextlib
-import re
 from typing import NamedTuple, Optional
 
-from everswarm.resources.containers import read_counters, read_text
+from everswarm.resources.cgroup_pressure import CgroupPressure, read_cgroup_pressures, read_stalled_seconds
+from everswarm.resources.containers import read_counters
 from everswarm.resources.running_tasks import Kernel
 
 # The memory is exhausted when less than this share is available, cached files included. The amount has bounds, because
@@ -26,9 +26,12 @@ PRESSURE_SECONDS = 4
 
 class PressureReading(NamedTuple):
     at: float
-    # Both count since the boot.
+    # These three count since the boot.
     stalled_seconds: float
     kills: int
+    # The kernel's thread kswapd frees pages only for the whole machine, and never for the limit of a cgroup.
+    pages_freed_by_kswapd: int
+    cgroups: dict[str, CgroupPressure]
 
 
 def is_memory_exhausted(kernel: Kernel) -> bool:
@@ -41,21 +44,48 @@ def is_memory_exhausted(kernel: Kernel) -> bool:
 
 
 def read_pressure(kernel: Kernel, now: float) -> Optional[PressureReading]:
-    """Reads the line `some`, because `full` stays at zero while any process keeps the processors busy."""
-    match = re.search(r"^some .*total=(\d+)", read_text(f"{kernel.proc}/pressure/memory"), re.MULTILINE)
-    if match is None:
+    stalled_seconds = read_stalled_seconds(f"{kernel.proc}/pressure/memory")
+    if stalled_seconds is None:
         return None
-    return PressureReading(now, int(match[1]) / 1e6, read_counters(f"{kernel.proc}/vmstat").get("oom_kill", 0))
+    counters = read_counters(f"{kernel.proc}/vmstat")
+    kills, freed_pages = counters.get("oom_kill", 0), counters.get("pgsteal_kswapd", 0)
+    return PressureReading(now, stalled_seconds, kills, freed_pages, read_cgroup_pressures(kernel))
+
+
+def find_cgroups_at_limit(readings: list[PressureReading]) -> set[str]:
+    """A hit counts however long ago it was, because a cgroup also waits while it fills its cache up again."""
+    return {path for reading in readings for path, cgroup in reading.cgroups.items() if cgroup.limit_hits > 0}
+
+
+def measure_stall(old: PressureReading, new: PressureReading, at_limit: set[str]) -> float:
+    """Returns for how many seconds processes have waited because the machine lacks memory.
+
+    The machine's own figure includes the cgroups that are at their limit, which no kill of a neighbour would help.
+    """
+    machine_stall = new.stalled_seconds - old.stalled_seconds
+    if not at_limit:
+        return machine_stall
+    before = {path: cgroup.stalled_seconds for path, cgroup in old.cgroups.items()}
+    other_stalls = [
+        cgroup.stalled_seconds - (before.get(path) or 0)
+        for path, cgroup in new.cgroups.items() if cgroup.stalled_seconds is not None and path not in at_limit
+    ]
+    if not other_stalls:
+        # This kernel doesn't tell who has waited, so the evidence is that the machine itself had to free memory.
+        return machine_stall if new.pages_freed_by_kswapd > old.pages_freed_by_kswapd else 0
+    # Cgroups can wait at the same time, so their sum would be too high.
+    return min(machine_stall, max(other_stalls))
 
 
 def is_pressure_lasting(readings: list[PressureReading]) -> bool:
-    steps = [(new.at - old.at, new.stalled_seconds - old.stalled_seconds) for old, new in zip(readings, readings[1:])]
+    at_limit = find_cgroups_at_limit(readings)
+    steps = [(new.at - old.at, measure_stall(old, new, at_limit)) for old, new in zip(readings, readings[1:])]
     under_pressure = sum(seconds for seconds, stalled in steps if stalled >= PRESSURE_SHARE * seconds)
     return readings[-1].at - readings[0].at >= EVIDENCE_SECONDS and under_pressure >= PRESSURE_SECONDS
 
 
 class EarlyKill:
-    """Pressure alone proves nothing, because a service at its own limit and a busy database cause pressure too."""
+    """Pressure alone proves nothing, because a busy database that fills the cache causes pressure too."""
 
     def __init__(self, kernel: Kernel) -> None:
         self.kernel = kernel
