@@ -81,6 +81,8 @@ export function describeMemory(guest: Guest): void {
   }
 
   describe('when its memory runs short', () => {
+    // The report installs the monitor, so that these tests can also run without the earlier ones.
+    before(() => readWarnings(guest));
     before(() => guest.run(SLOW_DISKS));
     beforeEach(async () => {
       await awaitServices(guest);
