@@ -133,6 +133,8 @@ def main():
         stopping = set()
         with reporting(engine, "can't list the networks"):
             known = networks(engine, known)
+        # The kernel gives a new namespace the number of one that is gone, and that new namespace has no rules yet.
+        applied = {key: services for key, services in applied.items() if key in known}
         for key, network in known.items():
             with reporting(engine, f"the rules of network {network.id} may be old"):
                 services = network.services(engine, stopping, heard)
