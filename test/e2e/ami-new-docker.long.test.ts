@@ -25,7 +25,7 @@ groups:
 
 /**
  * The service `store` notes on its disk each second in which it works, and each request of the job. The job retries,
- * because a task doesn't always reach another service in its first second, and tells `store` the errors of those tries.
+ * because the lab's stand-in for IPVS can need a second for a new network, and tells `store` the errors of those tries.
  */
 const SHOP = `services:
   store:
