@@ -1,4 +1,5 @@
 import type { AskBalancer } from '../../../aws/calls/ask-balancer.ts';
+import { readRulePath } from '../../../cluster/addresses/last-address.ts';
 import { chooseCheckedPath, type ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, hasVisitFailed, isBalancerAnswer } from '../../../cluster/addresses/site-verdict.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
@@ -35,8 +36,8 @@ function createVisitorRequest({ serviceId, rule }: RouteSeen, { ingress, address
   const { dnsName, secureHosts, redirects = [] } = ingress;
   const healthPath = addresses?.find((address) => address.serviceId === serviceId)?.healthPath;
   const host = rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
-  if (host === undefined || healthPath === undefined) return undefined;
-  const path = rule?.paths.find((one) => !one.endsWith('*')) ?? '';
+  if (rule === undefined || host === undefined || healthPath === undefined) return undefined;
+  const path = readRulePath(rule);
   const scheme = secureHosts === undefined ? 'http' : 'https';
   return { url: `${scheme}://${dnsName}${chooseCheckedPath({ path, healthPath })}`, host: host.replace('*', 'any') };
 }
