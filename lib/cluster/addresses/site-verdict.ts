@@ -14,8 +14,8 @@ export function hasVisitFailed({ answer, isLoop }: Pick<SiteVisit, 'answer' | 'i
 }
 
 /**
- * Whether a visit has had its turn. A slow site with many hosts has no time for all of them in one check, so the hosts
- * that were asked speak for the others.
+ * False if the manager had no time left for this host, because the service's other hosts were slow. Such a visit is
+ * left out of the verdict, because a slow site with many hosts would otherwise always count as unknown.
  */
 export function hadTurn({ unfinished }: SiteVisit): boolean {
   return unfinished !== 'other-hosts';

@@ -87,7 +87,7 @@ const CLUSTER_TOO_OLD = 'the cluster or your IAM role is too old for this check.
 
 interface SiteCheck extends CheckedRelease {
   readonly cluster: Cluster;
-  /** The last visit to each URL that has had its turn during this release. */
+  /** The latest result for each URL in this release, for later checks in which a manager has no time for that URL. */
   readonly lastVisits: Map<string, SiteVisit>;
 }
 

@@ -63,7 +63,10 @@ async function requestPages(
   return [...answered, ...unreached.flatMap(({ name }) => selectAnsweredPages(visits.get(name) ?? []))];
 }
 
-/** Visits the pages of one service. It stops at a request without an answer, so that a dead site delays no fix. */
+/**
+ * Visits the pages of one service, and stops at the first request without an answer. Otherwise each host of a dead site
+ * would add a timeout to the deployment that is meant to fix the site.
+ */
 async function visitInTurn(tools: VisitTools, pages: readonly ServicePage[], scope: SiteScope) {
   const answered: AnsweredPage[] = [];
   for (const page of pages) {

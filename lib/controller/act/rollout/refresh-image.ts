@@ -14,7 +14,10 @@ import { commitChange } from './commit.ts';
 
 type Refresh = ActionOf<'refreshImage'>;
 
-/** Older times can be forgotten, because it only matters whether a machine has been outdated for a week. */
+/**
+ * How many start times of unfinished AMI refreshes a group remembers. They only have to show whether a machine has been
+ * outdated for a week, so the oldest can be dropped.
+ */
 const MAX_UNFINISHED_PINS = 10;
 
 /** The group whose AMI is refreshed, and the AMI that it has now. */

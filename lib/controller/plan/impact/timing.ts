@@ -88,7 +88,7 @@ export function findWorkDelayAfterMoves(cluster: Cluster, disruption: Disruption
   const { instance } = disruption;
   const work = findRunningWork(cluster, instance);
   if (keepsToWindow(cluster, disruption)) return waitWithinWindow(cluster, instance, work);
-  // Work that has outlasted the wait before the moves gets no second wait.
+  // If a job was still running when the drain's first wait timed out, the drain doesn't wait for that job again.
   const overdueFor = readTimer(cluster, WORK_TIMER, instance) - LIMITS.work;
   const newWork = overdueFor < 0 ? work : work.filter(({ age }) => age < overdueFor);
   return newWork.length === 0 ? NO_DELAY : waitWithTimer(cluster, instance, { work: newWork, timer: NEW_WORK_TIMER });

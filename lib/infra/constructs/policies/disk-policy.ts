@@ -32,7 +32,8 @@ export function allowDisks(scope: Construct, controller: iam.IRole, spec: Cluste
         resources: volumes,
         conditions: { StringEquals: isOwn, Null: isDisk },
       }),
-      // The console explains a failed boot. Its right is here because the role's inline policy is at IAM's size limit.
+      // The controller reads a machine's serial console to explain a failed boot. That right has nothing to do with
+      // disks, but the role's inline policy is at IAM's size limit.
       machineStatement(scope, cluster, 'ec2:DetachVolume', 'ec2:GetConsoleOutput'),
       new iam.PolicyStatement({
         sid: 'Unmark',

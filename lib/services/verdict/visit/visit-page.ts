@@ -74,7 +74,7 @@ function isAboutService(answer: PageAnswer & { status: number }): boolean {
   return !isBalancerAnswer(answer) || answer.status >= 500;
 }
 
-/** Describes a visit that has ended with a status in the same way as a manager's visit. */
+/** Converts this computer's visit to the form in which a manager reports a page, so that one rule judges both. */
 export function toAnsweredPage({ host, path }: ServicePage, visited: VisitedPage & { readonly status: number }) {
   const { status, isLoop, redirectedTo } = visited;
   const redirect = redirectedTo === undefined ? undefined : ({ isRedirected: true, redirectedTo } as const);
