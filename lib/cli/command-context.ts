@@ -122,8 +122,8 @@ export interface CommandContext {
   /** True with `--yes`: the command makes its changes without asking first. */
   readonly yes: boolean;
   /**
-   * Returns the cluster's name, Region and AWS profile from the options, or the name from the project in this
-   * directory. The name can be `undefined`, and the variable EVERSWARM_CLUSTER may then provide it.
+   * Returns the cluster's name, Region and AWS profile from the options, or from the project to which this
+   * directory belongs. The name can be `undefined`, and the variable EVERSWARM_CLUSTER may then provide it.
    */
   place(): Promise<ClusterLocation>;
   connect(): Promise<ClusterConnection>;

@@ -9,12 +9,12 @@ import { type CommandDefinition, type CommandTitle, parseOptions, type TypedArgu
 import type { CliWorld, ClusterConnection, ClusterLocation, CommandContext } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explainError } from './explain.ts';
-import { applyRecordedLocation, readProjectClusterName, readProjectLocation } from './init/cdk-settings.ts';
 import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
+import { locateCluster } from './project/locate-cluster.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
-import { note, noteWithoutBrokenWords } from './terminal/output.ts';
+import { note, noteWithoutBrokenWords, printWarnings } from './terminal/output.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
 import { parseTypedDuration } from './terminal/times.ts';
@@ -74,7 +74,14 @@ function createContext(
   args: TypedArguments,
   mask: Mask,
 ): Omit<CommandContext, 'endWith'> {
-  const { output, yes, verbose, ...place } = parseOptions(args, GLOBALS);
+  const { output, yes, verbose, cluster, region, profile } = parseOptions(args, GLOBALS);
+  const locate = async () => {
+    const { location, warnings } = await locateCluster(world, { cluster, region, profile });
+    printWarnings(world, warnings);
+    return location;
+  };
+  let located: Promise<ClusterLocation> | undefined;
+  const place = () => (located ??= locate());
   let connection: Promise<ClusterConnection> | undefined;
   return {
     world,
@@ -94,23 +101,11 @@ function createContext(
     format: output,
     paint: painter(world.terminal.color && output === 'table'),
     yes,
-    place: () => locateCluster(world, place),
+    place,
     connect() {
-      connection ??= locateCluster(world, place).then((location) => world.connect(location));
+      connection ??= place().then((location) => world.connect(location));
       return connection;
     },
-  };
-}
-
-async function locateCluster(
-  world: CliWorld,
-  { cluster, region, profile }: Omit<z.output<typeof GLOBALS>, 'output' | 'yes' | 'verbose'>,
-): Promise<ClusterLocation> {
-  const named = cluster ?? (world.variables['EVERSWARM_CLUSTER'] || undefined);
-  const recorded = await readProjectLocation(world.readFile, named);
-  return {
-    cluster: named === undefined ? await readProjectClusterName(world.readFile) : cluster,
-    ...applyRecordedLocation({ region, profile }, recorded, world.variables),
   };
 }
 

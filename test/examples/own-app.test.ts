@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { readIfPresent } from '../../lib/base/read-if-present.ts';
-import { readProjectClusterName } from '../../lib/cli/init/cdk-settings.ts';
 import { openProjectFolder } from '../../lib/cli/init/folder.ts';
 import { detectProjectLayout, planCdkFiles } from '../../lib/cli/init/project-files.ts';
 import { specFile } from '../../lib/cli/init/spec-file.ts';
+import { locateCluster } from '../../lib/cli/project/locate-cluster.ts';
 import { run } from '../support/command.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -40,7 +40,9 @@ describe('a reader of "Add RDS or a queue"', () => {
   it('keeps a project that `init` and the other commands know', async () => {
     for (const { folder, layout } of [true, false].map(follow)) {
       assert.deepEqual(detectProjectLayout(folder.read), layout);
-      assert.equal(await readProjectClusterName((path) => readIfPresent(join(folder.path, path))), 'shop');
+      const world = { readFile: (path: string) => readIfPresent(join(folder.path, path)), variables: {} };
+      const { location } = await locateCluster(world, { cluster: undefined, region: undefined, profile: undefined });
+      assert.equal(location.cluster, 'shop');
     }
   });
 
