@@ -1,11 +1,13 @@
 import * as z from 'zod';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
+import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';
 import { parseOptions, type TypedArguments } from '../../command.ts';
-import type { CliWorld } from '../../command-context.ts';
+import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
+import { printNotes } from '../../terminal/output.ts';
 import { DEFAULT_COMPOSE_FILES, findComposeFiles } from './find-compose-files.ts';
 
 export const COMPOSE_OPTIONS = [
@@ -62,6 +64,23 @@ export async function resolveComposeFiles(world: CliWorld, args: TypedArguments)
   const { paths, notes } =
     first === undefined ? await findComposeFiles(local) : { paths: [first, ...others] as const, notes: [] };
   return { ...local, paths, notes, profiles, marksOf: world.marksOf, stack: args.operands[0] };
+}
+
+/**
+ * Runs a command's steps, and names the files that were not read before the mistakes that their absence may cause.
+ * Without mistakes, the steps print those notes among their own.
+ */
+export async function withNotesBeforeMistakes<T>(
+  context: CommandContext,
+  { notes = [] }: Pick<ComposeFiles, 'notes'>,
+  steps: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await steps();
+  } catch (error) {
+    if (error instanceof SpecError) printNotes(context, notes);
+    throw error;
+  }
 }
 
 /** Reads local files, and standard input as `-`. Each file is read only once, because it may be a pipe. */

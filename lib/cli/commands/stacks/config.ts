@@ -3,7 +3,7 @@ import { showConfig } from '../../../services/commands/show-config.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../terminal/output.ts';
-import { COMPOSE_OPTIONS, resolveComposeFiles, STACK_OPERAND } from './compose-files.ts';
+import { COMPOSE_OPTIONS, resolveComposeFiles, STACK_OPERAND, withNotesBeforeMistakes } from './compose-files.ts';
 import { createCommandTools } from './dialogue.ts';
 
 export const config: CommandDefinition = {
@@ -22,7 +22,9 @@ export const config: CommandDefinition = {
   ],
   async run(context, args) {
     const files = await resolveComposeFiles(context.world, args);
-    const text = await showConfig(createCommandTools(context).person, files);
+    const text = await withNotesBeforeMistakes(context, files, () =>
+      showConfig(createCommandTools(context).person, files),
+    );
     // The text is parsed as YAML 1.1, because Docker also reads 0440 as an octal number. The check for repeated keys is
     // off, because it takes quadratic time.
     print(context, {

@@ -13,6 +13,7 @@ import {
   SKIP_OPTION,
   STACK_OPERAND,
   VERBOSE_OPTION,
+  withNotesBeforeMistakes,
 } from './compose-files.ts';
 import { createDeployTools } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
@@ -99,6 +100,9 @@ export const deploy: CommandDefinition = {
       commit,
       countCommitsBehind: async (other: string) => context.world.countCommitsBehind?.(dirname(files.paths[0]), other),
     };
-    return await printOutcome(context, await deployStack(createDeployTools(context), options));
+    const outcome = await withNotesBeforeMistakes(context, files, () =>
+      deployStack(createDeployTools(context), options),
+    );
+    return await printOutcome(context, outcome);
   },
 };

@@ -28,6 +28,17 @@ describe('the Compose files of a directory', () => {
     assert.equal((await config(files, '-f', 'compose.yaml')).notes, '');
   });
 
+  it('name the unread override file once, before the mistakes that its absence causes', async () => {
+    const override = 'secrets: { greeting: { file: greeting.txt } }';
+    for (const command of ['config', 'deploy']) {
+      const files = { 'compose.yaml': service('a', 'secrets: [greeting]'), 'compose.override.yaml': override };
+      const { exit, notes } = await (await worldWith(files)).run(command, 'shop');
+      assert.equal(exit, 2);
+      assert.match(notes.join(' '), /add -f compose.yaml -f compose.override.yaml.* 1 problem.*greeting/s);
+      assert.equal(notes.join(' ').match(/is not read/g)?.length, 1);
+    }
+  });
+
   it('are those of COMPOSE_FILE only if there is no usual one', async () => {
     const files = { '.env': 'COMPOSE_FILE=b.yaml:c.yaml', 'b.yaml': service('b'), 'c.yaml': service('c') };
     assert.deepEqual(await config(files), { names: ['b', 'c'], notes: '' });
