@@ -11,6 +11,7 @@ import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { asWarning, type Objection } from '../findings.ts';
 import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import { hasProxyRoute, listMentionedHosts, listUpstreamHosts } from './mentions.ts';
+import { isEvidentWorker } from './servers.ts';
 
 /** A service as Docker's DNS sees it. */
 interface NetworkMember {
@@ -19,7 +20,10 @@ interface NetworkMember {
   /** The service's names on each of its networks. */
   readonly names: ReadonlyMap<string, readonly string[]>;
   readonly mentions: ReadonlySet<string>;
-  /** No visitor reaches the service, so its own stack presumably uses its name, perhaps only in the app's code. */
+  /**
+   * No visitor reaches the service, and it is no background worker. So its own stack presumably uses its name, perhaps
+   * only in the app's code.
+   */
   readonly isInternal: boolean;
 }
 
@@ -88,14 +92,14 @@ function toMember(spec: ServiceSpec, { stack: plannedStack, before, results }: P
       ({ Target, Aliases }) => [Target ?? '', [service, ...(Aliases ?? [])].map((one) => one.toLowerCase())] as const,
     )
     .filter(([network]) => !WITHOUT_NAMES.has(network));
-  const short = shortName(service, plannedStack);
+  const short = shortName(service, stack ?? plannedStack);
   const inFiles = stack === plannedStack ? listUpstreamHosts(short, results) : [];
   return {
     service,
     stack,
     names: new Map(names),
     mentions: new Set([...listMentionedHosts(spec), ...inFiles]),
-    isInternal: staysUp(spec) && !hasAddress(spec) && !hasProxyRoute(spec),
+    isInternal: staysUp(spec) && !hasAddress(spec) && !hasProxyRoute(spec) && !isEvidentWorker(short, spec),
   };
 }
 

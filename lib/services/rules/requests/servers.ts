@@ -5,7 +5,7 @@
 
 import { joinDatabasePatterns } from '../../docker/programs.ts';
 import { findServerCommand, namesDatabaseServer } from '../../docker/server-command.ts';
-import { containerOf, imageOf, networksOf } from '../../docker/service-spec.ts';
+import { containerOf, imageOf, networksOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';
 import { hasOwnCommand, healthTestOf, staysUp } from '../../swarm/specs/check-settings.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
@@ -23,10 +23,12 @@ const WEB_SERVER = matchAsWord(
   'gunicorn|uvicorn|daphne|hypercorn|granian|uwsgi|waitress-serve|runserver|(flask|fastapi) run|puma|unicorn|' +
     'rails s(erver)?|php-fpm|(apache2|httpd)-foreground|octane:start|next start|phx\\.server|nginx -g',
 );
-const BACKGROUND_WORK = matchAsWord(
-  '[a-z]{0,12}(workers?|scheduler)|work|schedule|(celery)?beat|clock(work)?|(super)?cron(d|ic|jobs?)?|jobs?|queue|' +
-    'consumer?|poller|bot|broker|celery|sidekiq|resque|horizon|huey|dramatiq|qcluster',
-);
+const WORKER_WORDS =
+  '[a-z]{0,12}(workers?|scheduler)|work|schedule|(celery)?beat|clock(work)?|(super)?cron(d|ic|jobs?)?|' +
+  'consumer?|poller|celery|sidekiq|resque|horizon|huey|dramatiq|qcluster';
+const WORKER = matchAsWord(WORKER_WORDS);
+/** The further words also name servers, as in a `queue` that runs RabbitMQ. */
+const BACKGROUND_WORK = matchAsWord(`${WORKER_WORDS}|jobs?|queue|bot|broker`);
 const STORE = matchAsWord(`${joinDatabasePatterns('names', 'words')}|db|database|etcd|consul`);
 /** Matches how a web server's command names its own processes, as in `--workers 4`. */
 const PROCESS_OPTION = /--[\w-]*worker\S*|\$\{?\w+|\S*uvicorn[._]worker\S*/gi;
@@ -59,6 +61,23 @@ export function weighServerEvidence(service: PlannedService, context: RuleContex
   );
   if (isNeeded) return weighNeededService(service, context);
   return hasHttpCheck(service, context) || isNamedBy((other) => listMentionedHosts(other.spec)) ? 'maybe' : 'none';
+}
+
+/**
+ * Whether a spec alone shows a background worker, to which no other service connects. The services of other stacks come
+ * without their files and images, so this is stricter than `doesBackgroundWork`.
+ * @param name the service's name without its stack
+ */
+export function isEvidentWorker(name: string, spec: ServiceSpec): boolean {
+  const { Command, Args, Env } = containerOf(spec);
+  const command = [...(Command ?? []), ...(Args ?? [])].join(' ').replace(PROCESS_OPTION, '');
+  const image = withoutDigest(imageOf(spec)).split('/').at(-1) ?? '';
+  // A script ends with its main program, unless it starts another program in the background.
+  const lastStep = command.split(/&&|;/).at(-1) ?? '';
+  const program = /\s&\s/.test(command) ? '' : lastStep.replace(/(^|\s)-\S+/g, '');
+  if (STORE.test(`${name} ${image}`) || WEB_SERVER.test(command)) return false;
+  const roles = (Env ?? []).flatMap((one) => ROLE_VARIABLE.exec(one)?.[1] ?? []);
+  return [name, program, ...roles].some((text) => WORKER.test(text));
 }
 
 function weighNeededService(service: PlannedService, context: RuleContext): ServerEvidence {

@@ -73,6 +73,36 @@ describe('a name that two stacks have', () => {
     }
   });
 
+  /** Plans `shop` beside `prod`, both with this service on their shared network. */
+  function saidOfTwo(name: string, container: object = {}, Env: string[] = []) {
+    const [shop = [], prod = []] = ['shop', 'prod'].map((one) => {
+      const spec = on(`${one}_${name}`, 'shared');
+      Object.assign(spec.TaskTemplate?.ContainerSpec ?? {}, container);
+      return [on(`${one}_${one}`, 'shared', { Env }), spec];
+    });
+    return said(shop, prod);
+  }
+
+  it('is allowed for background workers, until a service mentions it', async () => {
+    assert.equal(await saidOfTwo('worker'), '');
+    assert.equal(await saidOfTwo('queue', { Args: ['php', 'artisan', 'queue:work'] }), '');
+    assert.equal(await saidOfTwo('mailer', { Args: ['sh', '-c', 'wait-for-it && celery -A app worker'] }), '');
+    assert.match(await saidOfTwo('worker', {}, ['RENDERER=http://worker:8000']), /^refused: .* name worker/);
+  });
+
+  it('is refused for servers that only resemble a worker', async () => {
+    for (const [name, container] of [
+      ['queue', { Image: 'beanstalkd:1' }],
+      ['celery-backend', { Image: 'redis:7' }],
+      ['worker', { Args: ['gunicorn', 'app'] }],
+      ['api', { Image: 'example/job-scheduler:1' }],
+      ['api', { Args: ['node', 'api.js', '--workers', '4', '--work-dir=/tmp'] }],
+      ['api', { Args: ['sh', '-c', 'cron && node api.js'] }],
+      ['api', { Args: ['sh', '-c', 'node api.js & node worker.js'] }],
+    ] as const)
+      assert.match(await saidOfTwo(name, container), /^refused: /, JSON.stringify(container));
+  });
+
   it('only warns if it is ambiguous already, or in a rollback', async () => {
     assert.match(await said(stack('shop'), [...stack('shop'), ...stack('prod')]), /^warned: .* prod_db and shop_db.*$/);
     assert.match(await said(stack('shop'), stack('prod'), { command: 'rollback' }), /^warned: .*$/);
