@@ -15,6 +15,7 @@ import { aliases } from './swarm/aliases.ts';
 import { engineSettings } from './swarm/engine-settings.ts';
 import { labelFiles } from './swarm/label-files.ts';
 import { limits } from './swarm/limits.ts';
+import { logDriver } from './swarm/log-driver.ts';
 import { memoryMounts } from './swarm/memory-mounts.ts';
 import { names } from './swarm/names.ts';
 import { networkMode } from './swarm/network-mode.ts';
@@ -54,6 +55,7 @@ export const TRANSLATIONS: readonly Translation[] = [
   aliases,
   memoryMounts,
   engineSettings,
+  logDriver,
   surprises,
   // This step reads each `env_file`. It chooses their syntax by whether earlier versions of Everswarm refused these
   // Compose files (`wasRefused`), so all steps that set `wasRefused` must come before it.

@@ -183,3 +183,19 @@ volumes: { data: }`);
     );
   });
 });
+
+describe('the log driver awslogs', () => {
+  it('gets one note for all its services, with the cure', async () => {
+    const service = '{ image: a, logging: { driver: awslogs, options: { awslogs-group: shop } } }';
+    const { notes } = await bundleOf(`services: { web: ${service}, api: ${service}, db: { image: a } }`);
+    assert.match(
+      notes.join('\n'),
+      /^web(,| and) api: the machines have no right .* Remove `logging`.*`logs: cloudwatch`.*$/,
+    );
+  });
+
+  it('gets no note with credentials of its own, like other drivers', async () => {
+    assert.equal(await notesOf('logging: { driver: awslogs, options: { awslogs-credentials-endpoint: /a } }'), '');
+    assert.equal(await notesOf('logging: { driver: json-file }'), '');
+  });
+});
