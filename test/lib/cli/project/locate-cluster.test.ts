@@ -71,9 +71,10 @@ describe('a command in a subfolder', () => {
   });
 
   it('inherits nothing in or below a folder with its own spec', async () => {
-    for (const spec of [{ 'drill/swarm.yaml': '[' }, { 'drill/drill.yaml': SPEC.replaceAll('\n', '\r\n') }]) {
+    const specs = { 'drill/swarm.yaml': '[', 'drill/drill.yaml': SPEC.replaceAll('\n', '\r\n') };
+    for (const [name, text] of Object.entries(specs)) {
       for (const folder of ['drill', 'drill/db']) {
-        assert.deepEqual(await runIn(folder, { ...PROJECT, ...spec }), { place: '', said: '' });
+        assert.deepEqual(await runIn(folder, { ...PROJECT, [name]: text }), { place: '', said: '' });
       }
     }
   });
