@@ -176,8 +176,9 @@ export function describeFilesKeptOutOfImages(
     const variables = dropped.find((line) => /(^|[./])env($|[.-])/.test(line));
     const file = variables && posix.join(posix.dirname(path), variables);
     const remedy = file
-      ? `An app that reads ${file} itself loses these settings, unless its service has \`env_file: ${file}\`. ` +
-        'A build needs `build.args`.'
+      ? `If an app reads ${file} while it runs, its service needs \`env_file: ${file}\`. ` +
+        'A build that reads the file, as Vite and Next.js do, now needs `build.args` or `build.secrets` instead ' +
+        '(`everswarm docs images`).'
       : 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
     return [
       `${path} now keeps ${dropped.join(', ')} out of your images. That holds for \`docker compose\`, too. ${remedy}`,

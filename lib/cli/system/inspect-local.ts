@@ -1,4 +1,4 @@
-import { accessSync, constants, readdirSync, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { compareText } from '../../base/text/text-order.ts';
 import type { LocalEntry } from '../../services/compose/local-files.ts';
 import { CliError } from '../cli-error.ts';
@@ -13,13 +13,14 @@ export async function inspectLocal(path: string): Promise<LocalEntry | undefined
   try {
     const stats = statSync(path);
     const kind = kindOf(stats);
-    const names = listFolder(path, kind);
+    const contents = listFolder(path, kind);
     const entry = {
       kind,
       mode: stats.mode & 0o777,
       bytes: stats.size,
       realPath: realpathSync.native(path),
-      names,
+      names: contents?.map(({ name }) => name).sort(compareText),
+      folders: (contents ?? []).flatMap((one) => (one.isDirectory() ? [one.name] : [])).sort(compareText),
     } as const;
     return { ...entry, git: (project) => askGit(entry, project) };
   } catch (error) {
@@ -38,10 +39,10 @@ function kindOf(stats: { isFile(): boolean; isDirectory(): boolean }): LocalEntr
 }
 
 /** Lists a folder. Returns `undefined` if the user may not read the path, as is common for a database's files. */
-function listFolder(path: string, kind: LocalEntry['kind']): readonly string[] | undefined {
+function listFolder(path: string, kind: LocalEntry['kind']): readonly Dirent[] | undefined {
   try {
     if (kind === 'file') accessSync(path, constants.R_OK);
-    return kind === 'folder' ? readdirSync(path).sort(compareText) : [];
+    return kind === 'folder' ? readdirSync(path, { withFileTypes: true }) : [];
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EACCES') return undefined;
     throw error;

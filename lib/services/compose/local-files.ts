@@ -93,6 +93,8 @@ export interface LocalEntry {
   readonly realPath: string;
   /** What a folder contains, sorted. `undefined` if the user may not list it. */
   readonly names: readonly string[] | undefined;
+  /** Those of `names` that are folders, and not symbolic links to folders. @default none */
+  readonly folders?: readonly string[];
   /** Asks Git about the file or folder. Returns `undefined` outside a Git repository. */
   git?(project: string): Promise<GitFacts | undefined>;
 }

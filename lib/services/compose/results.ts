@@ -1,5 +1,6 @@
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
+import type { ReportedBuildSettings } from './leaks/build-settings.ts';
 import type { JudgedLeak } from './leaks/leak.ts';
 import type { DataEvidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
 import type { ServiceNeeds } from './order/needs.ts';
@@ -33,6 +34,8 @@ interface BuildResults {
   readonly builds?: ServiceBuilds;
   /** The services whose images this deployment has built. It is set only after the build, so never in a dry run. */
   readonly built?: ReadonlySet<string>;
+  /** The untracked files of variables that builds get from this computer. It is missing if there are none. */
+  readonly buildSettings?: readonly ReportedBuildSettings[];
 }
 
 interface ServiceResults {

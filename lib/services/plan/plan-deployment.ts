@@ -10,7 +10,7 @@ import { withIntent } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
 import { listWrittenServiceChanges } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
-import { listSentLeakHashes } from '../project/judge-leaks.ts';
+import { recordSentLeaks } from '../project/judge-leaks.ts';
 import { checkSecretsVersion } from '../project/secrets/check-source.ts';
 import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
@@ -81,7 +81,7 @@ async function planRelease(
     by: deployment.operator.by,
     command: undoes ? 'deploy --rollback' : 'deploy',
     commit,
-    sent: listSentLeakHashes(bundle),
+    ...recordSentLeaks(bundle),
     mask: deployment.mask,
     changes: plan.changes,
     orphans: plan.orphans,

@@ -59,7 +59,13 @@ export function judgeLeaks(bundle: Bundle, { services, kept: releases }: Running
  */
 export function reportLeaks(bundle: Bundle, shouldReport: (leak: Leak) => boolean): readonly string[] {
   const leaks = (bundle.results.leaks ?? []).filter(shouldReport);
-  for (const { place, path, value, found, remedy } of leaks.filter(isLeakRefused).map(leakAsProblem)) {
+  // The builds of a monorepo often copy the same files, and one line in their `.dockerignore` fixes all of them.
+  const isRepeated = (leak: Leak, index: number, all: readonly Leak[]): boolean =>
+    leak.isOfBuild === true &&
+    leak.isFile === true &&
+    all.slice(0, index).some(({ name, remedy }) => name === leak.name && remedy === leak.remedy);
+  const refused = leaks.filter(isLeakRefused).filter((leak, index, all) => !isRepeated(leak, index, all));
+  for (const { place, path, value, found, remedy } of refused.map(leakAsProblem)) {
     bundle.problems.add(place, path, value, found, remedy);
   }
   return describeLeakWarnings(leaks.filter((leak) => !isLeakRefused(leak)));
@@ -71,17 +77,18 @@ const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBui
  * Lists hashes of the names of the possible secrets (leaks) that each service gets, to store with the release. The
  * service's definition can't show what its image contains, and adding a label would change each service.
  */
-export function listSentLeakHashes({ tree, results }: Bundle): ReleaseMetadata['sent'] {
+export function recordSentLeaks({ tree, results }: Bundle): Pick<ReleaseMetadata, 'sent' | 'hasSearchedSubfolders'> {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
   const listLeakHashes = (name: string) => [
     ...new Set(sent.filter(({ service }) => service === name).map(hashLeakName)),
   ];
-  return Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, listLeakHashes(name)]));
+  const hashes = Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, listLeakHashes(name)]));
+  return { sent: hashes, hasSearchedSubfolders: true };
 }
 
 /**
  * Whether an earlier release may already have sent this secret (leak) to the service. Earlier versions of Everswarm did
- * not record that, so their releases may have sent anything.
+ * not record that, or not for files in subfolders, so their releases may have sent anything.
  */
 function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
@@ -92,8 +99,9 @@ function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolea
       undoneFrom = metadata.from;
       continue;
     }
-    if (metadata?.sent === undefined) return true;
-    const sentHashes = Object.hasOwn(metadata.sent, leak.service) ? metadata.sent[leak.service] : undefined;
+    const sent = findRecordAbout(leak, metadata);
+    if (sent === undefined) return true;
+    const sentHashes = Object.hasOwn(sent, leak.service) ? sent[leak.service] : undefined;
     if (sentHashes?.includes(hashLeakName(leak))) return true;
     // Stops at a release that succeeded (`served`) and gave the service no such secret, because it has certainly
     // replaced what older releases sent. After a release that didn't succeed, the service may still run as the release
@@ -102,4 +110,9 @@ function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolea
     isRecorded ||= sentHashes !== undefined;
   }
   return !isRecorded;
+}
+
+/** Returns what a release has sent, or `undefined` if the release didn't look for this kind of secret. */
+function findRecordAbout({ isNested }: Leak, metadata: ReleaseMetadata | undefined): ReleaseMetadata['sent'] {
+  return isNested && !metadata?.hasSearchedSubfolders ? undefined : metadata?.sent;
 }

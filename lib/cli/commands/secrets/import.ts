@@ -16,6 +16,7 @@ export const importCommand: CommandDefinition = {
     'From then on, `deploy` reads these files from Secrets Manager, and not from the computer that runs it.',
     'It asks before it replaces or removes a stored value. It changes no service, and no file of yours.',
     'It asks about each file of a mount or a config that Git ignores. With --yes, it takes only those that you name.',
+    'It stops if a build copies a file such as .env.production that Git lacks, because no COPY reads the store.',
     "A stack's only file of variables, such as .env.staging, becomes its .env.",
   ],
   operands: [

@@ -1,10 +1,14 @@
 import { posix } from 'node:path';
 import { readBuilds } from '../../compose/build/read-builds.ts';
-import { isNamedByDockerfile } from '../../compose/leaks/contexts.ts';
-import { isInGit } from '../../compose/leaks/copied-secrets.ts';
+import { type ContextFolder, isGivenToBuild, isNamedByDockerfile, reachesImage } from '../../compose/leaks/contexts.ts';
 import { findPathsAllowedToSend, readBuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { findProjectTree } from '../../compose/leaks/project-tree.ts';
-import { findSecretFiles, listEnvAndSecretFiles, secretValuesIn } from '../../compose/leaks/secret-files.ts';
+import {
+  findSecretFiles,
+  hasOnlyBrowserVariables,
+  listEnvAndSecretFiles,
+  secretValuesIn,
+} from '../../compose/leaks/secret-files.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { formatDockerignoreLine } from '../../compose/mounts/evidence/ignore-file.ts';
 import { findPathOrigin } from '../../compose/mounts/gather.ts';
@@ -19,7 +23,8 @@ const ASKS_GIT = /\bgit\s+(describe|rev-parse|rev-list|log|show|submodule)\b/;
 
 /**
  * Chooses the lines for `.gitignore` and `.dockerignore` that keep secrets out of Git and of images. A file gets no
- * line if Git tracks it, if a Dockerfile names it, or if the Compose file sends it to the cluster.
+ * line if Git tracks it, if a Dockerfile names it, or if the Compose file sends it to the cluster. Nor does it get one
+ * in `.dockerignore` if only an earlier stage gets it, because that stage may read its settings.
  * @param root the folder in which `init` writes
  */
 export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, root: string): Promise<IgnoreLines> {
@@ -37,33 +42,57 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
   const isNeeded = (path: string): boolean =>
     sent.has(path) || contexts.some((one) => isNamedByDockerfile(one, pathBelow(one.path, path) ?? '/'));
   const asksGit = copies.some(({ dockerfile }) => ASKS_GIT.test(dockerfile));
-  for (const path of await listPrivateFiles(tree, files)) {
-    const relativePath = pathBelow(normalizeMountPath(root), path);
+  const dockerignore = `${normalizeMountPath(root)}/.dockerignore`;
+  const governed = contexts.filter(({ ignoreFile }) => ignoreFile.path === dockerignore);
+  for (const file of await listPrivateFiles(tree, files)) {
+    const relativePath = pathBelow(normalizeMountPath(root), file.path);
     if (!relativePath) continue;
     add(`${normalizeMountPath(root)}/.gitignore`, formatDockerignoreLine(relativePath));
-    if (!isNeeded(path)) add(`${normalizeMountPath(root)}/.dockerignore`, formatDockerignoreLine(relativePath));
+    if (!isNeeded(file.path) && !isLeftToBuilds(file, governed))
+      add(dockerignore, formatDockerignoreLine(relativePath));
   }
-  if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`))
-    add(`${normalizeMountPath(root)}/.dockerignore`, '.git');
-  for (const { path, ignoreFile, line } of copies.flatMap(({ secrets }) => secrets)) {
-    if (!isNeeded(path) && !(asksGit && posix.basename(path) === '.git')) add(ignoreFile, line);
+  if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`)) add(dockerignore, '.git');
+  for (const { path, ignoreFile, line, staysInStage } of copies.flatMap(({ secrets }) => secrets)) {
+    const mayBeRead = posix.basename(path) === '.git' ? asksGit : staysInStage;
+    if (!isNeeded(path) && !mayBeRead) add(ignoreFile, line);
   }
   return lines;
+}
+
+/**
+ * Whether builds may read a file, and none of them puts a secret of that file into its image. A missing file is judged
+ * in the same way, because the old server or a colleague may have the file.
+ */
+function isLeftToBuilds({ path, isPublic }: PrivateFile, contexts: readonly ContextFolder[]): boolean {
+  const uses = contexts.flatMap((context) => {
+    const file = pathBelow(context.path, path);
+    return file !== undefined && isGivenToBuild(context, file) ? [{ isInImage: reachesImage(context, file) }] : [];
+  });
+  return uses.length > 0 && (isPublic || !uses.some(({ isInImage }) => isInImage));
+}
+
+interface PrivateFile {
+  readonly path: string;
+  /** Whether the file has only variables for browsers so far, so that an image may have it. */
+  readonly isPublic: boolean;
 }
 
 /**
  * Lists the project's files with secrets, including files that don't exist yet. An `env_file` that has only settings is
  * left out, because it belongs in Git.
  */
-async function listPrivateFiles(tree: TreeFields, files: LocalFiles): Promise<readonly string[]> {
+async function listPrivateFiles(tree: TreeFields, files: LocalFiles): Promise<readonly PrivateFile[]> {
   const named = listEnvAndSecretFiles(tree, files);
-  const others = (await findSecretFiles(named, [], files)).map(({ path }) => path);
-  const paths: string[] = [];
+  const others = (await findSecretFiles(named, { folders: [], envFiles: [] }, files)).map(({ path }) => path);
+  const found: PrivateFile[] = [];
   for (const path of new Set([...named.variables, ...named.secrets, ...others])) {
-    const isFile = (await files.inspect(path))?.kind === 'file';
-    const isCertain = !isFile || named.secrets.includes(path) || posix.basename(path) === '.env';
-    const text = isCertain ? '' : Buffer.from((await files.read(path)) ?? []).toString('latin1');
-    if ((isCertain || secretValuesIn(text).length > 0) && !(await isInGit(path, files))) paths.push(path);
+    const entry = await files.inspect(path);
+    const isReadable = entry?.kind === 'file' && entry.names !== undefined;
+    const isCertain = !isReadable || named.secrets.includes(path) || posix.basename(path) === '.env';
+    const text = isReadable ? Buffer.from((await files.read(path)) ?? []).toString('latin1') : '';
+    if (!isCertain && secretValuesIn(text).length === 0) continue;
+    const isTracked = (await entry?.git?.(files.folder))?.tracked.has('') === true;
+    if (!isTracked) found.push({ path, isPublic: hasOnlyBrowserVariables(text) });
   }
-  return paths;
+  return found;
 }

@@ -1,5 +1,12 @@
 import { resolve } from 'node:path';
-import { chooseFiles } from '../../project/secrets/choose-files.ts';
+import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import {
+  adviseOnBuildSettings,
+  describeLocalBuildSettings,
+  type LocalBuildSettings,
+  listLocalBuildSettings,
+} from '../../project/secrets/build-settings.ts';
+import { chooseFiles, createSecretsRefusal, type SecretsProject } from '../../project/secrets/choose-files.ts';
 import { losesValues } from '../../project/secrets/differences.ts';
 import { ignoredFiles } from '../../project/secrets/ignored-files.ts';
 import { filesOfSecretsVersion } from '../../project/secrets/store.ts';
@@ -24,11 +31,12 @@ export async function importSecretFiles(
   { names, as, declinedOf }: FilesToImport,
 ): Promise<SecretsOutcome> {
   const project = await readLocalProject(store);
+  const listed = as === undefined ? names.map((name) => resolve(name)) : [resolve(project.folder, as)];
+  const buildWarnings = checkBuildSettings(project, store, listed);
   const stored = filesOfSecretsVersion(store.newest);
   const ignored = (project.bundle ? await ignoredFiles(project.bundle, project) : []).filter(
     (key) => !project.used.some((one) => one.key === key),
   );
-  const listed = as === undefined ? names.map((name) => resolve(name)) : [resolve(project.folder, as)];
   const undecidedFiles = ignored.filter((key) => !stored.has(key) && !listed.includes(resolve(project.folder, key)));
   const declined = names.length === 0 ? await declinedOf(undecidedFiles) : undecidedFiles;
   if (declined.length > 0) {
@@ -55,7 +63,35 @@ export async function importSecretFiles(
     ),
     warnings: [
       ...outcome.warnings,
+      ...buildWarnings,
       ...localOnlyFiles.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
     ],
   };
+}
+
+/**
+ * Stops the import if a build gets variables from a file outside Git, because the store would then promise colleagues
+ * and CI a deployment that they can't repeat.
+ * @param listed the absolute paths under which the person wants to store files, or none for all of the project's secrets
+ * @returns warnings about the files that don't stop the import
+ * @throws OperateError `SecretsRefused`
+ */
+function checkBuildSettings(
+  project: SecretsProject,
+  { record }: OpenStore,
+  listed: readonly string[],
+): readonly string[] {
+  const all = project.bundle ? listLocalBuildSettings(project.bundle) : [];
+  // Replacing a stored file is not stopped, because a password may have to change at once. But storing a file that only
+  // a build reads would have no effect.
+  const isUpdate = record?.isUsed === true && listed.length > 0;
+  const namedInVain = listed.filter((path) => !project.touched.has(path)).map(normalizeMountPath);
+  const stopsImport = ({ path, isAllowed, isInRepository }: LocalBuildSettings): boolean =>
+    !isAllowed && (namedInVain.includes(path) || (isInRepository && !isUpdate));
+  const refused = all.filter(stopsImport);
+  if (refused.length > 0) {
+    const found = describeLocalBuildSettings(refused).join('. Also, ');
+    throw createSecretsRefusal(found, `Nothing was stored. ${adviseOnBuildSettings(refused)}`);
+  }
+  return describeLocalBuildSettings(all).map((text) => `${text}. See \`everswarm docs images\``);
 }

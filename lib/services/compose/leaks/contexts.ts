@@ -5,6 +5,7 @@ import type { BuildEvidence } from '../mounts/evidence/built.ts';
 import type { CopySource, StageCopy } from '../mounts/evidence/dockerfile.ts';
 import { createIgnoreMatcher, type IgnoreFile, readIgnoreFile } from '../mounts/evidence/ignore-file.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
+import { reachesStage } from './stages.ts';
 
 /**
  * A build context on this computer from which the Dockerfile copies files: the main context, or one of
@@ -19,6 +20,8 @@ export interface ContextFolder {
   readonly ignoreFile: IgnoreFile;
   /** What the Dockerfile's `COPY` and `ADD` instructions take from this folder. */
   readonly taken: readonly CopySource[];
+  /** What a `RUN --mount=type=bind` can read in this folder. The mount itself leaves no file in the image. */
+  readonly mounted: readonly CopySource[];
   /**
    * How files get into the Dockerfile's last stage, and so into the image. It is `undefined` if it is unknown where
    * this folder's files go.
@@ -49,10 +52,18 @@ export async function findContextFolders(
     const taken = await followLinks(ownSources, realPath, files);
     const hasLinks = taken.some(({ from }) => !copySources.some((take) => take.from === from));
     const moves = hasLinks ? undefined : built?.image?.moves;
-    if (taken.length > 0)
-      contexts.push({ name, path, realPath, taken, moves, ignoreFile: await readIgnoreFile(candidate, files) });
+    const mounted = name === undefined ? listMountedSources(built, ownSources) : [];
+    if (taken.length + mounted.length === 0) continue;
+    contexts.push({ name, path, realPath, taken, mounted, moves, ignoreFile: await readIgnoreFile(candidate, files) });
   }
   return contexts;
+}
+
+/** The image's `copies` list both the sources of `COPY` and those of bind mounts, so the former are taken away. */
+function listMountedSources(built: BuildEvidence | undefined, copied: readonly CopySource[]): readonly CopySource[] {
+  return (built?.image?.copies ?? [])
+    .filter(({ from }) => !copied.some((source) => source.from === from))
+    .map(({ from }) => ({ context: undefined, from, excluded: [] }));
 }
 
 /** Docker follows a symbolic link that the Dockerfile names, unless the link leads out of the context. */
@@ -75,10 +86,22 @@ export function isCopied({ taken, ignoreFile }: ContextFolder, file: string): bo
   return taken.some(takes) && !ignoreFile.ignores(file);
 }
 
+/** Whether any step of the build can read a file, because the Dockerfile copies or mounts the file. */
+export function isGivenToBuild(context: ContextFolder, file: string): boolean {
+  return isCopied({ ...context, taken: [...context.taken, ...context.mounted] }, file);
+}
+
+/** Whether `COPY` instructions may bring a file into the final image, and not only into an earlier stage. */
+export function reachesImage(context: ContextFolder, file: string): boolean {
+  return isCopied(context, file) && (context.moves === undefined || reachesStage(context.moves, context.name, file));
+}
+
 /**
  * Whether the Dockerfile names this file, its hidden folder, or a pattern such as `*.env`. The build then needs the
  * file.
  */
-export function isNamedByDockerfile({ taken }: ContextFolder, file: string): boolean {
-  return taken.some(({ from }) => from === file || (/^\.|\*[^*/]/.test(from) && createIgnoreMatcher([from])(file)));
+export function isNamedByDockerfile({ taken, mounted }: ContextFolder, file: string): boolean {
+  return [...taken, ...mounted].some(
+    ({ from }) => from === file || (/(^|\/)\.|\*[^*/]/.test(from) && createIgnoreMatcher([from])(file)),
+  );
 }

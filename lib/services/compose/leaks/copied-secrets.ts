@@ -2,13 +2,12 @@ import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { formatDockerignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
-import { type ContextFolder, isCopied, isNamedByDockerfile } from './contexts.ts';
+import { type ContextFolder, isCopied, isNamedByDockerfile, reachesImage } from './contexts.ts';
+import type { ContextSearch } from './env-files.ts';
 import type { SecretFile } from './secret-files.ts';
-import { reachesStage } from './stages.ts';
 
-/** A file with secrets that is not in Git, and that a build copies. */
-export interface CopiedSecret {
-  readonly kind: SecretFile['kind'];
+/** A file that is not in Git, and that a build gets. */
+export interface FileInBuild {
   /** The file's absolute path. For a Git repository, it is the path of the folder `.git`. */
   readonly path: string;
   /** The absolute path of the `.dockerignore` in which `line` would keep the file out of the build. */
@@ -26,30 +25,30 @@ export interface CopiedSecret {
   readonly staysInStage: boolean;
 }
 
+/** A file with secrets that is not in Git, and that a build copies. */
+export interface CopiedSecret extends FileInBuild, Omit<SecretFile, 'path'> {}
+
 export async function findCopiedSecrets(
   context: ContextFolder,
   secrets: readonly SecretFile[],
-  files: LocalFiles,
+  { files, search }: { readonly files: LocalFiles; readonly search: ContextSearch },
 ): Promise<readonly CopiedSecret[]> {
   const copied = new Map<string, CopiedSecret>();
-  for (const { path, kind } of secrets) {
+  for (const { path, kind, isNested } of secrets) {
     const entry = await files.inspect(path);
     const file = entry && pathBelow(context.realPath, normalizeMountPath(entry.realPath));
-    if (!file || !isCopied(context, file) || (await isInGit(path, files))) continue;
+    if (!file || !isCopied(context, file) || (await search.isTracked(context, file))) continue;
     const reportedPath = kind === 'token' || kind === 'history' ? posix.dirname(file) : file;
     if (copied.has(reportedPath)) continue;
     copied.set(reportedPath, {
       kind,
+      isNested,
       path: posix.join(context.path, reportedPath),
       ignoreFile: context.ignoreFile.path,
       line: formatDockerignoreLine(reportedPath),
       isNamed: isNamedByDockerfile(context, file),
-      staysInStage: context.moves !== undefined && !reachesStage(context.moves, context.name, file),
+      staysInStage: !reachesImage(context, file),
     });
   }
   return [...copied.values()];
-}
-
-export async function isInGit(path: string, { inspect, folder }: LocalFiles): Promise<boolean> {
-  return (await (await inspect(path))?.git?.(folder))?.tracked.has('') === true;
 }

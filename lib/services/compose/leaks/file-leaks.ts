@@ -8,8 +8,10 @@ import { locateMountSource, normalizeMountPath, type PathOrigin, pathBelow } fro
 import type { ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
+import { type BuildSettingsFile, findBuildSettings, type ReportedBuildSettings } from './build-settings.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
-import { type CopiedSecret, findCopiedSecrets } from './copied-secrets.ts';
+import { type CopiedSecret, type FileInBuild, findCopiedSecrets } from './copied-secrets.ts';
+import { ContextSearch, isEnvFileName } from './env-files.ts';
 import type { Leak } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
 import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
@@ -30,8 +32,16 @@ interface LeakSearch {
   nameOf(path: string, typed?: string): string;
 }
 
-/** Finds the files outside the project that would leave this computer, and the secrets that builds copy. */
-export const fileLeaks: Required<Translation<readonly Leak[]>> = {
+interface FoundFiles {
+  readonly leaks: readonly Leak[];
+  readonly buildSettings: readonly ReportedBuildSettings[];
+}
+
+/**
+ * Finds the files outside the project that would leave this computer, and the secrets and settings that builds get from
+ * outside Git.
+ */
+export const fileLeaks: Required<Translation<FoundFiles>> = {
   async gather(tree, given, { builds = new Map() }) {
     const files = { ...given, ...given.stored?.disk };
     const origin = await findPathOrigin(files);
@@ -45,11 +55,14 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
         sent.get(path) ?? locateMountSource(typed, origin).name,
     };
     const leaks = await findFilesOutsideProject(tree, search);
-    for (const found of await readBuildCopies(tree, builds, search))
-      leaks.push(...(await findLeaksOfBuild(found, tree, search)));
-    return leaks;
+    const copies = await readBuildCopies(tree, builds, search);
+    for (const found of copies) leaks.push(...(await findLeaksOfBuild(found, tree, search)));
+    return { leaks, buildSettings: copies.flatMap((found) => reportBuildSettings(found, tree, search)) };
   },
-  translate: (_, __, leaks) => ({ leaks }),
+  translate: (_, __, { leaks, buildSettings }) => ({
+    leaks,
+    results: buildSettings.length > 0 ? { buildSettings } : {},
+  }),
 };
 
 /**
@@ -101,6 +114,7 @@ export interface BuildCopies {
   readonly dockerfile: string;
   readonly contexts: readonly ContextFolder[];
   readonly secrets: readonly CopiedSecret[];
+  readonly settings: readonly BuildSettingsFile[];
 }
 
 /** Finds out what each build takes from this computer. */
@@ -116,20 +130,29 @@ export async function readBuildCopies(
   // from the Compose files.
   const ofBuilds = ownedBuilds.flatMap(({ recipe }) => secretFilesOf(recipe));
   const all = { ...named, secrets: [...named.secrets, ...ofBuilds, ...project.stored] };
+  const search = new ContextSearch(files);
   return await Promise.all(
     ownedBuilds.map(async (build) => {
       const contexts = await findContextFolders(build.recipe, built.get(build.owner), files);
       const dockerfile = built.get(build.owner)?.text ?? '';
-      if (contexts.length === 0) return { build, dockerfile, contexts, secrets: [] };
-      const found = await findSecretFiles(all, [...contexts.map(({ path }) => path), project.root], files);
-      const secrets = await Promise.all(contexts.map((context) => findCopiedSecrets(context, found, files)));
-      return { build, dockerfile, contexts, secrets: secrets.flat() };
+      const secrets: CopiedSecret[] = [];
+      const settings: BuildSettingsFile[] = [];
+      const folders = [...contexts.map(({ path }) => path), project.root];
+      for (const context of contexts) {
+        const envFiles = await search.listEnvFiles(context);
+        const paths = envFiles.map((file) => posix.join(context.path, file));
+        const found = await findSecretFiles(all, { folders, envFiles: paths }, files);
+        secrets.push(...(await findCopiedSecrets(context, found, { files, search })));
+        settings.push(...(await findBuildSettings({ build, dockerfile, context, envFiles }, search, files)));
+      }
+      return { build, dockerfile, contexts, secrets, settings };
     }),
   );
 }
 
 const WHY_SENSITIVE = {
   stack: 'has secrets of the stack and is not in Git',
+  app: 'has secrets and is not in Git',
   other: 'seems to have secrets and is not in Git',
   token: 'has credentials in its file `config`',
   history: 'has each file that was ever committed',
@@ -138,12 +161,68 @@ const WHY_SENSITIVE = {
 const IN_STAGE =
   'may have secrets, and an earlier stage of the build copies it. What that stage makes may contain them';
 
+const IN_STANDALONE_OUTPUT =
+  'may have secrets, and Next.js copies it into `.next/standalone`. From there it gets into the image, which every ' +
+  'machine can read';
+
+/** Says why a build should not copy a file, as the words that follow the file's name. */
+async function describeCopiedSecret(
+  { kind, path, staysInStage }: CopiedSecret,
+  dockerfile: string,
+  { inspect }: LocalFiles,
+): Promise<string> {
+  if (!staysInStage) return `${WHY_SENSITIVE[kind]}, but the build copies it, and every machine can read the image`;
+  // Source: github.com/vercel/next.js, `writeStandaloneDirectory` in packages/next/src/build/index.ts
+  const mayBeInOutput = dockerfile.includes('.next/standalone') && /\/\.env(\.production)?$/.test(path);
+  const siblings = mayBeInOutput ? (await inspect(posix.dirname(path)))?.names : undefined;
+  return siblings?.some((name) => name.startsWith('next.config.')) ? IN_STANDALONE_OUTPUT : IN_STAGE;
+}
+
+/** Says how to keep a file out of a build without losing its variables, as the words that complete "Use …". */
+function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin }: AdviceFacts): string {
+  const { path, line, ignoreFile, isNamed, staysInStage } = file;
+  const ignore = `the line \`${line}\` at the end of ${relativeToProject(ignoreFile, origin)}`;
+  const sentences = [isNamed ? `${ignore}, and a Dockerfile that doesn't name it` : ignore];
+  const hasVariables =
+    isEnvFileName(posix.basename(path)) || listEnvAndSecretFiles(tree, files).variables.includes(path);
+  const isEnvFileOfService = itemsOf(fieldAt(tree, 'services', service, 'env_file')).some(
+    (one) => normalizeMountPath(resolve(files.folder, textOf(fieldAt(one, 'path')) ?? '')) === path,
+  );
+  if (hasVariables && !staysInStage && !isEnvFileOfService)
+    sentences.push(
+      `If an app reads it, also add \`env_file: ${relativeToProject(path, origin)}\` to the app's service`,
+    );
+  if (hasVariables)
+    sentences.push(
+      'If the build reads it, as Vite and Next.js do, first pass public values by `build.args` and `ARG`, and ' +
+        'secrets by `build.secrets` (`everswarm docs images`)',
+    );
+  return sentences.join('. ');
+}
+
+interface AdviceFacts extends Pick<LeakSearch, 'files' | 'origin'> {
+  readonly tree: TreeFields;
+}
+
+function reportBuildSettings(
+  { build, settings }: BuildCopies,
+  tree: TreeFields,
+  search: LeakSearch,
+): readonly ReportedBuildSettings[] {
+  return settings.map((file) => ({
+    ...file,
+    build,
+    name: search.nameOf(file.path),
+    remedy: adviseOnFile(file, build.owner, { ...search, tree }),
+  }));
+}
+
 async function findLeaksOfBuild(
-  { build, contexts, secrets }: BuildCopies,
+  { build, dockerfile, contexts, secrets }: BuildCopies,
   tree: TreeFields,
   search: LeakSearch,
 ): Promise<Leak[]> {
-  const { files, origin, project, nameOf } = search;
+  const { files, project, nameOf } = search;
   const { owner: service, place, recipe } = build;
   const path = ['services', service, 'build'];
   const createLeak = (name: string, found: string, remedy: string): Leak => ({
@@ -157,25 +236,13 @@ async function findLeaksOfBuild(
     found,
     remedy,
   });
-  const { variables } = listEnvAndSecretFiles(tree, files);
-  const envFilePaths = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>
-    normalizeMountPath(resolve(files.folder, textOf(fieldAt(one, 'path')) ?? '')),
-  );
-  const leaks = secrets.map(({ kind, path, ignoreFile, line, isNamed, staysInStage }): Leak => {
-    const found = staysInStage
-      ? IN_STAGE
-      : `${WHY_SENSITIVE[kind]}, but the build copies it, and every machine can read the image`;
-    const ignore = `the line \`${line}\` at the end of ${relativeToProject(ignoreFile, origin)}`;
-    const remedy = isNamed ? `${ignore}, and a Dockerfile that doesn't name it` : ignore;
-    const instead = staysInStage
-      ? '. If the build reads it, pass its values by `build.args` or `build.secrets`'
-      : `. If your app reads it, also add \`env_file: ${relativeToProject(path, origin)}\` to ${service}`;
-    const losesValues = variables.includes(path) && (staysInStage || !envFilePaths.includes(path));
-    return {
-      ...createLeak(nameOf(path), found, losesValues ? remedy + instead : remedy),
-      isDoubtful: staysInStage || kind === 'other' || kind === 'history',
-    };
-  });
+  const leaks: Leak[] = [];
+  for (const secret of secrets) {
+    const { kind, isNested, staysInStage } = secret;
+    const found = await describeCopiedSecret(secret, dockerfile, files);
+    const leak = createLeak(nameOf(secret.path), found, adviseOnFile(secret, service, { ...search, tree }));
+    leaks.push({ ...leak, isNested, isDoubtful: staysInStage || kind === 'other' || kind === 'history' });
+  }
   for (const { name, path: folder, realPath, taken } of contexts) {
     const found = describeOutsidePath(project, folder, realPath);
     // A build context above the project's folder is no leak if the Dockerfile copies only the project's own files from

@@ -43,6 +43,11 @@ export interface Leak extends ComposeProblem {
    */
   readonly isDoubtful?: boolean;
   /**
+   * Whether the secret is a file in a subfolder of a build context, which a release has recorded only if it has
+   * `hasSearchedSubfolders`. @default false
+   */
+  readonly isNested?: boolean | undefined;
+  /**
    * The value that the error suggests for the line `x-everswarm NAME: …`, with which the user can allow the upload.
    * @default send
    */

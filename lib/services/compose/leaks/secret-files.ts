@@ -3,6 +3,8 @@ import type { LocalFiles } from '../local-files.ts';
 import { hasBarePassword, looksSecret } from '../mounts/hints.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
 import { fieldAt, fieldsOf, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
+import { isEnvFileName } from './env-files.ts';
+import { isBrowserVariable } from './secret-values.ts';
 
 /** A file of this computer that should not get into an image. */
 export interface SecretFile {
@@ -11,11 +13,14 @@ export interface SecretFile {
   /**
    * Why the file should stay out of images.
    * - `stack`: the Compose files or the command use it for secrets, or it repeats a secret of a file that they use.
+   * - `app`: it has secrets and is called `.env`, so it belongs to an app in a subfolder.
    * - `other`: only its name and its content suggest secrets.
    * - `token`: it is a Git repository with credentials in its settings.
    * - `history`: it is a Git repository without credentials, which still has each file that was ever committed.
    */
-  readonly kind: 'stack' | 'other' | 'token' | 'history';
+  readonly kind: 'stack' | 'app' | 'other' | 'token' | 'history';
+  /** Whether the file is refused only since Everswarm searches subfolders, so that older releases didn't record it. */
+  readonly isNested?: boolean | undefined;
 }
 
 /**
@@ -36,8 +41,6 @@ export function listEnvAndSecretFiles(tree: TreeFields, { folder, variableFiles 
   };
 }
 
-const ENV_FILE_NAME = /^\.env|\.env$/;
-const EXAMPLE = /example|sample|template|\.dist$/i;
 /**
  * The minimum length from which a value that appears in two `.env` files counts as the same secret. Shorter values may
  * be equal by chance.
@@ -51,11 +54,12 @@ const CREDENTIALS = /^[ \t]*extraheader\s*=|:\/\/([^/\s@:]*:[^/\s@]+|(gh[a-z]_|g
 
 /**
  * Finds the files with secrets on this computer, whether Git tracks them or not.
- * @param folders where to look for further `.env` files, and for Git repositories
+ * @param places `folders` are searched for further `.env` files and for Git repositories. `envFiles` are the absolute
+ * paths of further `.env` files.
  */
 export async function findSecretFiles(
   { variables, secrets }: ReturnType<typeof listEnvAndSecretFiles>,
-  folders: readonly string[],
+  { folders, envFiles }: { readonly folders: readonly string[]; readonly envFiles: readonly string[] },
   { read, inspect }: LocalFiles,
 ): Promise<readonly SecretFile[]> {
   const readTextAt = async (path: string): Promise<string> => {
@@ -67,17 +71,16 @@ export async function findSecretFiles(
   const texts = await Promise.all(named.map(readTextAt));
   const secretFiles = named
     .filter((path, at) => (secrets.includes(path) ? /\S/ : /^[ \t]*[^#\s]/m).test(texts[at] ?? ''))
+    .filter((path) => !hasOnlyBrowserVariables(texts[named.indexOf(path)] ?? ''))
     .map((path): SecretFile => ({ path, kind: 'stack' }));
+  const neighbours: string[] = [];
   for (const folder of new Set([...folders, ...named.map((path) => posix.dirname(path))])) {
-    const names = ((await inspect(folder))?.names ?? []).filter(
-      (candidate) => ENV_FILE_NAME.test(candidate) && !EXAMPLE.test(candidate),
-    );
-    for (const path of names
-      .map((name) => posix.join(folder, name))
-      .filter((candidate) => !named.includes(candidate))) {
-      const kind = classifyEnvFile(await readTextAt(path), texts);
-      if (kind !== undefined) secretFiles.push({ path, kind });
-    }
+    const names = ((await inspect(folder))?.names ?? []).filter(isEnvFileName);
+    neighbours.push(...names.map((name) => posix.join(folder, name)));
+  }
+  for (const path of new Set([...neighbours, ...envFiles].filter((candidate) => !named.includes(candidate)))) {
+    const kind = classifyEnvFile(posix.basename(path), await readTextAt(path), texts);
+    if (kind !== undefined) secretFiles.push({ path, kind, isNested: kind === 'app' || !neighbours.includes(path) });
   }
   for (const path of new Set(folders.map((folder) => posix.join(folder, '.git/config')))) {
     const text = await readTextAt(path);
@@ -90,18 +93,26 @@ export async function findSecretFiles(
  * Classifies a `.env` file that the Compose files don't name. Returns `undefined` if the file seems to have no secrets.
  * @param namedTexts the texts of the files that the Compose files do name
  */
-function classifyEnvFile(text: string, namedTexts: readonly string[]): 'stack' | 'other' | undefined {
+function classifyEnvFile(name: string, text: string, namedTexts: readonly string[]): SecretFile['kind'] | undefined {
   const values = secretValuesIn(text);
   if (values.length === 0) return undefined;
   const isInNamedFile = (value: string): boolean =>
     value.length >= MIN_SECRET_LENGTH && namedTexts.some((named) => named.includes(value));
-  return values.some(isInNamedFile) ? 'stack' : 'other';
+  if (values.some(isInNamedFile)) return 'stack';
+  return name === '.env' ? 'app' : 'other';
+}
+
+/** Whether a file has variables, and each of them is public because a build puts it into web pages. */
+export function hasOnlyBrowserVariables(text: string): boolean {
+  const names = text.match(/^[ \t]*[^#\s].*/gm)?.map((line) => /^\s*(?:export\s+)?(\w+)\s*=/.exec(line)?.[1] ?? '');
+  return names?.every(isBrowserVariable) === true;
 }
 
 /** Returns the values of the variables in a `.env` file that look like secrets. */
 export function secretValuesIn(text: string): readonly string[] {
   return text.split(/[\r\n]+/).flatMap((line) => {
     const [, name = '', value = ''] = /^\s*(?:export\s+)?([\w.-]+)\s*=\s*["']?([^\s"']+)/.exec(line) ?? [];
+    if (isBrowserVariable(name)) return [];
     const pair = Buffer.from(`${name}=${value}`);
     return /_KEY$|_PASS$|_DSN$/i.test(name) || looksSecret('', pair) || hasBarePassword(pair) ? [value] : [];
   });

@@ -38,6 +38,11 @@ const SETTING = /(?<![\w.-])([\w.-]{1,60})["']?[ \t]{0,9}[:=][ \t]{0,9}(?=(?:"([
 
 export const hasSecretName = (name: string): boolean => SECRET_NAME.test(name);
 export const hasPublicName = (name: string): boolean => PUBLIC_NAME.test(name) && !MENTIONS_SECRET.test(name);
+/** Matches the prefixes with which Vite, Next.js and their peers mark the variables that they build into web pages. */
+const BROWSER_PREFIX = /^(VITE|(NEXT_|NUXT_|EXPO_)?PUBLIC|REACT_APP|VUE_APP|GATSBY)_/;
+/** Whether a variable is meant for every visitor's browser, so that even a `…_KEY` is no secret. */
+export const isBrowserVariable = (name: string): boolean =>
+  BROWSER_PREFIX.test(name) && !/SECRET|PASS|PRIVATE/.test(name);
 /** In a connection string, `pwd` is a password. The variable `PWD` is a folder. */
 const isPasswordSetting = (name: string): boolean => /^pwd$/i.test(name) || (hasSecretName(name) && /pass/i.test(name));
 

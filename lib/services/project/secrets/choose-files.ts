@@ -8,7 +8,7 @@ import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import { bundleStack } from '../read-stack.ts';
-import { folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
+import { diskOf, folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
 import type { LocalFileReader } from './overlay.ts';
 import { fileOfVariables, type StoredFiles, storedFileKeyOf } from './stored-files.ts';
 import { findEnvFileMistake } from './variables.ts';
@@ -38,7 +38,10 @@ export async function readSecretsProject(files: ComposeFiles, disk: LocalFileRea
     touched.add(path);
     return files.read(path);
   };
-  const bundle = await bundleStack({ ...files, read, onSecrets: seen.onSecrets }).catch((error: unknown) => {
+  // The search for secrets in builds reads from `stored.disk`. It must bypass `read`, because it also opens files such as
+  // `.env.staging` that the Compose files don't use.
+  const stored = files.stored ?? { paths: [], disk: diskOf(files) };
+  const bundle = await bundleStack({ ...files, read, stored, onSecrets: seen.onSecrets }).catch((error: unknown) => {
     if (error instanceof SpecError) return undefined;
     throw error;
   });

@@ -4,6 +4,8 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { shortList } from '../../../base/text/few.ts';
 import type { Bundle } from '../../compose/bundle.ts';
+import { isBrowserVariable } from '../../compose/leaks/secret-values.ts';
+import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import type { LocalSecrets } from '../../compose/secret-source.ts';
 import { fieldAt, fieldsOf, servicesOfTree, textOf, textsIn } from '../../compose/values/tree.ts';
 import { variablesOfStoredFile } from './differences.ts';
@@ -55,9 +57,10 @@ export function describeUnreadVariables(
 ): string {
   const [these, it] = names.length === 1 ? ['this variable', 'it'] : ['these variables', 'them'];
   const found = `no service gets ${these} of ${key}: ${shortList(names)}`;
-  return uses.has('env_file')
-    ? `${found}. \`environment\` or another env_file sets ${it}, and takes precedence`
-    : `${found}. If your app needs ${it}, or reads ${key} itself, add \`env_file: ${key}\` to its service`;
+  if (uses.has('env_file')) return `${found}. \`environment\` or another env_file sets ${it}, and takes precedence`;
+  const forApp = `${found}. If your app needs ${it}, or reads ${key} itself, add \`env_file: ${key}\` to its service`;
+  const forBuild = names.filter(isBrowserVariable);
+  return forBuild.length === 0 ? forApp : `${forApp}. A build gets ${shortList(forBuild)} only through \`build.args\``;
 }
 
 export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): readonly string[] {
@@ -67,7 +70,12 @@ export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): 
     // Lists the variables of the file that no service gets, for a note to the user. Unless the file is an `env_file`, a
     // variable is skipped if a service's `environment` sets the same name. An app that reads `.env` itself would ignore
     // that line under Compose too, because its environment takes precedence.
-    const names = unreadVariables(secretFile, read).filter((name) => secretFile.uses.has('env_file') || !isSet(name));
+    const unread = unreadVariables(secretFile, read).filter((name) => secretFile.uses.has('env_file') || !isSet(name));
+    // A build that gets the file from this computer reads the variables for browsers there.
+    const isInBuild = read.bundle.results.buildSettings?.some(
+      ({ path }) => path === normalizeMountPath(secretFile.path),
+    );
+    const names = unread.filter((name) => !(isInBuild && isBrowserVariable(name)));
     return names.length === 0 ? [] : [describeUnreadVariables(secretFile, names)];
   });
 }

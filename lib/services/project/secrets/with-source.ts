@@ -10,9 +10,11 @@ import { remark } from '../../../base/text/remarks.ts';
 import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { JudgedLeak } from '../../compose/leaks/leak.ts';
+import { isBrowserVariable } from '../../compose/leaks/secret-values.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
+import { findUnstoredBuildSettings } from './build-settings.ts';
 import { changesBetween, describeChangedVariables } from './differences.ts';
 import { diskOf, folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
 import { type LocalFileReader, overlayStoredSecrets } from './overlay.ts';
@@ -120,6 +122,7 @@ export async function withStoredSecrets(
       const secrets = { stored: { of, version: newest.version }, local };
       const leaks = [
         ...(bundle.results.leaks ?? []),
+        ...findUnstoredBuildSettings(bundle),
         ...findSecretsInBuildArguments(bundle, ofVariables, files.environment),
       ];
       return {
@@ -142,6 +145,7 @@ function findSecretsInBuildArguments(
   const stored = new Map(files.flatMap(({ content }) => [...readVariableValues(content)]));
   return (results.uses ?? [])
     .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
+    .filter(({ name, path }) => !isBrowserVariable(name) && !isBrowserVariable(`${path[2]}`))
     .filter(({ name, value }) => stored.has(name) && (shell[name] === undefined || stored.get(name) === value))
     .map(({ name, service, place, path }) => ({
       name,

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { judgeLeaks, listSentLeakHashes } from '../../../../lib/services/project/judge-leaks.ts';
+import { judgeLeaks, recordSentLeaks, reportLeaks } from '../../../../lib/services/project/judge-leaks.ts';
+import { bundleStack } from '../../../../lib/services/project/read-stack.ts';
 import type { ReleaseMetadata } from '../../../../lib/services/swarm/about.ts';
 import { KEPT, type ReleaseRecord } from '../../../../lib/services/swarm/answers.ts';
+import { folderWith, localFilesIn } from '../compose/leaks/folder.ts';
 import { bundleOf, service } from '../samples.ts';
 
 const bundleWith = (fields: string, more = '') =>
@@ -10,8 +12,8 @@ const bundleWith = (fields: string, more = '') =>
     files: { '../a.env': 'A=1', '../b.env': 'B=1' },
   });
 const LEAK = 'env_file: ../a.env';
-const CLEAN = { sent: listSentLeakHashes(await bundleWith('')) };
-const ALLOWED = { sent: listSentLeakHashes(await bundleWith(LEAK, 'x-everswarm ../a.env: send')) };
+const CLEAN = recordSentLeaks(await bundleWith(''));
+const ALLOWED = recordSentLeaks(await bundleWith(LEAK, 'x-everswarm ../a.env: send'));
 const EARLIER_VERSION = {};
 
 type Release = Partial<ReleaseMetadata> & { readonly end?: ReleaseRecord['end'] };
@@ -57,6 +59,40 @@ describe('a leak without a line', () => {
 
   it('stays a warning after a release that warned', async () => {
     const first = judgeLeaks(await bundleWith(LEAK), { services: [service('web')], kept: [] });
-    assert.equal(await verdictAfter([{ sent: listSentLeakHashes(first) }]), 'warned');
+    assert.equal(await verdictAfter([recordSentLeaks(first)]), 'warned');
+  });
+});
+
+describe('a secret that a build copies', () => {
+  const BUILT = `123456789012.dkr.ecr.eu-west-1.amazonaws.com/everswarm/demo:shop_web@sha256:${'0'.repeat(64)}`;
+  /** Everswarm 0.4.0 recorded what it had found, but searched no subfolders. */
+  const WITHOUT_SUBFOLDERS = { sent: { web: [] } };
+
+  async function judge(file: string, releases: readonly Release[], services = [service('web', { image: BUILT })]) {
+    const compose = 'services: { web: { build: . }, worker: { build: . } }';
+    using folder = folderWith({ 'compose.yaml': compose, Dockerfile: 'FROM scratch\nCOPY . .', [file]: 'TOKEN=abc' });
+    const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), { services, kept: keptOf(releases) });
+    const warnings = reportLeaks(bundle, () => true);
+    return {
+      counts: { errors: bundle.problems.all.length, warnings: warnings.length },
+      record: recordSentLeaks(bundle),
+    };
+  }
+  const [REFUSED, WARNED] = [
+    { errors: 1, warnings: 0 },
+    { errors: 0, warnings: 1 },
+  ];
+
+  it('stays a warning in a subfolder if the last release did not search there', async () => {
+    const first = await judge('apps/api/.env', [WITHOUT_SUBFOLDERS]);
+    assert.deepEqual(first.counts, WARNED);
+    assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, first.record])).counts, WARNED);
+    assert.deepEqual((await judge('apps/other/.env', [WITHOUT_SUBFOLDERS, first.record])).counts, REFUSED);
+  });
+
+  it('is refused once for all builds if the stack is known not to have it', async () => {
+    assert.deepEqual((await judge('apps/api/.env', [], [])).counts, REFUSED);
+    assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, CLEAN])).counts, REFUSED);
+    assert.deepEqual((await judge('.env', [WITHOUT_SUBFOLDERS])).counts, REFUSED);
   });
 });

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import dockerignore from '@balena/dockerignore';
 import type { LocalFiles } from '../../local-files.ts';
 
@@ -35,11 +36,23 @@ export function formatDockerignoreLine(path: string): string {
   return path.replace(/^[!#]|\[/g, '[$&]').replace(/[*?^]/g, '\\$&');
 }
 
+/**
+ * Whether a pattern of a `COPY` or of `.dockerignore` may match a folder, or a path in that folder. Only the text
+ * before the first wildcard is compared, so the answer is "yes" in doubt.
+ */
+export function mayMatchBelow(pattern: string, folder: string): boolean {
+  const [start = ''] = pattern.split(/[*?[\\]/);
+  const prefix = start === pattern && pattern !== '' ? `${pattern}/` : start;
+  return prefix.startsWith(`${folder}/`) || `${folder}/`.startsWith(prefix);
+}
+
 export interface IgnoreFile {
   /** The absolute path of the `.dockerignore`, which may not exist. */
   readonly path: string;
   /** Whether Docker leaves a file out of the build. @param file the file's path below the context */
   ignores(file: string): boolean;
+  /** Whether Docker leaves a folder out, and no line with `!` can bring one of the folder's files back. */
+  ignoresAllIn(folder: string): boolean;
 }
 
 /** Reads the `.dockerignore` of a context. @param dockerfile is missing for a named context */
@@ -50,7 +63,17 @@ export async function readIgnoreFile(
   const defaultPath = `${context}/.dockerignore`;
   for (const path of dockerfile === undefined ? [defaultPath] : [`${dockerfile}.dockerignore`, defaultPath]) {
     const content = (await inspect(path))?.kind === 'file' ? await read(path) : undefined;
-    if (content) return { path, ignores: createIgnoreMatcher(new TextDecoder().decode(content).split(/\r?\n/)) };
+    if (content) return parseIgnoreFile(path, new TextDecoder().decode(content).split(/\r?\n/));
   }
-  return { path: defaultPath, ignores: () => false };
+  return parseIgnoreFile(defaultPath, []);
+}
+
+function parseIgnoreFile(path: string, lines: readonly string[]): IgnoreFile {
+  const ignores = createIgnoreMatcher(lines);
+  const exceptions = lines
+    .map((line) => line.trim())
+    .filter((line) => line.startsWith('!'))
+    .map((line) => posix.normalize(`/${line.slice(1).trim()}`).replace(/^\/|\/$/g, ''));
+  const ignoresAllIn = (folder: string) => ignores(folder) && !exceptions.some((one) => mayMatchBelow(one, folder));
+  return { path, ignores, ignoresAllIn };
 }

@@ -174,6 +174,26 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     assert.match((await init('--yes')).said, /No file has changed/);
   });
 
+  it('leaves a file to the earlier stage that may read it, and excludes secrets that reach the image', async () => {
+    const stages = (copy: string, from: string) =>
+      `FROM node AS builder\nWORKDIR /app\n${copy}\nFROM nginx\nCOPY --from=builder ${from} /www`;
+    const secret = 'NEXT_PUBLIC_URL=/api\nSESSION_SECRET=abc';
+    const files = { '.env.production': secret, 'apps/api/.env': 'TOKEN=abc', 'apps/web/.env': 'VITE_MAPS_KEY=abc' };
+    for (const [dockerfile, more, lines] of [
+      [stages('COPY . .', '/app/out'), {}, ['.git']],
+      [stages('RUN --mount=type=bind,target=. make', '/out'), {}, ['.git']],
+      [stages('COPY . .', '/app/apps/api'), {}, ['.git', 'apps/api/.env']],
+      [stages('COPY . .', '/app'), {}, ['.env', '.env.production', '.git', 'apps/api/.env']],
+      [stages('COPY . .', '/app'), { '.env': 'VITE_URL=/api' }, ['.env.production', '.git', 'apps/api/.env']],
+    ] as const) {
+      const compose = 'services: { web: { build: ., env_file: .env.production } }';
+      const { init, read } = await project({ 'compose.yaml': compose, Dockerfile: dockerfile, ...files, ...more });
+      await init('--yes');
+      assert.deepEqual(read('.dockerignore').trim().split('\n').slice(4), lines, dockerfile);
+      assert.match(read('.gitignore'), /^\.env\n\.env\.production$/m);
+    }
+  });
+
   it('takes nothing from a build that names it, or that a line sends', async () => {
     const { init, read } = await project({
       'compose.yaml': 'services: { web: { build: ., env_file: [a.vars, b.env] } }\nx-everswarm a.vars: send\n',

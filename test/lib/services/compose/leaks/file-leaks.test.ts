@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { inspectLocal } from '../../../../../lib/cli/system/inspect-local.ts';
 import { isLeakRefused, leakAsProblem } from '../../../../../lib/services/compose/leaks/leak.ts';
 import {
   createIgnoreMatcher,
@@ -17,18 +16,9 @@ import { SecretFiles } from '../../../../../lib/services/project/secrets/local-s
 import { fileOfVariables } from '../../../../../lib/services/project/secrets/stored-files.ts';
 import { withLocalSecrets, withStoredSecrets } from '../../../../../lib/services/project/secrets/with-source.ts';
 import { BUILDS, filesOf } from './builds.ts';
-import { folderWith } from './folder.ts';
+import { folderWith, localFilesIn } from './folder.ts';
 
-/** @param home the folder of the test */
-function filesIn(home: string, file = 'compose.yaml', envFiles: readonly string[] = []): ComposeFiles {
-  return {
-    ...{ paths: [join(home, file)], stack: 'shop', environment: { HOME: home }, inspect: inspectLocal },
-    envFiles: envFiles.map((name) => join(home, name)),
-    read: async (path) => (existsSync(path) ? readFileSync(path) : undefined),
-  };
-}
-
-const leaksIn = (...given: Parameters<typeof filesIn>) => leaksOf(filesIn(...given));
+const leaksIn = (...given: Parameters<typeof localFilesIn>) => leaksOf(localFilesIn(...given));
 
 async function leaksOf(files: ComposeFiles) {
   const bundle = await bundleStack(files);
@@ -91,7 +81,7 @@ secrets: { key: { file: key.txt }, npm: { file: .npmrc } }`;
     const files = new Map([['.env', { ...stored, from: 'live.txt' }]]);
     for (const names of [[], ['.env'], ['live.txt']]) {
       using folder = folderWith({ ...APP, ...Object.fromEntries(names.map((name) => [name, 'A=2'])) });
-      const laid = await withStoredSecrets(filesIn(folder.path), 'shop', { version: 1, by: 'ann', at: 0, files });
+      const laid = await withStoredSecrets(localFilesIn(folder.path), 'shop', { version: 1, by: 'ann', at: 0, files });
       assert.deepEqual(
         (await leaksOf(laid)).refused,
         names.map((name) => `./${name}`),
@@ -191,7 +181,7 @@ describe('a file from outside the project', () => {
 it('offers env_file to an app that may read .env itself, before and after .dockerignore has it', async () => {
   const told = async (more: Readonly<Record<string, string>>) => {
     using folder = folderWith({ ...APP, '.env': 'SIGN_UP=closed', ...more });
-    const files = filesIn(folder.path);
+    const files = localFilesIn(folder.path);
     const { bundle, remedies } = await leaksOf(withLocalSecrets(files, new SecretFiles(files)));
     return [
       /no service gets .*SIGN_UP.*`env_file: .env`/.test(bundle.notes.join()),
@@ -203,12 +193,22 @@ it('offers env_file to an app that may read .env itself, before and after .docke
   assert.deepEqual(await told({ 'compose.yaml': 'services: { web: { build: ., env_file: .env } }' }), [false, false]);
 });
 
+it('says that a variable for browsers needs a build argument, unless the build gets its file', async () => {
+  const notesOf = async (more: Readonly<Record<string, string>>) => {
+    using folder = folderWith({ ...APP, '.env': 'VITE_URL=/api', ...more });
+    const files = localFilesIn(folder.path);
+    return (await leaksOf(withLocalSecrets(files, new SecretFiles(files)))).bundle.notes.join();
+  };
+  assert.match(await notesOf({ '.dockerignore': '.env' }), /A build gets VITE_URL only through `build.args`/);
+  assert.doesNotMatch(await notesOf({}), /VITE_URL/);
+});
+
 it('warns of a stored value in a build argument, until a line sends it', async () => {
   const compose = 'services: { web: { build: { context: ., args: [NPM_TOKEN, "SITE=https://$DOMAIN", HOME] } } }';
   using folder = folderWith({ ...APP, 'compose.yaml': compose });
   const files = new Map([['.env', fileOfVariables('NPM_TOKEN=abc\nDOMAIN=example.com\nHOME=/stored')]]);
   const read = async () =>
-    leaksOf(await withStoredSecrets(filesIn(folder.path), 'shop', { version: 1, by: '', at: 0, files }));
+    leaksOf(await withStoredSecrets(localFilesIn(folder.path), 'shop', { version: 1, by: '', at: 0, files }));
   const { refused, doubtful, remedies } = await read();
   assert.deepEqual([refused, doubtful], [[], ['NPM_TOKEN', 'DOMAIN']]);
   assert.match(remedies, /`build.secrets`/);

@@ -1,7 +1,18 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { inspectLocal } from '../../../../../lib/cli/system/inspect-local.ts';
+import type { ComposeFiles } from '../../../../../lib/services/model/options.ts';
 
 /** A real folder with these files and symbolic links. */
 export function folderWith(files: Readonly<Record<string, string>>, links: Readonly<Record<string, string>> = {}) {
@@ -21,5 +32,14 @@ export function folderWith(files: Readonly<Record<string, string>>, links: Reado
       }
     },
     [Symbol.dispose]: () => rmSync(path, { recursive: true }),
+  };
+}
+
+/** @param home the folder of the test */
+export function localFilesIn(home: string, file = 'compose.yaml', envFiles: readonly string[] = []): ComposeFiles {
+  return {
+    ...{ paths: [join(home, file)], stack: 'shop', environment: { HOME: home }, inspect: inspectLocal },
+    envFiles: envFiles.map((name) => join(home, name)),
+    read: async (path) => (existsSync(path) ? readFileSync(path) : undefined),
   };
 }
