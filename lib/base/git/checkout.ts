@@ -20,39 +20,65 @@ export interface CheckedOutFile {
 /** Matches one file in the output of `git ls-files -z --stage --eol --debug`. */
 const ENTRY = /^(\d{6}) (\w+) 0\ti\/(\S*) +w\/(\S*) +attr\/([^\t]*)\t([^\0]+)\0((?: .*\n)*)/gm;
 
+/** Windows allows a command line of 32,767 characters, and `git ls-files` can't read its paths from standard input. */
+const MAX_PATHS_LENGTH = 24_000;
+
 /**
- * Lists the tracked files below a folder by their relative paths. The list is empty without Git or a repository.
- * @param fileName limits the list to one file, whose path in the list is then empty
+ * Creates a function that lists the tracked files at or below some paths of a folder, by their paths relative to that
+ * folder. The list is empty without Git or a repository. Git's settings are read only once.
  */
-export async function readCheckout(folder: string, fileName = ''): Promise<ReadonlyMap<string, CheckedOutFile>> {
-  const listed = await runGit(folder, [
-    '--literal-pathspecs',
-    'ls-files',
-    '-z',
-    '--stage',
-    '--eol',
-    '--debug',
-    '--',
-    fileName || '.',
-  ]);
-  const entries = [...(listed ?? '').matchAll(ENTRY)].map(([, mode, id, index, working, text, path, debug]) => ({
-    mode,
-    id,
-    index,
-    working,
-    text,
-    path,
-    debug,
-  }));
-  if (entries.length === 0) return new Map();
-  const [autocrlf, fileMode, filtered] = await Promise.all([
+export function createCheckoutReader(
+  folder: string,
+): (paths: readonly string[]) => Promise<ReadonlyMap<string, CheckedOutFile>> {
+  let settings: Promise<CheckoutSettings> | undefined;
+  return async (paths) => {
+    const entries = await listEntries(folder, paths);
+    if (entries.length === 0) return new Map();
+    settings ??= readSettings(folder);
+    return await describeEntries(folder, entries, await settings);
+  };
+}
+
+interface CheckoutSettings {
+  readonly autocrlf: boolean | undefined;
+  readonly fileMode: boolean | undefined;
+}
+
+async function readSettings(folder: string): Promise<CheckoutSettings> {
+  const [autocrlf, fileMode] = await Promise.all([
     readSwitch(folder, 'core.autocrlf'),
     readSwitch(folder, 'core.fileMode'),
-    listFilteredFiles(
-      folder,
-      entries.map(({ path = '' }) => path),
-    ),
   ]);
+  return { autocrlf, fileMode };
+}
+
+/** Names the paths to Git instead of listing the whole folder, because `--eol` makes Git read each listed file. */
+async function listEntries(folder: string, paths: readonly string[]) {
+  const command = ['--literal-pathspecs', 'ls-files', '-z', '--stage', '--eol', '--debug', '--'];
+  const outputs = await Promise.all(splitForCommandLine(paths).map((some) => runGit(folder, [...command, ...some])));
+  return outputs
+    .flatMap((output) => [...(output ?? '').matchAll(ENTRY)])
+    .map(([, mode, id, index, working, text, path, debug]) => ({ mode, id, index, working, text, path, debug }));
+}
+
+function splitForCommandLine(paths: readonly string[]): readonly (readonly string[])[] {
+  let length = 0;
+  const parts = Map.groupBy(new Set(paths.map((path) => path || '.')), (path) => {
+    length += ` "${path}"`.length;
+    return Math.floor(length / MAX_PATHS_LENGTH);
+  });
+  return [...parts.values()];
+}
+
+async function describeEntries(
+  folder: string,
+  entries: Awaited<ReturnType<typeof listEntries>>,
+  { autocrlf, fileMode }: CheckoutSettings,
+): Promise<ReadonlyMap<string, CheckedOutFile>> {
+  const filtered = await listFilteredFiles(
+    folder,
+    entries.map(({ path = '' }) => path),
+  );
   const lacksModes = fileMode === false || process.platform === 'win32';
   return new Map(
     entries.map(({ mode, id = '', index, working, text = '', path = '', debug = '' }) => {
@@ -73,7 +99,7 @@ export async function readCheckout(folder: string, fileName = ''): Promise<Reado
           isText && content.includes(0x0a) && !content.includes(0x0d) ? convertLineEnds(content, '\r\n') : undefined,
         wasCommitted: (content) => hasBlob(folder, content, id.length === 40 ? 'sha1' : 'sha256'),
       };
-      return [fileName === '' ? path : '', file];
+      return [path, file];
     }),
   );
 }
@@ -82,7 +108,8 @@ export async function readCheckout(folder: string, fileName = ''): Promise<Reado
 export async function undoCheckoutOfFile(path: string, content: Uint8Array): Promise<Uint8Array> {
   const realPath = content.includes(0x0d) ? await realpath(path).catch(() => undefined) : undefined;
   if (realPath === undefined) return content;
-  return (await readCheckout(dirname(realPath), basename(realPath))).get('')?.undoCheckout(content) ?? content;
+  const [file] = (await createCheckoutReader(dirname(realPath))([basename(realPath)])).values();
+  return file?.undoCheckout(content) ?? content;
 }
 
 async function readSwitch(folder: string, name: string): Promise<boolean | undefined> {

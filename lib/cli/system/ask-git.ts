@@ -1,37 +1,68 @@
 import { hostname } from 'node:os';
-import { basename, dirname } from 'node:path';
-import { readCheckout } from '../../base/git/checkout.ts';
-import { listWithGit, runGit } from '../../base/git/run-git.ts';
+import { dirname, posix, relative, sep } from 'node:path';
+import { findFolderToAskGit, type GitRepository, openGitRepository } from '../../base/git/repository.ts';
+import { runGit } from '../../base/git/run-git.ts';
 import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
-import { shortHash } from '../../services/compose/mounts/paths.ts';
+import { pathBelow, shortHash } from '../../services/compose/mounts/paths.ts';
 import { nameOfGitRemote, type OriginMarks } from '../../services/compose/read/origin.ts';
 
 /**
  * Asks Git which files at a local path it tracks, and which it ignores. Returns `undefined` if Git is missing, if the
  * path is in no repository, or if the repository ignores the whole project.
  */
-export async function askGit({ kind, realPath }: LocalEntry, project: string): Promise<GitFacts | undefined> {
-  const [cwd, fileName] = kind === 'folder' ? [realPath, ''] : [dirname(realPath), basename(realPath)];
-  const [listed, projectIgnoreMatch] = await Promise.all([
-    listWithGit(cwd, ['--literal-pathspecs', 'ls-files', '-z', '--stage', '--', fileName || '.']),
-    listWithGit(project, ['check-ignore', '-z', '--stdin'], ['./any-project']),
-  ]);
-  const tracked = new Map(
-    listed?.map((line) => {
-      const path = fileName === '' ? line.slice(line.indexOf('\t') + 1) : '';
-      return [path, line.startsWith('100755') ? 'executable' : 'plain'] as const;
-    }),
-  );
-  if (listed === undefined || (projectIgnoreMatch !== undefined && tracked.size === 0)) return undefined;
-  return {
-    tracked,
-    checkout: () => readCheckout(cwd, fileName),
-    async ignored(paths) {
-      const relativePaths = paths.map((path) => `./${path || fileName}`);
-      const ignoredPaths = new Set(await listWithGit(cwd, ['check-ignore', '-z', '--stdin'], relativePaths));
-      return new Set(paths.filter((_, index) => ignoredPaths.has(relativePaths[index] ?? '')));
-    },
+export type AskGit = (entry: LocalEntry, project: string) => Promise<GitFacts | undefined>;
+
+/** Creates an `AskGit` that lists the tracked files of each repository only once, so it doesn't see a later `git add`. */
+export function createAskGit(): AskGit {
+  const repositories = new Map<string, GitRepository>();
+  const ignoredProjects = new Map<string, Promise<boolean>>();
+  const isIgnored = async (project: string) => (await runGit(project, ['check-ignore', './any-project'])) !== undefined;
+  return async ({ kind, realPath }, project) => {
+    const top = findFolderToAskGit(kind === 'folder' ? realPath : dirname(realPath), project);
+    const repository = remember(repositories, top, openGitRepository);
+    const [all, isProjectIgnored] = await Promise.all([
+      repository.listTracked(),
+      remember(ignoredProjects, project, isIgnored),
+    ]);
+    if (all === undefined) return undefined;
+
+    const path = spellAsGit(relative(top, realPath).split(sep).join('/'), all);
+    const tracked = selectBelow(all, path, kind);
+    if (isProjectIgnored && tracked.size === 0) return undefined;
+    return {
+      tracked,
+      checkout: async () => selectBelow(await repository.readCheckout(path), path, kind),
+      async ignored(paths) {
+        const fromTop = (inner: string) => (inner === '' ? path : posix.join(path, inner));
+        const ignored = await repository.listIgnored(paths.map(fromTop));
+        return new Set(paths.filter((inner) => ignored.has(fromTop(inner))));
+      },
+    };
   };
+}
+
+function remember<T>(known: Map<string, T>, key: string, create: (key: string) => T): T {
+  const value = known.get(key) ?? create(key);
+  known.set(key, value);
+  return value;
+}
+
+/** A Mac's disk may store `ü` as two characters, while Git stores it as one (`core.precomposeUnicode`). */
+function spellAsGit(path: string, tracked: ReadonlyMap<string, unknown>): string {
+  const composed = path.normalize('NFC');
+  if (process.platform !== 'darwin' || composed === path) return path;
+  return selectBelow(tracked, path, 'folder').size > 0 ? path : composed;
+}
+
+/** Selects the entries of one file or folder, by their paths below it. The path of a single file is then empty. */
+function selectBelow<T>(all: ReadonlyMap<string, T>, top: string, kind: LocalEntry['kind']): ReadonlyMap<string, T> {
+  if (top === '') return all;
+  const selected = new Map<string, T>();
+  for (const path of kind === 'folder' ? all.keys() : [top]) {
+    const [rest, value] = [pathBelow(top, path), all.get(path)];
+    if (rest !== undefined && value !== undefined) selected.set(rest, value);
+  }
+  return selected;
 }
 
 /**

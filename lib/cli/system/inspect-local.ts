@@ -1,15 +1,26 @@
 import { accessSync, constants, type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { compareText } from '../../base/text/text-order.ts';
-import type { LocalEntry } from '../../services/compose/local-files.ts';
+import type { LocalEntry, LocalFiles } from '../../services/compose/local-files.ts';
 import { CliError } from '../cli-error.ts';
 import { EXIT } from '../exit-codes.ts';
-import { askGit } from './ask-git.ts';
+import { type AskGit, createAskGit } from './ask-git.ts';
 
 /**
- * Describes the file or folder at a local path. It uses synchronous calls, which are faster for such short work.
+ * Describes the file or folder at a local path. For many paths, `createLocalInspector` starts fewer Git processes.
  * @throws CliError if the path can't be inspected
  */
-export async function inspectLocal(path: string): Promise<LocalEntry | undefined> {
+export function inspectLocal(path: string): Promise<LocalEntry | undefined> {
+  return inspectWith(createAskGit(), path);
+}
+
+/** Creates an `inspectLocal` for one command, which asks Git only once for the tracked files of each repository. */
+export function createLocalInspector(): LocalFiles['inspect'] {
+  const askGit = createAskGit();
+  return (path) => inspectWith(askGit, path);
+}
+
+/** Uses synchronous calls, which are faster for such short work. */
+async function inspectWith(askGit: AskGit, path: string): Promise<LocalEntry | undefined> {
   try {
     const stats = statSync(path);
     const kind = kindOf(stats);

@@ -11,11 +11,10 @@ export interface WorkingFile {
   isCarried(objects: readonly string[], content: Uint8Array): boolean;
 }
 
+export type CheckoutLookup = (path: string) => CheckedOutFile | undefined;
+
 /** Asks Git about the tracked files at a local path, and returns a lookup by the path below it. */
-export async function lookUpCheckout(
-  files: LocalFiles,
-  top: string,
-): Promise<(path: string) => CheckedOutFile | undefined> {
+export async function lookUpCheckout(files: LocalFiles, top: string): Promise<CheckoutLookup> {
   const git = await (await files.inspect(top))?.git?.(files.folder);
   const checkout = git?.tracked.size ? await git.checkout?.() : undefined;
   return (path) => (files.stored?.paths.includes(resolve(top, path)) ? undefined : checkout?.get(path));

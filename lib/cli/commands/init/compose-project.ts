@@ -10,7 +10,7 @@ import type { CliWorld } from '../../command-context.ts';
 import { firstComposeFile } from '../../init/compose-file.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
-import { inspectLocal } from '../../system/inspect-local.ts';
+import { createLocalInspector } from '../../system/inspect-local.ts';
 import { DEFAULT_COMPOSE_FILES, findComposeFiles } from '../stacks/find-compose-files.ts';
 import type { InitOptions } from './options.ts';
 
@@ -43,7 +43,7 @@ export async function openProject(
     });
   };
   const [environment, envFiles] = [world.variables, options.envFile.map(inFolder)];
-  const local = { environment, envFiles, read: readWith(new Map()), inspect: world.inspect ?? inspectLocal };
+  const local = { environment, envFiles, read: readWith(new Map()), inspect: world.inspect ?? createLocalInspector() };
   const [named, ...further] = options.file;
   const composeFiles =
     named === undefined

@@ -6,8 +6,8 @@ import { CliError } from '../../cli-error.ts';
 import { parseOptions, type TypedArguments } from '../../command.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { inspectLocal } from '../../system/inspect-local.ts';
 import { printNotes } from '../../terminal/output.ts';
+import { createLocalInspector } from '../../system/inspect-local.ts';
 import { DEFAULT_COMPOSE_FILES, findComposeFiles } from './find-compose-files.ts';
 
 export const COMPOSE_OPTIONS = [
@@ -91,7 +91,7 @@ export function createLocalFileReader(world: CliWorld) {
     contents.set(path, content);
     return content;
   };
-  return { read, inspect: world.inspect ?? inspectLocal };
+  return { read, inspect: world.inspect ?? createLocalInspector() };
 }
 
 /** Reads a local file, or standard input for `-`. @throws CliError for a file that can't be read, e.g. a directory */

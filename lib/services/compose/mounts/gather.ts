@@ -91,16 +91,19 @@ async function listMountSources(
   facts: Pick<MountFacts, 'answers' | 'stack' | 'built'>,
   files: LocalFiles,
 ): Promise<MountFacts['surveys']> {
-  const listings = new Map<string, SourceSurvey>();
+  const sources = new Map<string, MountSource>();
   for (const bind of binds) {
     const { service, source } = bind;
     const build = facts.built.get(service);
     const answer = facts.answers.given.get(source.name)?.answer;
     const isLeftOut = answer === undefined ? build !== undefined && mountsContext(bind, build) : answer === 'skip';
-    if (isLeftOut || listings.has(source.path)) continue;
-    listings.set(source.path, await listMountSource(source, facts, files));
+    if (!isLeftOut && !sources.has(source.path)) sources.set(source.path, source);
   }
-  return listings;
+  // All paths are listed at the same time, so that their questions to Git share one process.
+  const listings = [...sources].map(
+    async ([path, source]): Promise<[string, SourceSurvey]> => [path, await listMountSource(source, facts, files)],
+  );
+  return new Map(await Promise.all(listings));
 }
 
 /** Finds the mounted folders from which a Dockerfile copies (bakes) data that is not in Git into the image. */

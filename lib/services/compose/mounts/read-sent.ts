@@ -1,7 +1,13 @@
 import { posix } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
 import type { LocalFiles } from '../local-files.ts';
-import { chooseSentForm, describeKeptLineEnds, lookUpCheckout, type WorkingFile } from '../sent-form.ts';
+import {
+  type CheckoutLookup,
+  chooseSentForm,
+  describeKeptLineEnds,
+  lookUpCheckout,
+  type WorkingFile,
+} from '../sent-form.ts';
 import { carriesContent, chooseFileMode, hasCarrier } from './as-objects.ts';
 import type { SurveyedFile } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
@@ -34,8 +40,13 @@ export async function readSentMountFiles(
 ): Promise<ReadonlyMap<string, SentMountFile>> {
   const { files } = reading;
   const sent = new Map<string, SentMountFile>();
-  for (const bind of binds) {
-    for await (const [path, working] of readWorkingFiles(bind, files, sent)) {
+  const sending = binds.filter(({ fate }) => 'sent' in fate && fate.sent.length > 0);
+  // All mounts are looked up at the same time, so that their questions to Git share one process.
+  const mounts = await Promise.all(
+    sending.map(async (bind) => ({ ...bind, checkoutOf: await lookUpCheckout(files, bind.source.path) })),
+  );
+  for (const mount of mounts) {
+    for await (const [path, working] of readWorkingFiles(mount, files, sent)) {
       const file = await prepareFile(working, reading);
       sent.set(path, file);
       files.mountedContents?.set(path, file.content);
@@ -45,18 +56,16 @@ export async function readSentMountFiles(
 }
 
 async function* readWorkingFiles(
-  { source, target, fate }: BindWithFate,
+  { source, target, fate, checkoutOf }: BindWithFate & { readonly checkoutOf: CheckoutLookup },
   files: LocalFiles,
   done: ReadonlyMap<string, unknown>,
 ): AsyncGenerator<readonly [string, MountedWorkingFile]> {
   if (!('sent' in fate)) return;
   const folder = fate.kind === 'writable' ? STEP_FOLDERS.project : target;
-  let checkoutOf: Awaited<ReturnType<typeof lookUpCheckout>> | undefined;
   for (const surveyed of fate.sent) {
     const path = posix.join(source.path, surveyed.path);
     const content = done.has(path) ? undefined : await files.read(path);
     if (content === undefined) continue;
-    checkoutOf ??= await lookUpCheckout(files, source.path);
     // For a symbolic link, Git's entry for the link's target counts.
     const realPath = normalizeMountPath((await files.inspect(path))?.realPath ?? path);
     const checkout = checkoutOf(pathBelow(fate.survey.realPath ?? source.path, realPath) ?? surveyed.path);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { readIfPresent } from '../../../../lib/base/read-if-present.ts';
-import { inspectLocal } from '../../../../lib/cli/system/inspect-local.ts';
+import { createLocalInspector, inspectLocal } from '../../../../lib/cli/system/inspect-local.ts';
 import type { LocalFiles } from '../../../../lib/services/compose/local-files.ts';
 import { printCompose } from '../../../../lib/services/compose/print-compose.ts';
 import { bundleStack } from '../../../../lib/services/project/read-stack.ts';
@@ -25,7 +25,7 @@ async function send({ folder }: { readonly folder: string }, more: Partial<Local
     stack: 'shop',
     environment: {},
     read: readIfPresent,
-    inspect: inspectLocal,
+    inspect: createLocalInspector(),
     ...more,
   });
   assert.deepEqual(bundle.problems.all, []);
