@@ -37,8 +37,9 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
       // healthcheck of its application.
       const hasOwnCheck = hasHealthcheck(service) && servicesByHealthcheck.get(healthcheckOf(service))?.length === 1;
       const note = describeNeedlessRestarts(name, service, built.get(name));
+      const isServer = hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name));
       if (note !== undefined) notes.push(note);
-      else if (!(hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name)))) repeated.push(name);
+      else if (!isServer && mayEnd(name, service, built.get(name))) repeated.push(name);
     }
     const lines = repeated.map((service) => ({ service, line: REPEATS }));
     return { notes, lines, results: { order: { ...order, repeated } } };
@@ -97,6 +98,44 @@ function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): b
   return (
     built?.image?.hasEntrypoint !== true && knownImage?.server.test(command || built?.image?.command || '-') === true
   );
+}
+
+const matchAsWord = (words: string) => new RegExp(`(?<![a-z])(${words})(?![a-z])`, 'i');
+
+/** Matches the names and commands of work that ends. */
+const ENDING_WORK = matchAsWord(
+  '[a-z]*(migrat|seed|init|setup|install)[a-z]*|bootstrap|provision|prepare|create[a-z]*|fixtures?|import|restore|' +
+    'backups?|dump|upgrade|build(er)?(?!/)|compile|generate|collectstatic|tests?|e2e|lint|cli|once|job|schedule:run|' +
+    'stop-when-empty|certbot|flyway|liquibase|dbmate',
+);
+/** Matches the names and commands of servers and workers. */
+const LASTING_WORK = matchAsWord(
+  '[a-z]*(workers?|server|scheduler)|serve|start|dev|watch|listen(er)?|daemon|work|(celery)?beat|(super)?cron(d|ic)?|' +
+    'queue|consumer?|bot|celery|sidekiq|horizon|g?unicorn|uvicorn|uwsgi|puma|fpm|nginx|supervisord|tunnel|agent|proxy|' +
+    '(main|index|app)\\.([cm]?js|ts|py|jar)|dist/(src/)?main',
+);
+const ENDLESS_COMMAND = /\bwhile (true|:|sleep)|\bsleep (inf|\d+d)|\btail -[fF]/;
+/** Matches the images whose own command is a shell or a tool, which ends at once without a terminal. */
+const TOOL_IMAGE = /^(alpine|busybox|ubuntu|debian|bash|node|python|ruby|golang|composer|curl|mc|hello-world)$/;
+
+/**
+ * Guesses whether a service that isn't known as a server may end by itself. A command of which nothing is known may
+ * end, because a script that Swarm repeats unnoticed does more harm than a needless note.
+ */
+function mayEnd(name: string, { fields }: TreeFields, built: BuildEvidence | undefined): boolean {
+  const ownCommand = [...textsOf(fields.get('entrypoint')), ...textsOf(fields.get('command'))].join(' ');
+  const command = ownCommand || (built?.image?.command ?? '');
+  if (ENDLESS_COMMAND.test(command)) return false;
+  // In `migrate && gunicorn`, the last step decides.
+  const lastStep = command.split(/&&|;|\n/).findLast((step) => /\w/.test(step)) ?? '';
+  const image = built?.image?.base ?? textOf(fields.get('image')) ?? '';
+  const imageName = image.replace(/@.*/, '').replace(/.*\//, '').replace(/:.*/, '');
+  if (ENDING_WORK.test(`${name} ${imageName} ${lastStep}`)) return true;
+  if (LASTING_WORK.test(`${name} ${lastStep}`)) return false;
+  if (fields.has('tty') && /^(\S*sh)?$/.test(command)) return false;
+  // Without a command, or with only options, the service runs the program for which its image was made.
+  const runsMainProgram = command === '' || command.startsWith('-');
+  return !runsMainProgram || (TOOL_IMAGE.test(imageName) && built?.image?.hasEntrypoint !== true);
 }
 
 /**

@@ -32,7 +32,6 @@ describe('everswarm deploy', () => {
       'shop on demo in eu-west-1',
       '',
       '  + web  new: nginx:1',
-      '         Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once',
       '         a failed update rolls back',
       '  ~ api  image nginx:1 → nginx:2',
       '         replicas 1 → 2',

@@ -43,10 +43,7 @@ describe('the order in Compose files', () => {
       { service: 'job', until: 'completed', isRequired: false, restarts: false },
       { service: 'cache', until: 'started', isRequired: true, restarts: false },
     ]);
-    assert.deepEqual(lines.get('web'), [
-      'waits until cache runs, and db is healthy, and job is done',
-      'Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once',
-    ]);
+    assert.deepEqual(lines.get('web'), ['waits until cache runs, and db is healthy, and job is done']);
     assert.deepEqual([...unchecked], ['db']);
   });
 
