@@ -23,7 +23,6 @@ export type RemarkKind =
   // what a command leaves unchanged.
   | 'fieldLeftOut'
   | 'mountIsInImage'
-  | 'mountIsReadOnly'
   | 'mountOnlyAddsFiles'
   | 'folderGetsDisk'
   | 'cacheStartsEmpty'

@@ -33,4 +33,6 @@ export interface MountFacts {
    * image. A new disk would start with that data.
    */
   readonly baked: ReadonlySet<string>;
+  /** The absolute paths of the usual folders for uploads, such as `public/uploads`, inside mounted folders. */
+  readonly uploadFolders: readonly string[];
 }

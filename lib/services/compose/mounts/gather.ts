@@ -22,6 +22,7 @@ import { type BindWithFate, decideMachineMount, decideMountFates, isInImage } fr
 import { findExceededFileLimit } from './limits.ts';
 import { createPathOrigin, type MountSource, normalizeMountPath, type PathOrigin, pathBelow } from './paths.ts';
 import { readSentMountFiles, type SentMountFile } from './read-sent.ts';
+import { findUploadFolders } from './split-folders.ts';
 
 export interface GatheredMounts extends MountFacts {
   /**
@@ -68,7 +69,8 @@ export async function gatherMounts(
   );
   const listings = await listMountSources(localBinds, { ...baseFacts, built }, files);
   const baked = await findBakedFolders(localBinds, { surveys: listings, built }, files);
-  const facts = { ...baseFacts, surveys: listings, built, baked };
+  const uploadFolders = await findUploadFolders(localBinds, files);
+  const facts = { ...baseFacts, surveys: listings, built, baked, uploadFolders };
   const bindsWithFate = decideMountFates(facts);
   const databases = await findLeftOutDatabases(bindsWithFate, files);
   const isTooMuch = findExceededFileLimit([...listSentMountFiles(bindsWithFate).values()]) !== undefined;

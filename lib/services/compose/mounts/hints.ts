@@ -78,6 +78,13 @@ export function mayBeHandWritten(path: string): boolean {
   return isHandWritten(path) || isPlaceholder(path) || BESIDE_SOURCE_FILES.has(extensionOf(path));
 }
 
+const CERTIFICATE_OR_KEY = /\.(crt|cer|cert|der|csr|crl|key|pem|pub|p12|pfx|jks)$|^id_[a-z0-9]+$|[_-]key$|keyfile$/i;
+
+/** Whether a file is named like a certificate or a key, which people give to a program, even in its folder for data. */
+export function isCertificateOrKey(path: string): boolean {
+  return CERTIFICATE_OR_KEY.test(posix.basename(path));
+}
+
 /** Whether a file is a configuration that its program must be able to rewrite, or else it refuses to start. */
 export function isRewritten(path: string): boolean {
   return /(^|\/)[\w-]*sentinel[\w-]*\.conf$/.test(path);

@@ -5,6 +5,7 @@ import type { SourceSurvey, SurveyedFile } from './evidence/survey.ts';
 import {
   type FolderNameHint,
   guessFolderContent,
+  isCertificateOrKey,
   isDatabaseFile,
   isHandWritten,
   isNamedLikeFile,
@@ -220,7 +221,9 @@ function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict 
   if (file === undefined) return copyAllFiles(evidence);
   const { git, bytes } = file;
   const isOutput = git !== 'tracked' && isProgramOutput(source.name, evidence.former);
-  const isFilled = !isHandWritten(source.name) && (bytes === 0 || (git !== 'tracked' && isInData(evidence)));
+  const isKey = isCertificateOrKey(source.name) || binds.every(({ target }) => isCertificateOrKey(target));
+  const mayBeData = git !== 'tracked' && !isKey && isInData(evidence);
+  const isFilled = !isHandWritten(source.name) && (bytes === 0 || mayBeData);
   const mayChange = isWritten && !binds.every(({ target }) => isOnlyRead(posix.dirname(target)));
   if (mayChange && (isOutput || isFilled || isDatabaseFile(source.name, evidence.former))) {
     const database = binds.find(writesDatabase);
@@ -255,6 +258,9 @@ function judgeProject(evidence: SourceEvidence, isWritten: boolean): SourceVerdi
 }
 
 function judgeReadOnly(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
+  // Beside tracked files, an untracked key is judged like any other file, because a running stack may have been
+  // deployed without that key (`judgePossibleData`), and must not restart to get it.
+  if (content.every((file) => !isTracked(file) && isCertificateOrKey(file.path))) return copyAllFiles(evidence);
   const hint = guessMountContent(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;

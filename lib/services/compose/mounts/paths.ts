@@ -32,6 +32,11 @@ export interface MountSource {
   readonly where: 'project' | 'personal' | 'machine';
 }
 
+/** Names a source inside a sentence, where a single dot would look like the end of that sentence. */
+export function describeMountSource({ name }: Pick<MountSource, 'name'>): string {
+  return name === '.' ? "the project's folder" : name;
+}
+
 const DRIVE = /^[A-Za-z]:\//;
 /**
  * Matches system folders such as `/opt`, which every cluster machine has too. If the project lies directly in such a

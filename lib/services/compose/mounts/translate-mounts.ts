@@ -15,8 +15,10 @@ import { describeMachineMounts } from './machine-paths.ts';
 import { pathBelow, volumeKeyOf } from './paths.ts';
 import { describeCheckoutDifferences } from './read-sent.ts';
 import { rewriteServiceMounts, withDeclarations } from './rewrite.ts';
+import { describeSplitFolder, findSplitFolders } from './split-folders.ts';
 import {
   collectMountNotes,
+  describeFoldersThatLoseFiles,
   describeMount,
   describeScratchMounts,
   describeSentIgnoredFiles,
@@ -49,6 +51,11 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ({ source, fate: outcome }) =>
         facts.answers.given.has(source.name) && 'sent' in outcome && outcome.sent.length > 0,
     );
+    const decided = { ...facts, binds };
+    const splits = findSplitFolders(decided);
+    // The warning about a split folder already says that written files are neither shared nor kept.
+    const warned = splits.flatMap(({ server, writers }) => (writers.length === 0 ? [] : [server, ...writers]));
+    const unwarned = binds.filter((one) => !warned.includes(one));
     return {
       tree: withFields(withCopyServices.tree, Object.fromEntries(answers.map((key) => [key, undefined]))),
       lines: [
@@ -59,7 +66,8 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
         ...withCopyServices.lines,
       ],
       notes: [
-        ...collectMountNotes(rewritten),
+        ...collectMountNotes(rewritten, unwarned),
+        ...describeFoldersThatLoseFiles(unwarned, facts),
         ...describeCheckoutDifferences(facts.contents),
         ...describeScratchMounts(findNewScratchMounts(binds, facts)),
         ...describeSentIgnoredFiles(binds, facts),
@@ -71,7 +79,8 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       warnings: [
         ...describeMachineMounts(binds).warnings,
         ...binds.flatMap((one) => warnOfUnsharedFolders(one, project.stack)),
-        ...warnOfFoldersWithoutDisk(binds),
+        ...splits.map((split) => describeSplitFolder(split, decided)),
+        ...warnOfFoldersWithoutDisk(unwarned),
         ...warnOfSeparateTempFolders(binds),
         ...findSkippedDatabases(binds, facts).map(skippedDatabaseWarning),
       ],

@@ -4,14 +4,15 @@ import { counted } from '../../../base/text/words.ts';
 import { fieldAt, type TreeFields, textOf } from '../values/tree.ts';
 import { isPrivateFile } from './as-objects.ts';
 import { answerLine } from './evidence/answers.ts';
+import type { MountFacts } from './facts.ts';
 import { type AcceptedSource, type BindWithFate, isInImage } from './fates.ts';
 import type { GatheredMounts } from './gather.ts';
-import { guessFolderContent, isLeftover, isPlaceholder, mayBeHandWritten } from './hints.ts';
+import { guessFolderContent, isLeftover, isOnlyRead, isPlaceholder, mayBeHandWritten } from './hints.ts';
 import { adviseFolderMount } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { describeMountSize } from './limits.ts';
 import { describeMachineMounts, describeTimeZoneMount } from './machine-paths.ts';
-import { volumeKeyOf } from './paths.ts';
+import { describeMountSource, volumeKeyOf } from './paths.ts';
 import type { RewrittenService } from './rewrite.ts';
 import { findTempSharers } from './scratch-folders.ts';
 import { formatContainerPathLine } from './unnamed/names.ts';
@@ -44,21 +45,22 @@ export function describeMount(
   return fate.survey.kind === 'file' ? `${target} is a copy of ${source.name} (${size})` : `${target} has ${files}`;
 }
 
-/** Returns the notes about mounts in which containers will see something else than on this computer. */
-export function collectMountNotes(all: ReadonlyMap<string, RewrittenService>): readonly Note[] {
+/**
+ * Returns the notes about mounts in which containers will see something else than on this computer.
+ * @param unwarned the mounts that have no warning about a split folder
+ */
+export function collectMountNotes(
+  all: ReadonlyMap<string, RewrittenService>,
+  unwarned: readonly BindWithFate[],
+): readonly Note[] {
   const fated = [...all.values()].flatMap((one) => one.fated);
-  const writable = fated.filter(({ fate, isReadOnly, obstacle }) => fate.kind === 'files' && !isReadOnly && !obstacle);
-  const names = listSourceNames(writable);
   const timeZoneMounts = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
     ...describeMachineMounts(fated).notes,
     ...(timeZoneMounts.length === 0 ? [] : [describeTimeZoneMount(timeZoneMounts.map(({ service }) => service))]),
-    ...describeLeftOutMounts(all),
+    ...describeLeftOutMounts(all, unwarned),
     ...describePrecautionDisks(fated),
     ...fated.flatMap((one) => ('sent' in one.fate ? describeFolderDifferences(one, one.fate) : [])),
-    ...(names.length === 0
-      ? []
-      : [remark('mountIsReadOnly', `containers can't change the files from ${shortList(names)}`)]),
     ...[...all].flatMap(([name, one]) => describeRootOnlyFiles(name, one)),
     ...[...all.values()].flatMap(({ files }) =>
       files.flatMap(({ name, content, keepsWindowsForm }) =>
@@ -94,10 +96,42 @@ export function warnOfFoldersWithoutDisk(bindsWithFate: readonly BindWithFate[])
     const names = listSourceNames(same);
     return `${names.join(', ')} ${names.length === 1 ? 'gets' : 'get'} no disk, because ${obstacle}`;
   });
+  const isShared = mounts.some((one) => isWrittenForOthers(one, bindsWithFate));
+  const apart = isShared ? ", and other services don't see it" : '';
+  return [`${reasons.join('; ')}. So a crash loses what is written there${apart}. ${adviseReadOnlyOrWritable(first)}`];
+}
+
+/**
+ * Returns one note for the writable folders that become copies. A container can still add files to such a folder, and
+ * only a crash would show that they have no disk. A single file needs no note, because writing to it fails at once.
+ */
+export function describeFoldersThatLoseFiles(binds: readonly BindWithFate[], facts: MountFacts): readonly string[] {
+  const mounts = binds.filter(({ service, target, fate, isReadOnly, obstacle }) => {
+    const isCopiedFolder = fate.kind === 'files' && fate.survey.kind === 'folder';
+    const mayBeWritten = !isReadOnly && !isOnlyRead(target) && !facts.hasLine(service, target);
+    // A folder with an obstacle has a warning already (`warnOfFoldersWithoutDisk`).
+    return isCopiedFolder && mayBeWritten && obstacle === undefined;
+  });
+  const [first] = mounts;
+  if (first === undefined) return [];
+  const apart = mounts.some((one) => isWrittenForOthers(one, binds)) ? ", other services don't see them" : '';
+  const names = listSourceNames(mounts).map((name) => describeMountSource({ name }));
   return [
-    `${reasons.join('; ')}. So a crash loses what is written there. If nothing is written there, mount with \`:ro\`. ` +
-      `Otherwise add a line such as ${answerLine(first.source.name, 'writable')} (\`everswarm docs uploads\`)`,
+    `containers get a copy of ${shortList(names)} without a disk, so a crash loses new files ` +
+      `there${apart}, and the copied files can't be changed. ${adviseReadOnlyOrWritable(first)}`,
   ];
+}
+
+/** Whether a service may write to a folder that another service mounts too. */
+function isWrittenForOthers({ service, source, isReadOnly }: BindWithFate, all: readonly BindWithFate[]): boolean {
+  return !isReadOnly && all.some((other) => other.service !== service && other.source.path === source.path);
+}
+
+function adviseReadOnlyOrWritable({ source }: BindWithFate): string {
+  return (
+    'If nothing is written there, mount with `:ro`. ' +
+    `Otherwise add a line such as ${answerLine(source.name, 'writable')} (\`everswarm docs uploads\`)`
+  );
 }
 
 function describePrecautionDisks(fated: readonly BindWithFate[]): readonly string[] {
@@ -156,14 +190,19 @@ export function describeSentIgnoredFiles(
   ];
 }
 
-function describeLeftOutMounts(all: ReadonlyMap<string, RewrittenService>): readonly Note[] {
+function describeLeftOutMounts(
+  all: ReadonlyMap<string, RewrittenService>,
+  unwarned: readonly BindWithFate[],
+): readonly Note[] {
   const inImage = [...all.values()].flatMap(({ fated }) => fated).filter(({ fate }) => isInImage(fate));
   return [...Map.groupBy(inImage, ({ source, target }) => `${source.name}:${target}`)].map(([mount, same]) => {
     const services = same.map(({ service }) => service);
     const dropped = [...new Set(services.flatMap((service) => all.get(service)?.dropped ?? []))];
     const also = dropped.length === 0 ? '' : `, with the volume at ${shortList(dropped)}`;
-    const isShared = new Set(services).size > 1 && same.some(({ isReadOnly }) => !isReadOnly);
-    const apart = isShared ? '; none of them sees what another one writes there' : '';
+    const isShared = same.some((one) => unwarned.includes(one) && isWrittenForOthers(one, unwarned));
+    const apart = isShared
+      ? "; services see each other's new files there only in a named volume that they all mount"
+      : '';
     const found = `${shortList(services)}: the mount ${mount} is left out${also}`;
     return remark('mountIsInImage', `${found}, because the image is built from these sources${apart}`);
   });

@@ -47,6 +47,8 @@ export interface DockerfileImage {
   readonly taken: readonly CopySource[];
   /** The `FROM`, `COPY` and `ADD` instructions that bring files into the stage that becomes the image. */
   readonly moves: readonly StageCopy[];
+  /** The name after `AS` of the stage that becomes the image. */
+  readonly name?: string | undefined;
   /** The base image, which `FROM` names. */
   readonly base: string;
   /** The paths of the Dockerfile's own `VOLUME` instructions, without those of the base image. */

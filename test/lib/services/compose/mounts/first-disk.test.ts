@@ -35,6 +35,28 @@ describe('the writable folder of a new service', () => {
     );
   });
 
+  it('has a note that a crash loses new files if it has settings, and each remedy ends that note', async () => {
+    const laptop = { files: { 'etc/erp.conf': TRACKED } };
+    const { notes } = await onLaptop(web('./etc:/etc/erp'), laptop);
+    const [, line] =
+      /^containers get a copy of \.\/etc .* a crash loses new files .*`:ro`.* `(x-.*: writable)`.*$/.exec(
+        notes.join('\n'),
+      ) ?? [];
+    const cured = [
+      await onLaptop(web('./etc:/etc/erp:ro'), laptop),
+      await onLaptop(web('./etc:/etc/erp') + line, laptop),
+    ];
+    assert.deepEqual(
+      cured.map(({ kind, notes, warnings }) => kind + notes.join() + warnings),
+      ['files', 'writable'],
+    );
+  });
+
+  it('has no note if images only read it, or if it is a single file', async () => {
+    const compose = web('./etc:/etc/nginx/conf.d, ./etc/erp.conf:/etc/erp.conf');
+    assert.deepEqual((await onLaptop(compose, { files: { 'etc/erp.conf': TRACKED } })).notes, []);
+  });
+
   const obstacles = [
     ['deploy: { replicas: 2 }', {}, /cost web its replicas/],
     [ADDRESS, {}, /cost web its updates/],
@@ -54,6 +76,7 @@ describe('the writable folder of a new service', () => {
       const compose = `${web(`${FACES}, ./fonts:/app/fonts`, field)}  worker: { image: a, volumes: [${FACES}] }`;
       const { notes, warnings } = await onLaptop(compose, both);
       assert.match(notes.join('\n') + warnings, /^\.\/faces, \.\/fonts get .*`:ro`.*$/);
+      assert.equal(/other services don't see it/.test(warnings), field === ADDRESS);
     }
   });
 

@@ -133,7 +133,10 @@ describe('a mount over a built image', () => {
 
   it('has a note that the services no longer share it', async () => {
     const { notes } = await onLaptop('services: { a: &a { build: ., volumes: [.:/app] }, b: *a }');
-    assert.match(notes.join(), /^a, b: the mount .* none of them sees what another one writes there$/);
+    assert.match(
+      notes.join(),
+      /^a, b: the mount .* each other's new files there only in a named volume that they all mount$/,
+    );
   });
 
   it('is left out for a folder that the image has at that path', async () => {
@@ -151,6 +154,29 @@ describe('a mount over a built image', () => {
     const stages = 'FROM node AS dev\nCOPY package.json .\nFROM dev AS all\nCOPY . .\nFROM x\nCOPY --from=all /a /a';
     assert.equal((await built(stages, '.:/app', {}, 'target: dev')).kind, 'files');
     assert.equal((await built(stages, '.:/app')).kind, 'none');
+  });
+});
+
+describe('a certificate or key in a folder for data', () => {
+  it('is sent as a copy, without a message', async () => {
+    for (const name of ['db.crt', 'db.key', 'ca.pem', 'store.jks', 'mongo-keyfile', 'id_ed25519']) {
+      const compose = web(`./tls/${name}:/var/lib/postgresql/${name}`);
+      const { kind, notes, warnings } = await onLaptop(compose, { files: { [`tls/${name}`]: IGNORED } });
+      assert.deepEqual([kind, notes, warnings], ['files', [], ''], name);
+    }
+  });
+
+  it('is sent in a read-only folder that has nothing else', async () => {
+    const compose = web('./pki:/var/lib/postgresql/pki:ro');
+    const files = { 'pki/db.crt': IGNORED, 'pki/db.key': IGNORED };
+    const { kind, text, running } = await onLaptop(compose, { files });
+    assert.deepEqual([kind, (await onLaptop(compose, { files, running })).text], ['files', text]);
+    assert.equal((await onLaptop(compose, { files: { ...files, 'pki/rows': IGNORED } })).kind, 'asks');
+  });
+
+  it('is still refused if it is empty, because the container is then meant to fill it', async () => {
+    const files = { 'site.pem': { ...IGNORED, content: '' } };
+    assert.equal((await onLaptop(web('./site.pem:/data/site.pem'), { files })).kind, 'asks');
   });
 });
 
