@@ -150,8 +150,9 @@ export function describeSplitFolder(split: SplitFolder, facts: DecidedMounts): s
   const apps = listServices([...(builder ? [builder] : []), ...writers]);
   const missing = [builder && 'built CSS', writers.length > 0 && 'uploads'].filter(Boolean).join(' and ');
   const found =
-    `${server.service} doesn't share ${describeMountSource(server.source)} with ${shortList(apps)} in the cluster, because each gets ` +
-    `its own copy. So ${server.service} answers 404 for files such as ${missing} (\`everswarm docs laravel\`).`;
+    `${server.service} doesn't share ${describeMountSource(server.source)} with ${shortList(apps)} in the cluster, ` +
+    `because each gets its own copy. So ${server.service} answers 404 for files such as ${missing} ` +
+    '(`everswarm docs laravel`).';
   const build = builder && facts.built.get(builder.service);
   return [
     found,
