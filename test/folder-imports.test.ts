@@ -242,12 +242,16 @@ const INNER_FILES_OF_CLI = {
     'swarm/terminal/tunnel',
   ],
   'to write the files of `init`': [
-    'compose/loopback-ports',
     'compose/mounts/evidence/ignore-file',
     'compose/read/merge',
     'compose/read/read-compose',
     'compose/read/stack-name',
     'compose/values/tree',
+    'compose/visitors/address-lines',
+    'compose/visitors/closed-ports',
+    'compose/visitors/proposed-address',
+    'compose/visitors/service-facts',
+    'compose/visitors/web-port',
   ],
   'to read what runs, and its logs': [
     'follow/explain-tasks',

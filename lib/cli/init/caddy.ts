@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EVERSWARM_PROFILE } from '../../base/names.ts';
-import type { ServiceFacts } from '../../services/commands/init/service-facts.ts';
 import { asFields } from '../../services/compose/read/merge.ts';
 import { fieldsOf } from '../../services/compose/values/tree.ts';
+import type { ServiceFacts } from '../../services/compose/visitors/service-facts.ts';
 import { changeAt, type NewAddress, parseComposeData } from './compose-file.ts';
 import { scalar } from './spec-file.ts';
 import { insertYaml } from './yaml-insert.ts';

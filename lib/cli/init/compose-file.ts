@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { ADDRESS_LABELS } from '../../base/names.ts';
-import { isPortReachable, type ServiceFacts } from '../../services/commands/init/service-facts.ts';
 import { readCompose } from '../../services/compose/read/read-compose.ts';
 import { STACK_SETTING } from '../../services/compose/read/stack-name.ts';
 import { isNothing, type Tree } from '../../services/compose/values/tree.ts';
+import { isPortReachable, type ServiceFacts } from '../../services/compose/visitors/service-facts.ts';
 import { SpecError } from '../../spec/error.ts';
 import { isObject } from '../../spec/read/is-object.ts';
 import { lineEndOf } from './lines.ts';
@@ -13,7 +13,14 @@ import { insertYaml, type YamlAddition } from './yaml-insert.ts';
 
 export interface NewAddress {
   readonly service: ServiceFacts;
+  /** The host, or several hosts with commas between them. */
   readonly host: string;
+  /** `host` with the variables that the proxy's routes use, such as `api.${DOMAIN}`. @default `host` */
+  readonly hostLabel?: string;
+  /** @default all paths */
+  readonly path?: string;
+  /** Whether the service's port speaks TLS. @default false */
+  readonly isHttps?: boolean;
   /** The service's HTTP port inside its container. */
   readonly port: number;
   /** Whether Caddy serves the URL. Caddy reaches the service by name, so it needs no published port. @default false */
@@ -92,7 +99,8 @@ function canStartFirst({ tree, ports, isBuiltWithoutVolume }: ServiceFacts): boo
   return !obstacles.some((field) => tree.fields.has(field)) && ports.every(({ reach }) => reach !== 'local');
 }
 
-function listAddressEdits({ service, host, port, hasCaddy }: NewAddress): readonly Edit[] {
+function listAddressEdits(address: NewAddress): readonly Edit[] {
+  const { service, host, hostLabel = host, path, port, isHttps, hasCaddy } = address;
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
     addition: { field: `${name}: ${scalar(value)}`, item: JSON.stringify(`${name}=${value}`) },
@@ -110,8 +118,10 @@ function listAddressEdits({ service, host, port, hasCaddy }: NewAddress): readon
     service.hasOtherPorts || [...service.published, ...service.inner].some((otherPort) => otherPort !== port);
   return [
     ...(isPortReachable(service, port) ? [] : [expose]),
-    label(ADDRESS_LABELS.host, host),
+    label(ADDRESS_LABELS.host, hostLabel),
+    ...(path ? [label(ADDRESS_LABELS.path, path)] : []),
     ...(isPublished && !hasOthers ? [] : [label(ADDRESS_LABELS.port, `${port}`)]),
+    ...(isHttps ? [label(ADDRESS_LABELS.protocol, 'https')] : []),
   ];
 }
 
@@ -134,15 +144,11 @@ export function withAddress(text: string, address: NewAddress): string | undefin
  * The lines that the user must add to a Compose file to give a service a URL. An unknown service or port becomes a
  * placeholder.
  */
-export function linesToAdd({
-  service,
-  host,
-  port,
-  hasCaddy = false,
-}: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
+export function linesToAdd(address: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
+  const { service, host, port } = address;
   const edits =
     service && port
-      ? listAddressEdits({ service, host, port, hasCaddy }).filter((edit) => edit !== START_FIRST)
+      ? listAddressEdits({ ...address, service, port }).filter((edit) => edit !== START_FIRST)
       : undefined;
   const labels = edits?.flatMap(({ addition }) => addition.field ?? []) ?? [
     `${ADDRESS_LABELS.host}: ${scalar(host)}`,

@@ -30,7 +30,7 @@ export function describeUncoveredHost(
  * Matches public suffixes such as co.uk, below which people register domains. The pattern is only a guess for the
  * advice in a message, and the later check of the Route 53 zone catches a wrong guess.
  */
-const PUBLIC_SUFFIX = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
+export const PUBLIC_SUFFIX = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
 
 /**
  * Shows what to write in swarm.yaml so that the certificate covers a host. The text continues the remedy for an

@@ -2,7 +2,7 @@ import { ADDRESS_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import { type Note, remark } from '../../base/text/remarks.ts';
 import { addressLabelsOf, wantsAddress } from './checks/address-labels.ts';
-import { LOOPBACK, type PublishedPort, parsePortEntry, splitAddress } from './ports.ts';
+import { EVERY_ADDRESS, LOOPBACK, type PublishedPort, parsePortEntry, splitAddress } from './ports.ts';
 import type { Translation } from './translation.ts';
 import {
   fieldsOf,
@@ -15,8 +15,6 @@ import {
   textTree,
   withFields,
 } from './values/tree.ts';
-
-const EVERY_ADDRESS = /^(|0\.0\.0\.0|\[?::\]?)$/;
 
 /** The words with which messages say who can connect to a published port. */
 export const OPEN_TO = 'open to every machine and container of the cluster';
@@ -52,7 +50,6 @@ export const loopbackPorts: Translation = {
       if (closed.length > 0) loopback.set(name, closed);
       const open = entries.filter((entry) => !isClosed(entry));
       notes.push(...open.flatMap((entry) => describeOpenPort(name, entry)));
-      notes.push(...describeUnservedPorts(name, listUnservedPorts(service, open)));
       return withFields(service, {
         ports: open.length === 0 ? undefined : listTree(withoutDuplicates(open), list.place),
       });
@@ -133,26 +130,6 @@ function describeOpenPort(service: string, entry: PortEntry): readonly string[] 
   if (isLoopback(entry) && port.published === undefined) return [];
   const why = isLoopback(entry) ? 'the load balancer needs it' : "a Swarm can't publish on one address";
   return [`${service}: port ${port.published ?? port.target} is meant for ${entry.address}, but is ${OPEN_TO}: ${why}`];
-}
-
-/** A service with a URL and several TCP ports must name the URL's port in a label, so all others get no visitors. */
-function listUnservedPorts(service: TreeFields, entries: readonly PortEntry[]): readonly (number | undefined)[] {
-  const labelledPort = textOf(addressLabelsOf(service).get(ADDRESS_LABELS.port))?.trim();
-  if (!wantsAddress(service) || !labelledPort) return [];
-  return entries
-    .flatMap(({ ports }) => ports)
-    .flatMap(({ target, published, mode }) => (String(target) === labelledPort || mode === 'host' ? [] : [published]));
-}
-
-/** People expect a public service's other ports, such as one for SSH, to be as public as on their old server. */
-export function describeUnservedPorts(service: string, published: readonly (number | undefined)[]): readonly string[] {
-  const numbers = [...new Set(published.flatMap((port) => port ?? []))].map(String);
-  if (numbers.length === 0) return [];
-  const subject = `${numbers.length === 1 ? 'port' : 'ports'} ${shortList(numbers)}`;
-  return [
-    `${service}: its URL doesn't serve ${subject}, and \`ports\` alone opens nothing to the internet. ` +
-      'For SSH, mail and the like, see `everswarm docs other-protocols`',
-  ];
 }
 
 function describeClosedPorts(stack: string, loopback: ReadonlyMap<string, readonly PublishedPort[]>): readonly Note[] {

@@ -1,4 +1,13 @@
-import { fieldsTree, type Tree, type TreeFields, textOf, textTree, withFields } from './values/tree.ts';
+import {
+  fieldAt,
+  fieldsTree,
+  itemsOf,
+  type Tree,
+  type TreeFields,
+  textOf,
+  textTree,
+  withFields,
+} from './values/tree.ts';
 
 /** A port that a service publishes. */
 export interface PublishedPort {
@@ -17,6 +26,9 @@ export interface PublishedPort {
 const ADDRESS = /^(\[[\da-f:.]+\]|[\d.]*|[\da-f]*:[\da-f]*:[\da-f:]*):(?=[\d-]*:[^:]*$)/i;
 const SHORT_PORT_ENTRY = /^(?:(\d*)(?:-(\d+))?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp))?$/i;
 const MAX_PORT = 65_535;
+
+/** An address that stands for all addresses of a machine. */
+export const EVERY_ADDRESS = /^(|0\.0\.0\.0|\[?::\]?)$/;
 
 /** An address at which only the machine itself can connect. */
 export const LOOPBACK = /^(127\.[\d.]+|\[?::1\]?)$/;
@@ -108,4 +120,18 @@ function expandPortRange(first = '', last = first): readonly number[] | undefine
 
 function isPort(port: number): boolean {
   return Number.isInteger(port) && port >= 1 && port <= MAX_PORT;
+}
+
+/** Lists the ports that Compose opens to the internet, because they have a fixed number and no IP address. */
+export function listPublicPorts(service: Tree): readonly PublishedPort[] {
+  return itemsOf(fieldAt(service, 'ports'))
+    .filter((entry) => EVERY_ADDRESS.test(splitAddress(entry).address))
+    .flatMap((entry) => parsePortEntry(entry) ?? [])
+    .filter(({ published }) => published !== undefined);
+}
+
+/** The TCP ports in the container that a service publishes. */
+export function publishedTargets(service: Tree, modes: readonly string[] = ['ingress', 'host']): readonly number[] {
+  const ports = itemsOf(fieldAt(service, 'ports')).flatMap((entry) => parsePortEntry(entry) ?? []);
+  return ports.flatMap(({ target, protocol, mode }) => (protocol === 'tcp' && modes.includes(mode) ? [target] : []));
 }

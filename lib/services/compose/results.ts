@@ -50,6 +50,8 @@ interface ServiceResults {
   readonly additions?: readonly SpecAddition[];
   /** The ports for 127.0.0.1 that are not published, by the name of their service. `loopbackPorts` always sets it. */
   readonly loopback?: ReadonlyMap<string, readonly PublishedPort[]>;
+  /** The ports that Compose opens to the internet, and the cluster doesn't. It is missing if there are none. */
+  readonly closedPorts?: readonly ClosedPorts[];
   /** The services with `pull_policy: missing`. `releaseHints` always sets it. */
   readonly pulledIfMissing?: ReadonlySet<string>;
   /** The services with `expose` or `ports`. `releaseHints` always sets it. */
@@ -282,6 +284,21 @@ export interface ProxyFiles {
   readonly image: string;
   /** The texts of the proxy's configuration files, by their paths on this computer. */
   readonly texts: ReadonlyMap<string, string>;
+  /**
+   * The paths in a proxy's container at which it gets files that were not read, such as those of a folder on the old
+   * server. @default none
+   */
+  readonly unread?: readonly string[];
+  /** The container's ports that Compose opens to the internet. @default none */
+  readonly publicPorts?: readonly number[];
+}
+
+/** The ports of one service that Compose opens to the internet, and that no URL serves. */
+export interface ClosedPorts {
+  readonly service: string;
+  readonly ports: readonly PublishedPort[];
+  /** The container's port that a URL could serve. It is `undefined` if the service has a URL, or speaks no HTTP. */
+  readonly webPort: number | undefined;
 }
 
 /** A proxy that gets certificates by itself. */

@@ -25,6 +25,7 @@ import { volumesFrom } from './swarm/volumes-from.ts';
 import type { Translation } from './translation.ts';
 import { environments } from './variables/env-reading.ts';
 import { unsetVariables } from './variables/unset-variables.ts';
+import { closedPorts } from './visitors/closed-ports.ts';
 
 /** The steps that turn Compose files into what `docker stack deploy` takes, in their order. */
 export const TRANSLATIONS: readonly Translation[] = [
@@ -43,6 +44,8 @@ export const TRANSLATIONS: readonly Translation[] = [
   proxyFiles,
   translateMounts,
   releaseHints,
+  // This step must see the IP addresses in `ports`, which the next step removes.
+  closedPorts,
   loopbackPorts,
   jobTemplates,
   startOrder,

@@ -1,5 +1,6 @@
 import { isRemark } from '../../base/text/remarks.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
+import { correctClosedPortNotes } from '../compose/visitors/closed-ports.ts';
 import { nameOf, ONE_COMMAND_LABEL, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } from '../model/stack-plan.ts';
@@ -191,7 +192,7 @@ function collectMessages(
   const fromTasks = rulings.filter(({ finding }) => finding.isFromTasks);
   return {
     notes: [
-      ...source.notes,
+      ...correctClosedPortNotes(source.notes, results.closedPorts ?? [], cluster.spec),
       ...listOwnProxyNotes(results.issuers ?? [], cluster.spec),
       ...extractDockerNotes(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
       ...describeUnresolvedImages(services, answer.facts),

@@ -1,6 +1,7 @@
 import { isAbsolute, relative, resolve } from 'node:path';
-import { isPortReachable, type ServiceFacts } from '../../../services/commands/init/service-facts.ts';
+import type { TextsByPath } from '../../../services/commands/init/survey-project.ts';
 import { stackLine } from '../../../services/compose/read/stack-name.ts';
+import { isPortReachable, type ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
 import { withCaddy } from '../../init/caddy.ts';
 import { linesToAdd, type NewAddress, withAddress, withEnvReading, withName } from '../../init/compose-file.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
@@ -18,15 +19,14 @@ export function findDeclaringComposeFile({ tree }: ServiceFacts, folder: string)
 }
 
 /**
- * Adds the stack's name, the setting for `env_file` and the service's URL to the Compose files. The notes say what the
+ * Adds the stack's name, the setting for `env_file` and the services' URLs to the Compose files. The notes say what the
  * user must add by hand.
  */
 export async function planComposeFileChanges(
   project: ComposeProject,
   folder: ProjectFolder,
-  { address: chosen, stack, hasCaddy = false, isNewProject }: InitAnswers & { readonly isNewProject: boolean },
+  { addresses, stack, hasCaddy = false, isNewProject }: InitAnswers & { readonly isNewProject: boolean },
 ): Promise<{ readonly changes: readonly ProjectFileChange[]; readonly notes: readonly string[] }> {
-  const address = chosen && { ...chosen, hasCaddy };
   const { path, text, envReading } = project;
   const withStackName = stack === undefined ? text : withName(text, stack);
   // Adds the setting `x-everswarm.env_file`, which chooses the rules for parsing `env_file`. Only a new project gets
@@ -37,12 +37,13 @@ export async function planComposeFileChanges(
   const notes = mustNameByHand ? [`Add \`${stackLine(stack)}\` to ${path}.`] : [];
   const texts = new Map([[path, withSettings]]);
   if (hasCaddy) {
-    const textWithCaddy = withCaddy(withSettings, address?.service);
+    const textWithCaddy = withCaddy(withSettings, addresses[0]?.service);
     if (textWithCaddy === undefined)
       throw new InitError(`can't add Caddy to ${path}`, 'See `everswarm docs one-machine`.');
     texts.set(path, textWithCaddy);
   }
-  if (address !== undefined) notes.push(...(await addAddress(texts, address, { project, folder })));
+  for (const address of addresses)
+    notes.push(...(await addAddress(texts, { ...address, hasCaddy }, { project, folder })));
   return { changes: [...texts].map(([file, after]) => ({ path: file, before: folder.read(file), after })), notes };
 }
 
@@ -62,7 +63,7 @@ async function addAddress(
   const labelled = isOutsideProject ? undefined : withAddress(texts.get(file) ?? folder.read(file) ?? '', address);
   if (
     labelled !== undefined &&
-    (await reachesOnlyChosenService(project, new Map([...texts, [file, labelled]]), address))
+    (await reachesOnlyChosenService(project, { before: texts, after: new Map([...texts, [file, labelled]]) }, address))
   ) {
     texts.set(file, labelled);
     return [];
@@ -77,11 +78,13 @@ async function addAddress(
  */
 async function reachesOnlyChosenService(
   project: ComposeProject,
-  texts: Map<string, string>,
+  texts: Readonly<Record<'before' | 'after', TextsByPath>>,
   address: NewAddress,
 ): Promise<boolean> {
-  const before = new Map(project.services.map(({ name, host }) => [name, host]));
-  const [only, ...others] = (await project.servicesWith(texts)).filter(({ name, host }) => host !== before.get(name));
+  const before = new Map((await project.servicesWith(texts.before)).map(({ name, host }) => [name, host]));
+  const [only, ...others] = (await project.servicesWith(texts.after)).filter(
+    ({ name, host }) => host !== before.get(name),
+  );
   if (only?.name !== address.service.name || others.length > 0) return false;
   return address.hasCaddy || isPortReachable(only, address.port);
 }

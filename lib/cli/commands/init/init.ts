@@ -1,6 +1,12 @@
 import { dirname, join, resolve } from 'node:path';
-import type { ServiceFacts } from '../../../services/commands/init/service-facts.ts';
+import {
+  describePortsThatStayClosed,
+  findClosedPorts,
+  withoutOpenedPorts,
+} from '../../../services/compose/visitors/closed-ports.ts';
+import type { ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
 import { findRecordedLocation, type RecordedLocation } from '../../../spec/settings/recorded-location.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -9,6 +15,7 @@ import type { Account } from '../../init/account/account.ts';
 import type { AccountFinding } from '../../init/account/finding.ts';
 import { EXISTING_CLUSTER } from '../../init/account/finding.ts';
 import { applyRecordedLocation, readRecordedLocations } from '../../init/cdk-settings.ts';
+import type { NewAddress } from '../../init/compose-file.ts';
 import { openProjectFolder, type ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
 import { type Installation, planInstallations } from '../../init/installations.ts';
@@ -33,7 +40,7 @@ import { declaredHosts } from './address-questions.ts';
 import { confirmFileChanges } from './agree.ts';
 import { caddyFiles, findObstacleToCaddy } from './caddy-choice.ts';
 import { planComposeFileChanges } from './compose-change.ts';
-import { openProject } from './compose-project.ts';
+import { type ComposeProject, openProject } from './compose-project.ts';
 import { planGitAttributes } from './git-attributes.ts';
 import { createInterviewer, createPersonAsker } from './interview.ts';
 import { chooseLocation } from './location.ts';
@@ -110,7 +117,8 @@ async function setUp(
     existingSpec === undefined
       ? await askForNewCluster(ask, interview)
       : await askForExistingSpec(ask, interview, await readSpecFile(context, resolve(folder.path, specFile)));
-  const { spec, address, hasCaddy } = answers;
+  const { spec, addresses, hasCaddy } = answers;
+  const [address] = addresses;
   const account = await checkAccount(opened, answers);
   const findings = listFindings(account);
   const ebsKey = findings.find((finding) => finding.ebsKey)?.ebsKey;
@@ -160,6 +168,7 @@ async function setUp(
     notes: [...ignoredOptions, ...compose.notes, ...answers.notes, ...labelled.notes, ...dropped, ...locationNotes],
     ...readFinalLocation(context, { folder, specFile, options }),
     ...findPublicHost(answers, services, skipped.includes(compose.path)),
+    closed: listClosedPorts(services, compose, spec),
     composeOptions: compose.options,
     installs: installations.filter((installation) => !automatic.includes(installation)).map(({ command }) => command),
   };
@@ -217,17 +226,29 @@ function listFindings(account: CheckedAccount): readonly AccountFinding[] {
  * change that adds the URL.
  */
 function findPublicHost(
-  { address, hasCaddy }: InitAnswers,
+  { addresses, hasCaddy }: InitAnswers,
   services: readonly ServiceFacts[],
   isComposeFileSkipped: boolean,
-): Pick<InitOutcome, 'host' | 'address' | 'hasCaddy'> {
+): Pick<InitOutcome, 'host' | 'addresses' | 'hasCaddy'> {
   const isServed = hasCaddy === true && !isComposeFileSkipped;
-  const isLabelled = services.some(({ name, host }) => name === address?.service.name && host !== undefined);
+  const isLabelled = ({ service }: NewAddress): boolean =>
+    services.some(({ name, host }) => name === service.name && host !== undefined);
+  const written = isServed ? addresses : addresses.filter(isLabelled);
   return {
-    host: isServed ? address?.host : declaredHosts(services).find((host) => host !== ''),
-    address: isServed || isLabelled ? address : undefined,
+    host: written[0]?.host.split(',')[0] ?? declaredHosts(services).find((host) => host !== ''),
+    addresses: written,
     hasCaddy: isServed,
   };
+}
+
+/** Describes the ports that `deploy` would note as closed, in the Compose files as `init` has left them. */
+function listClosedPorts(
+  services: readonly ServiceFacts[],
+  { deployed }: ComposeProject,
+  spec: ClusterSpec,
+): readonly string[] {
+  const active = services.filter(({ name }) => deployed.some((service) => service.name === name));
+  return withoutOpenedPorts(findClosedPorts(active), spec).map(describePortsThatStayClosed);
 }
 
 /**

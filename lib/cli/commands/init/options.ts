@@ -45,7 +45,10 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     flags: '--certificate <arn>',
     what: "the domain's certificate in ACM, if its DNS is elsewhere; or caddy: one machine without a load balancer",
   },
-  { flags: '--service <name>', what: 'the service that gets the address, or none [the web server; none in doubt]' },
+  {
+    flags: '--service <name>',
+    what: "the service that gets the address, or none; several with commas if a proxy's routes lead to them [the web server; none in doubt]",
+  },
   { flags: '--port <number>', what: "that service's HTTP port in the container [from the Compose file]" },
   { flags: '--host <name>', what: "that service's host name, one level below the domain [the domain]" },
   { flags: '--email <address>', what: 'who hears of alarms and of services that are down [none]' },

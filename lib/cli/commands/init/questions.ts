@@ -15,18 +15,13 @@ import { CADDY, FLAVOR } from '../../init/caddy.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
-import {
-  askDomain,
-  askPublicService,
-  askZoneOrCertificate,
-  declaredHosts,
-  type HttpsPrices,
-} from './address-questions.ts';
+import { askDomain, askZoneOrCertificate, declaredHosts, type HttpsPrices } from './address-questions.ts';
 import { parseSpecWithCaddyFlavor } from './caddy-choice.ts';
 import { offerCertificate } from './certificate-offer.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { type AskPerson, type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
+import { askPublicServices } from './service-questions.ts';
 
 const OUTAGE_NOTE =
   `The machine is replaced about once a month, for a newer image: ${DEFAULT_WINDOW}. Your services stop for some ` +
@@ -54,7 +49,8 @@ export interface InitAnswers {
   readonly spec: ClusterSpec;
   /** The text of the new `swarm.yaml`, or `undefined` if the project has that file already. */
   readonly text: string | undefined;
-  readonly address: NewAddress | undefined;
+  /** The URLs that services get. The first is that of the main service. */
+  readonly addresses: readonly NewAddress[];
   /** Whether Caddy serves the URL, in the place of a load balancer. @default false */
   readonly hasCaddy?: boolean;
   /** The stack's name that `init` adds to the Compose file. It is `undefined` if the file has a name already. */
@@ -80,23 +76,24 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
       prices,
     );
   const balancer = monthly(cost({ ingress: { apex: false } }).balancer.month);
-  const domain = await askDomain(ask, options, services);
+  const domain = await askDomain(ask, options, compose);
   const { https, notes: httpsNotes } = await askHttps(ask, interview, {
     domain,
     prices: { balancer, caddy: monthly(cost({}).month) },
   });
   const hasCaddy = https === CADDY;
   const proof = https === CADDY ? undefined : https;
-  const { address, notes: advice } = await askPublicService(ask, interview, {
+  const { addresses, notes: advice } = await askPublicServices(ask, interview, {
     domain,
     host: domain,
     hint: domain === undefined ? `An address needs a load balancer: ${balancer}.` : undefined,
     hasIngress: domain !== undefined,
+    hasCaddy,
   });
-  if (hasCaddy && address === undefined) {
+  if (hasCaddy && addresses.length === 0) {
     throw new CliError(EXIT.usage, 'Caddy needs a service that gets its requests', 'Name one with --service.');
   }
-  const hosts = declaredHosts(services).concat(address?.host ?? []);
+  const hosts = declaredHosts(services).concat(addresses.flatMap(({ host }) => host.split(',')));
   const apex = domain !== undefined && hosts.includes(domain);
   const ingress = domain === undefined && hosts.length === 0 ? {} : { ingress: { domain, proof, apex } };
   const email = await askEmail(ask, options);
@@ -127,7 +124,7 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
   return {
     spec: await parseSpecWithCaddyFlavor(text),
     text,
-    address,
+    addresses,
     hasCaddy,
     stack,
     notes: [...notes, ...advice],
@@ -149,7 +146,7 @@ export async function askForExistingSpec(
   const answers = {
     spec,
     text: undefined,
-    address: undefined,
+    addresses: [],
     stack,
     notes: await offerLateCertificate(ask, interview, spec),
   };
@@ -163,13 +160,13 @@ export async function askForExistingSpec(
   // If the Compose file already names its stack, a service without a URL may be private on purpose. So `init` then
   // gives a service a URL only if the user asks for that with `--service`.
   if (options.service === undefined && compose.name !== undefined) return answers;
-  const { address, notes } = await askPublicService(ask, interview, {
+  const { addresses, notes } = await askPublicServices(ask, interview, {
     domain,
     host,
     hint: undefined,
     hasIngress: true,
   });
-  return { ...answers, address, notes: [...answers.notes, ...notes] };
+  return { ...answers, addresses, notes: [...answers.notes, ...notes] };
 }
 
 async function askHttps(
@@ -192,7 +189,7 @@ async function offerLateCertificate(
 ): Promise<readonly string[]> {
   const { options, account } = interview;
   if (options.domain === undefined || spec.ingress?.domain !== undefined || account === undefined) return [];
-  const domain = await askDomain(ask, options, []);
+  const domain = await askDomain(ask, options, {});
   if (domain === undefined) return [];
   const found = await account.findCertificate(domain);
   const { certificate, notes } =

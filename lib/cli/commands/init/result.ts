@@ -1,6 +1,5 @@
 import { counted } from '../../../base/text/words.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
-import { describeUnservedPorts } from '../../../services/compose/loopback-ports.ts';
 import { diskPrice, SAMPLE_DISK } from '../../../spec/cost/disk-items.ts';
 import { formatDollars } from '../../../spec/cost/dollars.ts';
 import { estimateCost } from '../../../spec/cost/estimate.ts';
@@ -35,11 +34,10 @@ export interface InitOutcome {
   readonly notes: readonly string[];
   /** The first public host name that a service has in the Compose file. */
   readonly host: string | undefined;
-  /**
-   * The service that this run of `init` has made public, with its host name and port. It is `undefined` if there is
-   * none.
-   */
-  readonly address: NewAddress | undefined;
+  /** The services that this run of `init` has made public, with their host names and ports. */
+  readonly addresses: readonly NewAddress[];
+  /** A message for each service with ports that Compose opens to the internet, and that stay closed. */
+  readonly closed: readonly string[];
   /** Whether the web server Caddy serves `host` with HTTPS, in which case the cluster has no load balancer. */
   readonly hasCaddy: boolean;
   /** The project's folder as the user typed it, or `undefined` for the current directory. */
@@ -57,7 +55,13 @@ const NO_CI = 'off. `github` in swarm.yaml lets a branch deploy (`everswarm docs
  * and the commands that the user should run next.
  */
 export function describeInitOutcome({ paint, terminal }: CommandContext, outcome: InitOutcome): CommandResult {
-  const { spec, account, created, changed, skipped, notes, address, location } = outcome;
+  const { spec, account, created, changed, skipped, notes, addresses, closed, location } = outcome;
+  const published = addresses.map(({ service, port, host, path }) => ({
+    service: service.name,
+    port,
+    host,
+    ...(path && { path }),
+  }));
   const { columns } = terminal;
   const month = estimateMonthlyCost(outcome);
   const next = listNextSteps(outcome, month);
@@ -70,7 +74,9 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
       account: typeof account === 'object' ? account : null,
       cluster: spec.cluster,
       month,
-      address: address === undefined ? null : { service: address.service.name, port: address.port, host: address.host },
+      address: published[0] ?? null,
+      addresses: published,
+      closed,
       created,
       changed,
       skipped,
@@ -83,8 +89,8 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
       ...(location === undefined
         ? []
         : wrapAfterLead('AWS      ', `${describeRecordedLocation(location)}, as cdk.json records`, columns)),
-      ...(address === undefined ? [] : wrapAfterLead('Public   ', describeAddress(address), columns)),
-      ...listClosedPorts(address).flatMap((text) => wrapAfterLead('Closed   ', text, columns)),
+      ...addresses.flatMap((address) => wrapAfterLead('Public   ', describeAddress(address), columns)),
+      ...closed.flatMap((text) => wrapAfterLead('Closed   ', text, columns)),
       ...(created.length > 0 ? wrapAfterLead('Backups  ', describeBackups(outcome), columns) : []),
       ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
       ...notes.flatMap((note) => {
@@ -99,17 +105,9 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
   };
 }
 
-function describeAddress({ service, port, host }: NewAddress): string {
-  return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
-}
-
-function listClosedPorts(address: NewAddress | undefined): readonly string[] {
-  if (address === undefined) return [];
-  const { name, ports } = address.service;
-  return describeUnservedPorts(
-    name,
-    ports.filter(({ target }) => target !== address.port).map(({ outside }) => outside),
-  );
+function describeAddress({ service, port, host, path }: NewAddress): string {
+  const site = host === EVERY_HOST ? "the load balancer's address" : host.replaceAll(',', ', ');
+  return `the service ${service.name} with its port ${port}, at ${site}${path ? `, below ${path}` : ''}`;
 }
 
 function describeBackups({ spec, prices }: InitOutcome): string {

@@ -1,6 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
+import { listPublicPorts } from '../../compose/ports.ts';
 import { socketOf } from '../../compose/proxies/recognise.ts';
-import { fieldAt, findUnsetVariables, itemsOf, textsOf } from '../../compose/values/tree.ts';
+import { fieldAt, findUnsetVariables, itemsOf, textOf } from '../../compose/values/tree.ts';
 import {
   APPLICATION_NAMES,
   FRONT_END_NAMES,
@@ -9,17 +10,30 @@ import {
   isProxyService,
   isSideService,
   mayRunTool,
-} from './kinds.ts';
-import type { ServiceFacts } from './service-facts.ts';
-import { findWebPorts, isUsualWebPort, servesRootPath, speaksTls } from './web-port.ts';
+} from '../../compose/visitors/kinds.ts';
+import { type EntrancePlan, planEntrance } from '../../compose/visitors/plan-entrance.ts';
+import { findObstacleToAddress, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
+import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
+import {
+  findUpstreams,
+  findWebPorts,
+  isUsualWebPort,
+  onlyRedirects,
+  speaksTls,
+} from '../../compose/visitors/web-port.ts';
 
-/**
- * The service that `everswarm init` gives the project's public URL. If `doubt` is set, it says why the user must be
- * asked first, and `service` is only a proposal.
- */
-export type EntryServiceChoice =
-  | { readonly service: ServiceFacts; readonly port?: undefined; readonly doubt?: undefined }
-  | { readonly service: ServiceFacts | undefined; readonly port?: number; readonly doubt: string };
+/** The service that gets the project's URL. If `doubt` is set, it says why the user must be asked first. */
+type ChosenService =
+  | { readonly service: ServiceFacts; readonly doubt?: undefined }
+  | { readonly service: ServiceFacts | undefined; readonly doubt: string };
+
+/** The services that `everswarm init` makes public, or only proposes if it has a doubt. */
+export type EntryServiceChoice = ChosenService & {
+  /** What becomes of the project's proxy. @default there is no proxy, or it works like any web server */
+  readonly plan?: EntrancePlan | undefined;
+  /** The URLs that the plan offers. The first is that of `service`. @default the files name no URL */
+  readonly offered?: readonly ProposedAddress[];
+};
 
 /**
  * `init` scores the services to find the one for visitors. The best must lead by this many points, or the user is
@@ -27,12 +41,62 @@ export type EntryServiceChoice =
  */
 const CLEAR_LEAD = 2;
 
-/** Chooses the service that gets the project's URL. @param services the services that `deploy` deploys */
+/** Chooses the services that get URLs. @param services the services that `deploy` deploys */
 export function chooseEntryService(services: readonly ServiceFacts[]): EntryServiceChoice {
+  const plan = planEntrance(services);
+  if (plan === undefined) return chooseByScore(services, []);
+  if (plan.kind === 'keep') {
+    const { service } = plan.address;
+    return { service, plan, offered: [plan.address], ...withDoubt(doubtKeptProxy(plan, services)) };
+  }
+  const usable = plan.addresses.filter((address) => findObstacleToAddress(address) === undefined);
+  const routed = usable.map(({ service }) => service);
+  const score = ({ service, path }: ProposedAddress): number => scoreService(service, routed) - (path === '' ? 0 : 100);
+  const offered = usable.toSorted((address, other) => score(other) - score(address));
+  const [main] = offered;
+  if (main === undefined) return { ...chooseByScore(services, plan.addresses), plan };
+  return { service: main.service, plan, offered, ...withDoubt(doubtBypass(plan.proxy, offered)) };
+}
+
+const withDoubt = (doubt: string | undefined) => (doubt === undefined ? {} : { doubt });
+
+function describeOwnHttps({ name }: ServiceFacts): string {
+  return `${name} serves HTTPS itself, so its port for HTTP may only redirect`;
+}
+
+function doubtKeptProxy(
+  { address: { service, restrictions }, reason }: Extract<EntrancePlan, { kind: 'keep' }>,
+  services: readonly ServiceFacts[],
+): string | undefined {
+  if (onlyRedirects(service)) return describeOwnHttps(service);
+  if (restrictions.length > 0) return `${restrictions[0]} would see only private IP addresses`;
+  const objection = findObjection(service, services);
+  return reason ?? (objection === undefined ? findDoubt(service, services) : `${service.name} ${objection}`);
+}
+
+/** Something that the Compose files don't show may stand between the internet and the routes, and keep visitors out. */
+function doubtBypass(proxy: ServiceFacts | undefined, offered: readonly ProposedAddress[]): string | undefined {
+  const isOpenAnyway = ({ service, port }: ProposedAddress): boolean =>
+    listPublicPorts(service.tree).some(({ target }) => target === port);
+  if (offered.every(isOpenAnyway)) return undefined;
+  if (proxy === undefined) {
+    const names = shortList(offered.map(({ service }) => service.name));
+    return `the proxy in front of ${names} is not in the Compose files, and may ask for a password`;
+  }
+  const isPublic = listPublicPorts(proxy.tree).length > 0 || textOf(fieldAt(proxy.tree, 'network_mode')) === 'host';
+  return isPublic ? undefined : `${proxy.name} opens no port to the internet, so not everybody may reach its sites`;
+}
+
+/** @param withheld the URLs that can't take the place of a proxy's routes */
+function chooseByScore(services: readonly ServiceFacts[], withheld: readonly ProposedAddress[]): ChosenService {
+  const objectTo = (candidate: ServiceFacts): string | undefined => {
+    const address = withheld.find(({ service }) => service === candidate);
+    return address === undefined ? findObjection(candidate, services) : findObstacleToAddress(address);
+  };
   const serving = services.filter(
     (candidate) => findWebPorts(candidate).length > 0 || candidate.routes.length > 0 || speaksTls(candidate),
   );
-  const objections = new Map(serving.map((candidate) => [candidate, findObjection(candidate, services)]));
+  const objections = new Map(serving.map((candidate) => [candidate, objectTo(candidate)]));
   const candidates = serving.filter((candidate) => objections.get(candidate) === undefined);
   const scores = new Map(candidates.map((candidate) => [candidate, scoreService(candidate, candidates)]));
   const score = (candidate: ServiceFacts): number => scores.get(candidate) ?? 0;
@@ -56,20 +120,7 @@ export function chooseEntryService(services: readonly ServiceFacts[]): EntryServ
       doubt: `visitors may come to any of ${shortList(closeCandidates.map(({ name }) => name))}`,
     };
   }
-  if (onlyRedirects(best)) {
-    const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
-    // The best candidate is a proxy whose HTTP port may only redirect, so one of the proxy's upstream services is
-    // proposed for the public URL instead. Port 9000 is skipped, because it is mostly PHP's FastCGI and not HTTP.
-    const upstream = findUpstreams(best, services).find(
-      ({ service, port }) => port !== 9000 && !findPrivateKind(service),
-    );
-    // Checks whether the proxy's settings have a password or an IP filter. If so, no service behind the proxy is
-    // proposed for the public URL, because the load balancer would reach that service without the proxy's protection.
-    const restrictsAccess = /auth_(basic|request)|basic_?auth|forward_auth|(remote|client)_ip|\ballow\s+\d/.test(
-      best.settings,
-    );
-    return restrictsAccess ? { service: undefined, doubt } : { service: ranked[1], ...upstream, doubt };
-  }
+  if (onlyRedirects(best)) return { service: best, doubt: describeOwnHttps(best) };
   const doubt = findDoubt(best, services);
   return doubt === undefined ? { service: best } : { service: best, doubt };
 }
@@ -84,8 +135,6 @@ function findObjection(service: ServiceFacts, services: readonly ServiceFacts[])
   if (readsLabels && routes.length === 0) return 'is a proxy that reads labels';
   const kind = findPrivateKind(service);
   if (kind !== undefined) return `is ${kind}`;
-  const [guard] = routes.flatMap(({ guards }) => guards);
-  if (guard !== undefined) return `would lose ${guard}`;
   if (!isProxyService(service)) return undefined;
   const others = services.filter((other) => other !== service);
   const upstreamNames = [...needs, ...findUpstreams(service, services).map((other) => other.service.name)];
@@ -114,39 +163,8 @@ function scoreService(service: ServiceFacts, candidates: readonly ServiceFacts[]
     [2, candidates.some((candidate) => candidate.name.replace(/[-_][^-_]+$/, '') === name && candidate !== service)],
     [-2, isNeeded && !isProxyService(service)],
     [-3, !isMain],
-    [-4, routes.length > 0 && !routes.some(({ paths }) => servesRootPath(paths))],
   ];
   return points.reduce((sum, [worth, counts]) => sum + (counts ? worth : 0), 0);
-}
-
-const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\s+"?https:|scheme https|redirections/i;
-
-const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
-
-/**
- * Whether a service may answer plain HTTP only with a redirect to HTTPS, which never ends behind the load balancer.
- * Caddy redirects by default.
- */
-function onlyRedirects(service: ServiceFacts): boolean {
-  const { ports, settings, proxy, tree } = service;
-  if (proxy?.certificates !== undefined && !proxy.certificates.isHelper) return true;
-  if (!speaksTls(service)) return false;
-  if (REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'))) return true;
-  const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
-  return hasHttp3 || findWebPorts(service).length === 0 || (isProxyService(service) && !SERVES_HTTP.test(settings));
-}
-
-/**
- * Finds the services that a proxy forwards requests to, by searching the proxy's configuration files for `name:port`.
- */
-function findUpstreams(
-  { settings }: ServiceFacts,
-  services: readonly ServiceFacts[],
-): readonly { service: ServiceFacts; port: number }[] {
-  return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
-    const service = services.find(({ name }) => name === host);
-    return service === undefined ? [] : [{ service, port: Number(port) }];
-  });
 }
 
 /**
@@ -162,16 +180,10 @@ function describeUnknownPort(services: readonly ServiceFacts[]): string | undefi
 }
 
 function findDoubt(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
-  const { name, ports, routes } = service;
+  const { name, ports } = service;
   const webPorts = findWebPorts(service);
   if (webPorts.length === 0) return `the files don't say at which port ${name} speaks HTTP`;
   if (webPorts.length > 1) return `${name} may speak HTTP at any of its ports ${shortList(webPorts.map(String))}`;
-  if (routes.length > 0) {
-    const paths = routes.flatMap((route) => route.paths);
-    return routes.some((route) => servesRootPath(route.paths))
-      ? undefined
-      : `${name} is public only at ${shortList(paths)}`;
-  }
   const others = services.filter((other) => other !== service);
   const main = others.find(
     (other) => other.published.length > 0 && !isSideService(other) && findPrivateKind(other) === undefined,

@@ -9,10 +9,12 @@ import { chooseStackName, writtenName } from '../../compose/read/stack-name.ts';
 import type { EnvFileReading } from '../../compose/results.ts';
 import { fieldsTree, servicesOfTree, type TreeFields } from '../../compose/values/tree.ts';
 import { chooseReadingOfNewProject } from '../../compose/variables/env-reading.ts';
+import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import { externalNetworkNotes } from '../../project/externals.ts';
 import { chooseEntryService, type EntryServiceChoice } from './choose-service.ts';
+import { type HostSpellings, readHostSpellings } from './host-variables.ts';
+import { readServiceFacts } from './read-services.ts';
 import { chooseIgnoreLines, type IgnoreLines } from './secret-lines.ts';
-import { readServiceFacts, type ServiceFacts } from './service-facts.ts';
 
 /** Texts by their paths in the project's folder. */
 export type TextsByPath = ReadonlyMap<string, string>;
@@ -35,6 +37,7 @@ export interface SurveyedProject {
    */
   readonly envReading: EnvFileReading | undefined;
   readonly choice: EntryServiceChoice;
+  readonly hostSpellings: HostSpellings;
   readonly notes: readonly string[];
   /** Reads the services of all profiles as they would be if these files had other texts. */
   servicesWith(texts: TextsByPath): Promise<readonly ServiceFacts[]>;
@@ -104,6 +107,7 @@ export async function surveyProject({
     name: writtenName(namedFilesTree),
     usualName: chooseStackName([], { ...files, variables }),
     choice: active === undefined ? { service: undefined, doubt: unread } : chooseEntryService(deployed),
+    hostSpellings: await readHostSpellings(deployed, { read: readWith(new Map()), variables }),
     notes:
       allProfilesTree === undefined
         ? [unread]

@@ -1,17 +1,21 @@
 import { parseMountEntry } from '../mounts/binds.ts';
+import { publishedTargets } from '../ports.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
-import { publishedTargets } from './address-lines.ts';
-import { isPublicHost, type ProxyName, type ProxySettings, splitProxyList } from './route.ts';
+import { fillCaddyVariables } from './caddyfile-routes.ts';
+import { isPublicHost, type ProxyName, type ProxySettings, splitProxyList, withoutComments } from './route.ts';
 import { CADDY_GUARDS, type labelsOfAll, readProxySettings } from './routes.ts';
-import { classifyMiddlewares, describeClientCertificates } from './traefik-routes.ts';
-import { isTraefikSettingOn, readTraefikSettings } from './traefik-settings.ts';
+import { classifyMiddlewares, describeClientCertificates, listClosingRouters } from './traefik-routes.ts';
+import { isTraefikSettingOn, listPrivateEntryPoints, readTraefikSettings, toRouterLabels } from './traefik-settings.ts';
+import { findCaddyDockerProxyLimits, findNginxProxyLimits, findTraefikLimits } from './unknown-settings.ts';
 
 /**
  * What the Compose files and mounted settings show about a service that is a reverse proxy, such as Traefik, Caddy or
  * nginx, or that gets TLS certificates for one.
  */
 export interface OwnProxy {
+  /** The program whose settings `readSettingsRoutes` can read. @default another program */
+  readonly program?: 'caddy' | 'nginx';
   /**
    * Set if the service is a proxy that discovers its routes from Docker labels: which proxy it is, and whether it reads
    * the containers of its own `machine` or the services of the `swarm`.
@@ -23,6 +27,16 @@ export interface OwnProxy {
   readonly hosts: readonly string[];
   /** The passwords and IP lists that protect all routes of the proxy, or may do so. */
   readonly guards: readonly string[];
+  /** What else may keep requests from all routes of a proxy that reads labels, as in `ProxyRoute`. @default nothing */
+  readonly limits?: readonly string[];
+  /** What Traefik adds to all routes, as in `ProxyRoute`. @default nothing */
+  readonly extras?: readonly string[];
+  /** What changes the path in all routes of Traefik. @default nothing */
+  readonly rewrites?: readonly string[];
+  /** The entry points of Traefik that the internet doesn't reach. @default none */
+  readonly privateEntryPoints?: readonly string[];
+  /** The hosts of each router in Traefik's files that may close a part of a site. @default none */
+  readonly closingRouters?: readonly (readonly string[])[];
   /** The proxy's checks of the client's IP address. */
   readonly ipLists: readonly string[];
   /** The middlewares and TLS options in Traefik's files, as labels. */
@@ -69,9 +83,10 @@ interface ProjectProxyFacts {
 
 export function recogniseProxy(
   service: Tree,
-  { image, texts }: ProxyFiles,
+  files: ProxyFiles,
   projectFacts: ProjectProxyFacts,
 ): OwnProxy | undefined {
+  const { image, texts } = files;
   const program = (image.split('@')[0]?.split('/').at(-1) ?? '').replace(/:.*/, '');
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
   const variables = readProxySettings(fieldAt(service, 'environment'));
@@ -80,17 +95,22 @@ export function recogniseProxy(
   // the whole project.
   const hasItsFile = /\/traefik\.(ya?ml|toml)\b/.test(paths) && !/nginx|openresty|caddy|frankenphp/.test(program);
   const isTraefik = /--providers\.(docker|swarm)\b/i.test(line) || hasItsFile;
-  if (program === 'traefik' || isTraefik)
-    return readTraefik(service, readTraefikSettings(service, texts), projectFacts);
+  if (program === 'traefik' || isTraefik) return readTraefik(service, files, projectFacts);
   if (program === 'caddy-docker-proxy' || /(^|caddy )docker-proxy\b/.test(line)) {
-    return readCaddyDockerProxy(service, [...texts.values(), ...caddyfileFromLabels(projectFacts.labels)], variables);
+    const proxy = readCaddyDockerProxy(
+      service,
+      [...texts.values(), ...caddyfileFromLabels(projectFacts.labels)],
+      variables,
+    );
+    return { ...proxy, limits: findCaddyDockerProxyLimits(files, line, variables) };
   }
   if (/^(caddy|frankenphp)/.test(program) || /caddyfile/i.test(paths)) {
     const site = /--(?:from|domain)[= ](\S+)/.exec(line)?.[1] ?? variables.get('server_name');
     const all = texts.size > 0 || site === undefined ? [...texts.values()] : [site];
-    return readCaddy(all, variables, publishedTargets(service).includes(443));
+    const proxy = readCaddy(all, variables, publishedTargets(service).includes(443));
+    return program === 'caddy' ? { ...proxy, program } : proxy;
   }
-  return recogniseNginxOrHelper(service, { program, variables }, texts);
+  return recogniseNginxOrHelper(service, { program, variables }, files);
 }
 
 /**
@@ -117,8 +137,9 @@ function readCaddyDockerProxy(service: Tree, texts: readonly string[], variables
 function recogniseNginxOrHelper(
   service: Tree,
   { program, variables }: { readonly program: string; readonly variables: ProxySettings },
-  texts: ProxyFiles['texts'],
+  files: ProxyFiles,
 ): OwnProxy | undefined {
+  const { texts } = files;
   if (/certbot$|^(acme-companion|acme\.sh|lego)$|letsencrypt.*companion/.test(program) && !/^nginx/.test(program)) {
     const step = 'serve HTTP without a redirect to HTTPS';
     return { ...EMPTY_PROXY, certificates: { step, port: 80, isHelper: true } };
@@ -130,19 +151,26 @@ function recogniseNginxOrHelper(
   if (!/nginx|openresty|^docker-gen$/.test(program)) return undefined;
   const proxy = readNginx(texts);
   const hasDocker = socketOf(service) !== undefined || variables.has('docker_host');
-  if (!/^(nginx-proxy|docker-gen)$/.test(program) || !hasDocker) return proxy;
+  if (!/^(nginx-proxy|docker-gen)$/.test(program) || !hasDocker)
+    return program === 'nginx' ? { ...proxy, program } : proxy;
   const mounts = ['volumes', 'configs', 'secrets'].flatMap((field) => itemsOf(fieldAt(service, field)));
   const hasPasswords = mounts.some((entry) => parseMountEntry(entry).target.includes('/htpasswd'));
   const guards = [...(hasPasswords ? ['any password in /etc/nginx/htpasswd'] : []), ...proxy.guards];
-  return { ...proxy, guards, finds: { proxy: 'nginx-proxy', where: 'machine' } };
+  return {
+    ...proxy,
+    guards,
+    limits: findNginxProxyLimits(service, files),
+    finds: { proxy: 'nginx-proxy', where: 'machine' },
+  };
 }
 
 /** Reads Traefik's settings. Traefik 1 has no `providers` before `docker`, and releases before 3 have `swarmMode`. */
 function readTraefik(
   service: Tree,
-  settings: ProxySettings,
+  files: ProxyFiles,
   { labels, hasSocket, isForServices }: ProjectProxyFacts,
 ): OwnProxy {
+  const settings = readTraefikSettings(service, files.texts);
   const docker = ['providers.docker', 'docker'].find((part) => isTraefikSettingOn(settings, part));
   // Checks whether Traefik seems to use Docker, although the settings on this computer name no provider. Whether it
   // uses the Swarm provider is then guessed: it does if it is placed on a manager, or if services have routes under
@@ -164,18 +192,24 @@ function readTraefik(
   );
   const names = [...middlewares.keys(), ...labels.map(([name]) => name)];
   const findValues = (name: RegExp) => [...settings].flatMap(([key, value]) => (name.test(key) ? [value] : []));
-  const entrypointMiddlewares = findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(',');
+  const everywhere = new Map([...middlewares, ...labels]);
+  const atEntry = classifyMiddlewares(findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(','), everywhere);
   const hasAcme = [...settings.keys()].some((name) => /^(certificatesresolvers\.[^.]+\.)?acme\b/.test(name));
   return {
     finds: where && { proxy: 'Traefik', where },
     certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
     hosts: findValues(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
     guards: [
-      ...classifyMiddlewares(entrypointMiddlewares, new Map([...middlewares, ...labels])).guards,
+      ...atEntry.guards,
       ...findValues(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) =>
         describeClientCertificates(one, middlewares),
       ),
     ],
+    limits: [...atEntry.limits, ...findTraefikLimits(service, files, settings)],
+    extras: atEntry.extras,
+    rewrites: atEntry.rewrites,
+    privateEntryPoints: listPrivateEntryPoints(settings, files),
+    closingRouters: listClosingRouters(toRouterLabels(settings), everywhere),
     ipLists: names.flatMap((name) => {
       const [, list, middleware] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];
       const knowsBalancer = names.some((other) => other.startsWith(`${list}.ipstrategy`));
@@ -185,17 +219,12 @@ function readTraefik(
   };
 }
 
-const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1');
-
 /**
  * Caddy gets a certificate for each site with a name. Source: https://caddyserver.com/docs/automatic-https
  * @param hasTlsPort whether Caddy publishes port 443. Local names then count too, and so do sites in unknown files.
  */
 function readCaddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: boolean): OwnProxy {
-  const text = texts
-    .map(withoutComments)
-    .join('\n')
-    .replace(/\{\$(\w+)(?::([^{}]*))?\}/g, (_, name: string, or = '') => variables.get(name.toLowerCase()) || or);
+  const text = fillCaddyVariables(texts.map(withoutComments).join('\n'), variables);
   const words = splitProxyList(text);
   const sites = findCaddySites(text);
   const parseSiteHost = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');

@@ -17,6 +17,15 @@ export interface ProxyRoute {
    * secret values.
    */
   readonly guards: readonly string[];
+  /**
+   * Descriptions of other things that may keep requests from the service, e.g. a rate limit, or settings that were not
+   * read. They keep `init` from going around the proxy, but a service that has a URL gets no warning. @default none
+   */
+  readonly limits?: readonly string[];
+  /** Descriptions of what the proxy adds without restricting access, e.g. headers. @default nothing */
+  readonly extras?: readonly string[];
+  /** The names of the entry points of Traefik that accept the route. @default all entry points */
+  readonly entryPoints?: readonly string[];
   /** The names of the middlewares or settings that change the path of a request. */
   readonly rewrites: readonly string[];
   /** Whether the route is declared under `deploy.labels`, where a proxy for a Swarm looks. */
@@ -24,6 +33,18 @@ export interface ProxyRoute {
 }
 
 export type DeclaredRoute = Omit<ProxyRoute, 'isOnService'>;
+
+/** A route whose proxy doesn't matter. */
+export type ServedRoute = Omit<DeclaredRoute, 'proxy'>;
+
+/** Leaves out the empty ones of a route's optional lists. */
+export function withoutEmptyLists<Name extends string>(
+  lists: Readonly<Record<Name, readonly string[]>>,
+): Partial<Record<Name, readonly string[]>> {
+  const filled: Partial<Record<Name, readonly string[]>> = {};
+  for (const name in lists) if (lists[name].length > 0) filled[name] = lists[name];
+  return filled;
+}
 
 /** A proxy's labels or settings, by their names in lower case. */
 export type ProxySettings = ReadonlyMap<string, string>;
@@ -45,3 +66,5 @@ const LOCAL = /\.(localhost|local|localdomain|test|internal|lan|home|docker|arpa
 export function isPublicHost(host: string): boolean {
   return HOST.test(host) && !LOCAL.test(host);
 }
+
+export const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1');

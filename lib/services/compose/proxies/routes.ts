@@ -1,6 +1,13 @@
 import { labelsIn } from '../labels.ts';
 import { fieldAt, type Tree, textOf } from '../values/tree.ts';
-import { type DeclaredRoute, type ProxyRoute, type ProxySettings, parseProxyPort, splitProxyList } from './route.ts';
+import {
+  type DeclaredRoute,
+  type ProxyRoute,
+  type ProxySettings,
+  parseProxyPort,
+  splitProxyList,
+  withoutEmptyLists,
+} from './route.ts';
 import { readTraefikRoutes } from './traefik-routes.ts';
 
 /**
@@ -74,6 +81,11 @@ export const CADDY_GUARDS: Readonly<Record<string, string>> = {
   client_auth: 'the client certificates of client_auth',
 };
 
+/** The directives in labels that only route requests, or that a route's `guards` and `rewrites` describe. */
+const CADDY_ROUTING =
+  /^(reverse_proxy|handle|handle_path|route|rewrite|uri|import|encode|log|output|format|tls|dns|flush_interval)$/;
+const CADDY_EXTRAS = /^header(_up|_down)?$/;
+
 /**
  * Reads the labels for caddy-docker-proxy. Numbers around a name, as in `0_route_1`, only order and separate labels.
  * Source: github.com/lucaslorentz/caddy-docker-proxy, README.md
@@ -83,15 +95,16 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
     if (!/^caddy(_\d+)?$/.test(site) || addresses.startsWith('(')) return [];
     const directives = [...labels]
       .filter(([name]) => name.startsWith(`${site}.`))
-      .map(([name, value]) => ({ names: name.split('.').map((one) => one.replace(/^\d+_|_\d+$/g, '')), value }));
+      .map(([name, value]) => ({ names: splitCaddyLabel(name), value }));
     const findDirectives = (...names: string[]) => directives.filter((one) => names.includes(one.names.at(-1) ?? ''));
     const [target] = findDirectives('reverse_proxy');
     if (target === undefined) return [];
     const words = directives.flatMap(({ names, value }) => [...names, ...splitProxyList(value)]);
     return [
       {
+        ...classifyCaddyDirectives(directives),
         proxy: 'caddy-docker-proxy',
-        hosts: splitProxyList(addresses).flatMap((one) => one.replace(/^https?:\/\/|:\d+$/g, '') || []),
+        hosts: parseCaddyHosts(addresses),
         paths: findDirectives('reverse_proxy', 'handle', 'handle_path', 'route').flatMap(
           ({ value }) => /^\/[^\s*]*/.exec(value)?.[0] ?? [],
         ),
@@ -107,4 +120,48 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
       },
     ];
   });
+}
+
+/** Finds the directives of a site that do more than route, apart from its guards and rewrites. */
+function classifyCaddyDirectives(
+  directives: readonly { readonly names: readonly string[]; readonly value: string }[],
+): Pick<DeclaredRoute, 'limits' | 'extras'> {
+  // The names below the first such directive are its arguments, such as a header or a user.
+  const others = new Set(
+    directives.flatMap(({ names }) => names.slice(1).find((one) => !CADDY_ROUTING.test(one)) ?? []),
+  );
+  const targets = directives.filter(({ names }) => names.at(-1) === 'reverse_proxy');
+  const isOwnContainer = targets.every(({ value }) => /^(\/\S*\*\s+)?"?\{\{\s*upstreams[^{}]*\}\}"?$/.test(value));
+  if (targets.length > 1 || !isOwnContainer) others.add('reverse_proxy');
+  const unguarded = [...others].filter((name) => !Object.hasOwn(CADDY_GUARDS, name));
+  const describe = (name: string): string => `Caddy's ${name}`;
+  return withoutEmptyLists({
+    limits: unguarded.filter((name) => !CADDY_EXTRAS.test(name)).map(describe),
+    extras: unguarded.filter((name) => CADDY_EXTRAS.test(name)).map(describe),
+  });
+}
+
+/**
+ * Lists the hosts of the sites in a service's labels that may keep visitors from a part of another service's site,
+ * because caddy-docker-proxy merges the sites of one host.
+ */
+export function listClosingCaddySites(service: Tree): readonly (readonly string[])[] {
+  const labels = labelsOfAll([service]);
+  return labels.flatMap(([site, addresses]) => {
+    if (!/^caddy(_\d+)?$/.test(site) || addresses === '' || addresses.startsWith('(')) return [];
+    const directives = labels.filter(([name]) => name.startsWith(`${site}.`)).map(([name]) => splitCaddyLabel(name));
+    const closes = directives.some((names) => {
+      const directive = names.slice(1).find((name) => !CADDY_ROUTING.test(name));
+      return names.includes('import') || (directive !== undefined && !CADDY_EXTRAS.test(directive));
+    });
+    return closes ? [parseCaddyHosts(addresses)] : [];
+  });
+}
+
+function splitCaddyLabel(name: string): readonly string[] {
+  return name.split('.').map((one) => one.replace(/^\d+_|_\d+$/g, ''));
+}
+
+function parseCaddyHosts(addresses: string): readonly string[] {
+  return splitProxyList(addresses).flatMap((one) => one.replace(/^https?:\/\/|:\d+$/g, '') || []);
 }

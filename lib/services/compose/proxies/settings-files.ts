@@ -1,20 +1,22 @@
 import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
-import { findBindMounts } from '../mounts/binds.ts';
+import { type BindMount, findBindMounts, parseMountEntry } from '../mounts/binds.ts';
 import { readBuildEvidence } from '../mounts/evidence/built.ts';
 import { createPathOrigin, locateMountSource } from '../mounts/paths.ts';
+import { listPublicPorts } from '../ports.ts';
 import type { ProxyFiles } from '../results.ts';
 import type { Translation } from '../translation.ts';
-import { fieldAt, itemsOf, servicesOfTree, textOf } from '../values/tree.ts';
+import { fieldAt, itemsOf, servicesOfTree, type Tree, textOf } from '../values/tree.ts';
 
 const MAY_BE_PROXY = /traefik|caddy|frankenphp|nginx|openresty/i;
-const SETTINGS = /\.(ya?ml|toml|conf|template)$|caddyfile/i;
+/** nginx-proxy names the files in `vhost.d` after their hosts. */
+const SETTINGS = /\.(ya?ml|toml|conf|template)$|caddyfile[^/]*$|\/vhost\.d\/[^/]+$/i;
 /** Limits the search for a proxy's settings, because a mount can be a whole disk. */
 const SEARCH_LIMITS = { paths: 200, bytes: 256 * 1024 } as const;
 
 /**
  * Reads the configuration files that reverse proxies mount or are built with. They are only used for advice, so
- * unreadable files are skipped.
+ * unreadable files are no mistake, and are only listed.
  */
 export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
   async gather(tree, files, { builds }) {
@@ -22,7 +24,8 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
     const binds = findBindMounts(tree, origin).filter(({ source }) => source.where !== 'machine');
     const built = await readBuildEvidence(builds, [...(builds?.keys() ?? [])], files);
     const found = new Map<string, ProxyFiles>();
-    for (const [name, { fields }] of servicesOfTree(tree)) {
+    for (const [name, service] of servicesOfTree(tree)) {
+      const { fields } = service;
       const evidence = built.get(name);
       const builtImage = evidence?.image;
       const image = builtImage?.base ?? textOf(fields.get('image')) ?? '';
@@ -43,32 +46,82 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
         /^(\S*\/)?(traefik|caddy)( |$)/.test(builtImage?.command ?? '') ||
         targets.some((target) => /^\/etc\/(traefik|caddy)\b/.test(target));
       const inline = typed('content').map((text, index) => [`config ${index}`, text] as const);
-      found.set(name, {
-        image,
-        texts: new Map(isProxy ? [...inline, ...(await readSettingsFiles(paths, files))] : []),
-      });
+      const publicPorts = listPublicPorts(service).map(({ target }) => target);
+      if (!isProxy) {
+        found.set(name, { image, texts: new Map(), publicPorts });
+        continue;
+      }
+      const { texts, skipped } = await readSettingsFiles(paths, files);
+      const isConfigRead = (key: string): boolean => {
+        const file = textOf(fieldAt(tree, 'configs', key, 'file'));
+        if (file === undefined) return fieldAt(tree, 'configs', key, 'content') !== undefined;
+        return texts.has(locateMountSource(file, origin).path);
+      };
+      const unread = [...listUnreadMounts(service, mounted, skipped), ...listUnreadObjects(service, isConfigRead)];
+      found.set(name, { image, texts: new Map([...inline, ...texts]), unread, publicPorts });
     }
     return found;
   },
   translate: (_tree, _project, proxyFiles) => ({ results: { proxyFiles } }),
 };
 
+/** Lists the container paths of a service's volumes, of its folders on the server, and of mounted `skipped` files. */
+function listUnreadMounts(service: Tree, mounted: readonly BindMount[], skipped: readonly string[]): readonly string[] {
+  return itemsOf(fieldAt(service, 'volumes')).flatMap((entry) => {
+    const { target } = parseMountEntry(entry);
+    const source = mounted.find((mount) => mount.entry === entry)?.source.path;
+    if (source === undefined) return [target];
+    return skipped
+      .filter((path) => `${path}/`.startsWith(`${source}/`))
+      .map((path) => target + path.slice(source.length));
+  });
+}
+
+/** Lists the container paths of a service's secrets, which are never read, and of its configs that were not read. */
+function listUnreadObjects(service: Tree, isConfigRead: (key: string) => boolean): readonly string[] {
+  const keyOf = (entry: Tree): string => textOf(fieldAt(entry, 'source') ?? entry) ?? '';
+  const locate = (entry: Tree, folder: string): string =>
+    posix.resolve(folder, textOf(fieldAt(entry, 'target')) ?? keyOf(entry));
+  const configs = itemsOf(fieldAt(service, 'configs')).filter((entry) => !isConfigRead(keyOf(entry)));
+  return [
+    ...configs.map((entry) => locate(entry, '/')),
+    ...itemsOf(fieldAt(service, 'secrets')).map((entry) => locate(entry, '/run/secrets')),
+  ];
+}
+
+/** @returns the texts by their paths, and the paths of the files and folders that were not read, or only in part */
 async function readSettingsFiles(
   startPaths: readonly string[],
   { inspect, read }: LocalFiles,
-): Promise<Map<string, string>> {
+): Promise<{ readonly texts: ReadonlyMap<string, string>; readonly skipped: readonly string[] }> {
   const texts = new Map<string, string>();
+  const skipped: string[] = [];
   // The loop below also visits the paths that it adds to this set, and so descends into folders.
   const paths = new Set(startPaths);
   for (const path of paths) {
     const entry = await inspect(path);
-    if (entry?.kind === 'file' && entry.bytes <= SEARCH_LIMITS.bytes && SETTINGS.test(posix.basename(path))) {
+    if (entry?.kind === 'file' && entry.bytes <= SEARCH_LIMITS.bytes && SETTINGS.test(path)) {
       // An unreadable file is skipped here, because `translateMounts` already reports it to the user.
       const content = await read(path).catch(() => undefined);
       if (content !== undefined) texts.set(path, Buffer.from(content).toString('utf8'));
     }
     const inner = (entry?.names ?? []).filter((name) => !name.startsWith('.') && name !== 'node_modules');
-    for (const name of inner.slice(0, Math.max(0, SEARCH_LIMITS.paths - paths.size))) paths.add(`${path}/${name}`);
+    const room = Math.max(0, SEARCH_LIMITS.paths - paths.size);
+    const isRead = entry?.names === undefined ? texts.has(path) : inner.length <= room;
+    if (!isRead) skipped.push(path);
+    for (const name of inner.slice(0, room)) paths.add(`${path}/${name}`);
   }
-  return texts;
+  return { texts, skipped };
+}
+
+/**
+ * Finds a mount that was not read, and that may hold a proxy's settings.
+ * @param places the files and folders in the container from which the proxy reads settings
+ */
+export function findUnreadSettings({ unread = [] }: ProxyFiles, places: readonly string[]): string | undefined {
+  const isBelow = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
+  const mayBeSettings = (path: string): boolean => !/\.(pem|crt|key|json|log|md)$/.test(path);
+  return unread.find((path) =>
+    places.some((place) => isBelow(place, path) || (isBelow(path, place) && mayBeSettings(path))),
+  );
 }

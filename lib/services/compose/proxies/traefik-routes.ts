@@ -1,4 +1,4 @@
-import { type DeclaredRoute, type ProxySettings, parseProxyPort, splitProxyList } from './route.ts';
+import { type DeclaredRoute, type ProxySettings, parseProxyPort, splitProxyList, withoutEmptyLists } from './route.ts';
 
 /**
  * The kinds of Traefik's middlewares that restrict access. Source:
@@ -13,6 +13,10 @@ const GUARDS: ReadonlyMap<string, string> = new Map([
   ['plugin', 'the plugin of'],
 ]);
 const REWRITES = /^(stripprefix|replacepath|addprefix)/;
+/** The kinds of middlewares that change answers or add headers, and that a service can do without. */
+const EXTRAS = /^(headers|redirectregex|errors)$/;
+/** The kinds of middlewares that visitors don't miss behind the load balancer. */
+const DISPENSABLE = /^(redirectscheme|compress|retry|chain|contenttype|buffering)$/;
 
 /**
  * Reads the labels for Traefik. Source: https://doc.traefik.io/traefik/routing/providers/docker/
@@ -29,7 +33,7 @@ export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettin
     if (service.endsWith('@internal')) return [];
     const server = (name: string) =>
       labels.get(`traefik.http.services.${service.replace(/@.*/, '')}.loadbalancer.server.${name}`);
-    const { hosts, paths, guards } = readRule(field('rule') ?? '');
+    const { hosts, paths, guards, limits } = readRule(field('rule') ?? '');
     const used = classifyMiddlewares(field('middlewares'), everywhere);
     const protocol = server('scheme') === 'https' ? 'https' : 'http';
     const destination = { hosts, paths, port: parseProxyPort(server('port')), protocol };
@@ -39,6 +43,11 @@ export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettin
         ...destination,
         guards: [...guards, ...used.guards, ...describeClientCertificates(field('tls.options'), everywhere)],
         rewrites: used.rewrites,
+        ...withoutEmptyLists({
+          limits: [...limits, ...used.limits],
+          extras: used.extras,
+          entryPoints: splitProxyList(field('entrypoints')?.toLowerCase()),
+        }),
       },
     ];
   };
@@ -54,29 +63,51 @@ export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettin
 }
 
 /**
- * Finds which Traefik middlewares in a list restrict access (`guards`) or change the path (`rewrites`), including those
- * in chains.
+ * Finds which Traefik middlewares in a list restrict access, change the path or do anything else that visitors would
+ * miss, including those in chains.
  */
-export function classifyMiddlewares(
-  list: string | undefined,
-  labels: ProxySettings,
-): Pick<DeclaredRoute, 'guards' | 'rewrites'> {
-  const guards: string[] = [];
-  const rewrites: string[] = [];
+export function classifyMiddlewares(list: string | undefined, labels: ProxySettings): MiddlewareEffects {
+  const effects: MiddlewareEffects = { guards: [], rewrites: [], limits: [], extras: [] };
   // The loop below also visits the middlewares that it adds to this set, and so follows Traefik's chains.
   const names = new Set(splitProxyList(list));
   for (const name of names) {
     const prefix = `traefik.http.middlewares.${name.toLowerCase().replace(/@(docker|swarm)$/, '')}.`;
     const [kind] = namesBelow(labels, prefix);
-    const guard = kind === undefined ? 'any password or IP list of' : GUARDS.get(kind);
-    if (guard !== undefined) guards.push(`${guard} the middleware ${name}`);
-    if (REWRITES.test(kind ?? '')) rewrites.push(`the middleware ${name}`);
+    const effect = chooseEffect(kind);
+    const what = kind === undefined ? 'any password or IP list of' : GUARDS.get(kind);
+    if (effect !== undefined) effects[effect].push(`${what ?? ''} the middleware ${name}`.trimStart());
     const [provider = ''] = /@.*/.exec(name) ?? [];
     for (const inner of splitProxyList(labels.get(`${prefix}chain.middlewares`))) {
       names.add(inner.includes('@') || provider !== '@file' ? inner : `${inner}${provider}`);
     }
   }
-  return { guards, rewrites };
+  return effects;
+}
+
+type MiddlewareEffects = Record<'guards' | 'rewrites' | 'limits' | 'extras', string[]>;
+
+/** @param kind `undefined` for a middleware whose definition was not found */
+function chooseEffect(kind: string | undefined): keyof MiddlewareEffects | undefined {
+  if (kind === undefined || GUARDS.has(kind)) return 'guards';
+  if (DISPENSABLE.test(kind)) return undefined;
+  if (REWRITES.test(kind)) return 'rewrites';
+  return EXTRAS.test(kind) ? 'extras' : 'limits';
+}
+
+/**
+ * Lists the hosts of the routers that may keep visitors from a part of another router's site. Such a router has a
+ * guard, or sends a path to nowhere. Traefik's dashboard doesn't count, because its guard protects nothing else.
+ * @param labels the routers, which may be of any service or file
+ * @returns the hosts of each router. The list of a router for every host is empty.
+ */
+export function listClosingRouters(labels: ProxySettings, everywhere: ProxySettings): readonly (readonly string[])[] {
+  return namesBelow(labels, 'traefik.http.routers.').flatMap((router) => {
+    const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`) ?? '';
+    if (/^(api|dashboard|ping|prometheus)@internal$/.test(field('service'))) return [];
+    const { hosts, paths } = readRule(field('rule'));
+    const isGuarded = classifyMiddlewares(field('middlewares'), everywhere).guards.length > 0;
+    return isGuarded || (field('service') === 'noop@internal' && paths.length > 0) ? [hosts] : [];
+  });
 }
 
 /**
@@ -99,7 +130,7 @@ function namesBelow(labels: ProxySettings, prefix: string): readonly string[] {
  * Reads the rule of a Traefik router. Each condition that Everswarm's labels can't express counts as an access
  * restriction (guard). Its values are never printed, because they may be secret.
  */
-function readRule(rule: string): Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards'> {
+function readRule(rule: string): Required<Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards' | 'limits'>> {
   const hosts: string[] = [];
   const paths: string[] = [];
   const guards: string[] = [];
@@ -113,7 +144,20 @@ function readRule(rule: string): Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards
     else if (/^Path(Prefix)?$/i.test(name)) paths.push(...values);
     else if (name !== 'HostRegexp') guards.push(`the condition ${name}`);
   }
-  return { hosts, paths, guards };
+  const limits = [
+    ...(/\bPath\(/i.test(bare) ? ['the limit to its exact path'] : []),
+    ...(isEachPathForEachHost(bare) ? [] : ['the pairs of hosts and paths in its rule']),
+  ];
+  return { hosts, paths, guards, limits };
+}
+
+/** Whether a rule means "one of these hosts, and one of these paths", which is all that Everswarm's labels can say. */
+function isEachPathForEachHost(rule: string): boolean {
+  const shape = rule
+    .replace(/\s/g, '')
+    .replace(/\b(Host|Path)\w{0,9}\([\d,]*\)/gi, (_, kind: string) => kind.charAt(0).toUpperCase());
+  if (!shape.includes('H') || !shape.includes('P')) return true;
+  return !shape.replace(/\(([HP])(\|\|\1)*\)/g, '$1').includes('||');
 }
 
 /** Reads a route of Traefik 1, which has rules such as `Host:a.example.com,b.example.com;PathPrefixStrip:/api`. */
@@ -131,6 +175,17 @@ function readVersion1Route(labels: ProxySettings, prefix: string): DeclaredRoute
       ...(has('auth') ? ['the password of frontend.auth'] : []),
       ...(has('whitelist') ? ['the IP list of frontend.whiteList'] : []),
     ],
-    rewrites: parts.flatMap(([key = '']) => (/^Path(Prefix)?Strip$/i.test(key) ? [key] : [])),
+    rewrites: parts.flatMap(([key = '']) =>
+      /^(Path(Prefix)?Strip|AddPrefix|ReplacePath\w*)$/i.test(key) ? [key] : [],
+    ),
+    ...withoutEmptyLists({
+      limits: [
+        ...parts.flatMap(([key = '']) =>
+          /^(Path|Method|Headers\w*|Query)$/i.test(key) ? [`the condition ${key}`] : [],
+        ),
+        ...(has('ratelimit') ? ['the limit of frontend.rateLimit'] : []),
+      ],
+      extras: ['headers', 'redirect.regex'].flatMap((name) => (has(name) ? [`frontend.${name}`] : [])),
+    }),
   };
 }

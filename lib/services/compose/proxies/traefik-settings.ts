@@ -1,5 +1,6 @@
 import { SpecError } from '../../../spec/error.ts';
 import { readCompose } from '../read/read-compose.ts';
+import type { ProxyFiles } from '../results.ts';
 import { fieldAt, type Tree, textsOf } from '../values/tree.ts';
 import { type ProxySettings, splitProxyList } from './route.ts';
 import { readProxySettings } from './routes.ts';
@@ -12,19 +13,23 @@ type Setting = readonly [name: string, value: string];
  */
 export function readTraefikSettings(service: Tree, texts: ReadonlyMap<string, string>): ProxySettings {
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
-  const options = [...line.matchAll(/--([\w.[\]-]+)(?:=(\S*))?/g)].map(
+  const options = [...line.matchAll(/--([\w.[\]-]+)(?:(?:=| +(?=[^\s-]))(\S*))?/g)].map(
     ([, name = '', value = '']): Setting => [name, value.replace(/["']/g, '')],
   );
   const variables = [...readProxySettings(fieldAt(service, 'environment'))].flatMap(([name, value]): Setting[] =>
     name.startsWith('traefik_') ? [[name.split('_').slice(1).join('.'), value]] : [],
   );
-  const inFiles = [...texts].flatMap(([path, text]) =>
-    /^\s*\[[\w.-]+\]/m.test(text) ? parseTomlSettings(text) : parseYamlSettings(path, text),
-  );
+  const inFiles = [...texts].flatMap(([path, text]) => parseTraefikFile(path, text) ?? []);
   return new Map([...options, ...variables, ...inFiles].map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function parseYamlSettings(path: string, text: string): readonly Setting[] {
+/** Reads one file of Traefik's settings. Returns `undefined` if the file is not understood. */
+export function parseTraefikFile(path: string, text: string): readonly Setting[] | undefined {
+  if (!/^\s*\[[\w.-]+\]/m.test(text)) return parseYamlSettings(path, text);
+  return parseTomlSettings(text);
+}
+
+function parseYamlSettings(path: string, text: string): readonly Setting[] | undefined {
   const flatten = (tree: Tree, name: string): readonly Setting[] => {
     if (tree.kind !== 'fields' || tree.fields.size === 0) return [[name.slice(1), textsOf(tree).join(',')]];
     return [...tree.fields].flatMap(([key, value]) => flatten(value, `${name}.${key}`));
@@ -33,7 +38,7 @@ function parseYamlSettings(path: string, text: string): readonly Setting[] {
     // Traefik's `{{…}}` templates are not valid YAML, so they are removed first.
     return flatten(readCompose(text.replace(/\{\{[^{}\n]*\}\}/g, ''), path), '');
   } catch (error) {
-    if (error instanceof SpecError) return [];
+    if (error instanceof SpecError) return undefined;
     throw error;
   }
 }
@@ -59,4 +64,27 @@ function parseTomlSettings(text: string): readonly Setting[] {
 export function isTraefikSettingOn(settings: ProxySettings, part: string): boolean {
   const isSet = [...settings.keys()].some((name) => name === part || name.startsWith(`${part}.`));
   return isSet && settings.get(part)?.toLowerCase() !== 'false';
+}
+
+/** Lists the entry points whose port Compose doesn't open to the internet, although it opens others. */
+export function listPrivateEntryPoints(settings: ProxySettings, { publicPorts = [] }: ProxyFiles): readonly string[] {
+  const open = publicPorts.length === 0 ? [80, 443] : publicPorts;
+  return [...settings].flatMap(([name, address]) => {
+    const entryPoint = /^entrypoints\.([^.]+)\.address$/.exec(name)?.[1];
+    const port = Number(/^(?:0\.0\.0\.0|\[::\])?:(\d+)/.exec(address)?.[1]);
+    return entryPoint === undefined || open.includes(port) ? [] : [entryPoint];
+  });
+}
+
+/** Turns the routers in Traefik's files into labels. A middleware without a provider is one of those files. */
+export function toRouterLabels(settings: ProxySettings): ProxySettings {
+  const withProvider = (middleware: string): string => (middleware.includes('@') ? middleware : `${middleware}@file`);
+  return new Map(
+    [...settings]
+      .filter(([name]) => name.startsWith('http.routers.'))
+      .map(([name, value]) => [
+        `traefik.${name}`,
+        name.endsWith('.middlewares') ? splitProxyList(value).map(withProvider).join() : value,
+      ]),
+  );
 }

@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { withAddress, withName } from '../../../../lib/cli/init/compose-file.ts';
-import { deriveServiceFacts, isPortReachable } from '../../../../lib/services/commands/init/service-facts.ts';
 import { readCompose } from '../../../../lib/services/compose/read/read-compose.ts';
+import { deriveServiceFacts, isPortReachable } from '../../../../lib/services/compose/visitors/service-facts.ts';
 import { sampled } from '../../../support/sample.ts';
 
 const servicesIn = (text: string) => deriveServiceFacts(readCompose(text, 'compose.yaml'));

@@ -12,12 +12,6 @@ import { configOf, problemsOf, webOf } from './reading.ts';
 const fileWith = (fields: string) => `services: { web: { image: nginx, ${fields} } }\n`;
 const notesOf = async (fields: string) => (await bundleOf(fileWith(fields))).notes;
 
-it("a public service's port gets a note only if its URL doesn't serve that port", async () => {
-  const labels = 'deploy: { labels: { everswarm.host: a.org, everswarm.port: 3000 } }';
-  assert.match((await notesOf(`ports: ["3000:3000", "222:22"], ${labels}`)).join(), /doesn't serve port 222, /);
-  assert.deepEqual(await notesOf('ports: ["3000:3000"], deploy: { labels: { everswarm.host: a.org } }'), []);
-});
-
 describe('a port for the loopback', () => {
   it('is left out in each of its forms', async () => {
     const forms = ['127.0.0.1:5432:5432', '127.0.0.2::53/udp', '[::1]:1-3:1-3', '::1:6000:6000'].map(

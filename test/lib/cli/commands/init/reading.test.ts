@@ -106,19 +106,6 @@ describe('init reads the project as deploy does', () => {
     assert.match((await init('--yes')).said, /Nothing is public, because the port of shop needs the variable PORT/);
   });
 
-  it("takes the port from Traefik's labels, and names the routes that get no address", async () => {
-    const routed = (name: string, rule: string) =>
-      `  ${name}:\n    labels:\n      traefik.http.routers.${name}.rule: ${rule}\n` +
-      `      traefik.http.services.${name}.loadbalancer.server.port: 3000\n`;
-    const text = `services:\n${routed('api', 'PathPrefix(`/api`)')}${routed('shop', 'Host(`a.org`)')}`;
-    const { init, read } = await project({ 'compose.yaml': text });
-    assert.match((await init('--yes')).said, /shop with its port 3000.*routes to api get no address/s);
-    assert.equal(
-      read('compose.yaml'),
-      `x-everswarm: { stack: myshop, env_file: compose }\n${text}${LABEL}        everswarm.port: "3000"\n`,
-    );
-  });
-
   it('makes nothing public in doubt, but prints the lines, or asks', async () => {
     const tie = 'name: a\nservices:\n  vote:\n    ports: ["8080:80"]\n  result:\n    ports: ["8081:80"]\n';
     const quiet = await project({ 'compose.yaml': tie });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { chooseEntryService } from '../../../../../lib/services/commands/init/choose-service.ts';
-import { readServiceFacts } from '../../../../../lib/services/commands/init/service-facts.ts';
-import { findWebPorts } from '../../../../../lib/services/commands/init/web-port.ts';
+import { readServiceFacts } from '../../../../../lib/services/commands/init/read-services.ts';
 import { inspectByReading } from '../../../../../lib/services/compose/local-files.ts';
 import { createComposeProblems } from '../../../../../lib/services/compose/problems.ts';
 import { readCompose } from '../../../../../lib/services/compose/read/read-compose.ts';
+import { findWebPorts } from '../../../../../lib/services/compose/visitors/web-port.ts';
 
 /** @returns `web:80`, or the doubt. The order of the services must not matter. */
 async function chosen(services: readonly string[], config?: string): Promise<string> {
@@ -139,7 +139,7 @@ describe('nothing is public', () => {
       traefik('--entrypoints.web.http.middlewares=in@file'),
       routed('shop', 80),
     ],
-    ['if only a path was', /only at \/hook/, traefik(), routed('shop', 80, 'Path(`/hook`)')],
+    ['if only a path was', /would lose the limit to its exact path/, traefik(), routed('shop', 80, 'Path(`/hook`)')],
   ] as const) {
     it(what, async () => assert.match(await chosen(services), expected));
   }

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { socketOf } from '../../compose/proxies/recognise.ts';
-import { fieldAt, textsOf } from '../../compose/values/tree.ts';
 import { joinDatabasePatterns } from '../../docker/programs.ts';
+import { socketOf } from '../proxies/recognise.ts';
+import { fieldAt, textsOf } from '../values/tree.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
 /** Builds a pattern that finds one of the names as a whole word: `dns` in `my-dns_1`, but not in `dnsimple`. */
@@ -97,6 +97,16 @@ export const APPLICATION_NAMES = createWordPattern(
 const SIDE_SERVICE_NAMES = createWordPattern(`
   admin dashboard console manager panel monitor docs? swagger storybook debug dev test mock worker agent internal
   auth keycloak sso vite webpack assets? ws websockets? streaming mail smtp`);
+
+/** The names of side services that only a project's own people use. A mail server or a login service is not one. */
+const TEAM_SERVICE_NAMES = createWordPattern(
+  'admin dashboard console manager panel monitor swagger storybook debug dev test mock internal vite webpack',
+);
+
+/** Whether a service is meant for other services or for the project's own people, and not for the internet. */
+export function isInternalService(service: ServiceFacts): boolean {
+  return findPrivateKind(service) !== undefined || TEAM_SERVICE_NAMES.test(service.name);
+}
 
 export function isSideService(service: ServiceFacts): boolean {
   return SIDE_SERVICE_NAMES.test(service.name) || SIDE_SERVICE_NAMES.test(parseProgramName(service));

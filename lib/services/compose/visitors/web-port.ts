@@ -1,9 +1,12 @@
-import { fieldAt, textsOf } from '../../compose/values/tree.ts';
 import { DATABASE_PORTS } from '../../docker/programs.ts';
+import { fieldAt, textsOf } from '../values/tree.ts';
+import { isProxyService } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
 const WEB_PORTS = [80, 8080, 3000, 8000, 5000, 4000, 4200, 5173, 8081, 8888];
 const TLS_PORTS = [443, 4443, 8443, 9443];
+/** The usual ports of VNC, of debuggers, and of tools that reload a page in the browser. */
+export const DEBUG_PORTS = [5900, 9229, 9230, 5005, 2345, 9003, 35729, 24678];
 /**
  * Ports at which a service is assumed not to speak HTTP: the usual ports of FTP, SSH, mail, LDAP, databases, queues,
  * VNC, debuggers, gRPC, VPNs and games.
@@ -11,10 +14,13 @@ const TLS_PORTS = [443, 4443, 8443, 9443];
 const NON_HTTP_PORTS = [
   ...[21, 22, 2222, 25, 110, 143, 465, 587, 993, 995, 1025, 389, 636, 445],
   ...DATABASE_PORTS,
-  ...[5900, 9229, 9230, 35729, 50051, 500, 1194, 4500, 51820, 25565, 27015],
+  ...DEBUG_PORTS,
+  ...[8883, 50051, 500, 1194, 4500, 51820, 25565, 27015],
 ];
 
 export const isUsualWebPort = (port: number): boolean => WEB_PORTS.includes(port);
+
+export const maySpeakHttp = (port: number): boolean => ![...TLS_PORTS, ...NON_HTTP_PORTS].includes(port);
 
 export function speaksTls({ ports }: ServiceFacts): boolean {
   return ports.some(({ target, outside, reach }) => reach === 'open' && (target === 443 || outside === 443));
@@ -36,7 +42,7 @@ export function findWebPorts(service: ServiceFacts): readonly number[] {
   const check = textsOf(fieldAt(tree, 'healthcheck', 'test')).join(' ');
   const checked = Number(/http:\/\/(?:localhost|127\.0\.0\.1):(\d+)/.exec(check)?.[1]);
   const udp = ports.filter(({ protocol }) => protocol !== 'tcp').map(({ target }) => target);
-  const isOther = (port: number) => [TLS_PORTS, NON_HTTP_PORTS, udp].some((some) => some.includes(port));
+  const isOther = (port: number) => !maySpeakHttp(port) || udp.includes(port);
   let candidates = ports.filter(({ target, outside }) => outside !== 443 && (target === checked || !isOther(target)));
   // If the service publishes any port to the outside, only its published ports remain candidates for the URL, because
   // its other ports are not meant for visitors.
@@ -58,4 +64,34 @@ export function findWebPorts(service: ServiceFacts): readonly number[] {
   return [...new Set(candidates.map(({ target }) => target))];
 }
 
-export const servesRootPath = (paths: readonly string[]): boolean => paths.length === 0 || paths.includes('/');
+const servesRootPath = (paths: readonly string[]): boolean => paths.length === 0 || paths.includes('/');
+
+const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\s+"?https:|scheme https|redirections/i;
+
+const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
+
+/**
+ * Whether a service may answer plain HTTP only with a redirect to HTTPS, which never ends behind the load balancer.
+ * Caddy redirects by default.
+ */
+export function onlyRedirects(service: ServiceFacts): boolean {
+  const { ports, settings, proxy, tree } = service;
+  if (proxy?.certificates !== undefined && !proxy.certificates.isHelper) return true;
+  if (!speaksTls(service)) return false;
+  if (REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'))) return true;
+  const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
+  return hasHttp3 || findWebPorts(service).length === 0 || (isProxyService(service) && !SERVES_HTTP.test(settings));
+}
+
+/**
+ * Finds the services that a proxy forwards requests to, by searching the proxy's configuration files for `name:port`.
+ */
+export function findUpstreams(
+  { settings }: ServiceFacts,
+  services: readonly ServiceFacts[],
+): readonly { service: ServiceFacts; port: number }[] {
+  return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
+    const service = services.find(({ name }) => name === host);
+    return service === undefined ? [] : [{ service, port: Number(port) }];
+  });
+}

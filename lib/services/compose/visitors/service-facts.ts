@@ -1,20 +1,15 @@
 import { HOST_LABELS } from '../../../base/names.ts';
-import { readBuilds } from '../../compose/build/read-builds.ts';
-import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
-import type { LocalFiles } from '../../compose/local-files.ts';
-import { labelPublishes } from '../../compose/loopback-ports.ts';
-import { readBuildEvidence } from '../../compose/mounts/evidence/built.ts';
-import { findKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { readNeeds } from '../../compose/order/needs.ts';
-import { LOOPBACK, parsePortEntry, splitAddress } from '../../compose/ports.ts';
-import { listProxyMembers } from '../../compose/proxies/proxies.ts';
-import type { OwnProxy } from '../../compose/proxies/recognise.ts';
-import type { ProxyRoute } from '../../compose/proxies/route.ts';
-import { proxyFiles } from '../../compose/proxies/settings-files.ts';
-import type { ProxyFiles } from '../../compose/results.ts';
-import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../../compose/values/tree.ts';
+import { addressLabelsOf } from '../checks/address-labels.ts';
+import { labelPublishes } from '../loopback-ports.ts';
+import { readNeeds } from '../order/needs.ts';
+import { LOOPBACK, parsePortEntry, splitAddress } from '../ports.ts';
+import { listProxyMembers } from '../proxies/members.ts';
+import type { OwnProxy } from '../proxies/recognise.ts';
+import type { ProxyRoute } from '../proxies/route.ts';
+import type { ProxyFiles } from '../results.ts';
+import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 
-/** The few facts that `init` needs about a service. The service need not be fit for a deployment. */
+/** The facts that show whether a service is meant for visitors. The service need not be fit for a deployment. */
 export interface ServiceFacts {
   readonly name: string;
   /**
@@ -46,6 +41,8 @@ export interface ServiceFacts {
   readonly hasOtherPorts: boolean;
   /** What kind of proxy the service is; `undefined` if it is no known proxy. */
   readonly proxy: OwnProxy | undefined;
+  /** The service's configuration files, if it is a proxy. */
+  readonly files: ProxyFiles | undefined;
   /** The text of a proxy's configuration files, without comments. It is empty if only the image has those files. */
   readonly settings: string;
   /**
@@ -69,20 +66,6 @@ export interface ComposePort {
   readonly reach: 'open' | 'local' | 'exposed';
 }
 
-/** Reads the facts about all services, including the configuration files of the project's proxies. */
-export async function readServiceFacts(project: TreeFields, files: LocalFiles): Promise<readonly ServiceFacts[]> {
-  const services = deriveServiceFacts(project, await proxyFiles.gather?.(project, files, {}, ''));
-  const { builds } = readBuilds.translate(project, { ...files, stack: '', results: {} }, undefined).results ?? {};
-  const built = await readBuildEvidence(builds, [...(builds?.keys() ?? [])], files);
-  return services.map((service) => {
-    const image = built.get(service.name)?.image;
-    return {
-      ...service,
-      isBuiltWithoutVolume: image?.volumes.length === 0 && findKnownImage(image.base) === undefined,
-    };
-  });
-}
-
 /** Whether the load balancer reaches this port once the service has a URL. */
 export function isPortReachable({ published, loopback, tree }: ServiceFacts, port: number): boolean {
   return published.includes(port) || loopback.includes(port) || labelPublishes(tree, port);
@@ -96,7 +79,7 @@ export function deriveServiceFacts(
   project: TreeFields,
   filesOfProxies: ReadonlyMap<string, ProxyFiles> = new Map(),
 ): readonly ServiceFacts[] {
-  return listProxyMembers(project, filesOfProxies).map(({ name, service: tree, own: proxy, routes }) => {
+  return listProxyMembers(project, filesOfProxies).map(({ name, tree, proxy, routes }) => {
     const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
     const portEntries = entries.flatMap(parseSinglePort);
     const ports = [
@@ -113,6 +96,7 @@ export function deriveServiceFacts(
         .filter(isLoopback)
         .flatMap(parseSinglePort)
         .flatMap(({ protocol, target }) => (protocol === 'tcp' ? [target] : [])),
+      files: filesOfProxies.get(name),
       settings: [...(filesOfProxies.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
       isBuilt: tree.fields.has('build'),

@@ -1,0 +1,192 @@
+import { shortList } from '../../../base/text/few.ts';
+import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
+import { chooseHosts, type HostAnswers, isCoveredByDomain } from '../../../services/commands/init/choose-hosts.ts';
+import { spellHosts } from '../../../services/commands/init/host-variables.ts';
+import { describeBypass, explainKeptProxy, listPlannedAddresses } from '../../../services/commands/init/proxy-notes.ts';
+import { writeHostLabelLines } from '../../../services/compose/visitors/address-lines.ts';
+import { isLabelPath, type ProposedAddress } from '../../../services/compose/visitors/proposed-address.ts';
+import type { ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
+import { findWebPorts } from '../../../services/compose/visitors/web-port.ts';
+import { CliError } from '../../cli-error.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { linesToAdd, type NewAddress } from '../../init/compose-file.ts';
+import { declaredHosts, parseDomain } from './address-questions.ts';
+import { findDeclaringComposeFile } from './compose-change.ts';
+import type { ComposeProject } from './compose-project.ts';
+import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
+import type { InitAnswers, InterviewContext } from './questions.ts';
+
+export interface AddressOffer {
+  readonly domain: string | undefined;
+  /** The host name that the public service gets, unless the user chooses another name with `--host`. */
+  readonly host: string | undefined;
+  readonly hint: string | undefined;
+  /** Whether the cluster has a load balancer even if no service gets a URL. */
+  readonly hasIngress: boolean;
+  /** Whether a new Caddy serves the URL, with one host for one service. @default false */
+  readonly hasCaddy?: boolean;
+}
+
+/** Asks which services get URLs. There are no `addresses` if the user chose none, or a service has a URL already. */
+export async function askPublicServices(
+  ask: AskQuestion,
+  interview: InterviewContext,
+  offer: AddressOffer,
+): Promise<Pick<InitAnswers, 'addresses' | 'notes'>> {
+  const { options, compose } = interview;
+  const { services, deployed, choice } = compose;
+  const nothing = { addresses: [], notes: [] };
+  if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return nothing;
+  const answers = {
+    domain: offer.domain,
+    host: chooseHost(options.host, offer),
+    isHostTyped: options.host !== undefined,
+  };
+  const named = await askServices(ask, interview, { ...offer, host: answers.host });
+  if (named.length === 0 && options.service === undefined && choice.doubt !== undefined) {
+    return { ...nothing, notes: explainHowToPublish(interview, answers, offer.hasIngress) };
+  }
+  const [first, ...others] = named.filter(({ host }) => host === undefined);
+  if (first === undefined) return nothing;
+  const main = offer.hasCaddy ? undefined : findPlannedAddress(compose, first);
+  const port = await askPort(ask, interview, first);
+  const addresses =
+    main === undefined
+      ? [{ service: first, host: answers.host, port }]
+      : [first, ...others]
+          .flatMap((service) => findPlannedAddress(compose, service) ?? [])
+          .flatMap((address) => toNewAddress(address, chooseHosts(address, main, answers), compose) ?? [])
+          .map((address, index) => (index === 0 ? { ...address, port } : address));
+  const names = addresses.map(({ service }) => service.name);
+  return {
+    addresses,
+    notes: [...describeBypass(choice.plan, names, deployed), ...noteUncoveredHosts(addresses, offer)],
+  };
+}
+
+function findPlannedAddress({ choice }: ComposeProject, { name }: ServiceFacts): ProposedAddress | undefined {
+  return listPlannedAddresses(choice.plan).find(({ service }) => service.name === name);
+}
+
+function toNewAddress(
+  { service, path, port, protocol }: ProposedAddress,
+  hosts: readonly string[],
+  { hostSpellings }: ComposeProject,
+): NewAddress | undefined {
+  if (hosts.length === 0) return undefined;
+  return {
+    service,
+    host: hosts.join(),
+    hostLabel: spellHosts(hosts, hostSpellings),
+    path: isLabelPath(path) ? path : '',
+    port: port ?? findWebPorts(service)[0] ?? 80,
+    isHttps: protocol === 'https',
+  };
+}
+
+/** Several services can only be named if a proxy's routes say which requests each of them gets. */
+function askServices(
+  ask: AskQuestion,
+  { options, compose }: InterviewContext,
+  { domain, host, hint, hasCaddy }: AddressOffer,
+): Promise<readonly ServiceFacts[]> {
+  const { services, choice } = compose;
+  const routed = hasCaddy ? [] : listPlannedAddresses(choice.plan).map(({ service }) => service.name);
+  const offered = hasCaddy ? [] : (choice.offered ?? []).map(({ service }) => service.name);
+  const site = host === EVERY_HOST ? (domain ?? 'the load balancer') : host;
+  const proposal = offered.length > 0 ? offered.join() : choice.service?.name;
+  return ask<readonly ServiceFacts[]>({
+    flag: '--service',
+    flagValue: options.service,
+    label: 'Service',
+    text:
+      routed.length > 1
+        ? 'Which services get the URLs that your proxy gives them?'
+        : `Which service answers at ${site}?`,
+    hint: [choice.doubt && `There is no default: ${choice.doubt}.`, hint].filter(Boolean).join(' ') || undefined,
+    choices: [
+      ...services.map((candidate) => ({ lead: candidate.name, text: describeService(candidate) })),
+      ...(offered.length > 1 ? [{ lead: offered.join(), text: 'each with its hosts and its path' }] : []),
+      { lead: NONE, text: 'no address' },
+    ],
+    fallback: (choice.doubt === undefined ? proposal : undefined) ?? NONE,
+    read(answer) {
+      const names = [...new Set(answer.split(',').map((name) => name.trim()))];
+      const named = names.flatMap((name) => services.find((service) => service.name === name) ?? []);
+      const isAllowed = names.length === 1 || names.every((name) => routed.includes(name));
+      if ((named.length === names.length && isAllowed) || answer === NONE) return named;
+      const several = routed.length > 1 ? `, or several of ${routed.join()}` : '';
+      return new RefusedAnswer(`one of ${[...services.map(({ name }) => name), NONE].join(', ')}${several}`);
+    },
+  });
+}
+
+function askPort(ask: AskQuestion, { options, compose }: InterviewContext, service: ServiceFacts): Promise<number> {
+  const ports = [...service.published, ...service.inner];
+  const proposed = findPlannedAddress(compose, service)?.port;
+  return ask<number>({
+    flag: '--port',
+    flagValue: options.port ?? proposed?.toString() ?? (ports.length === 1 ? ports.join() : undefined),
+    label: 'Port',
+    text: `At which port does ${service.name} speak HTTP, inside its container?`,
+    fallback: `${findWebPorts(service)[0] ?? ports[0] ?? 80}`,
+    read(answer) {
+      const isPort = /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535;
+      return isPort ? Number(answer) : new RefusedAnswer('a port from 1 to 65535');
+    },
+  });
+}
+
+function noteUncoveredHosts(addresses: readonly NewAddress[], { domain }: AddressOffer): readonly string[] {
+  if (domain === undefined) return [];
+  const hosts = new Set(addresses.flatMap(({ host }) => host.split(',')));
+  const uncovered = [...hosts].filter((host) => host !== EVERY_HOST && !isCoveredByDomain(host, domain));
+  if (uncovered.length === 0) return [];
+  return [
+    `The certificate for ${domain} doesn't cover ${shortList(uncovered)}. ` +
+      'Add each further domain to `ingress.others` in swarm.yaml (`everswarm docs addresses`).',
+  ];
+}
+
+/** Explains how to give services URLs by hand, because `init` can't tell that they should be public. */
+function explainHowToPublish(
+  { compose, root }: InterviewContext,
+  answers: HostAnswers,
+  hasIngress: boolean,
+): readonly string[] {
+  const { service, doubt, plan, offered = [] } = compose.choice;
+  const planned = listPlannedAddresses(plan);
+  const main = offered[0] ?? planned[0];
+  const subject = service ?? main?.service;
+  const file = subject === undefined ? compose.path : findDeclaringComposeFile(subject, root);
+  const add = `add ${hasIngress ? '' : '`ingress: {}` to swarm.yaml, and '}this to ${file}:`;
+  const cause = `Nothing is public, because ${doubt}.`;
+  if (main === undefined || (service !== undefined && offered.length === 0)) {
+    const port = service && findWebPorts(service)[0];
+    const lines = linesToAdd({ host: answers.host, ...(service && { service }), ...(port && { port }) });
+    return [cause, [`To give ${service?.name ?? 'a service'} an address, ${add}`, ...lines].join('\n')];
+  }
+  const withChosenHosts = (address: ProposedAddress): ProposedAddress =>
+    answers.domain === undefined ? address : { ...address, hosts: chooseHosts(address, main, answers) };
+  const names = shortList(planned.map((address) => address.service.name));
+  const lead = `To give ${names} ${planned.length === 1 ? 'an address' : 'addresses'}, ${add}`;
+  return [
+    cause,
+    ...explainKeptProxy(plan, compose.deployed),
+    [lead, ...writeHostLabelLines(planned.map(withChosenHosts))].join('\n'),
+  ];
+}
+
+function chooseHost(typedHost: string | undefined, { domain, host }: AddressOffer): string {
+  if (typedHost === undefined) return host ?? EVERY_HOST;
+  const name = parseDomain(typedHost);
+  if (typeof name === 'string' && (domain === undefined || isCoveredByDomain(name, domain))) return name;
+  const remedy = `Use a name such as www.${domain ?? 'example.com'}. A certificate covers one level below the domain.`;
+  throw new CliError(EXIT.usage, `--host is "${typedHost}"`, remedy);
+}
+
+function describeService({ image, isBuilt, published, inner }: ServiceFacts): string {
+  const ports = [...published, ...inner];
+  const portsText = ports.length === 0 ? '' : `port${ports.length === 1 ? '' : 's'} ${ports.join(', ')}`;
+  return [isBuilt ? 'your build' : image.replace(/@sha256:.*/, ''), portsText].filter((part) => part !== '').join(', ');
+}

@@ -1,0 +1,78 @@
+import {
+  type DirectiveEffect,
+  doesMore,
+  findFirstDirective,
+  isForwardingHeader,
+  type ProxyDirective,
+  parseDirectives,
+  routeToUpstream,
+} from './directives.ts';
+import { type ProxySettings, splitProxyList, withoutComments } from './route.ts';
+
+/** The global options that only concern certificates, logs and Caddy itself. */
+const DISPENSABLE_OPTIONS = /^(email|acme_\w+|admin|log|debug|auto_https|grace_period|storage|persist_config)$/;
+const DISPENSABLE = /^(encode|log)$/;
+const DISPENSABLE_FOR_UPSTREAM = /^(flush_interval|health_\w+|lb_try_\w+|lb_retries)$/;
+const DISPENSABLE_FOR_TLS = /^(dns|resolvers|protocols|ca|issuer|propagation_\w+)$/;
+const SITE = /^(?:https?:\/\/)?([\w.*-]*)(?::(?:80|443))?$/;
+
+/** The requests that reach a statement. */
+type Scope = Parameters<typeof routeToUpstream>[1];
+
+/** Replaces `{$NAME}` and `{$NAME:default}`, as Caddy does before it parses a Caddyfile. */
+export function fillCaddyVariables(text: string, variables: ProxySettings): string {
+  return text.replace(
+    /\{\$(\w+)(?::([^{}]*))?\}/g,
+    (_, name: string, or = '') => variables.get(name.toLowerCase()) || or,
+  );
+}
+
+/**
+ * Reads what a Caddyfile does. Each statement that is not known to be dispensable counts as doing more than routing.
+ * Source: https://caddyserver.com/docs/caddyfile/concepts
+ */
+export function readCaddyfile(text: string, variables: ProxySettings): readonly DirectiveEffect[] {
+  const tokens = fillCaddyVariables(withoutComments(text), variables).match(/"[^"\n]*"|\n|\S+/g) ?? [];
+  const statements = parseDirectives(tokens.map((token) => (token === '\n' ? ';' : token)));
+  if (statements === undefined) return doesMore('');
+  const options = statements.filter(({ name }) => name === '').flatMap(({ block }) => block);
+  const named = statements.filter(({ name }) => name !== '');
+  const [first, ...others] = named;
+  // A file with one site needs no braces.
+  const sites = first?.block.length === 0 ? [{ ...first, block: others }] : named;
+  return [...allowOnly(DISPENSABLE_OPTIONS, options), ...sites.flatMap(readSite)];
+}
+
+/** Names the first statement of a Caddyfile that does more than route. */
+export function findCaddyfileDirective(text: string, variables: ProxySettings): string | undefined {
+  return findFirstDirective(readCaddyfile(text, variables));
+}
+
+function allowOnly(names: RegExp, statements: readonly ProxyDirective[]): readonly DirectiveEffect[] {
+  return statements.flatMap(({ name }) => (names.test(name) ? [] : doesMore(name)));
+}
+
+function readSite({ name, values, block }: ProxyDirective): readonly DirectiveEffect[] {
+  const addresses = splitProxyList([name, ...values].join(' '));
+  const hosts = addresses.flatMap((address) => SITE.exec(address)?.[1] || []);
+  const effects = block.flatMap((statement) => readStatement(statement, { hosts, path: '' }));
+  const isPlain = name !== 'import' && addresses.every((address) => SITE.test(address));
+  return isPlain ? effects : [...effects, ...doesMore(name)];
+}
+
+function readStatement({ name, values, block }: ProxyDirective, scope: Scope): readonly DirectiveEffect[] {
+  if (DISPENSABLE.test(name)) return [];
+  if (name === 'tls') return allowOnly(DISPENSABLE_FOR_TLS, block);
+  if (name !== 'handle' && name !== 'reverse_proxy') return doesMore(name);
+  // Only a matcher for a path and all below it, such as `/api/*`, means the same as the label `everswarm.path`.
+  const prefix = /^(\/[^*]*|)\*$/.exec(values[0] ?? '')?.[1]?.replace(/\/$/, '');
+  const [upstream, ...others] = prefix === undefined ? values : values.slice(1);
+  const inner = { ...scope, path: prefix || scope.path };
+  if (name === 'handle') {
+    const effects = block.flatMap((statement) => readStatement(statement, inner));
+    return upstream === undefined && block.length > 0 ? effects : [...effects, ...doesMore(name)];
+  }
+  const settings = block.filter((setting) => setting.name !== 'header_up' || !isForwardingHeader(setting.values));
+  const route = others.length === 0 ? routeToUpstream(upstream ?? '', inner) : undefined;
+  return [...(route ?? doesMore(name)), ...allowOnly(DISPENSABLE_FOR_UPSTREAM, settings)];
+}

@@ -1,0 +1,162 @@
+import { readCaddyfile } from '../proxies/caddyfile-routes.ts';
+import { type DirectiveEffect, findFirstDirective } from '../proxies/directives.ts';
+import { readNginxSettings } from '../proxies/nginx-routes.ts';
+import { labelsOfAll, listClosingCaddySites, readProxySettings } from '../proxies/routes.ts';
+import { findUnreadSettings } from '../proxies/settings-files.ts';
+import { listClosingRouters } from '../proxies/traefik-routes.ts';
+import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
+import { isOperatorTool } from './kinds.ts';
+import { findObstacleToAddress, type ProposedAddress, proposeAddresses, shareHost } from './proposed-address.ts';
+import type { ServiceFacts } from './service-facts.ts';
+import { onlyRedirects } from './web-port.ts';
+
+/** How visitors enter a project that has a proxy which doesn't work behind the load balancer as it is. */
+export type EntrancePlan =
+  | {
+      /** The services behind the proxy get URLs of their own. */
+      readonly kind: 'bypass';
+      /** It is `undefined` if the services have labels for a proxy that is not in the Compose files. */
+      readonly proxy: ServiceFacts | undefined;
+      /** One address for each service behind the proxy, also for those that `findObstacleToAddress` objects to. */
+      readonly addresses: readonly ProposedAddress[];
+    }
+  | {
+      /** The proxy gets the URL, because it does more than route, or may do so. */
+      readonly kind: 'keep';
+      readonly address: ProposedAddress;
+      /** Why the proxy must stay, as a clause. It is `undefined` if the proxy answers plain HTTP already. */
+      readonly reason: string | undefined;
+    };
+
+/**
+ * Decides which services get URLs in a project with a proxy. `init` and the warnings of `config` and `deploy` all ask
+ * this function, so that they propose the same (docs/decisions/0107).
+ * @returns `undefined` if the project has no proxy, or one that works behind the load balancer like any web server
+ */
+export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | undefined {
+  const addresses = proposeLabelledAddresses(services);
+  const reader = services.find(({ proxy }) => proxy?.finds !== undefined);
+  if (reader !== undefined && addresses.length > 0) {
+    const otherHost = reader.proxy?.hosts.find(
+      (host) => host !== '' && !addresses.some(({ hosts }) => hosts.includes(host)),
+    );
+    const reason =
+      describeFirstObstacle(addresses) ??
+      (otherHost === undefined ? undefined : `${reader.name} also serves ${otherHost}`);
+    // Keeping a proxy that sees only its own machine is no choice, because it misses the containers on other machines.
+    const isKept = reason !== undefined && reader.proxy?.finds?.where === 'swarm';
+    return isKept ? keepProxy(reader, services, reason) : { kind: 'bypass', proxy: reader, addresses };
+  }
+  const front = findFrontProxy(services);
+  if (front !== undefined && front.routes.length === 0) return planForOwnSettings(front, services);
+  return addresses.length === 0 ? undefined : { kind: 'bypass', proxy: undefined, addresses };
+}
+
+/** Proposes URLs for the services that declare their routes in labels or variables. */
+export function proposeLabelledAddresses(services: readonly ServiceFacts[]): readonly ProposedAddress[] {
+  const routed = services.filter(({ routes, proxy }) => routes.length > 0 && proxy?.finds === undefined);
+  if (routed.length === 0) return [];
+  const middlewares = services.flatMap(({ proxy }) => [...(proxy?.middlewares ?? [])]);
+  const everywhere = new Map([...labelsOfAll(services.map(({ tree }) => tree)), ...middlewares]);
+  const closers = services.flatMap((service) => {
+    // The password in front of a tool such as Adminer protects only that tool.
+    const routers = isOperatorTool(service) ? [] : listClosingRouters(new Map(labelsOfAll([service.tree])), everywhere);
+    const all = [...routers, ...(service.proxy?.closingRouters ?? []), ...listClosingCaddySites(service.tree)];
+    return all.map((hosts) => ({ service, hosts: hosts.map((host) => host.toLowerCase()) }));
+  });
+  return proposeAddresses(routed.map((service) => ({ service, routes: service.routes }))).map((address) => {
+    const closer = closers.find(({ hosts }) => shareHost(hosts, address.hosts));
+    if (closer === undefined || address.restrictions.length > 0) return address;
+    return { ...address, restrictions: [`what ${closer.service.name} restricts at the same host`] };
+  });
+}
+
+/** Finds the proxy that gets certificates, has a helper such as certbot for that, or answers only over HTTPS. */
+function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undefined {
+  const isHelper = ({ proxy }: ServiceFacts): boolean => proxy?.certificates?.isHelper === true;
+  const issuer = services.find((service) => service.proxy?.certificates !== undefined && !isHelper(service));
+  if (issuer !== undefined) return issuer;
+  if (services.some(isHelper)) return findServerOfHelper(services);
+  return services.find(
+    (service) => service.proxy !== undefined && service.proxy.finds === undefined && onlyRedirects(service),
+  );
+}
+
+/** Finds the web server for which a helper such as certbot gets certificates. */
+export function findServerOfHelper(services: readonly ServiceFacts[]): ServiceFacts | undefined {
+  const servers = services.filter(({ proxy }) => proxy?.certificates?.isHelper !== true);
+  const findOnPort = (port: number) =>
+    servers.find(({ ports }) => ports.some(({ target, reach }) => target === port && reach !== 'exposed'));
+  return findOnPort(443) ?? findOnPort(80);
+}
+
+function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts[]): EntrancePlan {
+  if (!onlyRedirects(proxy)) return keepProxy(proxy, services, undefined);
+  const effects = readOwnSettings(proxy) ?? [];
+  const directive = findFirstDirective(effects);
+  if (directive !== undefined) return keepProxy(proxy, services, `${proxy.name} does more than route (${directive})`);
+  const routes = effects.filter((effect) => effect.kind === 'route');
+  if (routes.length === 0) return keepProxy(proxy, services, `${proxy.name} may do more than route`);
+  const stranger = routes.find(({ upstream }) => !services.some(({ name }) => name === upstream));
+  if (stranger !== undefined) return keepProxy(proxy, services, `${proxy.name} also leads to ${stranger.upstream}`);
+  const routesTo = ({ name }: ServiceFacts) =>
+    routes.flatMap(({ upstream, route }) => (upstream === name ? [route] : []));
+  const addresses = proposeAddresses(services.map((service) => ({ service, routes: routesTo(service) })));
+  const reason = describeFirstObstacle(addresses);
+  return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
+}
+
+const NGINX_PLACES = ['nginx.conf', 'conf.d', 'templates'].map((name) => `/etc/nginx/${name}`);
+
+/** Reads the settings of Caddy or nginx. Returns `undefined` if the proxy may have other settings than those. */
+function readOwnSettings({ proxy, files, tree, isBuilt }: ServiceFacts): readonly DirectiveEffect[] | undefined {
+  // A proxy on its machine's own ports needs no load balancer, as in examples/one-machine.
+  const isDirect = itemsOf(fieldAt(tree, 'ports')).some((entry) => textOf(fieldAt(entry, 'mode')) === 'host');
+  // A Dockerfile or an entry point of the user's own can change the settings.
+  if (files === undefined || isDirect || isBuilt || tree.fields.has('entrypoint')) return undefined;
+  const texts = [...files.texts.values()];
+  const command = textsOf(fieldAt(tree, 'command')).join(' ');
+  if (proxy?.program === 'nginx') {
+    const isChanged = /envsubst|\b(sed|cp|cat)\b|\.sh\b|nginx -c/.test(command);
+    const isUnknown = isChanged || findUnreadSettings(files, NGINX_PLACES) !== undefined;
+    return isUnknown ? undefined : readNginxSettings(texts);
+  }
+  if (proxy?.program !== 'caddy') return undefined;
+  const [, from, to] = /^caddy reverse-proxy --from[= ](\S+) --to[= ](\S+)$/.exec(command) ?? [];
+  const variables = readProxySettings(fieldAt(tree, 'environment'));
+  if (from !== undefined) return readCaddyfile(`${from}\nreverse_proxy ${to}`, variables);
+  const [caddyfile, ...others] = texts;
+  const configured = /--config[= ](\S+)/.exec(command)?.[1] ?? '/etc/caddy/Caddyfile';
+  const isUnknown =
+    others.length > 0 || !/^(caddy run\b|$)/.test(command) || findUnreadSettings(files, [configured]) !== undefined;
+  return caddyfile === undefined || isUnknown ? undefined : readCaddyfile(caddyfile, variables);
+}
+
+function describeFirstObstacle(addresses: readonly ProposedAddress[]): string | undefined {
+  return addresses.flatMap((address) => {
+    const obstacle = findObstacleToAddress(address);
+    return obstacle === undefined ? [] : [`${address.service.name} ${obstacle}`];
+  })[0];
+}
+
+function keepProxy(proxy: ServiceFacts, services: readonly ServiceFacts[], reason: string | undefined): EntrancePlan {
+  return { kind: 'keep', address: proposeProxyAddress(proxy, services), reason };
+}
+
+/** Proposes one URL for a proxy itself, with all hosts that the proxy serves. */
+export function proposeProxyAddress(service: ServiceFacts, services: readonly ServiceFacts[]): ProposedAddress {
+  const { hosts: ownHosts = [], ipLists = [], finds, certificates } = service.proxy ?? {};
+  const routed = services.filter(({ proxy }) => proxy?.finds === undefined).flatMap(({ routes }) => routes);
+  const hosts = [...new Set([...ownHosts, ...routed.flatMap((route) => route.hosts)])].filter((host) => host !== '_');
+  // A proxy that discovers services by their labels, but has no host name in this project, is assumed to serve other
+  // stacks. Their host names are unknown, so the advice shows a wildcard as an example.
+  const servesOtherStacks = hosts.length === 0 && finds !== undefined;
+  const port = certificates?.port ?? 80;
+  return {
+    ...{ service, port, path: '', privateKind: undefined, rewrites: [], extras: [], missed: [], isShared: false },
+    hosts: servesOtherStacks ? ['*.example.com'] : hosts,
+    protocol: port === 443 ? 'https' : 'http',
+    // The proxy's IP lists would see only the load balancer's private addresses.
+    restrictions: ipLists,
+  };
+}

@@ -1,0 +1,126 @@
+import type { ServedRoute } from '../proxies/route.ts';
+import { findPrivateKind } from './kinds.ts';
+import type { ServiceFacts } from './service-facts.ts';
+import { findWebPorts } from './web-port.ts';
+
+/** The URL that takes over a service's routes from a proxy, and what would differ. */
+export interface ProposedAddress {
+  readonly service: ServiceFacts;
+  /** The hosts as the files spell them, which may be local ones. The list is empty if the files name no host. */
+  readonly hosts: readonly string[];
+  /** The path, or an empty text for all paths. */
+  readonly path: string;
+  /** The port in the container. It is `undefined` if the files don't name one. */
+  readonly port: number | undefined;
+  readonly protocol: string;
+  /** The kind of program, if the service is not for visitors, e.g. `a mail catcher`. */
+  readonly privateKind: string | undefined;
+  /** What keeps visitors out under the proxy, or may do so, and would be gone. */
+  readonly restrictions: readonly string[];
+  /** What changes the path under the proxy, and would be gone. */
+  readonly rewrites: readonly string[];
+  /** What else the proxy adds, such as headers. */
+  readonly extras: readonly string[];
+  /** The routes that the labels leave out, because they allow only one port and one path. */
+  readonly missed: readonly string[];
+  /** Whether another service has the same host and path, which the load balancer gives to only one service. */
+  readonly isShared: boolean;
+}
+
+/** A service, and the requests that a proxy sends to it. */
+export interface RoutedService {
+  readonly service: ServiceFacts;
+  readonly routes: readonly ServedRoute[];
+}
+
+/** A route with a single path. The path is empty if the route is for all paths. */
+type SinglePathRoute = Omit<ServedRoute, 'paths'> & { readonly path: string };
+
+const PATH = /^(\/[\w.~@:+-]+)*$/;
+
+export const isLabelPath = (path: string): boolean => PATH.test(path);
+
+/** Proposes a URL for each of the services behind one proxy. */
+export function proposeAddresses(routed: readonly RoutedService[]): readonly ProposedAddress[] {
+  const split = routed.map(({ service, routes }) => ({ service, routes: routes.flatMap(splitPaths) }));
+  const siteHosts = split.flatMap(({ routes }) => routes.flatMap(({ hosts, path }) => (path === '' ? hosts : [])));
+  // A proxy applies a path without a host to all its sites, but the load balancer would prefer each site's exact host.
+  const withHosts = (route: SinglePathRoute): SinglePathRoute =>
+    route.hosts.length === 0 && route.path !== '' ? { ...route, hosts: siteHosts } : route;
+  const all = split.map(({ service, routes }) => ({ service, routes: routes.map(withHosts) }));
+  const served = all.filter(({ routes }) => routes.length > 0);
+  return served.flatMap(({ service, routes }) => {
+    const others = served.flatMap((other) => (other.service === service ? [] : other.routes));
+    return proposeAddress(service, routes, others) ?? [];
+  });
+}
+
+function splitPaths({ paths, ...route }: ServedRoute): readonly SinglePathRoute[] {
+  const hosts = route.hosts.map((host) => host.toLowerCase());
+  return (paths.length === 0 ? [''] : paths).map((path) => ({ ...route, hosts, path: path.replace(/\/$/, '') }));
+}
+
+const isBelow = (path: string, parent: string): boolean => `${path}/`.startsWith(`${parent}/`);
+const withoutDuplicates = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
+
+/** Takes the widest of a service's routes, because Everswarm's labels allow only one port and one path. */
+function proposeAddress(
+  service: ServiceFacts,
+  routes: readonly SinglePathRoute[],
+  routesOfOthers: readonly SinglePathRoute[],
+): ProposedAddress | undefined {
+  const main = routes.find(({ path }) => path === '') ?? routes[0];
+  if (main === undefined) return undefined;
+  const { path, protocol } = main;
+  const hosts = withoutDuplicates(
+    routes.flatMap((one) => (one.path === path && one.port === main.port ? one.hosts : [])),
+  );
+  const goesToOther = (route: SinglePathRoute): boolean =>
+    routesOfOthers.some(
+      (other) =>
+        other.path.length > path.length && isBelow(route.path, other.path) && shareHost(other.hosts, route.hosts),
+    );
+  const isCovered = (route: SinglePathRoute): boolean =>
+    route.port === main.port &&
+    isBelow(route.path, path) &&
+    route.hosts.every((host) => hosts.includes(host)) &&
+    !goesToOther(route);
+  const isShared = routesOfOthers.some(
+    (other) => other.path === path && other.hosts.some((host) => hosts.includes(host)),
+  );
+  const missed = routes.filter((route) => !isCovered(route)).map((route) => `${route.hosts[0] ?? ''}${route.path}`);
+  const [webPort, ...otherWebPorts] = findWebPorts(service);
+  return {
+    ...{ service, hosts, path, protocol },
+    port: main.port ?? (otherWebPorts.length === 0 ? webPort : undefined),
+    privateKind: findPrivateKind(service),
+    restrictions: withoutDuplicates([
+      ...routes.flatMap(({ guards, limits = [] }) => [...guards, ...limits]),
+      ...(isLabelPath(path) ? [] : ['the limit to its paths']),
+    ]),
+    rewrites: withoutDuplicates(routes.flatMap(({ rewrites }) => rewrites)),
+    extras: withoutDuplicates(routes.flatMap(({ extras = [] }) => extras)),
+    missed: withoutDuplicates(missed),
+    isShared,
+  };
+}
+
+/** Whether two routes can get requests for the same host. A route without hosts gets those for every host. */
+export function shareHost(hosts: readonly string[], others: readonly string[]): boolean {
+  return hosts.length === 0 || others.length === 0 || hosts.some((host) => others.includes(host));
+}
+
+/**
+ * Says why a URL would not mean the same as the proxy's routes, in words that follow the service's name. Returns
+ * `undefined` if the URL can take the place of the routes.
+ */
+export function findObstacleToAddress(address: ProposedAddress): string | undefined {
+  const { privateKind, restrictions, rewrites, missed, protocol, port, isShared } = address;
+  if (privateKind !== undefined) return `is ${privateKind}`;
+  if (restrictions.length > 0) return `would lose ${restrictions[0]}`;
+  if (!/^https?$/.test(protocol)) return 'speaks no HTTP';
+  if (rewrites.length > 0) return `would get the whole path, without ${rewrites[0]}`;
+  if (missed.length > 0) return 'has more ports or paths than its labels can have';
+  if (isShared) return 'shares its host and path with another service';
+  return port === undefined ? 'has no known port for HTTP' : undefined;
+}

@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { parse } from 'yaml';
+import { project } from './project.ts';
+
+const TRAEFIK = `services:
+  traefik:
+    image: traefik:v3
+    command: [--providers.docker, --certificatesresolvers.le.acme.tlschallenge=true]
+    ports: ["80:80", "443:443"]
+    volumes: ["/var/run/docker.sock:/var/run/docker.sock:ro"]
+`;
+
+function routed(name: string, rule: string, ...more: readonly string[]): string {
+  const labels = [`routers.${name}.rule=${rule}`, `services.${name}.loadbalancer.server.port=3000`, ...more];
+  return `  ${name}:\n    image: ${name}:1\n    labels:\n${labels.map((label) => `      - traefik.http.${label}\n`).join('')}`;
+}
+
+const DOMAIN = `\${DOMAIN:-localhost}`;
+const SITES = [
+  routed('api', `Host(\`${DOMAIN}\`) && PathPrefix(\`/api\`)`),
+  routed('web', `Host(\`${DOMAIN}\`)`),
+  routed('blog', `Host(\`blog.${DOMAIN}\`)`),
+].join('');
+
+/** Runs `init`, and then `config` on the files that `init` has left. */
+async function initAndConfig(files: Readonly<Record<string, string>>, ...options: readonly string[]) {
+  const { cli, init, read, folder, spec } = await project(files);
+  const { exit, said } = await init('--yes', '--no-check', ...options);
+  assert.equal(exit, 0, said);
+  const config = await cli.run('config', '-f', join(folder, 'compose.yaml'));
+  assert.equal(config.exit, 0, config.notes.join('\n'));
+  const services = Object.entries<{ deploy?: { labels: object } }>(parse(read('compose.yaml')).services);
+  const labels = services.flatMap(([name, { deploy }]) =>
+    deploy ? [[name, Object.values(deploy.labels).join(' ')]] : [],
+  );
+  return {
+    said: said.replace(/\s+/g, ' '),
+    config: config.notes.join(' ').replace(/\s+/g, ' '),
+    labels: Object.fromEntries(labels),
+    spec,
+  };
+}
+
+describe('init with a proxy that only routes', () => {
+  it('writes all routes with their variables, and leaves the proxy for the old server', async () => {
+    const { said, config, labels, spec } = await initAndConfig(
+      { 'compose.yaml': TRAEFIK + SITES, '.env': 'DOMAIN=a.org' },
+      '--zone=Z0123',
+    );
+    assert.deepEqual(labels, { api: `${DOMAIN} /api 3000`, web: `${DOMAIN} 3000`, blog: `blog.${DOMAIN} 3000` });
+    assert.deepEqual(spec().ingress, { domain: 'a.org', zone: 'Z0123', apex: true });
+    assert.match(said, /the service api with its port 3000, at a.org, below \/api/);
+    assert.match(said, /traefik, which gets no visitors.*`profiles: \[proxy\]`/);
+    assert.doesNotMatch(config, /warning|closed/);
+  });
+
+  it('moves local hosts to the chosen domain', async () => {
+    const { labels } = await initAndConfig({ 'compose.yaml': TRAEFIK + SITES }, '--domain=b.org');
+    assert.deepEqual(labels, { api: 'b.org /api 3000', web: 'b.org 3000', blog: 'blog.b.org 3000' });
+  });
+
+  it("gives the main site the load balancer's name without a domain, and names the other site", async () => {
+    const { labels, said } = await initAndConfig({ 'compose.yaml': TRAEFIK + SITES });
+    assert.deepEqual(labels, { api: '* /api 3000', web: '* 3000' });
+    assert.match(said, /The routes to blog get no address.*blog.example.com/);
+    assert.doesNotMatch(said, /gets no visitors/);
+  });
+
+  it('names a host that the certificate misses, and headers that are lost', async () => {
+    const headers = ['routers.web.middlewares=safe', 'middlewares.safe.headers.framedeny=true'];
+    const { said } = await initAndConfig({
+      'compose.yaml': TRAEFIK + routed('web', 'Host(`a.org`) || Host(`b.com`)', ...headers),
+    });
+    assert.match(said, /bypasses the proxy, and so the middleware safe.*certificate for a.org doesn't cover b.com/);
+  });
+
+  it('asks first if the proxy is not in the files', async () => {
+    const files = { 'compose.yaml': `services:\n${SITES}` };
+    const unasked = await initAndConfig(files);
+    assert.deepEqual(unasked.labels, {});
+    assert.match(unasked.said, /is not in the Compose files, and may ask for a password.*everswarm.path: "\/api"/);
+    assert.deepEqual((await initAndConfig(files, '--service=web,api')).labels, { api: '* /api 3000', web: '* 3000' });
+  });
+});
+
+describe('init with Caddy in front', () => {
+  const compose = `services:
+  caddy:
+    image: caddy:2
+    ports: ["80:80", "443:443"]
+    volumes: ["./Caddyfile:/etc/caddy/Caddyfile:ro"]
+  web:
+    image: web:1
+`;
+  const withSite = (more: string) => ({
+    'compose.yaml': compose,
+    Caddyfile: `a.org {\n${more}\nreverse_proxy web:8000\n}`,
+  });
+
+  it('gives the URL to the app, after which `config` has no warning', async () => {
+    const { labels, config } = await initAndConfig(withSite(''));
+    assert.deepEqual(labels, { web: 'a.org 8000' });
+    assert.doesNotMatch(config, /warning|closed/);
+  });
+
+  it('proposes Caddy, as `config` does, if Caddy also serves files', async () => {
+    const { labels, said, config } = await initAndConfig(withSite('file_server /media/*'));
+    assert.deepEqual(labels, {});
+    for (const text of [said, config]) {
+      assert.match(text, /begin each of its sites with http:.* caddy: deploy: \{ labels: \{ everswarm.host: "a.org", /);
+    }
+  });
+
+  it('says what is lost if the user chooses the app anyway', async () => {
+    const { said } = await initAndConfig(withSite('file_server /media/*'), '--service=web', '--port=8000');
+    assert.match(said, /The address of web bypasses caddy, although caddy does more than route \(file_server\)/);
+  });
+});
+
+describe("other services' public ports", () => {
+  const compose = `services:
+  frontend: { image: a, ports: ["3000:3000"], depends_on: [api] }
+  api: { image: b, ports: ["8000:8000"] }
+  mail: { image: c, ports: ["25:25"] }
+  db: { image: "postgres:17", ports: ["5432:5432"] }
+`;
+
+  it('are named by `init` and by `config`', async () => {
+    const { said, config } = await initAndConfig({ 'compose.yaml': compose });
+    for (const text of [said, config]) {
+      assert.deepEqual(text.match(/\w+: port \d+ stays closed/g), [
+        'api: port 8000 stays closed',
+        'mail: port 25 stays closed',
+      ]);
+    }
+  });
+});
