@@ -47,7 +47,7 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
   },
   {
     flags: '--service <name>',
-    what: "the service that gets the address, or none; several with commas if a proxy's routes lead to them [the web server; none in doubt]",
+    what: 'the service that gets the address, a list of those behind a proxy, or none [the web server; none in doubt]',
   },
   { flags: '--port <number>', what: "that service's HTTP port in the container [from the Compose file]" },
   { flags: '--host <name>', what: "that service's host name, one level below the domain [the domain]" },

@@ -29,7 +29,7 @@ type ChosenService =
 
 /** The services that `everswarm init` makes public, or only proposes if it has a doubt. */
 export type EntryServiceChoice = ChosenService & {
-  /** What becomes of the project's proxy. @default there is no proxy, or it works like any web server */
+  /** What happens to the project's proxy. @default there is no proxy, or it works like any web server */
   readonly plan?: EntrancePlan | undefined;
   /** The URLs that the plan offers. The first is that of `service`. @default the files name no URL */
   readonly offered?: readonly ProposedAddress[];
@@ -71,7 +71,8 @@ function doubtKeptProxy(
   if (onlyRedirects(service)) return describeOwnHttps(service);
   if (restrictions.length > 0) return `${restrictions[0]} would see only private IP addresses`;
   const objection = findObjection(service, services);
-  return reason ?? (objection === undefined ? findDoubt(service, services) : `${service.name} ${objection}`);
+  if (reason !== undefined) return `${service.name} must stay in front of the other services`;
+  return objection === undefined ? findDoubt(service, services) : `${service.name} ${objection}`;
 }
 
 /** Something that the Compose files don't show may stand between the internet and the routes, and keep visitors out. */

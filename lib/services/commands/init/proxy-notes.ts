@@ -28,7 +28,7 @@ export function explainKeptProxy(plan: EntrancePlan | undefined, services: reado
 
 /**
  * Says what differs from the old server once these services have URLs: what they no longer get from the proxy, which
- * routes are left, and what becomes of the proxy.
+ * routes are left, and what happens to the proxy.
  * @param chosen the names of the services that get URLs
  */
 export function describeBypass(

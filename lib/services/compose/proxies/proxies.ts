@@ -1,9 +1,10 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { publishedTargets } from '../ports.ts';
+import type { TranslationResults } from '../results.ts';
 import { networkKeysOf } from '../swarm/networks.ts';
 import type { Translation } from '../translation.ts';
-import { fieldAt, type TreeFields } from '../values/tree.ts';
+import { fieldAt, itemsOf, listTree, mapServices, type TreeFields, textTree, withFields } from '../values/tree.ts';
 import { writeHostLabelLines } from '../visitors/address-lines.ts';
 import {
   type EntrancePlan,
@@ -35,8 +36,11 @@ const SWARM_ALTERNATIVES: Readonly<Record<ProxyName, string>> = {
 
 /** Warns about a proxy that works on one computer, but not in a cluster (docs/apps/proxies.md). It changes nothing. */
 export const proxies: Translation = {
-  translate(tree, { results: { proxyFiles = new Map() } }) {
-    const members = deriveServiceFacts(tree, proxyFiles).map((one) => ({ ...one, hasAddress: one.host !== undefined }));
+  translate(tree, { results: { proxyFiles, loopback } }) {
+    const members = deriveServiceFacts(withLoopbackExposed(tree, loopback), proxyFiles).map((one) => ({
+      ...one,
+      hasAddress: one.host !== undefined,
+    }));
     const plan = planEntrance(members);
     const kinds = members.flatMap(({ proxy: ownProxy, routes }) =>
       [ownProxy?.finds?.proxy ?? [], routes.map((one) => one.proxy)].flat(),
@@ -59,6 +63,16 @@ export const proxies: Translation = {
     return { warnings, notes, ...(issuers.length > 0 && { results: { issuers } }) };
   },
 };
+
+/** The ports for 127.0.0.1 have been removed from `ports` by now, but they still show where a service listens. */
+function withLoopbackExposed(tree: TreeFields, loopback: TranslationResults['loopback']): TreeFields {
+  return mapServices(tree, (service, name) => {
+    const ports = (loopback?.get(name) ?? []).map(({ target, protocol }) =>
+      textTree(`${target}/${protocol}`, service.place),
+    );
+    return withFields(service, { expose: listTree([...itemsOf(fieldAt(service, 'expose')), ...ports], service.place) });
+  });
+}
 
 function describeUnlabelledSites({ name, proxy: ownProxy, files }: Member, members: readonly Member[]) {
   if (members.some(({ hasAddress }) => hasAddress)) return undefined;

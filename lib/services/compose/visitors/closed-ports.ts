@@ -11,7 +11,7 @@ import { textOf } from '../values/tree.ts';
 import { makeExampleHost } from './address-lines.ts';
 import { isInternalService, isProxyService } from './kinds.ts';
 import { deriveServiceFacts, type ServiceFacts } from './service-facts.ts';
-import { DEBUG_PORTS, findUpstreams, findWebPorts, maySpeakHttp } from './web-port.ts';
+import { DEBUG_PORTS, findUpstreams, findWebPorts, maySpeakHttp, onlyRedirects } from './web-port.ts';
 
 /** The ports at which the load balancer answers in the place of a proxy. */
 const BALANCER_PORTS = [80, 443];
@@ -35,9 +35,10 @@ export const closedPorts: Translation = {
  */
 export function findClosedPorts(services: readonly ServiceFacts[]): readonly ClosedPorts[] {
   if (services.every(({ host }) => host === undefined)) return [];
+  const upstreams = services.flatMap((service) => listPortsBehind(service, services));
   return services.flatMap((service) => {
     const ports = listPublicPorts(service.tree).filter(
-      (port) => isMeantForInternet(port, service) && !isServedOtherwise(port, service, services),
+      (port) => isMeantForInternet(port, service) && !isServedOtherwise(port, service, upstreams),
     );
     if (ports.length === 0) return [];
     const webPorts = service.host === undefined ? findWebPorts(service) : [];
@@ -46,8 +47,17 @@ export function findClosedPorts(services: readonly ServiceFacts[]): readonly Clo
   });
 }
 
+type Upstream = ReturnType<typeof findUpstreams>[number];
+
+/** Lists the ports that a proxy leads to. If its settings were not read, `depends_on` is the only evidence. */
+function listPortsBehind(proxy: ServiceFacts, services: readonly ServiceFacts[]): readonly Upstream[] {
+  if (proxy.settings !== '' || !isProxyService(proxy)) return findUpstreams(proxy, services);
+  const needed = services.filter(({ name }) => proxy.needs.includes(name));
+  return needed.flatMap((service) => findWebPorts(service).map((port) => ({ service, port })));
+}
+
 function isMeantForInternet({ target, mode }: PublishedPort, service: ServiceFacts): boolean {
-  // Compose has no use for `mode: host`, so whoever writes it knows Swarm, and opens the port in swarm.yaml.
+  // `mode: host` is written for a Swarm, so its author doesn't expect the port to behave as on a single server.
   if (mode === 'host') return false;
   if (MQTT_PORTS.includes(target)) return true;
   const isFastCgi = target === FASTCGI_PORT && /php|fpm/.test(`${service.name} ${service.files?.image}`);
@@ -57,11 +67,11 @@ function isMeantForInternet({ target, mode }: PublishedPort, service: ServiceFac
 }
 
 /** Whether a URL leads to this port, directly or through a proxy, or another message is about the proxy's port. */
-function isServedOtherwise(port: PublishedPort, service: ServiceFacts, services: readonly ServiceFacts[]): boolean {
+function isServedOtherwise(port: PublishedPort, service: ServiceFacts, upstreams: readonly Upstream[]): boolean {
   const { target, published = 0, protocol } = port;
   const hasUrl = service.host !== undefined;
-  const isProxy = isProxyService(service) || service.proxy?.certificates !== undefined;
-  if ((hasUrl || isProxy) && BALANCER_PORTS.includes(published)) return true;
+  const isFront = service.proxy !== undefined && (service.proxy.finds !== undefined || onlyRedirects(service));
+  if ((hasUrl || isFront) && BALANCER_PORTS.includes(published)) return true;
   if (protocol !== 'tcp') return false;
   if (hasUrl) {
     const labelledPort = textOf(addressLabelsOf(service.tree).get(ADDRESS_LABELS.port))?.trim();
@@ -69,7 +79,6 @@ function isServedOtherwise(port: PublishedPort, service: ServiceFacts, services:
     return service.published.length === 1 || findWebPorts(service).includes(target);
   }
   const isRouted = service.routes.length > 0 && findWebPorts(service).includes(target);
-  const upstreams = services.flatMap((other) => findUpstreams(other, services));
   return isRouted || upstreams.some((upstream) => upstream.service === service && upstream.port === target);
 }
 
@@ -80,7 +89,8 @@ export function describePortsThatStayClosed({ service, ports, webPort }: ClosedP
   const otherProtocols = 'For SSH, mail and the like, see `everswarm docs other-protocols`';
   if (webPort === undefined) return `${cause}. ${otherProtocols}`;
   const labels = `${ADDRESS_LABELS.host}: ${makeExampleHost(service)}, ${ADDRESS_LABELS.port}: "${webPort}"`;
-  const remedy = `If browsers or other clients call ${service}, give them its URL instead, and add \`deploy: { labels: { ${labels} } }\``;
+  const line = `deploy: { labels: { ${labels} } }`;
+  const remedy = `If browsers or other clients call ${service}, let them use a URL, and add \`${line}\``;
   const hasOthers = ports.some(({ target }) => target !== webPort);
   return [cause, remedy, ...(hasOthers ? [otherProtocols] : [])].join('. ');
 }

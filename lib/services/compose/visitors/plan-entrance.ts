@@ -24,7 +24,10 @@ export type EntrancePlan =
       /** The proxy gets the URL, because it does more than route, or may do so. */
       readonly kind: 'keep';
       readonly address: ProposedAddress;
-      /** Why the proxy must stay, as a clause. It is `undefined` if the proxy answers plain HTTP already. */
+      /**
+       * Why the proxy must stay, as a clause for a sentence that has named the proxy. It is `undefined` if the proxy
+       * answers plain HTTP already.
+       */
       readonly reason: string | undefined;
     };
 
@@ -41,8 +44,7 @@ export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | 
       (host) => host !== '' && !addresses.some(({ hosts }) => hosts.includes(host)),
     );
     const reason =
-      describeFirstObstacle(addresses) ??
-      (otherHost === undefined ? undefined : `${reader.name} also serves ${otherHost}`);
+      describeFirstObstacle(addresses) ?? (otherHost === undefined ? undefined : `it also serves ${otherHost}`);
     // Keeping a proxy that sees only its own machine is no choice, because it misses the containers on other machines.
     const isKept = reason !== undefined && reader.proxy?.finds?.where === 'swarm';
     return isKept ? keepProxy(reader, services, reason) : { kind: 'bypass', proxy: reader, addresses };
@@ -94,11 +96,12 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
   if (!onlyRedirects(proxy)) return keepProxy(proxy, services, undefined);
   const effects = readOwnSettings(proxy) ?? [];
   const directive = findFirstDirective(effects);
-  if (directive !== undefined) return keepProxy(proxy, services, `${proxy.name} does more than route (${directive})`);
+  if (directive !== undefined)
+    return keepProxy(proxy, services, `its settings do more than route requests (${directive})`);
   const routes = effects.filter((effect) => effect.kind === 'route');
-  if (routes.length === 0) return keepProxy(proxy, services, `${proxy.name} may do more than route`);
+  if (routes.length === 0) return keepProxy(proxy, services, 'its settings are not all known');
   const stranger = routes.find(({ upstream }) => !services.some(({ name }) => name === upstream));
-  if (stranger !== undefined) return keepProxy(proxy, services, `${proxy.name} also leads to ${stranger.upstream}`);
+  if (stranger !== undefined) return keepProxy(proxy, services, `it also leads to ${stranger.upstream}`);
   const routesTo = ({ name }: ServiceFacts) =>
     routes.flatMap(({ upstream, route }) => (upstream === name ? [route] : []));
   const addresses = proposeAddresses(services.map((service) => ({ service, routes: routesTo(service) })));

@@ -115,7 +115,10 @@ describe('init with Caddy in front', () => {
 
   it('says what is lost if the user chooses the app anyway', async () => {
     const { said } = await initAndConfig(withSite('file_server /media/*'), '--service=web', '--port=8000');
-    assert.match(said, /The address of web bypasses caddy, although caddy does more than route \(file_server\)/);
+    assert.match(
+      said,
+      /The address of web bypasses caddy, although its settings do more than route requests \(file_server\)/,
+    );
   });
 });
 

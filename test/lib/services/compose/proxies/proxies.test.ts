@@ -46,6 +46,11 @@ describe('a proxy that looks for containers', () => {
     assert.deepEqual(await afterFollowing({ proxy, web: { ...web, ports: ['9229'] } }), []);
   });
 
+  it('takes the port of the lines from a port for 127.0.0.1', async () => {
+    const local = { image: 'shop', ports: ['127.0.0.1:5678:5678'], labels: ['traefik.enable=true'] };
+    assert.match(await said({ proxy, web: local }), /ports: \["5678"\]\n/);
+  });
+
   it('is found by variables, by settings files and behind a proxy for the socket', async () => {
     const mounting = (name: string) => ({ ...TRAEFIK, volumes: [`./${name}:/etc/traefik/${name}:ro`] });
     const files = { 'traefik.yml': 'providers:\n  docker: {}', 'traefik.toml': '[providers.docker]\n watch = true' };

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { bundleOf } from '../samples.ts';
+import { correctClosedPortNotes } from '../../../../../lib/services/compose/visitors/closed-ports.ts';
+import { readSpec } from '../../../../../lib/spec/flavors/read-spec.ts';
+import { bundleOf } from '../../samples.ts';
 
 const SITE = { image: 'shop', ports: ['3000:3000'], deploy: { labels: { 'everswarm.host': 'a.org' } } };
 
@@ -57,6 +60,24 @@ describe('a port that Compose opens to the internet', () => {
     const services = { site, api: { image: 'a', ports: ['8000:8000'] } };
     assert.deepEqual(await notesOf(services, { 'a.conf': 'proxy_pass http://api:8000;' }), []);
     assert.equal((await notesOf(services, { 'a.conf': 'root /srv;' })).length, 1);
+    assert.deepEqual(await notesOf({ ...services, site: { ...SITE, image: 'nginx', depends_on: ['api'] } }), []);
+  });
+
+  it('needs no word in the plan if swarm.yaml opens it', async () => {
+    const services = { site: SITE, mail: { image: 'a', ports: ['25:25', '587:587'] } };
+    const { notes, results } = await bundleOf(JSON.stringify({ services }));
+    const notesWith = async (ports: string) => {
+      const manager =
+        'flavor: [swarm-manager, ./mail], instanceType: t3.small, allocation: { logicalIds: [10.42.0.10] }';
+      const files = new Map([
+        ['swarm.yaml', Buffer.from(`cluster: demo\ngroups: { managers: { ${manager} } }`)],
+        [join('mail', 'flavor.yaml'), Buffer.from(`ports: { 0.0.0.0/0: [${ports}] }`)],
+      ]);
+      const spec = await readSpec('swarm.yaml', { read: async (path) => files.get(path), fetch });
+      return correctClosedPortNotes(notes, results.closedPorts ?? [], spec);
+    };
+    assert.match((await notesWith('25')).join(), /^mail: port 587 stays closed/);
+    assert.deepEqual(await notesWith('25, 587'), []);
   });
 
   it('needs no word while no service has a URL', async () => {

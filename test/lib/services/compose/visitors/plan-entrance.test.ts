@@ -68,7 +68,9 @@ describe('Caddy with its own certificates', () => {
 
   it('stays if its Caddyfile is on the old server', async () => {
     const volumes = ['/etc/caddy/Caddyfile:/etc/caddy/Caddyfile:ro'];
-    assert.deepEqual(await offered({ caddy: { ...caddy, volumes }, ...APPS }), ['keep: caddy may do more than route']);
+    assert.deepEqual(await offered({ caddy: { ...caddy, volumes }, ...APPS }), [
+      'keep: its settings are not all known',
+    ]);
   });
 });
 
@@ -104,12 +106,12 @@ describe('nginx with certbot', () => {
     'listen 10.0.0.1:443;': 'listen',
   })) {
     it(`stays with ${more}`, async () =>
-      assert.deepEqual(await withServer(more), [`keep: nginx does more than route (${reason})`]));
+      assert.deepEqual(await withServer(more), [`keep: its settings do more than route requests (${reason})`]));
   }
 
   it('stays if the old server has more of its settings', async () => {
     const volumes = ['/etc/shop/nginx.conf:/etc/nginx/nginx.conf:ro'];
-    assert.deepEqual(await withServer('', volumes), ['keep: nginx may do more than route']);
+    assert.deepEqual(await withServer('', volumes), ['keep: its settings are not all known']);
   });
 });
 
@@ -175,6 +177,17 @@ describe('Traefik', () => {
       );
     });
   }
+
+  it('stays if it asks the Swarm, and one of its routes has a password', async () => {
+    const command = ['--providers.swarm', '--certificatesresolvers.le.acme.email=a'];
+    const inSwarm = ({ image, labels }: ReturnType<typeof web>) => ({ image, deploy: { labels } });
+    const services = { traefik: { ...traefik, command }, web: inSwarm(web()), api: inSwarm(api()) };
+    assert.deepEqual(await offered(services), BOTH);
+    const guarded = inSwarm(web(...using('web', 'basicauth.users=a')));
+    assert.deepEqual(await offered({ ...services, web: guarded }), [
+      'keep: web would lose the password of the middleware m',
+    ]);
+  });
 
   it('is not gone around without a question if it is missing, or has no public port', async () => {
     assert.deepEqual(await offered({ web: web() }), []);
