@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { specFile } from '../../../../../lib/cli/init/spec-file.ts';
 import { correctClosedPortNotes } from '../../../../../lib/services/compose/visitors/closed-ports.ts';
 import { readSpec } from '../../../../../lib/spec/flavors/read-spec.ts';
 import { bundleOf } from '../../samples.ts';
@@ -67,10 +68,9 @@ describe('a port that Compose opens to the internet', () => {
     const services = { site: SITE, mail: { image: 'a', ports: ['25:25', '587:587'] } };
     const { notes, results } = await bundleOf(JSON.stringify({ services }));
     const notesWith = async (ports: string) => {
-      const manager =
-        'flavor: [swarm-manager, ./mail], instanceType: t3.small, allocation: { logicalIds: [10.42.0.10] }';
+      const text = specFile({ name: 'demo', processor: 'arm64', machines: 1, flavor: './mail' });
       const files = new Map([
-        ['swarm.yaml', Buffer.from(`cluster: demo\ngroups: { managers: { ${manager} } }`)],
+        ['swarm.yaml', Buffer.from(text)],
         [join('mail', 'flavor.yaml'), Buffer.from(`ports: { 0.0.0.0/0: [${ports}] }`)],
       ]);
       const spec = await readSpec('swarm.yaml', { read: async (path) => files.get(path), fetch });
