@@ -1,5 +1,6 @@
 import type { Remark } from '../../base/text/remarks.ts';
 import { checkLabels } from './checks/check-labels.ts';
+import { checkMountTargets } from './checks/check-mount-targets.ts';
 import { checkNames } from './checks/check-names.ts';
 import { checkPorts, type DeclaredPort, readDeclaredPorts } from './checks/check-ports.ts';
 import { checkReferences } from './checks/check-references.ts';
@@ -65,6 +66,7 @@ export async function bundleProject(
   const { problems, notes } = files;
   const { tree, ...translated } = await translateAll(translations, project, files);
   checkReferences(tree, problems);
+  checkMountTargets({ written: project.tree, translated: tree }, problems);
   checkLabels(tree, problems);
   const ports = readDeclaredPorts(tree, problems);
   checkPorts(ports, problems);

@@ -1,7 +1,9 @@
 import { findTransitiveDependencies, type ServiceNeed, type ServiceNeeds } from '../compose/order/needs.ts';
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import { listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
+import { hasServed, listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { listFixedPublishedPorts } from '../plan/order-changes.ts';
+import { staysUp } from '../swarm/specs/check-settings.ts';
+import { runsDatabaseServer } from '../swarm/specs/server-evidence.ts';
 import type { GateVerdict } from './depends-on-conditions.ts';
 
 /**
@@ -97,6 +99,25 @@ export function withPortHandovers(declaredNeeds: ServiceNeeds, plan: Plan): Serv
 }
 
 const HANDOVER = { until: 'written', isRequired: true, restarts: false } as const;
+
+/**
+ * Lets a failing service wait for the databases that are down, and that this release starts. Its new task would
+ * otherwise crash once more, and Swarm would then pause its update or roll it back, although the cause is fixed.
+ */
+export function withRecoveringDatabases(declaredNeeds: ServiceNeeds, plan: Plan): ServiceNeeds {
+  const needs = new Map(declaredNeeds);
+  const servers = listWrittenServiceChanges(plan).filter(({ spec = {} }) => staysUp(spec));
+  const databases = servers.filter(({ spec = {} }) => runsDatabaseServer(spec));
+  const recovering = databases.filter(({ spec }) => !hasServed(plan.before, spec?.Name ?? ''));
+  const isFailing = (name: string) => ['failed', 'paused'].includes(plan.before.conditions.get(name) ?? '');
+  for (const { name } of servers.filter((one) => isFailing(one.name) && !databases.includes(one))) {
+    const awaited = recovering.filter((database) => !findTransitiveDependencies(needs, [database.name]).has(name));
+    needs.set(name, [...(needs.get(name) ?? []), ...awaited.map((one) => ({ service: one.name, ...RECOVERY }))]);
+  }
+  return needs;
+}
+
+const RECOVERY = { until: 'started', isRequired: false, restarts: false } as const;
 
 /**
  * Whether a service that the plan removes must go before these changes are written, because they may need its port, its

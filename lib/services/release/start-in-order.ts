@@ -18,7 +18,13 @@ import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
 import { type GateVerdict, judgeDependsOnCondition } from './depends-on-conditions.ts';
-import { chooseNextWave, isInTheWay, type ReleaseWave, withPortHandovers } from './next-services.ts';
+import {
+  chooseNextWave,
+  isInTheWay,
+  type ReleaseWave,
+  withPortHandovers,
+  withRecoveringDatabases,
+} from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
 import type { ApprovedPlan } from './write-plan.ts';
 
@@ -95,7 +101,7 @@ class OrderedStart {
     const left = listWrittenServiceChanges({ changes: writer.left }).map(({ name }) => name);
     this.pending = new Set(left.filter((name) => options.part?.has(name) !== false));
     this.#changed = new Set(listWrittenServiceChanges(plan).map(({ name }) => name));
-    this.#order = { ...order, needs: withPortHandovers(order.needs, plan) };
+    this.#order = { ...order, needs: withPortHandovers(withRecoveringDatabases(order.needs, plan), plan) };
     this.#person = person;
     this.#writer = writer;
     this.#options = options;

@@ -31,6 +31,7 @@ import { checkAmbiguousNames } from './requests/ambiguous-names.ts';
 import { derivedBalancerCheck } from './requests/balancer-check.ts';
 import { noteInheritedCheck } from './requests/inherited-check.ts';
 import { noteTaskAddressBehindProxy } from './requests/task-address.ts';
+import { checkFormerMounts } from './result/check-former-mounts.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
@@ -163,6 +164,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
+  { check: checkFormerMounts, commands: RETURNS, stages: UNTIL_APPROVED },
   { check: checkStorage, stages: UNTIL_APPROVED }, // Safety 28: does each service keep its data?
   { checkAll: checkReturnedDisks, commands: RETURNS, stages: UNTIL_APPROVED }, // Safety 28, 35
   { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?

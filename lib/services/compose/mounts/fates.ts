@@ -1,4 +1,6 @@
 import type { Json } from '../../../base/json-value.ts';
+import { classifyRefusedPath } from '../../docker/mount-targets.ts';
+import { describeRefusedMount } from '../checks/check-mount-targets.ts';
 import { type BindMount, isDiskless } from './binds.ts';
 import { offerAnswerLines } from './evidence/answers.ts';
 import { mountsContext, mountsSources } from './evidence/built.ts';
@@ -151,9 +153,8 @@ function decideWithoutEvidence(bind: BindMount, facts: MountFacts): MountFate | 
   const answer = facts.answers.given.get(source.name)?.answer;
   const onMachine = decideMachineMount(bind, facts);
   if (onMachine !== undefined) return onMachine;
-  if (!target.startsWith('/') || target === '/') {
-    return { kind: 'refused', found: `has the target "${target}"`, remedy: 'an absolute path below / as the target' };
-  }
+  const kind = classifyRefusedPath(target);
+  if (kind !== undefined) return { kind: 'refused', ...describeRefusedMount({ kind, target }, bind.entry, facts.tree) };
   if (answer === 'skip') return { kind: 'skipped', why: 'answered' };
   const built = facts.built.get(service);
   if (built === undefined || answer !== undefined || isLasting(findDeployedMountKind(facts, source))) return undefined;

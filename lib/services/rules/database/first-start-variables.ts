@@ -27,6 +27,11 @@ export interface FirstStartImage {
    */
   readonly prefixes: readonly string[];
   readonly usualUser: string;
+  /**
+   * The variable without which the image exits before it creates a database, and the variables that can stand in for it.
+   * @default the image needs no variable
+   */
+  readonly required?: { readonly suffix: string; readonly unless: RegExp };
   /** For each variable, by its name without the prefix: the command that makes the change, and what to type into it. */
   readonly commands: Readonly<Record<string, (names: CommandNames) => readonly [string, string?]>>;
 }
@@ -42,6 +47,7 @@ const FIRST_STARTS: readonly FirstStartImage[] = [
     server: 'postgres',
     prefixes: ['POSTGRES_'],
     usualUser: 'postgres',
+    required: { suffix: 'PASSWORD', unless: /^POSTGRES_HOST_AUTH_METHOD=/ },
     commands: {
       PASSWORD: ({ user }) => [`psql -U ${user} -d postgres -c "\\password"`],
       USER: ({ user, newUser }) => [`createuser -U ${user} --superuser --pwprompt ${newUser}`],
@@ -52,6 +58,7 @@ const FIRST_STARTS: readonly FirstStartImage[] = [
     server: 'mysqld',
     prefixes: ['MARIADB_', 'MYSQL_'],
     usualUser: 'USER',
+    required: { suffix: 'ROOT_PASSWORD', unless: /^(MARIADB|MYSQL)_(ALLOW_EMPTY|RANDOM_ROOT|ROOT_PASSWORD_HASH)/ },
     commands: {
       ROOT_PASSWORD: ({ mysql }) => [
         mysql,

@@ -5,7 +5,7 @@
  */
 
 import { shortHash } from '../../compose/mounts/paths.ts';
-import type { ServiceSpec } from '../../docker/service-spec.ts';
+import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { type DiskRecords, findUsedDiskId } from '../../model/plan-input.ts';
 import { asNews, asWarning, type PlanFindings } from '../findings.ts';
 import { mayStartServer } from '../inventory/database-folder.ts';
@@ -40,6 +40,7 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     running === undefined ? readMark(volume, 'last', facts) : takeFingerprints(running, { database, volume });
   if (last === undefined) return [];
   const first = readMark(volume, 'first', facts);
+  if (hasNeverHadPassword(database, [first ?? last, last], running) && isNewAndUnused(volume, state)) return [];
   const planned = takeFingerprints(spec, { database, volume });
   return Object.entries(database.commands).flatMap(([suffix, formatCommand], index) => {
     const setting = readFirstStartVariable(spec, database, suffix);
@@ -56,6 +57,23 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     const command = formatCommand(chooseCommandNames(database, running ?? spec, spec));
     return asWarning(`${found}. ${adviseChangeByHand(spec, suffix, command)}`);
   });
+}
+
+/** Whether all known specs of a server have lacked the password without which its image creates no database. */
+function hasNeverHadPassword(
+  { required, commands }: FirstStartImage,
+  known: readonly Fingerprints[],
+  running: ServiceSpec = {},
+): boolean {
+  if (required === undefined || containerOf(running).Env?.some((one) => required.unless.test(one))) return false;
+  const index = Object.keys(commands).indexOf(required.suffix);
+  return known.every((values) => values[index] === NO_VALUE);
+}
+
+/** Whether the record says that a database began on an empty disk, and that no command has seen its server work. */
+function isNewAndUnused(volume: string, { owned }: PlannedState): boolean {
+  const databases = owned.remembered.get(volume)?.databases ?? [];
+  return databases.length > 0 && databases.every(({ image, hasServed }) => image !== undefined && !hasServed);
 }
 
 function adviseChangeByHand(

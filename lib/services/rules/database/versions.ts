@@ -61,7 +61,9 @@ function checkKnownVersionChange(name: string, change: KnownChange, context: Rul
   const problem = {
     path: [context.results.builds?.has(name) ? 'build' : 'image'],
     found: `has ${found}`,
-    remedy: `an image of version ${data}, or load a dump into a new volume: see ${MANUAL}`,
+    remedy:
+      `an image of version ${data}, or load a dump into a new volume: see ${MANUAL}. ` +
+      'To start empty instead, rename the volume',
   };
   return [
     {

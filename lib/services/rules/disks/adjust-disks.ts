@@ -3,6 +3,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
 import { findUnmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { findAwaitedRunOnceServices } from '../../compose/order/start-order.ts';
+import { shortName } from '../../docker/service-spec.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { releaseLockPort } from '../../swarm/specs/lock-port.ts';
 import { diskWishOf, isTemplate, outlineOf, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
@@ -10,6 +11,7 @@ import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
 import { asLine, asNote, asWarning, type Objection } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult, StackRule } from '../rule.ts';
 import { findLastingPolicy } from '../settings/outlast-repairs.ts';
+import { isMadeForRefusedPath } from '../storage/expected-data.ts';
 import { copiedFolderOf } from './copy-steps.ts';
 import { describeFoundDisk } from './kinds.ts';
 import { placeVolumes, type VolumeDecisions } from './place.ts';
@@ -221,10 +223,15 @@ function noteUnusedDisks({ services, facts }: VolumeDecisions, { tree }: RuleCon
       ({ before: was, mounts }) =>
         was && volumeMountOf(was, volume) && mounts.some((one) => !volumeMountOf(was, one.volume)),
     );
+  const isEmpty = (volume: string): boolean =>
+    findServicesMounting(before, volume).every((user) => {
+      const use = { service: shortName(user.name, services.stack), path: volumeMountOf(user, volume)?.target ?? '' };
+      return isMadeForRefusedPath({ volume, use }, services.stack);
+    });
   const unused = findStayingDisks(before, [...services.written, ...services.others], facts);
   // Only Compose files give a disk up. A disk that a rollback leaves behind has the newest data.
   if (tree === undefined) return unused.map(({ volume, sizeGiB }) => describeKeptDisk(volume, sizeGiB, facts));
   return unused.map(({ volume, sizeGiB, words }) =>
-    isReplaced(volume) ? describeReplacedDisk(volume, sizeGiB, facts) : words,
+    isReplaced(volume) && !isEmpty(volume) ? describeReplacedDisk(volume, sizeGiB, facts) : words,
   );
 }

@@ -5,7 +5,7 @@ import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, outlineOf, type ServiceOutline, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { describeMultiTaskConflict, findUnlabelledWriter, isSharing, mayShare } from '../../swarm/specs/sharing.ts';
-import type { RuleContext } from '../rule.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 
 /** An amount of CPU, in billionths of a processor, and of memory, in bytes. */
 export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
@@ -14,7 +14,7 @@ export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
 export interface WrittenService extends ServiceOutline {
   /** The service's name without the stack's prefix. */
   readonly short: string;
-  /** The service as it runs now. */
+  /** The service as it runs now. It is `undefined` if the service has neither a disk, nor ever had a machine. */
   readonly before: ServiceOutline | undefined;
   /** True if several tasks of the service may use its disks at once. */
   readonly shares: boolean;
@@ -82,6 +82,8 @@ export function collectSwarmServices(context: RuleContext): SwarmServices {
   const possibleWriters = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {
     const outline = outlineOf(spec);
+    const before = current && outlineOf(current);
+    const isAsNew = hasNeverBeenPlaced({ current }, context) && !before?.mounts.some(({ kind }) => kind === 'disk');
     // Looks for a service that writes to the same volume without the label `shared`, which rules out several tasks on
     // the disk. If this service already runs several tasks on it, only the planned services are searched, so that
     // deploying an unchanged file restarts nothing.
@@ -92,10 +94,10 @@ export function collectSwarmServices(context: RuleContext): SwarmServices {
     return {
       ...outline,
       short: name,
-      before: current && outlineOf(current),
+      before: isAsNew ? undefined : before,
       shares: mayShare(outline) && unlabelledWriter === undefined,
       multiTaskConflict: describeMultiTaskConflict(spec, unlabelledWriter),
-      reserves: calculateReservations(current === undefined ? spec : {}),
+      reserves: calculateReservations(isAsNew ? spec : {}),
       architectures: spec.TaskTemplate?.Placement?.Platforms?.map(({ Architecture }) => Architecture ?? '') ?? [],
     };
   });
@@ -108,6 +110,21 @@ export function collectSwarmServices(context: RuleContext): SwarmServices {
     lockPortFor: assignLockPorts(planned, known),
     nodes: new Map(nodes.map((node) => [node.hostname, node])),
   };
+}
+
+/**
+ * Whether a service is new, or has waited for a machine ever since it was created, as with an impossible constraint. It
+ * has then written nothing. After an update, or a restore of the Swarm, the service's remaining tasks no longer prove that.
+ */
+export function hasNeverBeenPlaced(
+  { current }: Pick<PlannedService, 'current'>,
+  { before, cluster }: RuleContext,
+): boolean {
+  if (current === undefined) return true;
+  const service = before.services.find(({ Spec }) => Spec.Name === current.Name);
+  const tasks = before.tasks?.filter((task) => task.service === service?.ID) ?? [];
+  const isWaiting = tasks.length > 0 && tasks.every(({ state, machine }) => state === 'pending' && !machine);
+  return isWaiting && !service?.PreviousSpec && cluster.setback === undefined;
 }
 
 function assignLockPorts(

@@ -5,6 +5,7 @@ import type { DiskUse } from '../../../aws/store/inventory.ts';
 import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { isKeyOf, recoverPathFromVolumeKey } from '../../compose/mounts/unnamed/names.ts';
+import { guessIntendedTarget, isMountableTarget } from '../../docker/mount-targets.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
@@ -17,6 +18,7 @@ import { hashProgram, imageNameOf, listDataDiskMounts, subpathOf } from '../inve
 import { hasLeftFiles, mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
+import { nameAnonymousVolume } from '../unnamed/mounts.ts';
 
 /**
  * A volume with data, and the service and path at which it was last mounted. The path is empty if there is no record,
@@ -38,7 +40,26 @@ export interface ExpectedData extends UsedVolume {
 }
 
 export function findExpectedData(service: PlannedService, state: PlannedState): readonly ExpectedData[] {
-  return [...listMountedData(service, state), ...findRecordedData(service, state)];
+  const all = [...listMountedData(service, state), ...findRecordedData(service, state)];
+  return all.flatMap((data) => (hasRefusedPath(data.use) ? reconsiderRefusedMount(data, service, state) : data));
+}
+
+function hasRefusedPath({ path }: DiskUse): boolean {
+  return path !== '' && !isMountableTarget(path);
+}
+
+/**
+ * No task has started with a mount that Docker refuses, so its volume may move to any path. But a named volume can have
+ * data from before the mistake, so it is still expected if the service would lose it altogether.
+ */
+function reconsiderRefusedMount(data: ExpectedData, { spec }: PlannedService, { stack }: PlannedState): ExpectedData[] {
+  if (mountsVolume(spec, data.volume) || isMadeForRefusedPath(data, stack)) return [];
+  return [{ ...data, use: { ...data.use, path: guessIntendedTarget(data.use.path) } }];
+}
+
+/** Whether `deploy` once created this volume for an anonymous volume that Docker refuses, so that it has no data. */
+export function isMadeForRefusedPath({ volume, use }: UsedVolume, stack: string): boolean {
+  return hasRefusedPath(use) && volume === nameAnonymousVolume(stack, use.service, use.path);
 }
 
 function listMountedData({ name, current = {} }: PlannedService, state: PlannedState): readonly ExpectedData[] {

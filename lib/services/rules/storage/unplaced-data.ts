@@ -11,6 +11,7 @@ import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import { hasLeftFiles } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
+import { isMadeForRefusedPath } from './expected-data.ts';
 import { objectToLeftData } from './left-data.ts';
 import { describeEditThatKeepsVolume } from './remedies.ts';
 
@@ -73,7 +74,7 @@ function listUnusedVolumes(state: PlannedState): readonly string[] {
     .filter((one) => one.length > stack.length);
   const unrecorded = owned.unrecorded.filter((volume) => !longerNames.some((other) => volume.startsWith(`${other}_`)));
   const remembered = [...owned.remembered.values()].flatMap(({ volume, uses }) =>
-    uses.some(isAwaited) ? [volume] : [],
+    uses.some((use) => isAwaited(use) && !isMadeForRefusedPath({ volume, use }, stack)) ? [volume] : [],
   );
   return [...remembered, ...unrecorded].filter((volume) => owned.withData.has(volume) && !used.includes(volume));
 }

@@ -1,9 +1,11 @@
 import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { adviseVolumeLine, describeDataLossAtPath, describeDisklessPaths } from '../../compose/mounts/unnamed/words.ts';
+import { isMountableTarget } from '../../docker/mount-targets.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, diskWishOf, outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
+import { hasNeverBeenPlaced } from '../disks/services.ts';
 import { asLine, asNote, asWarning } from '../findings.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
@@ -44,8 +46,8 @@ interface PathChoice {
 
 /**
  * Keeps mounting the disks that earlier deployments have created for a service's anonymous volumes, even if nothing in
- * the Compose files still suggests data at those paths. A disk is left out only if the Compose file mounts something
- * else at its path, or gives up its data with `x-everswarm SERVICE:PATH: skip`.
+ * the Compose files still suggests data at those paths. A disk is left out only if Docker refuses its path, or if the
+ * Compose file mounts something else there, or gives up its data with `x-everswarm SERVICE:PATH: skip`.
  */
 function withFormerDisks(service: PlannedService, context: RuleContext): PathChoice {
   const { stack, results, cluster } = context;
@@ -59,7 +61,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
   const forgottenPaths = mayRemountDisks ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
   const formerDiskPaths = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths].filter(
-    (target) => !skipped.includes(target),
+    (target) => isMountableTarget(target) && !skipped.includes(target),
   );
   const mounted = volumesOf([outlineOf(service.spec)]);
   const kept = formerDiskPaths.filter(
@@ -95,7 +97,7 @@ const DISKS_UNREADABLE: VolumeTrouble = {
 
 function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: RuleContext): PathChoice {
   const { service, kept, open } = choice;
-  const { name, current } = service;
+  const { name } = service;
   const changed = { ...service, spec: withVolumes(service, open, context) };
   const findTroubleWithPlacement = (facts: VolumeFacts): VolumeTrouble | undefined => {
     const before = all.map((one) => one.service);
@@ -109,7 +111,7 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   };
   const { volumes: facts } = context.cluster;
   const findTrouble = (): VolumeTrouble | undefined => {
-    if (current !== undefined) return RUNS_WITHOUT_DISK;
+    if (!hasNeverBeenPlaced(service, context)) return RUNS_WITHOUT_DISK;
     return facts === undefined ? DISKS_UNREADABLE : findTroubleWithPlacement(facts);
   };
   const trouble = findConflictWithDisk(changed, context) ?? findTrouble();

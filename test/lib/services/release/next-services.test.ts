@@ -3,7 +3,12 @@ import { describe, it } from 'node:test';
 import type { ServiceNeed } from '../../../../lib/services/compose/order/needs.ts';
 import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
-import { chooseNextWave, isInTheWay, withPortHandovers } from '../../../../lib/services/release/next-services.ts';
+import {
+  chooseNextWave,
+  isInTheWay,
+  withPortHandovers,
+  withRecoveringDatabases,
+} from '../../../../lib/services/release/next-services.ts';
 import { service, serviceSpec } from '../samples.ts';
 
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 80 }] } };
@@ -36,6 +41,22 @@ describe('the schedule of a deployment', () => {
 
   it('does not let that one wait for it in turn', () => {
     assert.deepEqual(readyOf([['old', [healthy('proxy')]]]), ['old', 'proxy', 'db']);
+  });
+
+  it('holds only a failing service back for a database that is down, unless the database needs that service', () => {
+    const db = change('db', { TaskTemplate: { ContainerSpec: { Image: 'postgres:17' } } });
+    const plan = planOf({}, [change('web'), change('seed'), change('proxy'), db]);
+    const conditions = new Map([
+      ['web', 'failed'],
+      ['seed', 'failed'],
+      ['proxy', 'fine'],
+    ] as const);
+    const needs = withRecoveringDatabases(new Map([['db', [healthy('seed')]]]), {
+      ...plan,
+      before: { ...plan.before, conditions },
+    });
+    const awaited = ['web', 'seed', 'proxy'].map((name) => (needs.get(name) ?? []).map((one) => one.service));
+    assert.deepEqual(awaited, [['db'], [], []]);
   });
 
   it('removes a service early only for one that needs its port or its data', () => {

@@ -17,7 +17,7 @@ import { route, targets } from '../../../support/balancer.ts';
 import { withIngress } from '../../../support/ingress.ts';
 import { outputOf, type Product, warningsOf } from '../command.ts';
 import { read, write } from '../model/container.ts';
-import { ENDPOINT, hostOf } from '../model/network.ts';
+import { APP_PORT, endpointOf, hostOf, targetPortOf } from '../model/network.ts';
 import type { Swarm } from '../model/swarm.ts';
 import { type Checkout, composePathOf } from '../people/laptop.ts';
 import { shopAt } from '../scripts/shop.ts';
@@ -43,7 +43,7 @@ function listAddressed(swarm: Swarm) {
       return SERVICE.parse({
         ID: id,
         Spec: spec,
-        Endpoint: ENDPOINT,
+        Endpoint: endpointOf({ spec }),
         Version: { Index: 1 },
         CreatedAt: time,
         UpdatedAt: time,
@@ -67,7 +67,8 @@ function answerVisitor(
   const isBarred = address?.access !== undefined && cookie !== `everswarm-key=${address.access.key}`;
   if (address === undefined || isBarred) return { status: 404, server: 'awselb/2.0' };
   const [image] = swarm.serving(address.service);
-  if (image === undefined) return { status: 502, server: 'awselb/2.0' };
+  const isPortOpen = targetPortOf(swarm.services.get(address.service) ?? { spec: {} }) === APP_PORT;
+  if (image === undefined || !isPortOpen) return { status: 502, server: 'awselb/2.0' };
   return { status: image.endsWith('-503') ? 503 : 200, server: undefined };
 }
 
@@ -118,10 +119,12 @@ function createProduct(swarm: Swarm, files: Readonly<Record<string, string | und
   };
 }
 
-export async function openCluster() {
+/** @param addPrograms adds what the programs do at their start, before a database opens its data */
+export async function openCluster(addPrograms?: (swarm: Swarm) => void) {
   const world = new World(await createCliWorld(withIngress(wishing(), {}, { domain: 'example.com', zone: 'Z1' })), {});
   const { swarm } = world;
 
+  addPrograms?.(swarm);
   addDatabases(swarm);
 
   /** Runs a command with `--yes`, and demands its exit code. A refusal must have written nothing. */

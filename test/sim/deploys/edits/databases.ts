@@ -53,7 +53,7 @@ export function addDatabases(swarm: Swarm): void {
   let databases = 0;
   swarm.on('start', (task) => {
     const server = serverOf(task);
-    if (server === undefined) return;
+    if (server === undefined || task.error !== undefined) return;
     const { container, home, rows, command, version = 0 } = server;
     const found = newest(container, `${home}/format`) ?? version;
     const hasOldLayout = home.endsWith('/docker') && container.mounts.some(({ target }) => target === PG);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { posix } from 'node:path';
 import {
   constraintsOf,
   containerOf,
@@ -16,6 +17,26 @@ export const HOMES: ReadonlyMap<string, string> = new Map(MANAGER_IPS.map((ip, i
 /** It gets each task that has no disk. */
 export const WORKER = instanceId(101);
 export const MACHINES = [...HOMES.values(), WORKER];
+
+/** The bytes of each machine's memory. */
+export const MEMORY = 4e9;
+
+/** The error with which a machine rejects a task because of its mounts. Source: github.com/moby/moby */
+export function findMountError(spec: ServiceSpec): string | undefined {
+  const targets = mountsOf(spec).map(({ Target }) => Target ?? '');
+  const relative = targets.find((target) => !posix.isAbsolute(target));
+  if (relative !== undefined) return `invalid mount target, must be an absolute path: ${relative}`;
+  const paths = targets.map((target) => posix.resolve(target));
+  return paths.includes('/') ? "invalid specification: destination can't be '/'" : undefined;
+}
+
+/** Why the scheduler finds no machine for a task. The machines have no labels but those of their disks. */
+export function findPlacementError(spec: ServiceSpec): string | undefined {
+  const lacksLabel = constraintsOf(spec).some((one) => /^node\.labels\.(?!everswarm\.)[\w.]+==/.test(one));
+  if (lacksLabel) return 'no suitable node (scheduling constraints not satisfied on 4 nodes)';
+  const lacksMemory = (spec.TaskTemplate?.Resources?.Reservations?.MemoryBytes ?? 0) > MEMORY;
+  return lacksMemory ? 'no suitable node (insufficient resources on 4 nodes)' : undefined;
+}
 
 interface AttachedDisk {
   readonly id: string;
@@ -71,7 +92,8 @@ export class Engines {
       const store = mount.Source ? this.volumeOn(machine, mount.Source, disk) : newStore(kind);
       return { target: mount.Target ?? '', store, isReadOnly: mount.ReadOnly === true };
     });
-    if (new Set(given.map(({ target }) => target)).size < given.length) throw new Error('duplicate mount point');
+    if (new Set(given.map(({ target }) => posix.resolve(target))).size < given.length)
+      throw new Error('duplicate mount point');
     const declared = image.volumes
       .filter((path) => !given.some(({ target }) => target === path))
       .map((target) => ({ target, store: newStore('unnamed'), isReadOnly: false }));

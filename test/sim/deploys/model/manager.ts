@@ -11,9 +11,9 @@ import {
 import { KeptReleases } from '../../../lib/services/release/kept-releases.ts';
 import type { Request } from '../../../lib/services/release/managers.ts';
 import { NOTHING_KNOWN, planned } from '../../../lib/services/samples.ts';
-import { MACHINES, WORKER } from './engines.ts';
+import { MACHINES, MEMORY, WORKER } from './engines.ts';
 import { copyOut, look } from './look.ts';
-import { ENDPOINT, hostOf, ingressUse } from './network.ts';
+import { endpointOf, hostOf, ingressUse } from './network.ts';
 import { specsOf } from './stack-deploy.ts';
 import type { Service, Swarm } from './swarm.ts';
 import { desiredOf, needsNewTasks } from './task.ts';
@@ -28,7 +28,7 @@ const DISK = { used: 2e9, free: 18e9 };
 
 const NODES = MACHINES.map((hostname) => {
   const role = hostname === WORKER ? 'worker' : 'manager';
-  const hardware = { architecture: 'aarch64', cpus: 2e9, memory: 4e9 };
+  const hardware = { architecture: 'aarch64', cpus: 2e9, memory: MEMORY };
   return { id: hostname, hostname, role, labels: {}, engineLabels: {}, isActive: true, isReady: true, ...hardware };
 });
 
@@ -37,7 +37,7 @@ const timeOf = (time: number): string => new Date(time).toISOString();
 function listed({ id, spec, previous, version, createdAt, updatedAt, update }: Service) {
   const times = { CreatedAt: timeOf(createdAt), UpdatedAt: timeOf(updatedAt) };
   const UpdateStatus = update && { State: update.state, StartedAt: timeOf(update.at) };
-  const Endpoint = hostOf({ spec }) === undefined ? undefined : ENDPOINT;
+  const Endpoint = hostOf({ spec }) === undefined ? undefined : endpointOf({ spec });
   return { ID: id, Endpoint, Spec: spec, PreviousSpec: previous, Version: { Index: version }, ...times, UpdateStatus };
 }
 
@@ -49,6 +49,7 @@ function tasksOf(service: Service) {
     image: imageOf(task.spec),
     state: task.phase === 'lost' || task.phase === 'stopping' ? 'running' : task.phase,
     desired: desiredOf(task),
+    error: task.error,
     exitCode: task.phase === 'failed' ? 4 : 0,
     isOutdated: needsNewTasks(task.spec, service.spec),
     createdAt: timeOf(task.createdAt),
@@ -204,6 +205,8 @@ export class Manager {
 
   #docker([group, verb, ...names]: readonly string[]) {
     const [first = ''] = names;
+    const lacksImage = group === 'image' && verb === 'inspect' && !this.#swarm.engines.imageNamed(names.at(-1) ?? '');
+    if (lacksImage) return { exitCode: 1, stdout: '', stderr: 'No such image' };
     if (group === 'config' && verb === 'create') this.#configs.add(first);
     if (group === 'config' && verb === 'rm') this.#configs.delete(first);
     if (group === 'stack' && verb === 'rm') this.releases.remove(first);

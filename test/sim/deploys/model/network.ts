@@ -9,7 +9,16 @@ import type { Service, Swarm } from './swarm.ts';
 export const hostOf = ({ spec }: Pick<Service, 'spec'>): string | undefined =>
   spec.Labels?.['everswarm.host'] ?? spec.Labels?.['everswarm.private-host'];
 
-export const ENDPOINT = { Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 30_000, PublishMode: 'ingress' }] };
+/** The port on which every program of the model listens. */
+export const APP_PORT = 80;
+
+export const targetPortOf = ({ spec }: Pick<Service, 'spec'>): number =>
+  spec.EndpointSpec?.Ports?.[0]?.TargetPort ?? APP_PORT;
+
+export function endpointOf(service: Pick<Service, 'spec'>) {
+  const TargetPort = targetPortOf(service);
+  return { Ports: [{ Protocol: 'tcp', TargetPort, PublishedPort: 30_000, PublishMode: 'ingress' }] };
+}
 
 const addressedIn = (swarm: Swarm): readonly Service[] => swarm.servicesOf(null).filter(hostOf);
 

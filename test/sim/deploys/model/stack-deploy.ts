@@ -13,7 +13,8 @@ const PAIRS = z
   .default({});
 
 const SHORT_MOUNT = z.string().transform((text) => {
-  const [first = '', second, mode] = text.split(':');
+  // Docker takes one letter before a colon for a Windows drive.
+  const [first = '', second, mode] = text.match(/(?:[a-z]:)?[^:]+/gi) ?? [];
   return {
     type: 'volume',
     source: second === undefined ? '' : first,
@@ -27,6 +28,10 @@ const MOUNT = z.strictObject({
   target: z.string(),
   read_only: z.boolean().default(false),
 });
+const GIGABYTES = z
+  .string()
+  .regex(/^\d+G$/)
+  .transform((text) => Number.parseInt(text, 10) * 2 ** 30);
 const VOLUME = z.strictObject({ name: z.string().optional(), external: z.boolean().optional(), labels: PAIRS });
 
 /** Strict, so that the model never ignores what the product sends. */
@@ -40,7 +45,7 @@ const FILE = z.strictObject({
       command: z.array(z.string()).optional(),
       environment: PAIRS,
       healthcheck: z.strictObject({ test: z.array(z.string()) }).optional(),
-      ports: z.tuple([z.literal('80')]).optional(),
+      ports: z.tuple([z.string().regex(/^\d+$/)]).optional(),
       stop_grace_period: z.literal('10m').optional(),
       /** Docker ignores it. */
       depends_on: z.unknown().optional(),
@@ -54,6 +59,7 @@ const FILE = z.strictObject({
           replicas: z.number().default(1),
           labels: PAIRS,
           update_config: z.strictObject({ order: z.literal('stop-first') }).optional(),
+          resources: z.strictObject({ reservations: z.strictObject({ memory: GIGABYTES }) }).optional(),
           placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
         })
         .prefault({}),
@@ -96,11 +102,12 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
           ...(stop_grace_period && { StopGracePeriod: 600e9 }),
           ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),
         },
+        ...(deploy.resources && { Resources: { Reservations: { MemoryBytes: deploy.resources.reservations.memory } } }),
         Placement: { Constraints: deploy.placement.constraints },
       },
       Mode: { Replicated: { Replicas: deploy.replicas } },
       ...(deploy.update_config && { UpdateConfig: { Order: deploy.update_config.order } }),
-      EndpointSpec: ports ? { Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishMode: 'ingress' }] } : {},
+      EndpointSpec: ports ? { Ports: [{ Protocol: 'tcp', TargetPort: Number(ports[0]), PublishMode: 'ingress' }] } : {},
     }),
   );
 }

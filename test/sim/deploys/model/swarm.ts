@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import type { Container } from './container.ts';
-import { Engines } from './engines.ts';
+import { Engines, findMountError, findPlacementError } from './engines.ts';
 import { NAMESPACE, withoutDigest } from './stack-deploy.ts';
 import { isLive, needsNewTasks, type Program, type Task, type TaskPhase } from './task.ts';
 
@@ -146,6 +146,7 @@ export class Swarm extends EventEmitter<{
   /** A task stays if its spec is the same, and its machine still fits. */
   #mayStay({ spec: own, container }: Task, spec: ServiceSpec): boolean {
     if (own === spec) return true;
+    if (findPlacementError(own) !== findPlacementError(spec)) return false;
     return !needsNewTasks(own, spec) && (!container || this.engines.machinesFor(spec).includes(container.machine));
   }
 
@@ -170,20 +171,39 @@ export class Swarm extends EventEmitter<{
     if (task.phase === 'stopping' && this.now() >= (task.endsAt ?? 0)) this.#enter(task, 'shutdown');
     if (!isLive(task) && task.phase !== 'lost') return;
     if (task.program === undefined) {
-      const waits = service.tasks.some(({ slot, phase }) => slot === task.slot && phase === 'stopping');
-      this.#enter(task, waits ? 'ready' : 'preparing');
-      if (waits) return;
-      const [machine] = this.engines.machinesFor(task.spec);
-      if (machine === undefined) return;
-      task.container = this.engines.start(task.spec, machine);
-      task.program = this.#startProgram(task.spec, task.container);
-      this.emit('start', task, service);
+      const machine = this.#schedule(task, service);
+      if (machine !== undefined) this.#start(task, service, machine);
     }
+    if (task.program === undefined) return;
     const phase = task.program.phaseAt(task.age++);
     const isCrash = phase === 'running' && this.crashes?.(task);
     if (isCrash) this.emit('crash', task);
     this.#enter(task, isCrash ? 'failed' : phase);
     if (task.phase === 'failed' || task.phase === 'complete') this.#failUpdate(service);
+  }
+
+  /** Finds the machine for a task, unless the task must wait. */
+  #schedule(task: Task, { tasks }: Service): string | undefined {
+    task.error = findPlacementError(task.spec);
+    if (task.error !== undefined) {
+      this.#enter(task, 'pending');
+      return undefined;
+    }
+    const waits = tasks.some(({ slot, phase }) => slot === task.slot && phase === 'stopping');
+    this.#enter(task, waits ? 'ready' : 'preparing');
+    return waits ? undefined : this.engines.machinesFor(task.spec)[0];
+  }
+
+  #start(task: Task, service: Service, machine: string): void {
+    task.error = findMountError(task.spec);
+    if (task.error !== undefined) {
+      this.#enter(task, 'rejected');
+      this.#failUpdate(service);
+      return;
+    }
+    task.container = this.engines.start(task.spec, machine);
+    task.program = this.#startProgram(task.spec, task.container);
+    this.emit('start', task, service);
   }
 
   /** Swarm takes each end of a new task for a failure. */

@@ -6,7 +6,15 @@ import type { Container } from './container.ts';
  * Docker's states, and two in which the task runs although Swarm no longer wants it. `lost`: its machine is silent.
  * `stopping`: it uses its grace period.
  */
-export type TaskPhase = (typeof LIVE)[number] | 'complete' | 'failed' | 'shutdown' | 'orphaned' | 'lost' | 'stopping';
+export type TaskPhase =
+  | (typeof LIVE)[number]
+  | 'complete'
+  | 'failed'
+  | 'rejected'
+  | 'shutdown'
+  | 'orphaned'
+  | 'lost'
+  | 'stopping';
 
 /** `ready`: it waits for the end of the task that it replaces. */
 const LIVE = ['pending', 'ready', 'preparing', 'starting', 'running'] as const;
@@ -31,6 +39,8 @@ export interface Task {
   changedAt: number;
   phase: TaskPhase;
   age: number;
+  /** Docker's words for why the task can't start, or has failed. */
+  error?: string | undefined;
   /** Only while it is stopping. */
   endsAt?: number;
   /** It has neither until a machine has all its disks. */
@@ -46,7 +56,12 @@ export function desiredOf(task: Task): string {
 }
 
 function taskPartOf(spec: ServiceSpec): unknown {
-  return [containerOf(spec), spec.TaskTemplate?.ForceUpdate ?? 0, spec.EndpointSpec?.Ports];
+  return [
+    containerOf(spec),
+    spec.TaskTemplate?.ForceUpdate ?? 0,
+    spec.TaskTemplate?.Resources?.Reservations,
+    spec.EndpointSpec?.Ports,
+  ];
 }
 
 export function needsNewTasks(former: ServiceSpec, spec: ServiceSpec): boolean {
