@@ -7,6 +7,7 @@ import {
   findSecretFiles,
   hasOnlyBrowserVariables,
   listEnvAndSecretFiles,
+  readTextAt,
   secretValuesIn,
 } from '../../compose/leaks/secret-files.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
@@ -89,7 +90,7 @@ async function listPrivateFiles(tree: TreeFields, files: LocalFiles): Promise<re
     const entry = await files.inspect(path);
     const isReadable = entry?.kind === 'file' && entry.names !== undefined;
     const isCertain = !isReadable || named.secrets.includes(path) || posix.basename(path) === '.env';
-    const text = isReadable ? Buffer.from((await files.read(path)) ?? []).toString('latin1') : '';
+    const text = await readTextAt(path, files);
     if (!isCertain && secretValuesIn(text).length === 0) continue;
     const isTracked = (await entry?.git?.(files.folder))?.tracked.has('') === true;
     if (!isTracked) found.push({ path, isPublic: hasOnlyBrowserVariables(text) });

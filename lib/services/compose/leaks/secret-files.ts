@@ -1,4 +1,6 @@
 import { posix, resolve } from 'node:path';
+import { SpecError } from '../../../spec/error.ts';
+import { decodeTextFile } from '../../../spec/read/utf8-text.ts';
 import type { LocalFiles } from '../local-files.ts';
 import { hasBarePassword, looksSecret } from '../mounts/hints.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
@@ -60,33 +62,44 @@ const CREDENTIALS = /^[ \t]*extraheader\s*=|:\/\/([^/\s@:]*:[^/\s@]+|(gh[a-z]_|g
 export async function findSecretFiles(
   { variables, secrets }: ReturnType<typeof listEnvAndSecretFiles>,
   { folders, envFiles }: { readonly folders: readonly string[]; readonly envFiles: readonly string[] },
-  { read, inspect }: LocalFiles,
+  files: LocalFiles,
 ): Promise<readonly SecretFile[]> {
-  const readTextAt = async (path: string): Promise<string> => {
-    const entry = await inspect(path);
-    const content = entry?.kind === 'file' && entry.names !== undefined ? await read(path) : undefined;
-    return Buffer.from(content ?? []).toString('latin1');
-  };
   const named = [...new Set([...variables, ...secrets])];
-  const texts = await Promise.all(named.map(readTextAt));
+  const texts = await Promise.all(named.map((path) => readTextAt(path, files)));
   const secretFiles = named
     .filter((path, at) => (secrets.includes(path) ? /\S/ : /^[ \t]*[^#\s]/m).test(texts[at] ?? ''))
     .filter((path) => !hasOnlyBrowserVariables(texts[named.indexOf(path)] ?? ''))
     .map((path): SecretFile => ({ path, kind: 'stack' }));
   const neighbours: string[] = [];
   for (const folder of new Set([...folders, ...named.map((path) => posix.dirname(path))])) {
-    const names = ((await inspect(folder))?.names ?? []).filter(isEnvFileName);
+    const names = ((await files.inspect(folder))?.names ?? []).filter(isEnvFileName);
     neighbours.push(...names.map((name) => posix.join(folder, name)));
   }
   for (const path of new Set([...neighbours, ...envFiles].filter((candidate) => !named.includes(candidate)))) {
-    const kind = classifyEnvFile(posix.basename(path), await readTextAt(path), texts);
+    const kind = classifyEnvFile(posix.basename(path), await readTextAt(path, files), texts);
     if (kind !== undefined) secretFiles.push({ path, kind, isNested: kind === 'app' || !neighbours.includes(path) });
   }
   for (const path of new Set(folders.map((folder) => posix.join(folder, '.git/config')))) {
-    const text = await readTextAt(path);
+    const text = await readTextAt(path, files);
     if (text !== '') secretFiles.push({ path, kind: CREDENTIALS.test(text) ? 'token' : 'history' });
   }
   return secretFiles;
+}
+
+/**
+ * Reads a file in order to search it for secrets. The text is empty if the file is missing or unreadable. Editors on
+ * Windows may write a byte order mark or UTF-16, which must not hide a secret.
+ */
+export async function readTextAt(path: string, { read, inspect }: LocalFiles): Promise<string> {
+  const entry = await inspect(path);
+  const content = entry?.kind === 'file' && entry.names !== undefined ? await read(path) : undefined;
+  if (content === undefined) return '';
+  try {
+    return decodeTextFile(content, path).replace(/^\uFEFF/, '');
+  } catch (error) {
+    if (error instanceof SpecError) return Buffer.from(content).toString('latin1');
+    throw error;
+  }
 }
 
 /**

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { inspectLocal } from '../../../../../lib/cli/system/inspect-local.ts';
 import { describeLeakWarnings, isLeakRefused } from '../../../../../lib/services/compose/leaks/leak.ts';
@@ -86,6 +88,12 @@ describe('a file of variables in a subfolder', () => {
     });
     assert.deepEqual([refused, warned], [['./a/.env.old', './b/.env', './g/.env'], ['./c/.env.production']]);
     assert.match(text, /the line `b\/\.env` at the end of \.dockerignore.*`env_file: b\/\.env`.*`build\.args`/);
+  });
+
+  it('is read in the forms that editors on Windows write', async () => {
+    using folder = folderWith({ ...APP, '.env': '\uFEFFVITE_URL=/api\r\n', 'a/.env': '\uFEFFSTRIPE_KEY=abc\r\n', 'b/.env': '' });
+    writeFileSync(join(folder.path, 'b/.env'), `\uFEFF${SECRET}\r\n`, 'utf16le');
+    assert.deepEqual((await findIn(localFilesIn(folder.path))).refused, ['./a/.env', './b/.env']);
   });
 
   it('is named from the Compose file if the context lies above', async () => {
