@@ -6,8 +6,8 @@ import { CliError } from '../../cli-error.ts';
 import { parseOptions, type TypedArguments } from '../../command.ts';
 import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { printNotes } from '../../terminal/output.ts';
 import { createLocalInspector } from '../../system/inspect-local.ts';
+import { printNotes } from '../../terminal/output.ts';
 import { DEFAULT_COMPOSE_FILES, findComposeFiles } from './find-compose-files.ts';
 
 export const COMPOSE_OPTIONS = [

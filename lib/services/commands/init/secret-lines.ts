@@ -1,11 +1,13 @@
 import { posix } from 'node:path';
 import { readBuilds } from '../../compose/build/read-builds.ts';
 import { type ContextFolder, isGivenToBuild, isNamedByDockerfile, reachesImage } from '../../compose/leaks/contexts.ts';
+import { type CopiedSecret, isInStandaloneOutput } from '../../compose/leaks/copied-secrets.ts';
 import { findPathsAllowedToSend, readBuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { findProjectTree } from '../../compose/leaks/project-tree.ts';
 import {
   findSecretFiles,
   hasOnlyBrowserVariables,
+  hasSecretsWithoutBrowserVariables,
   listEnvAndSecretFiles,
   readTextAt,
   secretValuesIn,
@@ -53,11 +55,27 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
       add(dockerignore, formatDockerignoreLine(relativePath));
   }
   if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`)) add(dockerignore, '.git');
-  for (const { path, ignoreFile, line, staysInStage } of copies.flatMap(({ secrets }) => secrets)) {
-    const mayBeRead = posix.basename(path) === '.git' ? asksGit : staysInStage;
+  const copied = copies.flatMap(({ secrets, dockerfile }) => secrets.map((secret) => ({ secret, dockerfile })));
+  for (const { secret, dockerfile } of copied) {
+    const { path, ignoreFile, line } = secret;
+    const mayBeRead = posix.basename(path) === '.git' ? asksGit : await isLeftToStage(secret, dockerfile, files);
     if (!isNeeded(path) && !mayBeRead) add(ignoreFile, line);
   }
   return lines;
+}
+
+/**
+ * Whether an earlier stage keeps a file with secrets. A file that Next.js passes on to the image is kept only if the
+ * pages need its variables, because no line can then cure both faults. `deploy` warns of such a file.
+ */
+async function isLeftToStage(
+  { path, staysInStage }: CopiedSecret,
+  dockerfile: string,
+  files: LocalFiles,
+): Promise<boolean> {
+  if (!staysInStage) return false;
+  const isInImage = await isInStandaloneOutput(path, dockerfile, files);
+  return !(isInImage && hasSecretsWithoutBrowserVariables(await readTextAt(path, files)));
 }
 
 /**

@@ -52,3 +52,13 @@ export async function findCopiedSecrets(
   }
   return [...copied.values()];
 }
+
+/**
+ * Whether Next.js puts a file of an earlier stage into its `standalone` output, and so into the image.
+ * Source: github.com/vercel/next.js, `writeStandaloneDirectory` in packages/next/src/build/index.ts
+ */
+export async function isInStandaloneOutput(path: string, dockerfile: string, files: LocalFiles): Promise<boolean> {
+  if (!dockerfile.includes('.next/standalone') || !/\/\.env(\.production)?$/.test(path)) return false;
+  const siblings = (await files.inspect(posix.dirname(path)))?.names ?? [];
+  return siblings.some((name) => name.startsWith('next.config.'));
+}

@@ -10,7 +10,7 @@ import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
 import { type BuildSettingsFile, findBuildSettings, type ReportedBuildSettings } from './build-settings.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
-import { type CopiedSecret, type FileInBuild, findCopiedSecrets } from './copied-secrets.ts';
+import { type CopiedSecret, type FileInBuild, findCopiedSecrets, isInStandaloneOutput } from './copied-secrets.ts';
 import { ContextSearch, isEnvFileName } from './env-files.ts';
 import type { Leak } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
@@ -169,13 +169,10 @@ const IN_STANDALONE_OUTPUT =
 async function describeCopiedSecret(
   { kind, path, staysInStage }: CopiedSecret,
   dockerfile: string,
-  { inspect }: LocalFiles,
+  files: LocalFiles,
 ): Promise<string> {
   if (!staysInStage) return `${WHY_SENSITIVE[kind]}, but the build copies it, and every machine can read the image`;
-  // Source: github.com/vercel/next.js, `writeStandaloneDirectory` in packages/next/src/build/index.ts
-  const mayBeInOutput = dockerfile.includes('.next/standalone') && /\/\.env(\.production)?$/.test(path);
-  const siblings = mayBeInOutput ? (await inspect(posix.dirname(path)))?.names : undefined;
-  return siblings?.some((name) => name.startsWith('next.config.')) ? IN_STANDALONE_OUTPUT : IN_STAGE;
+  return (await isInStandaloneOutput(path, dockerfile, files)) ? IN_STANDALONE_OUTPUT : IN_STAGE;
 }
 
 /** Says how to keep a file out of a build without losing its variables, as the words that complete "Use …". */

@@ -117,8 +117,18 @@ function classifyEnvFile(name: string, text: string, namedTexts: readonly string
 
 /** Whether a file has variables, and each of them is public because a build puts it into web pages. */
 export function hasOnlyBrowserVariables(text: string): boolean {
-  const names = text.match(/^[ \t]*[^#\s].*/gm)?.map((line) => /^\s*(?:export\s+)?(\w+)\s*=/.exec(line)?.[1] ?? '');
-  return names?.every(isBrowserVariable) === true;
+  const names = listVariableNames(text);
+  return names.length > 0 && names.every(isBrowserVariable);
+}
+
+/** Whether a file has secrets, and no variable that a build puts into web pages. */
+export function hasSecretsWithoutBrowserVariables(text: string): boolean {
+  return secretValuesIn(text).length > 0 && !listVariableNames(text).some(isBrowserVariable);
+}
+
+/** Lists the name in each line that is no comment. The name is empty if the line sets no variable. */
+function listVariableNames(text: string): readonly string[] {
+  return (text.match(/^[ \t]*[^#\s].*/gm) ?? []).map((line) => /^\s*(?:export\s+)?(\w+)\s*=/.exec(line)?.[1] ?? '');
 }
 
 /** Returns the values of the variables in a `.env` file that look like secrets. */

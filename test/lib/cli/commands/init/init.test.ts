@@ -194,6 +194,19 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     }
   });
 
+  it('excludes the secrets that Next.js passes on to the image, unless the pages need the file', async () => {
+    const { init, read } = await project({
+      'compose.yaml': 'services: { web: { build: ., env_file: web/.env } }',
+      Dockerfile: 'FROM node AS builder\nCOPY . /app\nFROM node\nCOPY --from=builder /app/web/.next/standalone /app',
+      'web/next.config.js': '',
+      'web/.env': 'AUTH_SECRET=abc',
+      'web/.env.production': 'NEXT_PUBLIC_URL=/api\nSESSION_SECRET=def',
+      'web/.env.local': 'SENTRY_TOKEN=ghi',
+    });
+    await init('--yes');
+    assert.deepEqual(read('.dockerignore').match(/.*\.env.*/g), ['web/.env']);
+  });
+
   it('takes nothing from a build that names it, or that a line sends', async () => {
     const { init, read } = await project({
       'compose.yaml': 'services: { web: { build: ., env_file: [a.vars, b.env] } }\nx-everswarm a.vars: send\n',

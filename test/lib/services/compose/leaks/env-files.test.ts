@@ -91,7 +91,12 @@ describe('a file of variables in a subfolder', () => {
   });
 
   it('is read in the forms that editors on Windows write', async () => {
-    using folder = folderWith({ ...APP, '.env': '\uFEFFVITE_URL=/api\r\n', 'a/.env': '\uFEFFSTRIPE_KEY=abc\r\n', 'b/.env': '' });
+    using folder = folderWith({
+      ...APP,
+      '.env': '\uFEFFVITE_URL=/api\r\n',
+      'a/.env': '\uFEFFSTRIPE_KEY=abc\r\n',
+      'b/.env': '',
+    });
     writeFileSync(join(folder.path, 'b/.env'), `\uFEFF${SECRET}\r\n`, 'utf16le');
     assert.deepEqual((await findIn(localFilesIn(folder.path))).refused, ['./a/.env', './b/.env']);
   });
