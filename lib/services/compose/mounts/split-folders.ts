@@ -49,7 +49,7 @@ export function findSplitFolders(facts: DecidedMounts): readonly SplitFolder[] {
   return servers.filter(mayBeServed).flatMap((server): SplitFolder[] => {
     const apps = others.filter((app) => sharesFolder(app, server, facts) && isSeparated(app, server, binds));
     const builder = isInImage(server.fate) ? undefined : apps.find(({ fate }) => isInImage(fate));
-    const sharesUploads = apps.some((app) => sharesVolumeBelow(app, server, facts));
+    const sharesUploads = apps.some((app) => sharesUploadVolume(app, server, facts));
     const writers = sharesUploads ? [] : apps.filter(({ isReadOnly }) => !isReadOnly);
     return builder === undefined && writers.length === 0 ? [] : [{ server, builder, writers }];
   });
@@ -121,14 +121,19 @@ function listVolumes(service: string, { tree, binds }: DecidedMounts) {
   ];
 }
 
-/** Whether the web server mounts a volume that the application has inside its folder, and that may be for uploads. */
-function sharesVolumeBelow(app: BindWithFate, server: BindWithFate, facts: DecidedMounts): boolean {
+/**
+ * Whether the web server mounts a volume of the application that may be for uploads. The volume lies inside the
+ * application's folder, or around that folder, as WordPress's volume lies around a mounted theme.
+ */
+function sharesUploadVolume(app: BindWithFate, server: BindWithFate, facts: DecidedMounts): boolean {
   const served = new Set(listVolumes(server.service, facts).map(({ source }) => source));
   // If the application must fill the whole served folder, a volume for another folder doesn't help.
   const folder = (isEmptyForServer(server) && locateInContainer(app, server.source.path)) || app.target;
   return listVolumes(app.service, facts).some(({ source, target }) => {
+    if (!served.has(source)) return false;
+    if (!isEmptyForServer(server) && pathBelow(target, app.target)) return true;
     const rest = pathBelow(folder, target);
-    return served.has(source) && rest !== undefined && (isForUploads(target) || !isScratch(`/${rest}`));
+    return rest !== undefined && (isForUploads(target) || !isScratch(`/${rest}`));
   });
 }
 
@@ -195,7 +200,7 @@ function adviseBuildStage(
 }
 
 /** Writes the advice to mount one volume in the web server and in the applications that write. */
-function adviseSharedVolume({ server, writers }: SplitFolder, facts: DecidedMounts): readonly string[] {
+function adviseSharedVolume({ server, builder, writers }: SplitFolder, facts: DecidedMounts): readonly string[] {
   const writer = writers.find(({ fate }) => isLasting(fate.kind)) ?? writers[0];
   if (writer === undefined) return [];
   const common = findInnerSource(writer, server) ?? server.source;
@@ -213,7 +218,10 @@ function adviseSharedVolume({ server, writers }: SplitFolder, facts: DecidedMoun
   const inApp = locateInContainer(writer, folder) ?? writer.target;
   const inServer = locateInContainer(server, folder) ?? inApp;
   // An application that has a volume for the folder keeps that volume, because a new one would hide its data.
-  const volume = listVolumes(writer.service, facts).find(({ target }) => pathBelow(target, inApp) !== undefined);
+  // A volume above the application's mount doesn't count, because that mount covers the volume's files.
+  const volume = listVolumes(writer.service, facts).find(
+    ({ target }) => pathBelow(target, inApp) !== undefined && pathBelow(writer.target, target) !== undefined,
+  );
   if (volume !== undefined) {
     const target = posix.join(inServer, posix.relative(inApp, volume.target));
     return [`  For written files, add the mount \`${volume.source}:${target}\` to ${server.service}.`];
@@ -222,7 +230,9 @@ function adviseSharedVolume({ server, writers }: SplitFolder, facts: DecidedMoun
   const apps = listServices(writers).join(', ');
   const start = '  For written files, which a crash would lose too,';
   if (isServerInside && (isLasting(server.fate.kind) || isEmptyForServer(server))) {
-    return [`${start} add the mount \`${common.name}:${locateInContainer(writer, common.path)}\` to ${apps}.`];
+    // This cure needs the web server's mount, which the cure for built files removes.
+    const lead = builder ? `  If ${apps} writes these files while it runs, change no build. Instead,` : start;
+    return [`${lead} add the mount \`${common.name}:${locateInContainer(writer, common.path)}\` to ${apps}.`];
   }
   const mounts =
     inServer === inApp

@@ -80,10 +80,17 @@ describe('a folder that a web server shares with an application', () => {
 
   it('names the missing mount if the application must fill the whole folder', async () => {
     for (const nginx of [nginxWith('./static:/static'), nginxWith('./static:/static:ro')]) {
-      const mount = find(/add the mount `(.*)` to app/, (await translate(nginx)).warnings);
+      const mount = find(/change no build\. Instead, add the mount `(.*)` to app/, (await translate(nginx)).warnings);
       const { warnings, kind } = await translate(nginx, `build: ., volumes: [.:/var/www, ${mount}]`);
       assert.deepEqual([warnings, kind], ['', 'volume']);
     }
+  });
+
+  it('gets no warning for a theme inside a volume that both mount, and no advice to mount that volume', async () => {
+    const theme = './theme:/var/www/html/wp-content/themes/mine';
+    const rest = [`image: wordpress, volumes: [wp:/var/www/html, ${theme}]`, { 'theme/a.css': TRACKED }] as const;
+    assert.equal((await translate(nginxWith(`wp:/var/www/html, ${theme}`), ...rest)).warnings, '');
+    assert.match((await translate(nginxWith(theme), ...rest)).warnings, /declare `uploads:`/);
   });
 
   it("names the application's whole volume if the web server serves a subfolder of it", async () => {
