@@ -26,8 +26,8 @@ export interface ReportedBuildSettings
   readonly build: ServiceBuild;
   /** The file's name in a line `x-everswarm NAME: send`, such as `./apps/web/.env.production`. */
   readonly name: string;
-  /** How to make the build independent of the file, as the words that complete "Use …". */
-  readonly remedy: string;
+  /** How to make the build independent of the file, in sentences of which the first completes "Use …". */
+  readonly remedy: readonly string[];
 }
 
 interface BuildToSearch {

@@ -175,8 +175,8 @@ async function describeCopiedSecret(
   return (await isInStandaloneOutput(path, dockerfile, files)) ? IN_STANDALONE_OUTPUT : IN_STAGE;
 }
 
-/** Says how to keep a file out of a build without losing its variables, as the words that complete "Use …". */
-function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin }: AdviceFacts): string {
+/** Says how to keep a file out of a build without losing its variables, in sentences of which the first completes "Use …". */
+function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin }: AdviceFacts): readonly string[] {
   const { path, line, ignoreFile, isNamed, staysInStage } = file;
   const ignore = `the line \`${line}\` at the end of ${relativeToProject(ignoreFile, origin)}`;
   const sentences = [isNamed ? `${ignore}, and a Dockerfile that doesn't name it` : ignore];
@@ -191,10 +191,10 @@ function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin 
     );
   if (hasVariables)
     sentences.push(
-      'If the build reads it, as Vite and Next.js do, first pass public values by `build.args` and `ARG`, and ' +
+      'If the build reads such a file, as Vite and Next.js do, first pass public values by `build.args` and `ARG`, and ' +
         'secrets by `build.secrets` (`everswarm docs images`)',
     );
-  return sentences.join('. ');
+  return sentences;
 }
 
 interface AdviceFacts extends Pick<LeakSearch, 'files' | 'origin'> {
@@ -237,7 +237,7 @@ async function findLeaksOfBuild(
   for (const secret of secrets) {
     const { kind, isNested, staysInStage } = secret;
     const found = await describeCopiedSecret(secret, dockerfile, files);
-    const leak = createLeak(nameOf(secret.path), found, adviseOnFile(secret, service, { ...search, tree }));
+    const leak = createLeak(nameOf(secret.path), found, adviseOnFile(secret, service, { ...search, tree }).join('. '));
     leaks.push({ ...leak, isNested, isDoubtful: staysInStage || kind === 'other' || kind === 'history' });
   }
   for (const { name, path: folder, realPath, taken } of contexts) {

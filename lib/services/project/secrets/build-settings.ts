@@ -45,10 +45,12 @@ export function describeLocalBuildSettings(all: readonly LocalBuildSettings[]): 
 
 /** Says how to make the builds independent of these files, and how to go on without doing so. */
 export function adviseOnBuildSettings(files: readonly LocalBuildSettings[]): string {
-  const remedies = files.map(({ name, remedy }) => `For ${name}, use ${remedy}.`);
+  const sentences = files.flatMap(({ name, remedy: [first, ...rest] }) => [`For ${name}, use ${first}`, ...rest]);
+  // A sentence that applies to several files stands only once, after the last of them.
+  const remedies = sentences.filter((one, index) => sentences.lastIndexOf(one) === index);
   const lines = [...new Set(files.map(({ name }) => answerLine(name, 'send')))].join(' and ');
   const waiver = `If each computer that deploys has its own copy, add ${lines} at the end of the Compose file, not indented.`;
-  return [...new Set(remedies), waiver].join(' ');
+  return [...remedies, waiver].join('. ');
 }
 
 /**
@@ -69,7 +71,7 @@ export function findUnstoredBuildSettings(bundle: Bundle): readonly JudgedLeak[]
       isFile: true,
       isDoubtful: true,
       found: `is not in Git, but the build gets it. ${describeLoss(file)}`,
-      remedy: file.remedy,
+      remedy: file.remedy.join('. '),
       state: 'new',
     }));
 }

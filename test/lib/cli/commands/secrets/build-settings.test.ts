@@ -100,6 +100,16 @@ describe('`secrets import` with a build that copies a file of settings outside G
     assert.deepEqual([await laptop.world.secrets.read('shop'), laptop.world.records.size], [undefined, 0]);
   });
 
+  it('names the line for each file, and explains `build.args` only once', async () => {
+    using laptop = await createLaptop();
+    laptop.write('apps/web/.env.local', 'VITE_NAME=shop\n');
+    assert.deepEqual((await laptop.run(1, IMPORT)).match(/the line `.*?`|`build\.args`/g), [
+      'the line `apps/web/.env.local`',
+      `the line \`${SETTINGS}\``,
+      '`build.args`',
+    ]);
+  });
+
   it("also stops if the store gets the file as the service's env_file", async () => {
     using laptop = await createLaptop();
     laptop.write('deploy/compose.yaml', composeWith('', `env_file: ../${SETTINGS}`));
