@@ -90,6 +90,17 @@ describe('a secret that a build copies', () => {
     assert.deepEqual((await judge('apps/other/.env', [WITHOUT_SUBFOLDERS, first.record])).counts, REFUSED);
   });
 
+  it("stays a warning at the top of a service's own context, where 0.4.0 warned and recorded nothing", async () => {
+    using folder = folderWith({
+      'compose.yaml': 'services: { web: { build: api } }',
+      'api/Dockerfile': 'FROM scratch\nCOPY . .',
+      'api/.env': 'TOKEN=abc',
+    });
+    const running = { services: [service('web', { image: BUILT })], kept: keptOf([WITHOUT_SUBFOLDERS]) };
+    const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), running);
+    assert.deepEqual({ warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length }, WARNED);
+  });
+
   it('is refused once for all builds if the stack is known not to have it', async () => {
     assert.deepEqual((await judge('apps/api/.env', [], [])).counts, REFUSED);
     assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, CLEAN])).counts, REFUSED);
