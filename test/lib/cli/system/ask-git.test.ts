@@ -44,6 +44,17 @@ describe('the questions to Git about mounts', () => {
     assert.deepEqual(await translate(40, `${'long'.repeat(50)}/`.repeat(3).slice(0, -1)), { processes: 8, contents });
   });
 
+  it('count in a project whose .gitignore lists only what Git may track', async () => {
+    using project = createGitProject({ '.gitignore': '*\n!.gitignore\n!*/\n!*.conf\n', 'conf/a.conf': 'a' });
+    const { folder, write } = project.linux;
+    write('conf/b.log', 'text');
+    const { files } = await surveyLocalPath(join(folder, 'conf'), { folder, inspect: createLocalInspector() });
+    assert.deepEqual(
+      files.map((file) => file.git),
+      ['tracked', 'ignored'],
+    );
+  });
+
   it('go to the repository of each path, and a submodule changes no other answer', async () => {
     using project = createGitProject({ '.gitignore': '*.key\n', 'app/a.conf': 'a', 'beside/[b].conf': 'b' });
     const { folder, git, write } = project.linux;
