@@ -118,7 +118,7 @@ function classifyEnvFile(name: string, text: string, namedTexts: readonly string
 /** Whether a file has variables, and each of them is public because a build puts it into web pages. */
 export function hasOnlyBrowserVariables(text: string): boolean {
   const names = listVariableNames(text);
-  return names.length > 0 && names.every(isBrowserVariable);
+  return names.length > 0 && names.every(isBrowserVariable) && secretValuesIn(text).length === 0;
 }
 
 /** Whether a file has secrets, and no variable that a build puts into web pages. */
@@ -135,8 +135,9 @@ function listVariableNames(text: string): readonly string[] {
 export function secretValuesIn(text: string): readonly string[] {
   return text.split(/[\r\n]+/).flatMap((line) => {
     const [, name = '', value = ''] = /^\s*(?:export\s+)?([\w.-]+)\s*=\s*["']?([^\s"']+)/.exec(line) ?? [];
-    if (isBrowserVariable(name)) return [];
     const pair = Buffer.from(`${name}=${value}`);
+    // A password in a URL is a secret under every name, as in `PUBLIC_DATABASE_URL`.
+    if (isBrowserVariable(name)) return hasBarePassword(pair) ? [value] : [];
     return /_KEY$|_PASS$|_DSN$/i.test(name) || looksSecret('', pair) || hasBarePassword(pair) ? [value] : [];
   });
 }

@@ -11,6 +11,7 @@ import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { JudgedLeak } from '../../compose/leaks/leak.ts';
 import { isBrowserVariable } from '../../compose/leaks/secret-values.ts';
+import { hasBarePassword } from '../../compose/mounts/hints.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
@@ -145,7 +146,10 @@ function findSecretsInBuildArguments(
   const stored = new Map(files.flatMap(({ content }) => [...readVariableValues(content)]));
   return (results.uses ?? [])
     .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
-    .filter(({ name, path }) => !isBrowserVariable(name) && !isBrowserVariable(`${path[2]}`))
+    .filter(({ name, path, value = '' }) => {
+      const isForBrowsers = isBrowserVariable(name) || isBrowserVariable(`${path[2]}`);
+      return !isForBrowsers || hasBarePassword(Buffer.from(value));
+    })
     .filter(({ name, value }) => stored.has(name) && (shell[name] === undefined || stored.get(name) === value))
     .map(({ name, service, place, path }) => ({
       name,

@@ -160,6 +160,14 @@ describe('`secrets import` with a build that copies a file of settings outside G
     assert.doesNotMatch(after.said, /VITE_API_URL/);
   });
 
+  it('warns of a build argument for browsers whose stored URL has a password', async () => {
+    using laptop = await createLaptop('');
+    laptop.write('deploy/.env', 'A=1\nPUBLIC_DB=postgres://shop:marked-4711@db/shop\n');
+    laptop.write('deploy/compose.yaml', composeWith('args: [PUBLIC_DB]'));
+    await laptop.run(0, IMPORT);
+    assert.match((await laptop.deploy()).said, /gets the stored value of PUBLIC_DB/);
+  });
+
   it('leads by `build.secrets` to a fresh clone whose build gets the same file, without a warning', async () => {
     const settings = 'VITE_API_URL=/api\nSENTRY_AUTH_TOKEN=marked-4711\n';
     using laptop = await createLaptop(settings);

@@ -90,6 +90,15 @@ describe('a file of variables in a subfolder', () => {
     assert.match(text, /the line `b\/\.env` at the end of \.dockerignore.*`env_file: b\/\.env`.*`build\.args`/);
   });
 
+  it('is refused for a password in a URL, also under a name for browsers', async () => {
+    const { refused } = await find({
+      '.env': 'PUBLIC_DATABASE_URL=postgres://shop:own@db/shop',
+      'a/.env': 'VITE_BROKER=wss://shop:other@example.com',
+      'b/.env': 'VITE_SENTRY_DSN=https://abc@example.com:8443/1',
+    });
+    assert.deepEqual(refused, ['./.env', './a/.env']);
+  });
+
   it('is read in the forms that editors on Windows write', async () => {
     using folder = folderWith({
       ...APP,
