@@ -44,8 +44,9 @@ export function findSplitFolders(facts: DecidedMounts): readonly SplitFolder[] {
   const folders = binds.filter(
     ({ fate, isAdded }) => !isAdded && ('sent' in fate ? fate.survey.kind !== 'file' : isInImage(fate)),
   );
-  const servers = folders.filter(({ service }) => isWebServer(service, facts));
-  const others = folders.filter((bind) => !servers.includes(bind));
+  const servers = folders.filter(({ service }) => WEB_SERVER.test(findImageName(service, facts)));
+  // certbot writes only its challenges into the served folder, and has a warning of its own.
+  const others = folders.filter((bind) => !servers.includes(bind) && findImageName(bind.service, facts) !== 'certbot');
   return servers.filter(mayBeServed).flatMap((server): SplitFolder[] => {
     const apps = others.filter((app) => sharesFolder(app, server, facts) && isSeparated(app, server, binds));
     const builder = isInImage(server.fate) ? undefined : apps.find(({ fate }) => isInImage(fate));
@@ -59,8 +60,8 @@ function findBaseImage(service: string, { built, tree }: MountFacts): string {
   return built.get(service)?.image?.base ?? textOf(fieldAt(tree, 'services', service, 'image')) ?? '';
 }
 
-function isWebServer(service: string, facts: MountFacts): boolean {
-  return WEB_SERVER.test(posix.basename(findBaseImage(service, facts)).replace(/[:@].*/, ''));
+function findImageName(service: string, facts: MountFacts): string {
+  return posix.basename(findBaseImage(service, facts)).replace(/[:@].*/, '');
 }
 
 /** Whether a web server's mount may have files for visitors, and not its settings, logs or caches. */
@@ -74,12 +75,17 @@ function mayBeServed(bind: BindWithFate): boolean {
  * Whether an application and a web server work on the same files under Compose. It isn't enough that one mount contains
  * the other, because `.:/app` contains every folder of the project, also those that the application never opens.
  */
-function sharesFolder(app: BindMount, server: BindMount, { answers }: MountFacts): boolean {
+function sharesFolder(app: BindMount, server: BindWithFate, { answers }: MountFacts): boolean {
   if (app.source.path === server.source.path) return true;
   const inner = findInnerSource(app, server);
   if (inner === undefined || answers.given.get(inner.name)?.answer === 'files') return false;
   const hasSamePath = locateInContainer(app, inner.path) === locateInContainer(server, inner.path);
-  return hasSamePath || PUBLIC_FOLDER.test(posix.basename(inner.path));
+  return hasSamePath || (PUBLIC_FOLDER.test(posix.basename(inner.path)) && !getsLocalBundle(server));
+}
+
+/** Whether a web server gets the output of a bundler that ran on this computer, so that no built file is missing. */
+function getsLocalBundle({ source, fate }: BindWithFate): boolean {
+  return fate.kind === 'files' && /\/(dist|build)$/.test(source.path);
 }
 
 /** Returns the folder that two mounts have in common, if one of them contains the other. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type Laptop, onLaptop, TRACKED } from './laptop.ts';
+import { IGNORED, type Laptop, onLaptop, TRACKED } from './laptop.ts';
 
 const DOCKERFILE = 'FROM php:8.2-fpm\nWORKDIR /var/www\nCOPY . .\nRUN npm run build\n';
 const LARAVEL = {
@@ -105,6 +105,14 @@ describe('a folder that a web server shares with an application', () => {
     const nginx = nginxWith('./public:/var/www/public:ro');
     const line = find(/If nothing .* `(.*)`/, (await translate(nginx)).warnings);
     assert.equal((await translate(nginx, undefined, {}, line)).warnings, '');
+  });
+
+  it('gets no warning for a bundle that was built on this computer, or for the webroot of certbot', async () => {
+    const nginx = nginxWith('./front/dist:/usr/share/nginx/html:ro');
+    assert.equal((await translate(nginx, undefined, { 'front/dist/index.html': IGNORED })).warnings, '');
+    assert.match((await translate(nginx)).warnings, /built CSS/);
+    const certbot = await translate(nginxWith('./public:/www'), 'image: certbot/certbot, volumes: [./public:/www]');
+    assert.doesNotMatch(certbot.warnings, /404/);
   });
 
   it('gets no warning for settings, a folder of its own, a shared volume or a database', async () => {
