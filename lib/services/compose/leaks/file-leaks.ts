@@ -175,7 +175,7 @@ async function describeCopiedSecret(
   return (await isInStandaloneOutput(path, dockerfile, files)) ? IN_STANDALONE_OUTPUT : IN_STAGE;
 }
 
-/** Says how to keep a file out of a build without losing its variables, in sentences of which the first completes "Use …". */
+/** Says how to keep a file out of a build without losing its variables. The first sentence completes "Use …". */
 function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin }: AdviceFacts): readonly string[] {
   const { path, line, ignoreFile, isNamed, staysInStage } = file;
   const ignore = `the line \`${line}\` at the end of ${relativeToProject(ignoreFile, origin)}`;
@@ -191,8 +191,8 @@ function adviseOnFile(file: FileInBuild, service: string, { tree, files, origin 
     );
   if (hasVariables)
     sentences.push(
-      'If the build reads such a file, as Vite and Next.js do, first pass public values by `build.args` and `ARG`, and ' +
-        'secrets by `build.secrets` (`everswarm docs images`)',
+      'If the build reads such a file, as Vite and Next.js do, first pass public values by `build.args` and ' +
+        '`ARG`, and secrets by `build.secrets` (`everswarm docs images`)',
     );
   return sentences;
 }
