@@ -66,15 +66,15 @@ def measure_stall(old: PressureReading, new: PressureReading, at_limit: set[str]
     if not at_limit:
         return machine_stall
     before = {path: cgroup.stalled_seconds for path, cgroup in old.cgroups.items()}
-    other_stalls = [
-        cgroup.stalled_seconds - (before.get(path) or 0)
-        for path, cgroup in new.cgroups.items() if cgroup.stalled_seconds is not None and path not in at_limit
-    ]
-    if not other_stalls:
-        # This kernel doesn't tell who has waited, so the evidence is that the machine itself had to free memory.
-        return machine_stall if new.pages_freed_by_kswapd > old.pages_freed_by_kswapd else 0
-    # Cgroups can wait at the same time, so their sum would be too high.
-    return min(machine_stall, max(other_stalls))
+    stalls = {path: (now.stalled_seconds or 0) - (before.get(path) or 0) for path, now in new.cgroups.items()}
+    # One request waits in several cgroups in turn, such as Docker's and containerd's, so their times add up.
+    outside_limits = sum(seconds for path, seconds in stalls.items() if path not in at_limit)
+    if new.pages_freed_by_kswapd > old.pages_freed_by_kswapd:
+        # No cgroup counts the time of kswapd, and with version 1 no cgroup counts any. So while the machine itself has
+        # to free memory, all waiting counts that the cgroups at their limit don't explain.
+        at_limits = sum(seconds for path, seconds in stalls.items() if path in at_limit)
+        outside_limits = max(outside_limits, machine_stall - at_limits)
+    return min(machine_stall, outside_limits)
 
 
 def is_pressure_lasting(readings: list[PressureReading]) -> bool:

@@ -73,9 +73,9 @@ describe('the early kill on a full machine, beside a service with a limit', () =
     ['spares the neighbours if only that service waits', (at) => [thrashing(at), web(0.02 * at)], []],
     ['happens if a neighbour waits too', (at) => [thrashing(at), web(0.2 * at)], [10, 21]],
     [
-      "doesn't add up the short waits of many neighbours",
+      'adds up the short waits of many neighbours, because one request waits in each of them in turn',
       (at) => [thrashing(at), ...['a', 'b', 'c'].map((name) => cgroup(name, { stalled: 0.05 * at }))],
-      [],
+      [10, 21],
     ],
     [
       'spares the neighbours while the service fills its cache again, without a new hit of its limit',
@@ -105,6 +105,18 @@ describe('the early kill on a full machine, beside a service with a limit', () =
       assert.deepEqual(requests, expected);
     });
   }
+
+  it('counts the waiting that no cgroup explains only while the machine itself has to free memory', async () => {
+    const stateAt = (at: number) => ({ stall: 0.45, cgroups: { ...thrashing(at), ...web(0) } });
+    assert.deepEqual(await requestsWith(stateAt), []);
+    assert.deepEqual(await requestsWith((at) => ({ ...stateAt(at), freed: 100 * at })), [10, 21]);
+  });
+
+  it('never counts more waiting than the whole machine has', async () => {
+    const together = (at: number) => ['a', 'b', 'c'].map((name) => cgroup(name, { stalled: 0.05 * at }));
+    const cgroupsAt = (at: number) => Object.assign(cgroup('limited', { hits: 1, limit }), ...together(at));
+    assert.deepEqual(await requestsWith((at) => ({ stall: 0.05, cgroups: cgroupsAt(at) })), []);
+  });
 
   it('happens with version 1 of cgroups only if the machine itself has to free memory', async () => {
     const cgroupsAt = (at: number) => ({
