@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import { isBrowserVariable } from '../../compose/leaks/secret-values.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import {
   adviseOnBuildSettings,
@@ -86,12 +87,19 @@ function checkBuildSettings(
   // a build reads would have no effect.
   const isUpdate = record?.isUsed === true && listed.length > 0;
   const namedInVain = listed.filter((path) => !project.touched.has(path)).map(normalizeMountPath);
-  const stopsImport = ({ path, isAllowed, isInRepository }: LocalBuildSettings): boolean =>
-    !isAllowed && (namedInVain.includes(path) || (isInRepository && !isUpdate));
+  const stopsImport = (file: LocalBuildSettings): boolean =>
+    !file.isAllowed &&
+    (namedInVain.includes(file.path) || (file.isInRepository && !isUpdate && !isOnlyForCompose(file, project)));
   const refused = all.filter(stopsImport);
   if (refused.length > 0) {
     const found = describeLocalBuildSettings(refused).join('. Also, ');
     throw createSecretsRefusal(found, `Nothing was stored. ${adviseOnBuildSettings(refused)}`);
   }
   return describeLocalBuildSettings(all).map((text) => `${text}. See \`everswarm docs images\``);
+}
+
+/** Whether this is the `.env` that is stored for Compose, and nothing but a `COPY . .` suggests that a build reads it. */
+function isOnlyForCompose({ path, isNamed, variables }: LocalBuildSettings, { used }: SecretsProject): boolean {
+  const isStored = used.some((file) => normalizeMountPath(file.path) === path);
+  return isStored && basename(path) === '.env' && !isNamed && !variables.some(isBrowserVariable);
 }

@@ -22,7 +22,7 @@ export interface BuildSettingsFile extends FileInBuild {
 
 /** What the commands tell the user about a `BuildSettingsFile`. */
 export interface ReportedBuildSettings
-  extends Pick<BuildSettingsFile, 'path' | 'content' | 'passed' | 'isInRepository'> {
+  extends Pick<BuildSettingsFile, 'path' | 'content' | 'passed' | 'isInRepository' | 'isNamed'> {
   readonly build: ServiceBuild;
   /** The file's name in a line `x-everswarm NAME: send`, such as `./apps/web/.env.production`. */
   readonly name: string;

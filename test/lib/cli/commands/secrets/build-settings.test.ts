@@ -116,6 +116,21 @@ describe('`secrets import` with a build that copies a file of settings outside G
     assert.match(await laptop.run(1, IMPORT), /a fresh clone would build without VITE_API_URL/);
   });
 
+  it("only warns of Compose's own .env, unless it has variables for browsers or the Dockerfile names it", async () => {
+    using laptop = await createLaptop('');
+    const importWith = async (exit: number, copied: string, variables: string) => {
+      laptop.write(
+        'Dockerfile',
+        `FROM golang AS build\nCOPY ${copied} .\nFROM scratch\nCOPY --from=build /go/bin /bin\n`,
+      );
+      laptop.write('deploy/.env', variables);
+      return await laptop.run(exit, IMPORT);
+    };
+    await importWith(1, '.', 'A=1\nVITE_A=1\n');
+    await importWith(1, 'deploy/.env', 'A=1\n');
+    assert.match(await importWith(0, '.', 'A=1\n'), /warning: the build of web gets .*\.env/);
+  });
+
   it('goes on with the line that it offers, which also silences `deploy`', async () => {
     using laptop = await createLaptop();
     const [line] = /(?<=`)x-everswarm [^`]+/.exec(await laptop.run(1, IMPORT)) ?? [];
