@@ -1,3 +1,4 @@
+import { ClaimError } from '../../demo/progress.ts';
 import type { Visitor } from './visitor.ts';
 
 export const QUEUE_ENDS = ['database', 'app'] as const;
@@ -56,6 +57,36 @@ const NOTES: Job = {
   read: (visitor) => visitor.curl('/'),
 };
 
+/** The upload and the built CSS count only if nginx serves them, because Laravel has no routes for them. */
+const LARAVEL: Job = {
+  write: (visitor, word) => visitor.curl('/', '--form', `file=${word};filename=${word}.txt`),
+  async read(visitor, word) {
+    const page = await visitor.curl('/');
+    findIn(page, /scheduled at/, 'the scheduler has run its task');
+    const upload = findIn(page, new RegExp(`/storage/${word}\\.txt`), "the queue's worker has listed the upload");
+    const style = await visitor.curl(findIn(page, /\/build\/assets\/[\w-]+\.css/, 'the page links to the built CSS'));
+    findIn(style, /^Content-Type: text\/css/im, 'nginx serves the built CSS');
+    return `${style}${await visitor.curl(upload)}`;
+  },
+};
+
+const VITE: Job = {
+  write: (visitor, word) => visitor.curl('/api/notes', '--data', word),
+  async read(visitor) {
+    const page = await visitor.curl('/');
+    const bundle = await visitor.curl(findIn(page, /\/assets\/[\w-]+\.js/, 'the page links to its bundle'));
+    findIn(bundle, /https:\/\/vite\.example\.com\/api/, "the bundle has its API's URL");
+    return `${bundle}${await visitor.curl('/api/notes')}`;
+  },
+};
+
+/** @returns the first match @throws ClaimError if the text has none */
+function findIn(text: string, pattern: RegExp, claim: string): string {
+  const [match] = pattern.exec(text) ?? [];
+  if (match === undefined) throw new ClaimError(claim, text.slice(0, 2_000));
+  return match;
+}
+
 const PSQL = 'psql "postgres://shop:secret@$HOST:$PORT/shop" --set ON_ERROR_STOP=1';
 const MARIADB = 'mariadb --host "$HOST" --port "$PORT" --user shop --password=secret shop --execute';
 const REDIS = 'redis-cli -e -h "$HOST" -p "$PORT"';
@@ -63,6 +94,34 @@ const RABBIT = ['--user', 'shop:secret'];
 
 /** The slowest come first. */
 export const APPS: readonly App[] = [
+  {
+    name: 'laravel',
+    what: "the manual's Laravel behind nginx, with built CSS, uploads, a queue, a scheduler and MariaDB",
+    port: 8000,
+    disks: 2,
+    web: 'nginx',
+    server: 'app',
+    singletons: ['queue', 'scheduler', 'db'],
+    ...LARAVEL,
+  },
+  {
+    name: 'vite',
+    what: "the manual's Vite monorepo, whose build needs its API's URL and a secret",
+    port: 8080,
+    web: 'web',
+    isSeamless: true,
+    ...VITE,
+  },
+  {
+    name: 'socket-io',
+    what: "the manual's socket.io with two replicas and Redis",
+    port: 8115,
+    web: 'web',
+    isSeamless: true,
+    singletons: ['redis'],
+    write: (visitor, word) => visitor.chat(word),
+    read: async (visitor) => `${await visitor.curl('/')}${await visitor.chat()}`,
+  },
   {
     name: 'django',
     what: 'Django from a Dockerfile, with nginx, a Celery worker, PostgreSQL and Redis',

@@ -1,7 +1,8 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rename } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClaimError } from '../../demo/progress.ts';
+import { run } from '../../machines/real/run.ts';
 import { SteadyClient } from '../addresses/steady-client.ts';
 import type { Bench } from '../data/play.ts';
 import { type Ended, outcomeOf, Project } from '../data/project.ts';
@@ -23,6 +24,9 @@ const AFTER_DEPLOY_SECONDS = 90;
  * each waiting request, until its machine has no memory left.
  */
 const PACE = { seamless: { interval: 50 }, other: { interval: 400, maxOpen: 1 } };
+
+/** A user copies this file of a project to `.env`, which Git ignores. */
+const ENV_EXAMPLE = '.env.example';
 
 /** The lab is removed at the end, and the cause of a fault with it. */
 const EVIDENCE = `docker stack ps --no-trunc --format '{{.Name}} {{.Node}} {{.CurrentState}} {{.Error}}' "$0"
@@ -88,13 +92,15 @@ export class Trial {
     return [...new Set(this.#score.falseAlarms)];
   }
 
-  /** @param folder has `docker-compose` and the projects, on the first manager */
+  /** @param folder has `docker-compose`, its plugins and the projects, on the first manager */
   async underCompose(folder: string): Promise<void> {
     const { stage } = this.#bench;
-    // The machines have no buildx.
-    const program = ['env', 'DOCKER_BUILDKIT=0', `${folder}/docker-compose`];
+    const project = join(folder, this.app.name);
+    const program = ['env', `DOCKER_CONFIG=${folder}`, `${folder}/docker-compose`];
     const compose = (...words: readonly string[]) =>
-      onManager(stage, () => [...program, '--project-directory', join(folder, this.app.name), ...words]);
+      onManager(stage, () => [...program, '--project-directory', project, ...words]);
+    if (ENV_EXAMPLE in (await filesOf(this.app)))
+      await onManager(stage, () => ['cp', join(project, ENV_EXAMPLE), join(project, '.env')]);
     await this.#judge('Compose', async () => {
       try {
         await compose('up', '--detach');
@@ -108,7 +114,9 @@ export class Trial {
 
   async deploy(): Promise<void> {
     await this.#judge('Everswarm', async () => {
-      await this.project.commit(await filesOf(this.app));
+      const files = await filesOf(this.app);
+      const variables = files[ENV_EXAMPLE];
+      await this.project.commit(variables === undefined ? files : { ...files, '.env': variables });
       await this.#giveAddress();
       const ended = await this.#deploy();
       // A project that runs after a failed deployment still gets its other cells.
@@ -124,11 +132,22 @@ export class Trial {
   async deployAgain(): Promise<void> {
     if (!this.#hasStored) return;
     await this.#judge('unchanged', async () => {
+      if (ENV_EXAMPLE in (await filesOf(this.app))) await this.#moveToFreshClone();
       const before = await this.project.tasks();
       const ended = succeeded(await this.#deploy());
       if (!ended.text.includes('nothing to change') || (await this.project.tasks()) !== before)
         throw new ClaimError('a second deployment changes nothing', ended.transcript);
     });
+  }
+
+  /** Stores `.env` in AWS, and replaces the project's folder with a clone that lacks the file, as CI has one. */
+  async #moveToFreshClone(): Promise<void> {
+    const ended = await this.project.everswarm('secrets', 'import', '--yes');
+    if (ended.code !== 0) throw new ClaimError('secrets import succeeds', ended.transcript);
+    if (ended.hasWarning) this.#score.falseAlarms.push(ended.transcript);
+    const { folder } = this.project;
+    await rename(folder, `${folder}.origin`);
+    await run('git', ['clone', '--quiet', `${folder}.origin`, folder]);
   }
 
   async update(): Promise<void> {

@@ -1,6 +1,10 @@
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { ClaimError } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
 import { run } from '../../machines/real/run.ts';
+import { ensureArchive } from '../debian-archive.ts';
+import { NODE_WITH_NPM } from './images/images.ts';
 
 /** Where a project answers. */
 export interface Address {
@@ -11,6 +15,7 @@ export interface Address {
 }
 
 const CURL = ['--silent', '--show-error', '--fail-with-body', '--include', '--noproxy', '*', '--max-time', '60'];
+const CHAT_CLIENTS = join(import.meta.dirname, 'chat-clients.cjs');
 
 /** Uses a project from outside its networks. Each method returns the output, and throws if the request fails. */
 export class Visitor {
@@ -27,6 +32,24 @@ export class Visitor {
     const to = (server: string) => [...CURL, ...options, '--header', `Host: ${host}`, `http://${server}${path}`];
     if (balancer !== undefined) return run('curl', to(balancer));
     return onManager(this.#stage, (address) => ['curl', ...to(`${address}:${port}`)]);
+  }
+
+  /** Connects 20 clients of socket.io. With a word, all of them must receive it. @returns the chat's history */
+  async chat(word = ''): Promise<string> {
+    const { host, balancer } = this.#address;
+    if (balancer === undefined) {
+      const command = `NODE_PATH=/var/clients node - "http://$HOST:$PORT" ${host} ${word}`;
+      return await this.client(NODE_WITH_NPM.name, `${command} << 'END'\n${await readFile(CHAT_CLIENTS, 'utf8')}END`);
+    }
+    const packages = join(dirname(await ensureArchive(NODE_WITH_NPM.recipe)), 'clients');
+    return await run('env', [
+      `NODE_PATH=${packages}`,
+      process.execPath,
+      CHAT_CLIENTS,
+      `http://${balancer}`,
+      host,
+      word,
+    ]);
   }
 
   /** Runs a client's script in a container of its own. It finds the server in `$HOST` and `$PORT`. */

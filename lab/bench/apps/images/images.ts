@@ -22,6 +22,15 @@ function official(name: string, image: data.Image, ...more: readonly string[]): 
 const REDIS = recipe('redis', ['redis-server', 'webdis'], ['redis-entrypoint.sh']);
 const RABBITMQ_VARIABLES = 'HOME=/var/lib/rabbitmq LANG=C.UTF-8 PATH=/usr/lib/rabbitmq/server/sbin:/bin';
 const NODE = recipe('node', ['nodejs']);
+const PHP = recipe('php', [
+  'php8.2-cli',
+  'php8.2-fpm',
+  'php8.2-mysql',
+  'php-laravel-framework',
+  'composer',
+  'ca-certificates',
+]);
+const LOCK_FILES = ['laravel', 'socket-io', 'vite'].map((name) => `../projects/${name}/package-lock.json`);
 const WORDPRESS = ['wordpress', 'wordpress-theme-twentytwentythree', 'libapache2-mod-php8.2', 'php8.2-xml', 'tar'];
 
 export const NGINX: data.Image = {
@@ -29,6 +38,14 @@ export const NGINX: data.Image = {
   program: 'nginx',
   recipe: recipe('nginx', ['nginx']),
   settings: ['CMD ["nginx", "-g", "daemon off;"]', 'EXPOSE 80', 'STOPSIGNAL SIGQUIT'],
+};
+
+/** Its `npm ci` works offline for the projects of `LOCK_FILES`. It needs `micromamba`. */
+export const NODE_WITH_NPM: data.Image = {
+  name: 'node:22-alpine',
+  program: 'Node.js',
+  recipe: recipe('npm', ['libc6'], LOCK_FILES),
+  settings: ['CMD ["node"]'],
 };
 
 /** Traefik 3.0.0 asks Docker for version 1.24 of its API, which Docker 29 refuses. It needs `micromamba`. */
@@ -52,6 +69,15 @@ export const IMAGES: readonly data.Image[] = [
   },
   { name: 'nicolas/webdis:0.1', program: 'Webdis', recipe: REDIS, settings: ['EXPOSE 7379'] },
   NGINX,
+  { ...NGINX, name: 'nginx:alpine' },
+  {
+    name: 'php:8.2-fpm-alpine',
+    program: 'Laravel',
+    recipe: PHP,
+    settings: ['CMD ["php-fpm"]', 'WORKDIR /var/www/html', 'EXPOSE 9000', 'STOPSIGNAL SIGQUIT'],
+  },
+  { name: 'composer:2', program: 'Composer', recipe: PHP, settings: ['ENV COMPOSER_ALLOW_SUPERUSER=1'] },
+  NODE_WITH_NPM,
   {
     name: 'python:3.11',
     program: 'Django',
@@ -90,5 +116,5 @@ export const IMAGES: readonly data.Image[] = [
   },
 ];
 
-/** An archive with the program `docker-compose`. */
+/** An archive with the program `docker-compose`, and with buildx in `cli-plugins`. */
 export const COMPOSE = recipe('compose', ['libc6']);

@@ -1,0 +1,2 @@
+<?php
+return ['default' => env('LOG_CHANNEL'), 'channels' => ['stderr' => ['driver' => 'single', 'path' => 'php://stderr']]];

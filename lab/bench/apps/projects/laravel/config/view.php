@@ -1,0 +1,2 @@
+<?php
+return ['paths' => [resource_path()], 'compiled' => storage_path('framework/views')];
