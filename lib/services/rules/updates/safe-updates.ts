@@ -12,7 +12,7 @@ import { isSharing } from '../../swarm/specs/sharing.ts';
 import { changesSpecPart, type ServiceDefault } from '../defaults.ts';
 import { asLine, asNote } from '../findings.ts';
 import { hasRoomForAnother } from '../places.ts';
-import { weighServerEvidence } from '../requests/servers.ts';
+import { doesBackgroundWork, weighServerEvidence } from '../requests/servers.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceCheck } from '../rule.ts';
 
 /**
@@ -104,7 +104,9 @@ function chooseUpdateOrder(service: PlannedService, context: RuleContext): Order
   const { spec, current } = service;
   if (spec.UpdateConfig?.Order) return {};
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
-  if (!(hasAddress(spec) || didStartFirst || isSharing(spec) || isNewInnerServer(service, context))) return {};
+  // The label `shared` says that a volume can have two writers, and not that a scheduler may run twice.
+  const mayRunTwice = isSharing(spec) && !doesBackgroundWork(service, context);
+  if (!(hasAddress(spec) || didStartFirst || mayRunTwice || isNewInnerServer(service, context))) return {};
   if (hasHostPort(spec)) return chooseStopFirst("two tasks can't share a port of their machine");
 
   const hasRoom = hasRoomToStartFirst(service, context);

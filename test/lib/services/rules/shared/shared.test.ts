@@ -43,6 +43,18 @@ describe('a service whose volume is shared', () => {
     assert.deepEqual((await plan([web([UPLOADS], THREE)], { running: specs })).changes, []);
   });
 
+  it('stops first if it is a scheduler, unless it starts first already', async () => {
+    const scheduler = (values: Values = {}) => specOf('scheduler', [UPLOADS], values);
+    const { specs, problems, warnings, notes } = await plan([scheduler()]);
+    assert.equal(problems + warnings + notes, '');
+    assert.equal(guardsOf(specs[0]).order, 'stop-first');
+    assert.equal(guardsOf((await deployed([specOf('app', [UPLOADS])]))[0]).order, 'start-first');
+
+    const running = await deployed([scheduler({ 'UpdateConfig.Order': 'start-first' })]);
+    const changed = scheduler({ [`${CONTAINER}.Env`]: ['A=1'] });
+    assert.equal(guardsOf((await deployed([changed], { running }))[0]).order, 'start-first');
+  });
+
   it('may read other volumes, but not write to them', async () => {
     assert.deepEqual(guardsOf((await deployed([web([UPLOADS, { ...DATA, ReadOnly: true }])]))[0]), SEVERAL);
     const both = await plan([web([UPLOADS, DATA], { 'UpdateConfig.Order': 'start-first' })]);
