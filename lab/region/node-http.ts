@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ServiceRequest, ServiceResponse } from './service.ts';
 
-/** Most requests to AWS are far smaller (Lambda takes 6 MB). Only parts of S3 objects reach this size. */
-const MOST_BYTES = 64 * 1024 * 1024;
+/** Most requests to AWS are far smaller (Lambda takes 6 MB). Docker sends a whole layer in one request. */
+const MOST_BYTES = 256 * 1024 * 1024;
 
 /** @throws Error when the body is larger than any service of the lab accepts */
 export async function readRequest(message: IncomingMessage): Promise<ServiceRequest> {
