@@ -108,7 +108,9 @@ function createBaseFile(text: string): Mapping {
 }
 
 function requiredVariablesIn(text: string): readonly string[] {
-  return [...text.matchAll(/\$\{(\w+)(?:\}|:?\?)/g)].map(([, name = '']) => name);
+  const interpolated = text.matchAll(/\$\{(\w+)(?:\}|:?\?)/g);
+  const ofSecrets = text.matchAll(/^ +environment: (\w+)$/gm);
+  return [...interpolated, ...ofSecrets].map(([, name = '']) => name);
 }
 
 /** The reader's project has the files that an example names, such as `.env`. */
