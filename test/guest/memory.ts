@@ -139,6 +139,8 @@ export function describeMemory(guest: Guest): void {
     });
 
     it('spares the neighbours of a service at its own limit on a nearly full, but stable machine', async (test) => {
+      // The next test needs a new web, because on a full machine the start of a service can cause a kill without a leak.
+      test.after(() => guest.run('pkill -KILL -x node; sleep 1'));
       await using _limited = await startLimitedService();
       const excessMiB = async () => Number(await guest.run(USABLE_MIB)) - (EXHAUSTED_MIB - 9);
       for (let excess = await excessMiB(); excess > 0; excess = await excessMiB()) await letWebTake(excess + 2);
