@@ -51,7 +51,7 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
         found.set(name, { image, texts: new Map(), publicPorts });
         continue;
       }
-      const { texts, skipped } = await readSettingsFiles(paths, files);
+      const { texts, skipped } = await readSettingsFiles(paths, mounted, files);
       const isConfigRead = (key: string): boolean => {
         const file = textOf(fieldAt(tree, 'configs', key, 'file'));
         if (file === undefined) return fieldAt(tree, 'configs', key, 'content') !== undefined;
@@ -89,9 +89,18 @@ function listUnreadObjects(service: Tree, isConfigRead: (key: string) => boolean
   ];
 }
 
+/** Whether a file has the name of a proxy's settings, either on this computer or in the container. */
+function hasSettingsName(path: string, mounted: readonly BindMount[]): boolean {
+  const inContainer = mounted
+    .filter(({ source }) => `${path}/`.startsWith(`${source.path}/`))
+    .map(({ source, target }) => posix.join(target, path.slice(source.path.length)));
+  return [path, ...inContainer].some((name) => SETTINGS.test(name));
+}
+
 /** @returns the texts by their paths, and the paths of the files and folders that were not read, or only in part */
 async function readSettingsFiles(
   startPaths: readonly string[],
+  mounted: readonly BindMount[],
   { inspect, read }: LocalFiles,
 ): Promise<{ readonly texts: ReadonlyMap<string, string>; readonly skipped: readonly string[] }> {
   const texts = new Map<string, string>();
@@ -100,14 +109,15 @@ async function readSettingsFiles(
   const paths = new Set(startPaths);
   for (const path of paths) {
     const entry = await inspect(path);
-    if (entry?.kind === 'file' && entry.bytes <= SEARCH_LIMITS.bytes && SETTINGS.test(path)) {
+    if (entry?.kind === 'file' && entry.bytes <= SEARCH_LIMITS.bytes && hasSettingsName(path, mounted)) {
       // An unreadable file is skipped here, because `translateMounts` already reports it to the user.
       const content = await read(path).catch(() => undefined);
       if (content !== undefined) texts.set(path, Buffer.from(content).toString('utf8'));
     }
     const inner = (entry?.names ?? []).filter((name) => !name.startsWith('.') && name !== 'node_modules');
     const room = Math.max(0, SEARCH_LIMITS.paths - paths.size);
-    const isRead = entry?.names === undefined ? texts.has(path) : inner.length <= room;
+    const isListed = entry?.kind === 'folder' && entry.names !== undefined;
+    const isRead = isListed ? inner.length <= room : texts.has(path);
     if (!isRead) skipped.push(path);
     for (const name of inner.slice(0, room)) paths.add(`${path}/${name}`);
   }
@@ -120,7 +130,7 @@ async function readSettingsFiles(
  */
 export function findUnreadSettings({ unread = [] }: ProxyFiles, places: readonly string[]): string | undefined {
   const isBelow = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
-  const mayBeSettings = (path: string): boolean => !/\.(pem|crt|key|json|log|md)$/.test(path);
+  const mayBeSettings = (path: string): boolean => !/\.(pem|crt|key|json|log|md|txt|bak|example|sample)$/.test(path);
   return unread.find((path) =>
     places.some((place) => isBelow(place, path) || (isBelow(path, place) && mayBeSettings(path))),
   );

@@ -205,12 +205,20 @@ describe('nginx-proxy', () => {
     'web.env': 'VIRTUAL_HOST=a.org\nVIRTUAL_PORT=3000',
     'vhost.d/a.org': 'deny all;',
     'size.conf': 'client_max_body_size 9m;',
+    office: 'deny all;',
+    uploads: 'client_max_body_size 9m;',
   };
 
   it('is replaced unless its own settings do more, or are unknown', async () => {
     assert.deepEqual(await offered(services('./size.conf:/etc/nginx/conf.d/size.conf:ro'), files), [BOTH[0]]);
     assert.deepEqual(await offered(services('./vhost.d/a.org:/etc/nginx/vhost.d/a.org:ro'), files), []);
     assert.deepEqual(await offered(services('/etc/vhosts:/etc/nginx/vhost.d:ro'), files), []);
+  });
+
+  it('is judged by files that have the name of settings only in the container, or are not read', async () => {
+    assert.deepEqual(await offered(services('./uploads:/etc/nginx/vhost.d/a.org:ro'), files), [BOTH[0]]);
+    assert.deepEqual(await offered(services('./office:/etc/nginx/vhost.d/a.org:ro'), files), []);
+    assert.deepEqual(await offered(services('./office:/app/nginx.tmpl:ro'), files), []);
   });
 });
 
