@@ -12,7 +12,7 @@ import {
   mayRunTool,
 } from '../../compose/visitors/kinds.ts';
 import { type EntrancePlan, planEntrance } from '../../compose/visitors/plan-entrance.ts';
-import { findObstacleToAddress, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
+import { findInternalHost, findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import {
   findUpstreams,
@@ -51,7 +51,11 @@ export function chooseEntryService(services: readonly ServiceFacts[]): EntryServ
   }
   const usable = plan.addresses.filter((address) => findObstacleToAddress(address) === undefined);
   const routed = usable.map(({ service }) => service);
-  const score = ({ service, path }: ProposedAddress): number => scoreService(service, routed) - (path === '' ? 0 : 100);
+  const score = (address: ProposedAddress): number => {
+    const isPartOfSite = address.path !== '';
+    const isInternal = findInternalHost(address) !== undefined;
+    return scoreService(address.service, routed) - (isPartOfSite ? 100 : 0) - (isInternal ? 200 : 0);
+  };
   const offered = usable.toSorted((address, other) => score(other) - score(address));
   const [main] = offered;
   if (main === undefined) return { ...chooseByScore(services, plan.addresses), plan };
@@ -77,13 +81,10 @@ function doubtKeptProxy(
 
 /** Something that the Compose files don't show may stand between the internet and the routes, and keep visitors out. */
 function doubtBypass(proxy: ServiceFacts | undefined, offered: readonly ProposedAddress[]): string | undefined {
-  const isOpenAnyway = ({ service, port }: ProposedAddress): boolean =>
-    listPublicPorts(service.tree).some(({ target }) => target === port);
-  if (offered.every(isOpenAnyway)) return undefined;
-  if (proxy === undefined) {
-    const names = shortList(offered.map(({ service }) => service.name));
-    return `the proxy in front of ${names} is not in the Compose files, and may ask for a password`;
-  }
+  if (proxy === undefined || offered.every(isOpenAnyway)) return undefined;
+  // Labels often get a host such as `shop.local` only from a developer's `.env`, so they raise no doubt.
+  const internalHost = proxy.proxy?.finds === undefined ? offered[0] && findInternalHost(offered[0]) : undefined;
+  if (internalHost !== undefined) return `${proxy.name} serves ${internalHost}, which is a host of a private network`;
   const isPublic = listPublicPorts(proxy.tree).length > 0 || textOf(fieldAt(proxy.tree, 'network_mode')) === 'host';
   return isPublic ? undefined : `${proxy.name} opens no port to the internet, so not everybody may reach its sites`;
 }

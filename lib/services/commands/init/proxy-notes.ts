@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { writeHostLabelLines } from '../../compose/visitors/address-lines.ts';
 import type { EntrancePlan } from '../../compose/visitors/plan-entrance.ts';
-import { findObstacleToAddress, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
+import { findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import { findUpstreams } from '../../compose/visitors/web-port.ts';
 
@@ -51,8 +51,18 @@ export function describeBypass(
   const isChosen = ({ service }: ProposedAddress): boolean => chosen.includes(service.name);
   const left = plan.addresses.filter((address) => !isChosen(address));
   return [
+    ...(plan.proxy === undefined ? describeOutsideProxy(plan.addresses.filter(isChosen)) : []),
     ...plan.addresses.filter(isChosen).flatMap(describeLosses),
     ...(left.length > 0 ? [describeRoutesLeft(left)] : describeIdleProxy(plan.proxy, services)),
+  ];
+}
+
+function describeOutsideProxy(addresses: readonly ProposedAddress[]): readonly string[] {
+  const names = addresses.filter((address) => !isOpenAnyway(address)).map(({ service }) => service.name);
+  if (names.length === 0) return [];
+  return [
+    `The proxy in front of ${shortList(names)} is not in the Compose files, so \`init\` can't see its own settings, ` +
+      `such as a password for all sites. The new URLs are open to everybody ${DOCS}.`,
   ];
 }
 

@@ -186,6 +186,7 @@ function readVersion1Route(labels: ProxySettings, prefix: string): DeclaredRoute
         ...(has('ratelimit') ? ['the limit of frontend.rateLimit'] : []),
       ],
       extras: ['headers', 'redirect.regex'].flatMap((name) => (has(name) ? [`frontend.${name}`] : [])),
+      entryPoints: splitProxyList(labels.get(`${prefix}frontend.entrypoints`)?.toLowerCase()),
     }),
   };
 }

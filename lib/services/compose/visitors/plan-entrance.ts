@@ -6,7 +6,7 @@ import { findUnreadSettings } from '../proxies/settings-files.ts';
 import { listClosingRouters } from '../proxies/traefik-routes.ts';
 import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
 import { isOperatorTool } from './kinds.ts';
-import { findObstacleToAddress, type ProposedAddress, proposeAddresses, shareHost } from './proposed-address.ts';
+import { findInternalHost, findObstacleToAddress, isOpenAnyway, type ProposedAddress, proposeAddresses, shareHost } from './proposed-address.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { onlyRedirects } from './web-port.ts';
 
@@ -66,11 +66,28 @@ export function proposeLabelledAddresses(services: readonly ServiceFacts[]): rea
     const all = [...routers, ...(service.proxy?.closingRouters ?? []), ...listClosingCaddySites(service.tree)];
     return all.map((hosts) => ({ service, hosts: hosts.map((host) => host.toLowerCase()) }));
   });
+  const isProxyOutside = services.every(({ proxy }) => proxy?.finds === undefined);
   return proposeAddresses(routed.map((service) => ({ service, routes: service.routes }))).map((address) => {
+    if (address.restrictions.length > 0) return address;
     const closer = closers.find(({ hosts }) => shareHost(hosts, address.hosts));
-    if (closer === undefined || address.restrictions.length > 0) return address;
-    return { ...address, restrictions: [`what ${closer.service.name} restricts at the same host`] };
+    if (closer !== undefined)
+      return { ...address, restrictions: [`what ${closer.service.name} restricts at the same host`] };
+    return isProxyOutside ? { ...address, restrictions: listSignsOfInternalRoute(address) } : address;
   });
+}
+
+/** The names that people give Traefik's entry points for the internet, such as `web`, `websecure` and `https`. */
+const PUBLIC_ENTRY_POINT = /^((web|https?|(in|un)?secured?|ssl|tls|public|external|80|443)[-_]?)+$/;
+
+/** A proxy outside the Compose files has unknown settings, so only names show that a route is not for everybody. */
+function listSignsOfInternalRoute(address: ProposedAddress): readonly string[] {
+  if (isOpenAnyway(address)) return [];
+  const entryPoint = address.service.routes
+    .map(({ entryPoints = [] }) => entryPoints)
+    .find((names) => names.length > 0 && !names.some((name) => PUBLIC_ENTRY_POINT.test(name)));
+  if (entryPoint !== undefined) return [`the limit to the entry point ${entryPoint.join(', ')}`];
+  const host = findInternalHost(address);
+  return host === undefined ? [] : [`the limit to the internal host ${host}`];
 }
 
 /** Finds the proxy that gets certificates, has a helper such as certbot for that, or answers only over HTTPS. */

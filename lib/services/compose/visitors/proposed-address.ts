@@ -1,3 +1,4 @@
+import { listPublicPorts } from '../ports.ts';
 import type { ServedRoute } from '../proxies/route.ts';
 import { findPrivateKind } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
@@ -103,6 +104,19 @@ function proposeAddress(
     missed: withoutDuplicates(missed),
     isShared,
   };
+}
+
+/** Whether Compose opens the URL's port to the internet, so that visitors never had to pass the proxy. */
+export function isOpenAnyway({ service, port }: ProposedAddress): boolean {
+  return listPublicPorts(service.tree).some(({ target }) => target === port);
+}
+
+/** `.localhost` and `.test` are missing here, because they only stand in for a public host during development. */
+const INTERNAL_HOST = /\.(local|localdomain|lan|internal|intranet|corp|home|home\.arpa)$|^(10|192\.168)(\.\d+)+$/;
+
+/** Returns a URL's first host if all its hosts belong to a private network. */
+export function findInternalHost({ hosts }: ProposedAddress): string | undefined {
+  return hosts.every((host) => INTERNAL_HOST.test(host)) ? hosts[0] : undefined;
 }
 
 /** Whether two routes can get requests for the same host. A route without hosts gets those for every host. */

@@ -76,11 +76,11 @@ describe('init with a proxy that only routes', () => {
     assert.match(said, /bypasses the proxy, and so the middleware safe.*certificate for a.org doesn't cover b.com/);
   });
 
-  it('asks first if the proxy is not in the files', async () => {
+  it("writes all routes of a proxy that is not in the files, and says what it can't see", async () => {
     const files = { 'compose.yaml': `services:\n${SITES}` };
-    const unasked = await initAndConfig(files);
-    assert.deepEqual(unasked.labels, {});
-    assert.match(unasked.said, /is not in the Compose files, and may ask for a password.*everswarm.path: "\/api"/);
+    const { labels, said } = await initAndConfig(files, '--domain=b.org');
+    assert.deepEqual(labels, { api: 'b.org /api 3000', web: 'b.org 3000', blog: 'blog.b.org 3000' });
+    assert.match(said, /is not in the Compose files, so `init` can't see its own settings, such as a password/);
     assert.deepEqual((await initAndConfig(files, '--service=web,api')).labels, { api: '* /api 3000', web: '* 3000' });
   });
 });

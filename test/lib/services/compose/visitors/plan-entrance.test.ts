@@ -66,6 +66,10 @@ describe('Caddy with its own certificates', () => {
       assert.match((await withSite(more)).join(), new RegExp(`^keep: .*${reason.source}`)));
   }
 
+  it('is not gone around without a question if it serves only a private network', async () => {
+    assert.deepEqual(await offered({ caddy, ...APPS }, { Caddyfile: 'wiki.lan\nreverse_proxy web:3000' }), []);
+  });
+
   it('stays if its Caddyfile is on the old server', async () => {
     const volumes = ['/etc/caddy/Caddyfile:/etc/caddy/Caddyfile:ro'];
     assert.deepEqual(await offered({ caddy: { ...caddy, volumes }, ...APPS }), [
@@ -189,10 +193,24 @@ describe('Traefik', () => {
     ]);
   });
 
-  it('is not gone around without a question if it is missing, or has no public port', async () => {
-    assert.deepEqual(await offered({ web: web() }), []);
-    assert.deepEqual(await offered({ traefik: { ...traefik, ports: ['127.0.0.1:80:80'] }, web: web() }), []);
-    assert.deepEqual(await offered({ web: { ...web(), ports: ['3000:3000'] } }), [BOTH[0]]);
+  it('is not gone around without a question if it has no public port', async () => {
+    const local = { ...traefik, ports: ['127.0.0.1:80:80'] };
+    assert.deepEqual(await offered({ traefik: local, web: web() }), []);
+    assert.deepEqual(await offered({ traefik: local, web: { ...web(), ports: ['3000:3000'] } }), [BOTH[0]]);
+  });
+
+  it('is replaced if it is outside the files, except for the routes that look internal', async () => {
+    assert.deepEqual(await offered({ web: web('routers.web.entrypoints=web-secure,vpn'), api: api() }), BOTH);
+    const onVpn = route('ops', 'Host(`ops.a.org`)', 80, 'routers.ops.entrypoints=vpn');
+    const onLan = route('wiki', 'Host(`wiki.lan`)', 80);
+    assert.deepEqual(await offered({ web: web(), ops: onVpn, wiki: onLan }), [BOTH[0]]);
+    assert.deepEqual(await offered({ web: web('routers.web.middlewares=office@file') }), []);
+    assert.deepEqual(await offered({ wiki: { ...onLan, ports: ['80:80'] } }), ['wiki.lan wiki:80']);
+  });
+
+  it('prefers a public host to an internal one for the main site', async () => {
+    const services = { traefik, web: route('web', 'Host(`web.lan`)', 80), shop: route('shop', 'Host(`a.org`)', 80) };
+    assert.deepEqual(await offered(services), ['a.org shop:80', 'web.lan web:80']);
   });
 });
 
