@@ -11,6 +11,9 @@ export interface HostAnswers {
   readonly isHostTyped: boolean;
 }
 
+/** The domains that are reserved for examples, so that no user can point them to a cluster. */
+const EXAMPLE_DOMAIN = /(^|\.)(example(\.(com|org|net))?|invalid)$/;
+
 export function isCoveredByDomain(host: string, domain: string): boolean {
   return isCoveredByCertificate(host, [domain, `*.${domain}`]);
 }
@@ -19,7 +22,7 @@ export function isCoveredByDomain(host: string, domain: string): boolean {
 export function proposeDomain(addresses: readonly ProposedAddress[]): string | undefined {
   const hosts = addresses.flatMap((address) => address.hosts.filter(isPublicHost));
   const own = addresses[0]?.hosts.find(isPublicHost)?.replace(/^\*\./, '');
-  if (own === undefined) return undefined;
+  if (own === undefined || EXAMPLE_DOMAIN.test(own)) return undefined;
   const parent = own.replace(/^[^.]+\./, '');
   const countCovered = (domain: string): number => hosts.filter((host) => isCoveredByDomain(host, domain)).length;
   return !PUBLIC_SUFFIX.test(parent) && countCovered(parent) > countCovered(own) ? parent : own;

@@ -6,7 +6,6 @@ import {
   APPLICATION_NAMES,
   FRONT_END_NAMES,
   findPrivateKind,
-  isOperatorTool,
   isProxyService,
   isSideService,
   mayRunTool,
@@ -15,7 +14,7 @@ import { type EntrancePlan, planEntrance } from '../../compose/visitors/plan-ent
 import { findInternalHost, findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import {
-  findUpstreams,
+  describeToolBehind,
   findWebPorts,
   isUsualWebPort,
   onlyRedirects,
@@ -49,7 +48,10 @@ export function chooseEntryService(services: readonly ServiceFacts[]): EntryServ
     const { service } = plan.address;
     return { service, plan, offered: [plan.address], ...withDoubt(doubtKeptProxy(plan, services)) };
   }
-  const usable = plan.addresses.filter((address) => findObstacleToAddress(address) === undefined);
+  const usable = plan.addresses.filter(isUsable);
+  const withheld = plan.addresses.filter((address) => !isUsable(address));
+  const scored = chooseByScore(services, withheld);
+  if (isEntranceBesideRoutes(scored, plan)) return { ...scored, plan };
   const routed = usable.map(({ service }) => service);
   const score = (address: ProposedAddress): number => {
     const isPartOfSite = address.path !== '';
@@ -58,8 +60,24 @@ export function chooseEntryService(services: readonly ServiceFacts[]): EntryServ
   };
   const offered = usable.toSorted((address, other) => score(other) - score(address));
   const [main] = offered;
-  if (main === undefined) return { ...chooseByScore(services, plan.addresses), plan };
+  if (main === undefined) return { ...scored, plan };
   return { service: main.service, plan, offered, ...withDoubt(doubtBypass(plan.proxy, offered)) };
+}
+
+/** A whole site is worth its URL even if the labels leave out a further route, which `init` then names. */
+function isUsable(address: ProposedAddress): boolean {
+  return findObstacleToAddress(address.path === '' ? { ...address, missed: [] } : address) === undefined;
+}
+
+/** Whether visitors come in through a service without routes, such as a frontend or an nginx with a port of its own. */
+function isEntranceBesideRoutes(
+  { service, doubt }: ChosenService,
+  { proxy, addresses }: Extract<EntrancePlan, { kind: 'bypass' }>,
+): boolean {
+  if (service === undefined || service === proxy || listPublicPorts(service.tree).length === 0) return false;
+  if (addresses.some((address) => address.service === service)) return false;
+  // Without a known proxy, this one may stand in front of the routed services, so a doubt is no reason to go around it.
+  return doubt === undefined || (proxy === undefined && isProxyService(service));
 }
 
 const withDoubt = (doubt: string | undefined) => (doubt === undefined ? {} : { doubt });
@@ -93,7 +111,9 @@ function doubtBypass(proxy: ServiceFacts | undefined, offered: readonly Proposed
 function chooseByScore(services: readonly ServiceFacts[], withheld: readonly ProposedAddress[]): ChosenService {
   const objectTo = (candidate: ServiceFacts): string | undefined => {
     const address = withheld.find(({ service }) => service === candidate);
-    return address === undefined ? findObjection(candidate, services) : findObstacleToAddress(address);
+    if (address === undefined) return findObjection(candidate, services);
+    const isPublicAlready = isOpenAnyway(address) && candidate.routes.every(({ guards }) => guards.length === 0);
+    return isPublicAlready ? findObjection(candidate, services) : findObstacleToAddress(address);
   };
   const serving = services.filter(
     (candidate) => findWebPorts(candidate).length > 0 || candidate.routes.length > 0 || speaksTls(candidate),
@@ -132,17 +152,12 @@ function chooseByScore(services: readonly ServiceFacts[], withheld: readonly Pro
  * speaks against it. The text follows the service's name in a sentence, e.g. `is a mail catcher`.
  */
 function findObjection(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
-  const { routes, needs, proxy } = service;
+  const { routes, proxy } = service;
   const readsLabels = proxy?.finds !== undefined || (isProxyService(service) && socketOf(service.tree) !== undefined);
   if (readsLabels && routes.length === 0) return 'is a proxy that reads labels';
   const kind = findPrivateKind(service);
   if (kind !== undefined) return `is ${kind}`;
-  if (!isProxyService(service)) return undefined;
-  const others = services.filter((other) => other !== service);
-  const upstreamNames = [...needs, ...findUpstreams(service, services).map((other) => other.service.name)];
-  const isAlone = others.every((other) => findPrivateKind(other) !== undefined);
-  const tool = others.find((other) => isOperatorTool(other) && (isAlone || upstreamNames.includes(other.name)));
-  return tool && `may lead to ${tool.name}, which is ${findPrivateKind(tool)}`;
+  return describeToolBehind(service, services);
 }
 
 function scoreService(service: ServiceFacts, candidates: readonly ServiceFacts[]): number {

@@ -67,7 +67,8 @@ export function proposeLabelledAddresses(services: readonly ServiceFacts[]): rea
     return all.map((hosts) => ({ service, hosts: hosts.map((host) => host.toLowerCase()) }));
   });
   const isProxyOutside = services.every(({ proxy }) => proxy?.finds === undefined);
-  return proposeAddresses(routed.map((service) => ({ service, routes: service.routes }))).map((address) => {
+  const withRoutes = routed.map((service) => ({ service, routes: service.routes }));
+  return proposeAddresses(withRoutes, services).map((address) => {
     if (address.restrictions.length > 0) return address;
     const closer = closers.find(({ hosts }) => shareHost(hosts, address.hosts));
     if (closer !== undefined)
@@ -121,7 +122,7 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
   if (stranger !== undefined) return keepProxy(proxy, services, `it also leads to ${stranger.upstream}`);
   const routesTo = ({ name }: ServiceFacts) =>
     routes.flatMap(({ upstream, route }) => (upstream === name ? [route] : []));
-  const addresses = proposeAddresses(services.map((service) => ({ service, routes: routesTo(service) })));
+  const addresses = proposeAddresses(services.map((service) => ({ service, routes: routesTo(service) })), services);
   const reason = describeFirstObstacle(addresses);
   return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
 }

@@ -2,7 +2,7 @@ import { listPublicPorts } from '../ports.ts';
 import type { ServedRoute } from '../proxies/route.ts';
 import { findPrivateKind } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
-import { findWebPorts } from './web-port.ts';
+import { describeToolBehind, findWebPorts } from './web-port.ts';
 
 /** The URL that takes over a service's routes from a proxy, and what would differ. */
 export interface ProposedAddress {
@@ -42,7 +42,7 @@ const PATH = /^(\/[\w.~@:+-]+)*$/;
 export const isLabelPath = (path: string): boolean => PATH.test(path);
 
 /** Proposes a URL for each of the services behind one proxy. */
-export function proposeAddresses(routed: readonly RoutedService[]): readonly ProposedAddress[] {
+export function proposeAddresses(routed: readonly RoutedService[], services: readonly ServiceFacts[]): readonly ProposedAddress[] {
   const split = routed.map(({ service, routes }) => ({ service, routes: routes.flatMap(splitPaths) }));
   const siteHosts = split.flatMap(({ routes }) => routes.flatMap(({ hosts, path }) => (path === '' ? hosts : [])));
   // A proxy applies a path without a host to all its sites, but the load balancer would prefer each site's exact host.
@@ -52,7 +52,10 @@ export function proposeAddresses(routed: readonly RoutedService[]): readonly Pro
   const served = all.filter(({ routes }) => routes.length > 0);
   return served.flatMap(({ service, routes }) => {
     const others = served.flatMap((other) => (other.service === service ? [] : other.routes));
-    return proposeAddress(service, routes, others) ?? [];
+    const address = proposeAddress(service, routes, others);
+    if (address === undefined) return [];
+    const tool = describeToolBehind(service, services);
+    return { ...address, privateKind: address.privateKind ?? (tool && `a proxy that ${tool}`) };
   });
 }
 

@@ -1,6 +1,6 @@
 import { DATABASE_PORTS } from '../../docker/programs.ts';
 import { fieldAt, textsOf } from '../values/tree.ts';
-import { isProxyService } from './kinds.ts';
+import { findPrivateKind, isOperatorTool, isProxyService } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
 const WEB_PORTS = [80, 8080, 3000, 8000, 5000, 4000, 4200, 5173, 8081, 8888];
@@ -94,4 +94,14 @@ export function findUpstreams(
     const service = services.find(({ name }) => name === host);
     return service === undefined ? [] : [{ service, port: Number(port) }];
   });
+}
+
+/** Says which admin tool a proxy may lead to, in words that follow the proxy's name. */
+export function describeToolBehind(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
+  if (!isProxyService(service)) return undefined;
+  const others = services.filter((other) => other !== service);
+  const upstreamNames = [...service.needs, ...findUpstreams(service, services).map((other) => other.service.name)];
+  const isAlone = others.every((other) => findPrivateKind(other) !== undefined);
+  const tool = others.find((other) => isOperatorTool(other) && (isAlone || upstreamNames.includes(other.name)));
+  return tool && `may lead to ${tool.name}, which is ${findPrivateKind(tool)}`;
 }

@@ -85,6 +85,43 @@ describe('init with a proxy that only routes', () => {
   });
 });
 
+describe('init with routes that are not the whole story', () => {
+  const labelsOf = async (compose: string, files = {}) =>
+    (await initAndConfig({ 'compose.yaml': compose, ...files })).labels;
+
+  it('gives the URL to a frontend that has its own port and no route', async () => {
+    const frontend = '  frontend:\n    image: f\n    ports: ["3000:3000"]\n';
+    assert.deepEqual(await labelsOf(TRAEFIK + frontend + routed('api', 'Host(`api.a.org`)')), { frontend: '*' });
+  });
+
+  it("doesn't go around the project's nginx because of labels for another proxy", async () => {
+    const nginx = 'services:\n  nginx:\n    image: nginx\n    ports: ["80:80"]\n';
+    assert.deepEqual(await labelsOf(nginx + routed('app', 'Host(`a.org`)')), { nginx: '*' });
+  });
+
+  it('gives the URL to the service with the public port if all services share VIRTUAL_HOST', async () => {
+    const compose = `services:
+  web:
+    image: a
+    env_file: app.env
+    ports: ["8000:8000"]
+  worker: { image: a, env_file: app.env }
+`;
+    assert.deepEqual(await labelsOf(compose, { 'app.env': 'VIRTUAL_HOST=a.org' }), { web: '*' });
+  });
+
+  it('gives a site its URL, and names its route to a second port', async () => {
+    const socket = ['routers.ws.rule=PathPrefix(`/ws`)', 'routers.ws.service=ws', 'services.ws.loadbalancer.server.port=81'];
+    const { labels, said } = await initAndConfig({ 'compose.yaml': TRAEFIK + routed('web', 'Host(`a.org`)', ...socket) });
+    assert.deepEqual(labels, { web: 'a.org 3000' });
+    assert.match(said, /leaves out its routes for a.org\/ws/);
+  });
+
+  it("proposes no example's domain, because nobody could open it", async () => {
+    assert.deepEqual(await labelsOf(TRAEFIK + routed('web', 'Host(`www.example.com`)')), { web: '* 3000' });
+  });
+});
+
 describe('init with Caddy in front', () => {
   const compose = `services:
   caddy:

@@ -155,6 +155,10 @@ describe('Traefik', () => {
   });
   const FILE = '--providers.file.directory=/rules';
   for (const [what, services] of Object.entries({
+    'a web server that leads to an admin tool': {
+      web: { ...web(), image: 'nginx', depends_on: ['prometheus'] },
+      prometheus: { image: 'prom/prometheus' },
+    },
     'a rate limit': { web: web(...using('web', 'ratelimit.average=5')) },
     'a kind of middleware that is unknown': { web: web(...using('web', 'jwt.key=a')) },
     'a password for another service at the same host': { api: api(...using('api', 'basicauth.users=a')) },
