@@ -11,7 +11,12 @@ import {
   mayRunTool,
 } from '../../compose/visitors/kinds.ts';
 import { type EntrancePlan, planEntrance } from '../../compose/visitors/plan-entrance.ts';
-import { findInternalHost, findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
+import {
+  findInternalHost,
+  findObstacleToAddress,
+  isOpenAnyway,
+  type ProposedAddress,
+} from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import {
   describeToolBehind,

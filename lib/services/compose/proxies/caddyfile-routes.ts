@@ -1,17 +1,19 @@
 import {
+  answersRequests,
   type DirectiveEffect,
   doesMore,
-  findFirstDirective,
   isForwardingHeader,
   type ProxyDirective,
   parseDirectives,
+  readResponseHeaders,
   routeToUpstream,
 } from './directives.ts';
 import { type ProxySettings, splitProxyList, withoutComments } from './route.ts';
 
 /** The global options that only concern certificates, logs and Caddy itself. */
 const DISPENSABLE_OPTIONS = /^(email|acme_\w+|admin|log|debug|auto_https|grace_period|storage|persist_config)$/;
-const DISPENSABLE = /^(encode|log)$/;
+const DISPENSABLE = /^(encode|log|request_body)$/;
+const HTTPS_REDIRECT = /^https:\/\/\{host\}\{uri\}( (permanent|30[1278]))?$/;
 const DISPENSABLE_FOR_UPSTREAM = /^(flush_interval|health_\w+|lb_try_\w+|lb_retries)$/;
 const DISPENSABLE_FOR_TLS = /^(dns|resolvers|protocols|ca|issuer|propagation_\w+)$/;
 const SITE = /^(?:https?:\/\/)?([\w.*-]*)(?::(?:80|443))?$/;
@@ -43,11 +45,6 @@ export function readCaddyfile(text: string, variables: ProxySettings): readonly 
   return [...allowOnly(DISPENSABLE_OPTIONS, options), ...sites.flatMap(readSite)];
 }
 
-/** Names the first statement of a Caddyfile that does more than route. */
-export function findCaddyfileDirective(text: string, variables: ProxySettings): string | undefined {
-  return findFirstDirective(readCaddyfile(text, variables));
-}
-
 function allowOnly(names: RegExp, statements: readonly ProxyDirective[]): readonly DirectiveEffect[] {
   return statements.flatMap(({ name }) => (names.test(name) ? [] : doesMore(name)));
 }
@@ -61,16 +58,21 @@ function readSite({ name, values, block }: ProxyDirective): readonly DirectiveEf
 }
 
 function readStatement({ name, values, block }: ProxyDirective, scope: Scope): readonly DirectiveEffect[] {
-  if (DISPENSABLE.test(name)) return [];
+  if (DISPENSABLE.test(name) || (name === 'redir' && HTTPS_REDIRECT.test(values.join(' ')))) return [];
+  if (name === 'header') return readResponseHeaders(name, [...values.slice(0, 1), ...block.map((one) => one.name)]);
   if (name === 'tls') return allowOnly(DISPENSABLE_FOR_TLS, block);
   if (name !== 'handle' && name !== 'reverse_proxy') return doesMore(name);
+  return readRouting({ name, values, block }, scope);
+}
+
+function readRouting({ name, values, block }: ProxyDirective, scope: Scope): readonly DirectiveEffect[] {
   // Only a matcher for a path and all below it, such as `/api/*`, means the same as the label `everswarm.path`.
   const prefix = /^(\/[^*]*|)\*$/.exec(values[0] ?? '')?.[1]?.replace(/\/$/, '');
   const [upstream, ...others] = prefix === undefined ? values : values.slice(1);
   const inner = { ...scope, path: prefix || scope.path };
   if (name === 'handle') {
     const effects = block.flatMap((statement) => readStatement(statement, inner));
-    return upstream === undefined && block.length > 0 ? effects : [...effects, ...doesMore(name)];
+    return upstream === undefined && answersRequests(effects) ? effects : [...effects, ...doesMore(name)];
   }
   const settings = block.filter((setting) => setting.name !== 'header_up' || !isForwardingHeader(setting.values));
   const route = others.length === 0 ? routeToUpstream(upstream ?? '', inner) : undefined;

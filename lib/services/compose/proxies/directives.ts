@@ -8,9 +8,10 @@ export interface ProxyDirective {
   readonly block: readonly ProxyDirective[];
 }
 
-/** What a statement in a proxy's settings does: it sends requests to another host, or it does more than route. */
+/** What a statement in a proxy's settings does: it routes requests, adds a security header, or does more. */
 export type DirectiveEffect =
   | { readonly kind: 'route'; readonly upstream: string; readonly route: ServedRoute }
+  | { readonly kind: 'securityHeader' }
   | { readonly kind: 'more'; readonly directive: string };
 
 /** No real settings are nested this deeply, and their readers are recursive. */
@@ -57,12 +58,42 @@ export function routeToUpstream(
   return [{ kind: 'route', upstream: host, route }];
 }
 
+const FORWARDING_HEADER =
+  /^(host|x-real-ip|x-forwarded-(for|proto|host|port|server|scheme|ssl)|x-scheme|x-nginx-proxy|upgrade|connection)$/i;
+
 /** Whether a proxy only passes on a fact about the request in this header, as the load balancer does. */
 export function isForwardingHeader([name = '', value = '', ...others]: readonly string[]): boolean {
-  const isKnown = /^(host|x-real-ip|x-forwarded-(for|proto|host|port)|upgrade|connection)$/i.test(name);
-  return isKnown && others.length === 0 && /^(\$[\w$:]+|\{[\w.>-]+\}|upgrade|keep-alive|https|443|)$/i.test(value);
+  const isKnown = FORWARDING_HEADER.test(name);
+  return (
+    isKnown && others.length === 0 && /^(\$[\w$:]+|\{[\w.>-]+\}|upgrade|keep-alive|https|443|on|true|)$/i.test(value)
+  );
 }
 
 export function findFirstDirective(effects: readonly DirectiveEffect[]): string | undefined {
   return effects.find((effect) => effect.kind === 'more')?.directive;
+}
+
+/** The response headers that harden a site, but that the site works without. In a Caddyfile, `-` removes a header. */
+const SECURITY_HEADER = new RegExp(
+  `^[-+?>]?(${[
+    'strict-transport-security|content-security-policy(-report-only)?|(referrer|permissions|feature)-policy',
+    'x-(frame-options|content-type-options|xss-protection|robots-tag|download-options|permitted-cross-domain-policies)',
+    'server|x-powered-by|via',
+  ].join('|')})$`,
+  'i',
+);
+
+/** Reads a statement that sets these response headers. Other headers, such as those for CORS, may be needed. */
+export function readResponseHeaders(directive: string, headers: readonly string[]): readonly DirectiveEffect[] {
+  return headers.every((header) => SECURITY_HEADER.test(header)) ? [{ kind: 'securityHeader' }] : doesMore(directive);
+}
+
+/** Describes what a proxy's settings add to its routes without restricting access. */
+export function listExtras(effects: readonly DirectiveEffect[]): readonly string[] {
+  return effects.some(({ kind }) => kind === 'securityHeader') ? ["the proxy's security headers"] : [];
+}
+
+/** Whether a block may answer its requests. A block that only sets headers hides its path from the services. */
+export function answersRequests(effects: readonly DirectiveEffect[]): boolean {
+  return effects.some(({ kind }) => kind !== 'securityHeader');
 }

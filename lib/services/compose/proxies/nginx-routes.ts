@@ -1,10 +1,11 @@
 import {
+  answersRequests,
   type DirectiveEffect,
   doesMore,
-  findFirstDirective,
   isForwardingHeader,
   type ProxyDirective,
   parseDirectives,
+  readResponseHeaders,
   routeToUpstream,
 } from './directives.ts';
 import { withoutComments } from './route.ts';
@@ -50,11 +51,6 @@ export function readNginxSettings(texts: readonly string[]): readonly DirectiveE
   return readStatements(statements, { hosts: [], location: '', upstreams });
 }
 
-/** Names the first statement of nginx's settings that does more than route. */
-export function findNginxDirective(texts: readonly string[]): string | undefined {
-  return findFirstDirective(readNginxSettings(texts));
-}
-
 function valuesOfAll(statements: readonly ProxyDirective[], wanted: string, count?: number): readonly string[] {
   return statements.flatMap(({ name, values }) => (name === wanted ? values.slice(0, count) : []));
 }
@@ -64,12 +60,23 @@ function readStatements(statements: readonly ProxyDirective[], scope: Scope): re
     const { name, values, block } = statement;
     if (name === 'server') {
       const hosts = valuesOfAll(block, 'server_name').filter((host) => host !== '_' && host !== '');
-      return readStatements(block, { ...scope, hosts });
+      return isCertbotRedirect(block) ? [] : readStatements(block, { ...scope, hosts });
     }
+    if (name === 'add_header') return readResponseHeaders(name, values.slice(0, 1));
     if (name === 'location') return readLocation(statement, scope);
     if (name === 'proxy_pass') return readProxyPass(values.join(' '), scope);
     return isDispensable(statement, scope) ? [] : doesMore(name);
   });
+}
+
+/** Recognises the server that `certbot --nginx` writes, which only redirects its hosts to HTTPS. */
+function isCertbotRedirect(server: readonly ProxyDirective[]): boolean {
+  const redirectsHost = ({ name, values, block }: ProxyDirective): boolean =>
+    name === 'if' &&
+    /^\(\$host = \S+\)$/.test(values.join(' ')) &&
+    block.every((inner) => inner.name === 'return' && inner.values.join(' ') === '301 https://$host$request_uri');
+  const others = server.filter((statement) => !redirectsHost(statement));
+  return others.length < server.length && others.every(({ name }) => /^(listen|server_name|return)$/.test(name));
 }
 
 function isDispensable({ name, values }: ProxyDirective, { hosts, location }: Scope): boolean {
@@ -98,8 +105,8 @@ function readLocation({ name, values, block }: ProxyDirective, scope: Scope): re
   if (/^\^?\/\\?\.well-known\/acme-challenge/.test(values.at(-1) ?? '')) return [];
   const location = /^(?:\^~ )?(\/\S*)$/.exec(values.join(' '))?.[1];
   const effects = readStatements(block, { ...scope, location: location ?? '' });
-  // A location without any effect answers with nginx's own files, and so hides its path.
-  const isPlain = location !== undefined && (effects.length > 0 || location === '/');
+  // A location that sends requests nowhere answers with nginx's own files, and so hides its path.
+  const isPlain = location !== undefined && (answersRequests(effects) || location === '/');
   return isPlain ? effects : [...effects, ...doesMore(name)];
 }
 

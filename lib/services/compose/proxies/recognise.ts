@@ -7,7 +7,7 @@ import { isPublicHost, type ProxyName, type ProxySettings, splitProxyList, witho
 import { CADDY_GUARDS, type labelsOfAll, readProxySettings } from './routes.ts';
 import { classifyMiddlewares, describeClientCertificates, listClosingRouters } from './traefik-routes.ts';
 import { isTraefikSettingOn, listPrivateEntryPoints, readTraefikSettings, toRouterLabels } from './traefik-settings.ts';
-import { findCaddyDockerProxyLimits, findNginxProxyLimits, findTraefikLimits } from './unknown-settings.ts';
+import { findTraefikLimits, judgeCaddyDockerProxySettings, judgeNginxProxySettings } from './unknown-settings.ts';
 
 /**
  * What the Compose files and mounted settings show about a service that is a reverse proxy, such as Traefik, Caddy or
@@ -29,7 +29,7 @@ export interface OwnProxy {
   readonly guards: readonly string[];
   /** What else may keep requests from all routes of a proxy that reads labels, as in `ProxyRoute`. @default nothing */
   readonly limits?: readonly string[];
-  /** What Traefik adds to all routes, as in `ProxyRoute`. @default nothing */
+  /** What the proxy adds to all routes, as in `ProxyRoute`. @default nothing */
   readonly extras?: readonly string[];
   /** What changes the path in all routes of Traefik. @default nothing */
   readonly rewrites?: readonly string[];
@@ -102,7 +102,7 @@ export function recogniseProxy(
       [...texts.values(), ...caddyfileFromLabels(projectFacts.labels)],
       variables,
     );
-    return { ...proxy, limits: findCaddyDockerProxyLimits(files, line, variables) };
+    return { ...proxy, ...judgeCaddyDockerProxySettings(files, line, variables) };
   }
   if (/^(caddy|frankenphp)/.test(program) || /caddyfile/i.test(paths)) {
     const site = /--(?:from|domain)[= ](\S+)/.exec(line)?.[1] ?? variables.get('server_name');
@@ -159,7 +159,7 @@ function recogniseNginxOrHelper(
   return {
     ...proxy,
     guards,
-    limits: findNginxProxyLimits(service, files),
+    ...judgeNginxProxySettings(service, files),
     finds: { proxy: 'nginx-proxy', where: 'machine' },
   };
 }

@@ -1,9 +1,10 @@
 import { parseMountEntry } from '../mounts/binds.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
-import { findCaddyfileDirective } from './caddyfile-routes.ts';
-import { findNginxDirective } from './nginx-routes.ts';
-import type { ProxySettings } from './route.ts';
+import { readCaddyfile } from './caddyfile-routes.ts';
+import { findFirstDirective, listExtras } from './directives.ts';
+import { readNginxSettings } from './nginx-routes.ts';
+import type { ProxyRoute, ProxySettings } from './route.ts';
 import { findUnreadSettings } from './settings-files.ts';
 import { isTraefikSettingOn, parseTraefikFile } from './traefik-settings.ts';
 
@@ -44,29 +45,45 @@ export function findTraefikLimits(service: Tree, files: ProxyFiles, settings: Pr
   ];
 }
 
-export function findNginxProxyLimits(service: Tree, files: ProxyFiles): readonly string[] {
-  // nginx-proxy and its helper share what they generate through named volumes, which begin empty.
+type EffectsOnRoutes = Pick<ProxyRoute, 'limits' | 'extras'>;
+
+export function judgeNginxProxySettings(service: Tree, files: ProxyFiles): EffectsOnRoutes {
+  // nginx-proxy and its helper share what they generate through named volumes, which begin empty, or through writable
+  // folders in the project, which a fresh clone lacks.
   const volumes = itemsOf(fieldAt(service, 'volumes')).map(parseMountEntry);
   const generated = volumes.filter(({ type }) => type === 'volume').map(({ target }) => target);
-  const unread = (files.unread ?? []).filter((path) => !generated.includes(path));
+  const missing = volumes
+    .filter(
+      ({ source, target, isReadOnly }) => source.startsWith('.') && !isReadOnly && /\/(conf|vhost)\.d$/.test(target),
+    )
+    .flatMap(({ target }) => (files.unread?.includes(target) ? [target] : []));
+  const unread = (files.unread ?? []).filter((path) => !generated.includes(path) && !missing.includes(path));
   const places = ['nginx.conf', 'proxy.conf', 'conf.d', 'vhost.d'].map((name) => `/etc/nginx/${name}`);
-  const directive = findNginxDirective([...files.texts.values()]);
+  const effects = readNginxSettings([...files.texts.values()]);
+  const directive = findFirstDirective(effects);
   const hasAuthority = unread.some((path) => /^\/etc\/nginx\/certs\/(.*\.)?ca\.crt$/.test(path));
-  return [
-    ...describeUnread(findUnreadSettings({ ...files, unread }, [...places, '/app/nginx.tmpl'])),
-    ...(directive === undefined ? [] : [`nginx's ${directive}`]),
-    ...(hasAuthority ? ['the client certificates of /etc/nginx/certs'] : []),
-  ];
+  return {
+    limits: [
+      ...describeUnread(findUnreadSettings({ ...files, unread }, [...places, '/app/nginx.tmpl'])),
+      ...(directive === undefined ? [] : [`nginx's ${directive}`]),
+      ...(hasAuthority ? ['the client certificates of /etc/nginx/certs'] : []),
+    ],
+    extras: [
+      ...listExtras(effects),
+      ...(missing.length === 0 ? [] : [`any settings that only your old server has in ${missing.join(' or ')}`]),
+    ],
+  };
 }
 
 /** @param command the proxy's command, which may name a Caddyfile that the labels add to */
-export function findCaddyDockerProxyLimits(
+export function judgeCaddyDockerProxySettings(
   files: ProxyFiles,
   command: string,
   variables: ProxySettings,
-): readonly string[] {
+): EffectsOnRoutes {
   const caddyfile = /--caddyfile-path[= ](\S+)/.exec(command)?.[1] ?? variables.get('caddy_docker_caddyfile_path');
-  if (caddyfile !== undefined && files.texts.size === 0) return describeUnread(caddyfile);
-  const directive = findCaddyfileDirective([...files.texts.values()].join('\n'), variables);
-  return directive === undefined ? [] : [`Caddy's ${directive}`];
+  if (caddyfile !== undefined && files.texts.size === 0) return { limits: describeUnread(caddyfile) };
+  const effects = readCaddyfile([...files.texts.values()].join('\n'), variables);
+  const directive = findFirstDirective(effects);
+  return { limits: directive === undefined ? [] : [`Caddy's ${directive}`], extras: listExtras(effects) };
 }

@@ -1,12 +1,19 @@
 import { readCaddyfile } from '../proxies/caddyfile-routes.ts';
-import { type DirectiveEffect, findFirstDirective } from '../proxies/directives.ts';
+import { type DirectiveEffect, findFirstDirective, listExtras } from '../proxies/directives.ts';
 import { readNginxSettings } from '../proxies/nginx-routes.ts';
 import { labelsOfAll, listClosingCaddySites, readProxySettings } from '../proxies/routes.ts';
 import { findUnreadSettings } from '../proxies/settings-files.ts';
 import { listClosingRouters } from '../proxies/traefik-routes.ts';
 import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
 import { isOperatorTool } from './kinds.ts';
-import { findInternalHost, findObstacleToAddress, isOpenAnyway, type ProposedAddress, proposeAddresses, shareHost } from './proposed-address.ts';
+import {
+  findInternalHost,
+  findObstacleToAddress,
+  isOpenAnyway,
+  type ProposedAddress,
+  proposeAddresses,
+  shareHost,
+} from './proposed-address.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { onlyRedirects } from './web-port.ts';
 
@@ -121,8 +128,11 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
   const stranger = routes.find(({ upstream }) => !services.some(({ name }) => name === upstream));
   if (stranger !== undefined) return keepProxy(proxy, services, `it also leads to ${stranger.upstream}`);
   const routesTo = ({ name }: ServiceFacts) =>
-    routes.flatMap(({ upstream, route }) => (upstream === name ? [route] : []));
-  const addresses = proposeAddresses(services.map((service) => ({ service, routes: routesTo(service) })), services);
+    routes.flatMap(({ upstream, route }) => (upstream === name ? [{ ...route, extras: listExtras(effects) }] : []));
+  const addresses = proposeAddresses(
+    services.map((service) => ({ service, routes: routesTo(service) })),
+    services,
+  );
   const reason = describeFirstObstacle(addresses);
   return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
 }

@@ -42,7 +42,10 @@ const PATH = /^(\/[\w.~@:+-]+)*$/;
 export const isLabelPath = (path: string): boolean => PATH.test(path);
 
 /** Proposes a URL for each of the services behind one proxy. */
-export function proposeAddresses(routed: readonly RoutedService[], services: readonly ServiceFacts[]): readonly ProposedAddress[] {
+export function proposeAddresses(
+  routed: readonly RoutedService[],
+  services: readonly ServiceFacts[],
+): readonly ProposedAddress[] {
   const split = routed.map(({ service, routes }) => ({ service, routes: routes.flatMap(splitPaths) }));
   const siteHosts = split.flatMap(({ routes }) => routes.flatMap(({ hosts, path }) => (path === '' ? hosts : [])));
   // A proxy applies a path without a host to all its sites, but the load balancer would prefer each site's exact host.

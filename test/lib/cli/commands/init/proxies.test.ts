@@ -111,8 +111,14 @@ describe('init with routes that are not the whole story', () => {
   });
 
   it('gives a site its URL, and names its route to a second port', async () => {
-    const socket = ['routers.ws.rule=PathPrefix(`/ws`)', 'routers.ws.service=ws', 'services.ws.loadbalancer.server.port=81'];
-    const { labels, said } = await initAndConfig({ 'compose.yaml': TRAEFIK + routed('web', 'Host(`a.org`)', ...socket) });
+    const socket = [
+      'routers.ws.rule=PathPrefix(`/ws`)',
+      'routers.ws.service=ws',
+      'services.ws.loadbalancer.server.port=81',
+    ];
+    const { labels, said } = await initAndConfig({
+      'compose.yaml': TRAEFIK + routed('web', 'Host(`a.org`)', ...socket),
+    });
     assert.deepEqual(labels, { web: 'a.org 3000' });
     assert.match(said, /leaves out its routes for a.org\/ws/);
   });
@@ -140,6 +146,12 @@ describe('init with Caddy in front', () => {
     const { labels, config } = await initAndConfig(withSite(''));
     assert.deepEqual(labels, { web: 'a.org 8000' });
     assert.doesNotMatch(config, /warning|closed/);
+  });
+
+  it('names the security headers that the app no longer gets', async () => {
+    const { labels, said } = await initAndConfig(withSite('header X-Frame-Options DENY'));
+    assert.deepEqual(labels, { web: 'a.org 8000' });
+    assert.match(said, /bypasses the proxy, and so the proxy's security headers/);
   });
 
   it('proposes Caddy, as `config` does, if Caddy also serves files', async () => {

@@ -41,6 +41,10 @@ describe('Caddy with its own certificates', () => {
 
   it('is replaced if it only routes', async () => {
     assert.deepEqual(await withSite('encode gzip\ntls a@a.org\nlog {\noutput stdout\n}'), BOTH);
+    const harmless = 'header {\nX-Frame-Options DENY\n-Server\n}\nrequest_body {\nmax_size 9MB\n}';
+    assert.deepEqual(await withSite(harmless), BOTH);
+    const redirect = 'http://a.org {\nredir https://{host}{uri}\n}\na.org {\nreverse_proxy web:3000\n}';
+    assert.deepEqual(await offered({ caddy, ...APPS }, { Caddyfile: redirect }), [BOTH[0]]);
     const files = { Caddyfile: '{\nemail a@a.org\n}\n{$SITE}\nreverse_proxy web:3000', 'caddy.env': 'SITE=a.org' };
     assert.deepEqual(await offered({ caddy: { ...caddy, env_file: 'caddy.env' }, ...APPS }, files), ['a.org web:3000']);
     const command = 'caddy reverse-proxy --from a.org --to web:3000';
@@ -55,6 +59,9 @@ describe('Caddy with its own certificates', () => {
     'respond /admin* 403': /respond/,
     'tls {\nclient_auth {\nmode require\n}\n}': /client_auth/,
     'import private': /import/,
+    'handle /a/* {\nheader -Server\n}': /handle/,
+    'header Access-Control-Allow-Origin *': /header/,
+    'redir /old https://b.org': /redir/,
     'handle /admin/* {\n}': /handle/,
     'handle_path /v1/* {\nreverse_proxy api:8000\n}': /handle_path/,
     'reverse_proxy /v1/* api:8000': /api has more ports or paths/,
@@ -96,13 +103,25 @@ describe('nginx with certbot', () => {
 
   it('is replaced if it only routes', async () => assert.deepEqual(await withServer(''), BOTH));
 
+  it("is replaced with security headers, and with certbot's own redirect", async () => {
+    const headers = 'add_header Strict-Transport-Security "max-age=9; preload"; proxy_set_header X-Forwarded-Ssl on;';
+    assert.deepEqual(await withServer(headers), BOTH);
+    const settings = `server { if ($host = a.org) { return 301 https://$host$request_uri; } listen 80; return 404; }
+      server { listen 443 ssl; server_name a.org; location / { proxy_pass http://web:3000; } }`;
+    const services = { nginx, certbot: { image: 'certbot/certbot' }, ...APPS };
+    assert.deepEqual(await offered(services, { 'a.conf': settings }), [BOTH[0]]);
+  });
+
   for (const [more, reason] of Object.entries({
     'location /static/ { alias /srv/; }': 'alias',
     'location /static/ { }': 'location',
+    'location /a/ { add_header X-Frame-Options DENY; }': 'location',
     'location ~ ^/v1 { proxy_pass http://api:8000; }': 'location',
     'location /v1/ { proxy_pass http://api:8000/; }': 'proxy_pass',
     'location /admin { deny all; }': 'deny',
     'location /admin { return 404; }': 'return',
+    'add_header Access-Control-Allow-Origin *;': 'add_header',
+    'if ($host = a.org) { return 301 https://$host$request_uri; }': 'if',
     'auth_basic staff;': 'auth_basic',
     'ssl_verify_client on;': 'ssl_verify_client',
     'limit_req zone=all;': 'limit_req',
@@ -226,7 +245,7 @@ describe('nginx-proxy', () => {
   const files = {
     'web.env': 'VIRTUAL_HOST=a.org\nVIRTUAL_PORT=3000',
     'vhost.d/a.org': 'deny all;',
-    'size.conf': 'client_max_body_size 9m;',
+    'size.conf': 'client_max_body_size 9m; add_header X-Frame-Options DENY;',
     office: 'deny all;',
     uploads: 'client_max_body_size 9m;',
   };
@@ -235,6 +254,10 @@ describe('nginx-proxy', () => {
     assert.deepEqual(await offered(services('./size.conf:/etc/nginx/conf.d/size.conf:ro'), files), [BOTH[0]]);
     assert.deepEqual(await offered(services('./vhost.d/a.org:/etc/nginx/vhost.d/a.org:ro'), files), []);
     assert.deepEqual(await offered(services('/etc/vhosts:/etc/nginx/vhost.d:ro'), files), []);
+  });
+
+  it('is replaced if a fresh clone lacks the folder for its generated settings', async () => {
+    assert.deepEqual(await offered(services('./generated:/etc/nginx/vhost.d'), files), [BOTH[0]]);
   });
 
   it('is judged by files that have the name of settings only in the container, or are not read', async () => {
