@@ -61,6 +61,12 @@ describe('init with a proxy that only routes', () => {
     assert.deepEqual(labels, { api: 'b.org /api 3000', web: 'b.org 3000', blog: 'blog.b.org 3000' });
   });
 
+  it('moves public hosts to another domain that the user chooses', async () => {
+    const files = { 'compose.yaml': TRAEFIK + SITES, '.env': 'DOMAIN=a.org' };
+    const { labels } = await initAndConfig(files, '--domain=b.org');
+    assert.deepEqual(labels, { api: 'b.org /api 3000', web: 'b.org 3000', blog: 'blog.b.org 3000' });
+  });
+
   it("gives the main site the load balancer's name without a domain, and names the other site", async () => {
     const { labels, said } = await initAndConfig({ 'compose.yaml': TRAEFIK + SITES });
     assert.deepEqual(labels, { api: '* /api 3000', web: '* 3000' });

@@ -39,6 +39,7 @@ describe('a port that Compose opens to the internet', () => {
     const labels = { 'everswarm.host': 'a.org', 'everswarm.port': '3000' };
     const site = { ...SITE, ports: ['3000:3000', '222:22', '9229:9229', '443:443'], deploy: { labels } };
     assert.match((await notesOf({ site })).join(), /^site: port 222 stays closed/);
+    assert.match((await notesOf({ dashboard: site })).join(), /^dashboard: port 222 stays closed/);
   });
 
   for (const [what, services] of Object.entries({

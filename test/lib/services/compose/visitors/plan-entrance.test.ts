@@ -122,6 +122,7 @@ describe('nginx with certbot', () => {
     'location /admin { return 404; }': 'return',
     'add_header Access-Control-Allow-Origin *;': 'add_header',
     'if ($host = a.org) { return 301 https://$host$request_uri; }': 'if',
+    'location /a/ { return 301 https://$host$request_uri; proxy_pass http://pages; }': 'return',
     'auth_basic staff;': 'auth_basic',
     'ssl_verify_client on;': 'ssl_verify_client',
     'limit_req zone=all;': 'limit_req',
