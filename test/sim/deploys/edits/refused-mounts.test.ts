@@ -4,6 +4,7 @@ import { STACK_LABEL } from '../../../../lib/base/names.ts';
 import { withDisks } from '../../../../lib/services/rules/disks/with-disks.ts';
 import { MANAGER_IPS } from '../../../support/cluster.ts';
 import { openCluster } from './cluster.ts';
+import { PG } from './databases.ts';
 import { compose, server } from './files.ts';
 
 const withMount = (mount: string) => compose({ store: server('app:1', mount) });
@@ -31,6 +32,14 @@ describe('a mount that Docker refuses', () => {
     const { run, world } = await openCluster();
     for (const mount of ['a:/data', 'data', 'data:var/lib/x', 'data:/']) await run(2, 'deploy shop', withMount(mount));
     assert.equal(world.swarm.engines.disks.size, 0);
+  });
+});
+
+describe('an anonymous volume that is listed twice', () => {
+  it('gets one disk, as with 0.4.0', async () => {
+    const { run, world } = await openCluster();
+    await run(0, 'deploy shop', { services: { db: server('postgres:17', undefined, { volumes: [PG, `${PG}/`] }) } });
+    assert.equal(world.swarm.engines.disks.size, 1);
   });
 });
 

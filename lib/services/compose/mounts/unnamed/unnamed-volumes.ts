@@ -9,6 +9,7 @@ import {
   fieldsOf,
   itemsOf,
   listTree,
+  mapServices,
   servicesOfTree,
   type Tree,
   type TreeFields,
@@ -50,7 +51,7 @@ export const unnamedVolumes: Translation<BuildsByService> = {
     );
     const linesWithAnswer = (answer: string) =>
       lines.filter((line) => textOf(line.value) === answer && !unusedLines.includes(line));
-    const tree = linesWithAnswer('volume').reduce(withVolume, original);
+    const tree = linesWithAnswer('volume').reduce(withVolume, mapServices(original, withoutRepeatedVolumes));
     const storage = servicesOfTree(tree).map(([name, service]): [string, StorageEvidence] => {
       const skipped = linesWithAnswer('skip').flatMap((line) => (line.service === name ? [line.target] : []));
       const { image, localData = [] } = built.get(name) ?? {};
@@ -149,6 +150,18 @@ function checkPathLine({ key, value }: ContainerPathLine): readonly ComposeProbl
 
 function isAnonymousVolume({ type, source, isReadOnly }: ComposeMount): boolean {
   return type === 'volume' && source === '' && !isReadOnly;
+}
+
+/**
+ * Keeps only the last of several anonymous volumes at one path, such as `/data` and `/data/` from two Compose files.
+ * They mean one volume, as under `docker compose`, but Swarm would refuse them.
+ */
+function withoutRepeatedVolumes(service: TreeFields): TreeFields {
+  const volumes = service.fields.get('volumes');
+  if (volumes?.kind !== 'list') return service;
+  const targets = volumes.items.map(parseMountEntry).map((one) => (isAnonymousVolume(one) ? one.target : undefined));
+  const items = volumes.items.filter((_, index) => !targets[index] || targets.lastIndexOf(targets[index]) === index);
+  return withFields(service, { volumes: { ...volumes, items } });
 }
 
 /**

@@ -26,6 +26,7 @@ describe('a mount that Docker would refuse', () => {
     ['{ type: volume, source: data, target: data }', /"data" is mounted at "data"/],
     ['{ type: tmpfs, target: tmp }', /such as \/tmp$/],
     ['data:/x, logs:/x', /"data:\/x" is mounted at \/x like another mount/],
+    ['data:/x, /x', /"data:\/x" is mounted at \/x like another mount/],
     ['data:/x/, logs:/x', /"data:\/x\/" is mounted at \/x\/ like another mount/],
   ] as const) {
     it(`is refused once, with its place and a remedy: ${entry}`, async () => {
@@ -64,6 +65,7 @@ describe('a mount that Docker takes', () => {
     'volumes: [{ type: volume, source: a, target: /data }]',
     'volumes: [data:/a:ro, logs:/a/b/, /c]',
     'volumes: [data:/x, data:/y]',
+    'volumes: [/x, /x/, { type: volume, target: /x }]',
     'volumes: [data:/run], tmpfs: [/run, relative]',
   ]) {
     it(`is not refused: ${fields}`, async () => {
