@@ -103,6 +103,7 @@ const HANDOVER = { until: 'written', isRequired: true, restarts: false } as cons
 /**
  * Lets a failing service wait for the databases that are down, and that this release starts. Its new task would
  * otherwise crash once more, and Swarm would then pause its update or roll it back, although the cause is fixed.
+ * @param declaredNeeds all other dependencies, because a wait that would form a cycle with them is left out
  */
 export function withRecoveringDatabases(declaredNeeds: ServiceNeeds, plan: Plan): ServiceNeeds {
   const needs = new Map(declaredNeeds);
@@ -111,7 +112,11 @@ export function withRecoveringDatabases(declaredNeeds: ServiceNeeds, plan: Plan)
   const recovering = databases.filter(({ spec }) => !hasServed(plan.before, spec?.Name ?? ''));
   const isFailing = (name: string) => ['failed', 'paused'].includes(plan.before.conditions.get(name) ?? '');
   for (const { name } of servers.filter((one) => isFailing(one.name) && !databases.includes(one))) {
-    const awaited = recovering.filter((database) => !findTransitiveDependencies(needs, [database.name]).has(name));
+    // A failing service keeps its reservation until its update, so a database may have no room before that update.
+    const holdsRoom = reservesResources(findCurrentSpec(plan, name));
+    const awaited = recovering
+      .filter(({ spec = {} }) => !(holdsRoom && reservesResources(spec)))
+      .filter((database) => !findTransitiveDependencies(needs, [database.name]).has(name));
     needs.set(name, [...(needs.get(name) ?? []), ...awaited.map((one) => ({ service: one.name, ...RECOVERY }))]);
   }
   return needs;
@@ -125,11 +130,15 @@ const RECOVERY = { until: 'started', isRequired: false, restarts: false } as con
  */
 export function isInTheWay(plan: Plan, removed: string, written: readonly StackChange[]): boolean {
   const spec = findCurrentSpec(plan, removed);
-  const reserves = Object.values(spec.TaskTemplate?.Resources?.Reservations ?? {}).some(Boolean);
+  const reserves = reservesResources(spec);
   const occupied = new Set(listPortsAndMounts(spec));
   return written.some(
     (change) => reserves || listPortsAndMounts(change.spec ?? {}).some((claim) => occupied.has(claim)),
   );
+}
+
+function reservesResources(spec: ServiceSpec): boolean {
+  return Object.values(spec.TaskTemplate?.Resources?.Reservations ?? {}).some(Boolean);
 }
 
 /** The published ports and the mount sources of a service, which another service may be unable to share. */

@@ -101,7 +101,7 @@ class OrderedStart {
     const left = listWrittenServiceChanges({ changes: writer.left }).map(({ name }) => name);
     this.pending = new Set(left.filter((name) => options.part?.has(name) !== false));
     this.#changed = new Set(listWrittenServiceChanges(plan).map(({ name }) => name));
-    this.#order = { ...order, needs: withPortHandovers(withRecoveringDatabases(order.needs, plan), plan) };
+    this.#order = { ...order, needs: withRecoveringDatabases(withPortHandovers(order.needs, plan), plan) };
     this.#person = person;
     this.#writer = writer;
     this.#options = options;
@@ -200,8 +200,12 @@ class OrderedStart {
   /** Tells the person what each service waits for directly, and not through other services. */
   #tellWaiting({ awaited, blocked }: ReleaseWave): void {
     for (const name of this.pending) {
+      // The wait for a start is usual, and needs no line, unless the Compose files don't ask for that wait.
+      const declared = this.#options.order.needs.get(name) ?? [];
+      const isUsual = ({ service, until }: ServiceNeed) =>
+        until === 'started' && declared.some((one) => one.service === service);
       const unmetNeeds = (this.#order.needs.get(name) ?? []).filter(
-        (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),
+        (need) => awaited.includes(need.service) && !isUsual(need) && !this.#met.has(need),
       );
       if (unmetNeeds.length > 0 && !blocked.includes(name))
         this.#tell(name, `waiting until ${describeServiceNeeds(unmetNeeds)}`);

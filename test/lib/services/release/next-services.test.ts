@@ -59,6 +59,23 @@ describe('the schedule of a deployment', () => {
     assert.deepEqual(awaited, [['db'], [], []]);
   });
 
+  it('holds no failing service back for a database that may need the memory which that service reserves', () => {
+    const Resources = { Reservations: { MemoryBytes: 3e9 } };
+    const ContainerSpec = { Image: 'postgres:17' };
+    const awaitedBy = (old: object, db: object) => {
+      const changes = [change('old'), change('db', { TaskTemplate: { ContainerSpec, ...db } })];
+      const plan = planOf({ TaskTemplate: { ContainerSpec: { Image: 'app:1' }, ...old } }, changes);
+      const before = { ...plan.before, conditions: new Map([['old', 'failed']] as const) };
+      return withRecoveringDatabases(new Map(), { ...plan, before }).get('old')?.length;
+    };
+    const counts = [
+      awaitedBy({ Resources }, { Resources }),
+      awaitedBy({ Resources }, {}),
+      awaitedBy({}, { Resources }),
+    ];
+    assert.deepEqual(counts, [0, 1, 1]);
+  });
+
   it('removes a service early only for one that needs its port or its data', () => {
     const plan = planOf({ ...PORT, ...DATA }, []);
     const verdicts = [{}, PORT, DATA].map((more) => isInTheWay(plan, 'old', [change('new', more)]));
