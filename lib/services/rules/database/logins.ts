@@ -59,13 +59,17 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
   });
 }
 
-/** Whether all known specs of a server have lacked the password without which its image creates no database. */
+/**
+ * Whether all known specs of a server have lacked the password without which its image creates no database. For a removed
+ * service that is unknown, because its mark doesn't say whether another variable has stood in for the password.
+ */
 function hasNeverHadPassword(
   { required, commands }: FirstStartImage,
   known: readonly Fingerprints[],
-  running: ServiceSpec = {},
+  running: ServiceSpec | undefined,
 ): boolean {
-  if (required === undefined || containerOf(running).Env?.some((one) => required.unless.test(one))) return false;
+  if (required === undefined || running === undefined) return false;
+  if (containerOf(running).Env?.some((one) => required.unless.test(one))) return false;
   const index = Object.keys(commands).indexOf(required.suffix);
   return known.every((values) => values[index] === NO_VALUE);
 }

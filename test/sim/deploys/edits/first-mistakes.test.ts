@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { openCluster } from './cluster.ts';
 import { PG } from './databases.ts';
 import { compose, server, site } from './files.ts';
-import { addStrictPrograms } from './strict-programs.ts';
+import { addStrictPrograms, changePassword } from './strict-programs.ts';
 
 const DEPLOY = 'deploy shop';
 const UNNAMED = 'shop_unnamed.db.var.lib.postgresql.data';
@@ -68,6 +68,20 @@ describe('a first mistake whose correction runs without a warning', () => {
   });
 });
 
+describe('a failing app whose correction adds a database that is slow to start', () => {
+  it('says what it waits for, and starts without the database when the command is repeated', async () => {
+    const { run, world, imageOf } = await makeMistake(1, compose({ web: site('app:1', { command: ['serv'] }) }));
+    const { engines } = world.swarm;
+    const machinesFor = engines.machinesFor.bind(engines);
+    engines.machinesFor = (spec) => (spec.Name === 'shop_db' ? [] : machinesFor(spec));
+    const corrected = shop({ web: { environment: {}, volumes: [] } });
+    const { said } = await run(3, `${DEPLOY} --timeout 2m`, corrected);
+    assert.match(said, /web: waiting until db .*run the same command again/);
+    await run(3, `${DEPLOY} --timeout 2m`, corrected);
+    assert.equal(imageOf('web'), 'app:1');
+  });
+});
+
 describe('a first mistake with which a task may have written', () => {
   it('a wrong mount path: the disk moves with --skip, and keeps its files', async () => {
     const { put, has, refusalOf, correct } = await makeMistake(0, shop({ web: { volumes: ['uploads:/app/upload'] } }));
@@ -123,9 +137,14 @@ describe('a first mistake with which a task may have written', () => {
     assert.deepEqual([(await correct()).warnings, databaseOf('db')], ['', 1]);
   });
 
-  it('a wrong password of the database: the warning shows how to change it there', async () => {
-    const { run } = await makeMistake(1, shop({ db: { environment: { POSTGRES_PASSWORD: 'wrong' } } }));
-    assert.match((await run(1, DEPLOY, shop())).warnings, /the old password stays valid/);
+  it('a wrong password of the database: after the command in the warning, the correction runs', async () => {
+    const mistake = shop({ db: { environment: { POSTGRES_PASSWORD: 'wrong' } } });
+    const { run, world, correct, databaseOf } = await makeMistake(1, mistake);
+    const { said } = await run(1, DEPLOY, shop());
+    assert.match(said, /stays valid.*everswarm exec shop_db psql -U postgres -d postgres -c "\\password"/s);
+    assert.equal(databaseOf('db'), 1, '`exec` needs a running task');
+    changePassword(world.swarm, 'right');
+    assert.deepEqual([(await correct()).warnings, databaseOf('db')], ['', 1]);
   });
 
   it('a failing database that needed no password has data, so its first password gets the warning', async () => {
@@ -135,6 +154,17 @@ describe('a first mistake with which a task may have written', () => {
     await run(1, DEPLOY, withDb({ POSTGRES_HOST_AUTH_METHOD: 'trust' }));
     world.swarm.crashes = undefined;
     assert.match((await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).warnings, /only at its first start/);
+  });
+
+  it('a removed database that needed no password has data, although it never served', async () => {
+    const withDb = (environment: object) => compose({ db: server('postgres:17', `pgdata:${PG}`, { environment }) });
+    const { run, world } = await openCluster();
+    world.swarm.crashes = () => true;
+    await run(1, DEPLOY, withDb({ POSTGRES_HOST_AUTH_METHOD: 'trust', POSTGRES_DB: 'shpo' }));
+    await run(0, 'remove shop');
+    world.swarm.crashes = undefined;
+    const { warnings } = await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right', POSTGRES_DB: 'shop' }));
+    assert.match(warnings, /another POSTGRES_PASSWORD.*another POSTGRES_DB/s);
   });
 
   it('a volume that has run without a disk gets no empty disk while its service waits for a machine', async () => {

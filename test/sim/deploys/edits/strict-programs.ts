@@ -9,9 +9,15 @@ import { PG } from './databases.ts';
 /** The programs that the images have. */
 const COMMANDS = ['serve', 'postgres', 'check'];
 
+/** PostgreSQL keeps the password of its first start, unless somebody changes the password in the database. */
+const passwords = new WeakMap<Swarm, string | undefined>();
+
+/** Does what `\password` does in `psql`. */
+export function changePassword(swarm: Swarm, password: string): void {
+  passwords.set(swarm, password);
+}
+
 export function addStrictPrograms(swarm: Swarm): void {
-  /** PostgreSQL keeps the password of its first start. */
-  let password: string | undefined;
   swarm.on('start', (task) => {
     const { spec, container } = task;
     const { Args, Healthcheck } = containerOf(spec);
@@ -19,7 +25,8 @@ export function addStrictPrograms(swarm: Swarm): void {
     const isNewDatabase = imageOf(spec).startsWith('postgres:') && container && !read(container, `${PG}/PG_VERSION`);
     const login = variableOf(spec, 'DB_PASSWORD');
     if (!COMMANDS.includes(command)) return exit(task, 127);
-    if (isNewDatabase) password = variableOf(spec, 'POSTGRES_PASSWORD');
+    if (isNewDatabase) passwords.set(swarm, variableOf(spec, 'POSTGRES_PASSWORD'));
+    const password = passwords.get(swarm);
     if (isNewDatabase && password === undefined) return exit(task, 1);
     if (login !== undefined && login !== password) return exit(task, 1);
     if (!COMMANDS.includes(Healthcheck?.Test?.[1] ?? 'check')) stayUnhealthy(task, Healthcheck?.StartPeriod ?? 0);
