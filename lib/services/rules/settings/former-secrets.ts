@@ -6,7 +6,7 @@ import { recordedUse } from '../../project/secrets/swarm-record.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { asWarning } from '../findings.ts';
 import type { ServiceCheck } from '../rule.ts';
-import { readVariablesLabel } from './keep-variable-values.ts';
+import { isBuildKey, readVariablesLabel } from './keep-variable-values.ts';
 
 /** Warns of the secrets that a rollback brings back, because people often replace a secret after it has leaked. */
 export const checkFormerSecrets: ServiceCheck = ({ name, spec, current }, { stack, known }) => {
@@ -41,7 +41,7 @@ export function warnOfFormerSecretValues(
     [newer.Command ?? [], newer.Args ?? []],
   );
   const used = [...(readVariablesLabel(specs.former)?.keys() ?? [])].filter(
-    (name) => hasSecretName(name) && !variables.includes(name),
+    (name) => hasSecretName(name) && !isBuildKey(name) && !variables.includes(name),
   );
   const command = isSameCommand || used.length === 0 ? [] : [`its command, which may have ${used.join(' or ')}`];
   const all = [...variables, ...files, ...command];

@@ -25,6 +25,8 @@ const GUARDED_FIELDS =
 const READABLE_FIELDS = /^(environment|command|entrypoint|healthcheck|labels|deploy)$/;
 
 const BUILD = 'build:';
+/** Whether a key of `readVariablesLabel` is a variable that only the build gets. */
+export const isBuildKey = (key: string): boolean => key.startsWith(BUILD);
 const isOfBuild = ({ path }: ServiceUse): boolean => path[0] === 'build';
 const keyOf = (use: ServiceUse): string => (isOfBuild(use) ? `${BUILD}${use.name}` : use.name);
 const isWholeField = ({ around, path }: ServiceUse): boolean =>
@@ -37,7 +39,7 @@ const isWholeField = ({ around, path }: ServiceUse): boolean =>
 export const keepVariableValues: ServiceRule = ({ name, spec, current }, { results }) => {
   const isBuilt = results.built?.has(name) === true;
   const uses = [...listTaskUses(name, results), ...(isBuilt ? listBuildUses(name, results) : [])];
-  const ofImage = isBuilt ? [] : [...(readVariablesLabel(current) ?? [])].filter(([key]) => key.startsWith(BUILD));
+  const ofImage = isBuilt ? [] : [...(readVariablesLabel(current) ?? [])].filter(([key]) => isBuildKey(key));
   const record = new Map([...ofImage, ...listLabelEntries(uses)]);
   const label = record.size === 0 ? undefined : JSON.stringify(Object.fromEntries(record));
   const labelled = withValue(spec, ['Labels', VARIABLES_LABEL], label);
