@@ -1,7 +1,6 @@
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
-import type { ReportedBuildSettings } from './leaks/build-settings.ts';
-import type { JudgedLeak } from './leaks/leak.ts';
+import type { JudgedLeak, ReportedBuildSettings } from './leaks/leak.ts';
 import type { DataEvidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
 import type { ServiceNeeds } from './order/needs.ts';
 import type { RunOnceWish } from './order/once.ts';

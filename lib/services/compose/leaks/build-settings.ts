@@ -20,16 +20,6 @@ export interface BuildSettingsFile extends FileInBuild {
   readonly isInRepository: boolean;
 }
 
-/** What the commands tell the user about a `BuildSettingsFile`. */
-export interface ReportedBuildSettings
-  extends Pick<BuildSettingsFile, 'path' | 'content' | 'passed' | 'isInRepository' | 'isNamed'> {
-  readonly build: ServiceBuild;
-  /** The file's name in a line `x-everswarm NAME: send`, such as `./apps/web/.env.production`. */
-  readonly name: string;
-  /** How to make the build independent of the file, in sentences of which the first completes "Use …". */
-  readonly remedy: readonly string[];
-}
-
 interface BuildToSearch {
   readonly build: ServiceBuild;
   readonly dockerfile: string;

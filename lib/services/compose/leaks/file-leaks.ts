@@ -8,11 +8,11 @@ import { locateMountSource, normalizeMountPath, type PathOrigin, pathBelow } fro
 import type { ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
-import { type BuildSettingsFile, findBuildSettings, type ReportedBuildSettings } from './build-settings.ts';
+import { type BuildSettingsFile, findBuildSettings } from './build-settings.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
 import { type CopiedSecret, type FileInBuild, findCopiedSecrets, isInStandaloneOutput } from './copied-secrets.ts';
 import { ContextSearch, isEnvFileName } from './env-files.ts';
-import type { Leak } from './leak.ts';
+import type { Leak, ReportedBuildSettings } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
 import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
 import { listOutgoingFiles } from './sent-files.ts';

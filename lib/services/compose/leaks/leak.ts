@@ -6,6 +6,7 @@
 
 import { formatPath } from '../../../spec/read/problems.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
+import type { ServiceBuild } from '../build/recipe.ts';
 import { ANSWER_PREFIX, answerLine } from '../mounts/evidence/answers.ts';
 import type { ComposeProblem } from '../problems.ts';
 import { type TreeFields, textTree, withFields } from '../values/tree.ts';
@@ -109,4 +110,20 @@ function explainWarning({ state, isDoubtful, isOfBuild }: JudgedLeak): readonly 
   if (state === 'new') return ['`deploy` refuses that, unless the stack has it already'];
   const running = '`deploy` allows that only because the running stack does the same already';
   return isOfBuild ? [running, 'For its old images, see `everswarm docs secrets`'] : [running];
+}
+
+/** A file of variables outside Git that a build gets, as the commands report it. See `BuildSettingsFile`. */
+export interface ReportedBuildSettings {
+  readonly build: ServiceBuild;
+  readonly path: string;
+  /** The file's name in a line `x-everswarm NAME: send`, such as `./apps/web/.env.production`. */
+  readonly name: string;
+  readonly content: Uint8Array;
+  /** The variables that the build also gets through `build.args`. */
+  readonly passed: readonly string[];
+  readonly isInRepository: boolean;
+  /** Whether the Dockerfile names the file. */
+  readonly isNamed: boolean;
+  /** How to make the build independent of the file, in sentences of which the first completes "Use …". */
+  readonly remedy: readonly string[];
 }

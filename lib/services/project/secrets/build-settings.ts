@@ -2,8 +2,7 @@
 
 import { shortList } from '../../../base/text/few.ts';
 import type { Bundle } from '../../compose/bundle.ts';
-import type { ReportedBuildSettings } from '../../compose/leaks/build-settings.ts';
-import type { JudgedLeak } from '../../compose/leaks/leak.ts';
+import type { JudgedLeak, ReportedBuildSettings } from '../../compose/leaks/leak.ts';
 import { answerLine } from '../../compose/mounts/evidence/answers.ts';
 import { readTypedVariables } from './variables.ts';
 
