@@ -59,6 +59,21 @@ describe('the schedule of a deployment', () => {
     assert.deepEqual(awaited, [['db'], [], []]);
   });
 
+  it('holds no failing service back for a database that serves', () => {
+    const plan = planOf({}, [
+      change('web'),
+      change('old', { TaskTemplate: { ContainerSpec: { Image: 'postgres:17' } } }),
+    ]);
+    const task = {
+      service: plan.before.services[0]?.ID ?? '',
+      state: 'running',
+      desired: 'running',
+      isOutdated: false,
+    };
+    const before = { ...plan.before, conditions: new Map([['web', 'failed']] as const), tasks: [task] };
+    assert.deepEqual(withRecoveringDatabases(new Map(), { ...plan, before }).get('web'), []);
+  });
+
   it('holds no failing service back for a database that may need the memory which that service reserves', () => {
     const Resources = { Reservations: { MemoryBytes: 3e9 } };
     const ContainerSpec = { Image: 'postgres:17' };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { VOLUME_LABELS } from '../../../../lib/base/names.ts';
 import { openCluster } from './cluster.ts';
 import { PG } from './databases.ts';
 import { compose, server, site } from './files.ts';
@@ -154,6 +155,21 @@ describe('a first mistake with which a task may have written', () => {
     await run(1, DEPLOY, withDb({ POSTGRES_HOST_AUTH_METHOD: 'trust' }));
     world.swarm.crashes = undefined;
     assert.match((await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).warnings, /only at its first start/);
+  });
+
+  it('a database that has served with a password from its image gets the warning for its first variable', async () => {
+    const withDb = (environment: object) => compose({ db: server('postgres:17', `pgdata:${PG}`, { environment }) });
+    const { run } = await openCluster();
+    await run(0, DEPLOY, withDb({}));
+    assert.match((await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).warnings, /only at its first start/);
+  });
+
+  it('a service without tasks gets no empty disk, because `run` may have filled its local volume', async () => {
+    const withUploads = (labels: object) =>
+      compose({ files: server('app:1', 'uploads:/app/uploads', { deploy: { replicas: 0, labels } }) });
+    const { run } = await openCluster();
+    await run(0, DEPLOY, withUploads({ [VOLUME_LABELS.disposable.key]: VOLUME_LABELS.disposable.value }));
+    assert.match((await run(0, DEPLOY, withUploads({}))).warnings, /shop_uploads stays a local volume/);
   });
 
   it('a removed database that needed no password has data, although it never served', async () => {
