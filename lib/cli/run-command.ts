@@ -10,7 +10,7 @@ import type { CliWorld, ClusterConnection, ClusterLocation, CommandContext } fro
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explainError } from './explain.ts';
 import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
-import { locateCluster } from './project/locate-cluster.ts';
+import { chooseCluster } from './project/choose-cluster.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
@@ -76,7 +76,7 @@ function createContext(
 ): Omit<CommandContext, 'endWith'> {
   const { output, yes, verbose, cluster, region, profile } = parseOptions(args, GLOBALS);
   const locate = async () => {
-    const { location, warnings } = await locateCluster(world, { cluster, region, profile });
+    const { location, warnings } = await chooseCluster(world, { cluster, region, profile });
     printWarnings(world, warnings);
     return location;
   };

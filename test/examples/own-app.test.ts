@@ -8,7 +8,7 @@ import { readIfPresent } from '../../lib/base/read-if-present.ts';
 import { openProjectFolder } from '../../lib/cli/init/folder.ts';
 import { detectProjectLayout, planCdkFiles } from '../../lib/cli/init/project-files.ts';
 import { specFile } from '../../lib/cli/init/spec-file.ts';
-import { locateCluster } from '../../lib/cli/project/locate-cluster.ts';
+import { chooseCluster } from '../../lib/cli/project/choose-cluster.ts';
 import { run } from '../support/command.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -41,7 +41,7 @@ describe('a reader of "Add RDS or a queue"', () => {
     for (const { folder, layout } of [true, false].map(follow)) {
       assert.deepEqual(detectProjectLayout(folder.read), layout);
       const world = { readFile: (path: string) => readIfPresent(join(folder.path, path)), variables: {} };
-      const { location } = await locateCluster(world, { cluster: undefined, region: undefined, profile: undefined });
+      const { location } = await chooseCluster(world, { cluster: undefined, region: undefined, profile: undefined });
       assert.equal(location.cluster, 'shop');
     }
   });

@@ -12,9 +12,9 @@ import {
 import type { CliWorld, ClusterLocation } from '../command-context.ts';
 import { applyRecordedLocation, readRecordedLocations } from '../init/cdk-settings.ts';
 import { readJson } from '../init/json-text.ts';
-import { findProject, type Project, type ProjectFiles, readText } from './find-project.ts';
+import { type FolderReader, findProject, type Project, readText } from './find-project.ts';
 
-export interface LocatedCluster {
+export interface ChosenCluster {
   readonly location: ClusterLocation;
   /** Says why a record that the user probably relies on doesn't count. */
   readonly warnings: readonly string[];
@@ -26,10 +26,10 @@ const UNCHECKED = 'so this command uses no recorded Region, and allows every acc
  * @throws CliError if the record is invalid; SpecError if the project's spec is no YAML, because another cluster must
  * not be taken for this one
  */
-export async function locateCluster(
-  world: ProjectFiles & Pick<CliWorld, 'variables'>,
+export async function chooseCluster(
+  world: FolderReader & Pick<CliWorld, 'variables'>,
   typed: Omit<ClusterLocation, 'recorded'>,
-): Promise<LocatedCluster> {
+): Promise<ChosenCluster> {
   const project = await findProject(world);
   if (project === undefined) return { location: typed, warnings: [] };
   if (project.kind === 'unreadable') {
@@ -50,7 +50,7 @@ function pathIn({ folder }: Project, file: string): string {
 
 /** Finds the record of the project's spec, or that of the spec which declares the cluster that the user has named. */
 async function findRecord(
-  files: ProjectFiles,
+  files: FolderReader,
   project: Project,
   named?: string,
 ): Promise<RecordedLocation | undefined> {
@@ -65,7 +65,7 @@ async function findRecord(
   return undefined;
 }
 
-async function readClusterName(files: ProjectFiles, path: string): Promise<string | undefined> {
+async function readClusterName(files: FolderReader, path: string): Promise<string | undefined> {
   const text = await readText(files, path);
   if (typeof text !== 'string') return undefined;
   // The spec is not validated here, so that a mistake in a field other than `cluster` doesn't block every command.
@@ -73,7 +73,7 @@ async function readClusterName(files: ProjectFiles, path: string): Promise<strin
   return isObject(value) && typeof value['cluster'] === 'string' ? value['cluster'] : undefined;
 }
 
-async function warnOfUnusedRecords(files: ProjectFiles, project: Project, named?: string): Promise<readonly string[]> {
+async function warnOfUnusedRecords(files: FolderReader, project: Project, named?: string): Promise<readonly string[]> {
   const path = pathIn(project, 'cdk.json');
   const misplaced = findMisplacedKey(project.cdkJson);
   if (misplaced !== undefined) {
