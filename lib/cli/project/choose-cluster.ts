@@ -12,7 +12,7 @@ import {
 import type { CliWorld, ClusterLocation } from '../command-context.ts';
 import { applyRecordedLocation, readRecordedLocations } from '../init/cdk-settings.ts';
 import { readJson } from '../init/json-text.ts';
-import { type FolderReader, findProject, type Project, readText } from './find-project.ts';
+import { findProject, type Project, type ProjectSearchTools, readText } from './find-project.ts';
 
 export interface ChosenCluster {
   readonly location: ClusterLocation;
@@ -27,7 +27,7 @@ const UNCHECKED = 'so this command uses no recorded Region, and allows every acc
  * not be taken for this one
  */
 export async function chooseCluster(
-  world: FolderReader & Pick<CliWorld, 'variables'>,
+  world: ProjectSearchTools & Pick<CliWorld, 'variables'>,
   typed: Omit<ClusterLocation, 'recorded'>,
 ): Promise<ChosenCluster> {
   const project = await findProject(world);
@@ -50,7 +50,7 @@ function pathIn({ folder }: Project, file: string): string {
 
 /** Finds the record of the project's spec, or that of the spec which declares the cluster that the user has named. */
 async function findRecord(
-  files: FolderReader,
+  files: ProjectSearchTools,
   project: Project,
   named?: string,
 ): Promise<RecordedLocation | undefined> {
@@ -65,7 +65,7 @@ async function findRecord(
   return undefined;
 }
 
-async function readClusterName(files: FolderReader, path: string): Promise<string | undefined> {
+async function readClusterName(files: ProjectSearchTools, path: string): Promise<string | undefined> {
   const text = await readText(files, path);
   if (typeof text !== 'string') return undefined;
   // The spec is not validated here, so that a mistake in a field other than `cluster` doesn't block every command.
@@ -73,7 +73,11 @@ async function readClusterName(files: FolderReader, path: string): Promise<strin
   return isObject(value) && typeof value['cluster'] === 'string' ? value['cluster'] : undefined;
 }
 
-async function warnOfUnusedRecords(files: FolderReader, project: Project, named?: string): Promise<readonly string[]> {
+async function warnOfUnusedRecords(
+  files: ProjectSearchTools,
+  project: Project,
+  named?: string,
+): Promise<readonly string[]> {
   const path = pathIn(project, 'cdk.json');
   const misplaced = findMisplacedKey(project.cdkJson);
   if (misplaced !== undefined) {

@@ -7,7 +7,7 @@ import { readCdkSettings, readRecordedLocations } from '../init/cdk-settings.ts'
 import { readJson } from '../init/json-text.ts';
 import { inspectLocal } from '../system/inspect-local.ts';
 
-export type FolderReader = Pick<CliWorld, 'readFile' | 'inspect'>;
+export type ProjectSearchTools = Pick<CliWorld, 'readFile' | 'inspect'>;
 
 export interface Project {
   readonly kind: 'project';
@@ -33,7 +33,7 @@ const SPEC_FIELDS = [/^\uFEFF?cluster\s*:/m, /^groups\s*:/m];
  * in a clone of Everswarm it is only an example.
  * @throws CliError if the record in a `cdk.json` is invalid
  */
-export async function findProject(files: FolderReader): Promise<Project | UnreadableSettings | undefined> {
+export async function findProject(files: ProjectSearchTools): Promise<Project | UnreadableSettings | undefined> {
   const here = await readProjectIn(files, '.');
   if (here !== undefined) return here;
   let folder = '.';
@@ -48,7 +48,7 @@ export async function findProject(files: FolderReader): Promise<Project | Unread
 }
 
 /** Lists `..`, `../..` and so on. Outside a repository, nothing shows that a folder above belongs to this one. */
-async function listParentsInRepository(files: FolderReader): Promise<readonly string[]> {
+async function listParentsInRepository(files: ProjectSearchTools): Promise<readonly string[]> {
   const parents: string[] = [];
   for (let folder = '.'; !(await listNames(files, folder)).includes('.git'); parents.push(folder)) {
     if (dirname(resolve(folder)) === resolve(folder)) return [];
@@ -57,7 +57,10 @@ async function listParentsInRepository(files: FolderReader): Promise<readonly st
   return parents;
 }
 
-async function readProjectIn(files: FolderReader, folder: string): Promise<Project | UnreadableSettings | undefined> {
+async function readProjectIn(
+  files: ProjectSearchTools,
+  folder: string,
+): Promise<Project | UnreadableSettings | undefined> {
   const path = join(folder, 'cdk.json');
   const cdkJson = await readText(files, path);
   if (cdkJson === undefined) return undefined;
@@ -74,7 +77,7 @@ async function readProjectIn(files: FolderReader, folder: string): Promise<Proje
   return { kind: 'project', folder, cdkJson, specFile: String(Object(json['context'])['spec'] ?? 'swarm.yaml') };
 }
 
-async function hasSpec(files: FolderReader, folder: string): Promise<boolean> {
+async function hasSpec(files: ProjectSearchTools, folder: string): Promise<boolean> {
   for (const name of (await listNames(files, folder)).filter((one) => YAML_FILE.test(one))) {
     if (USUAL_SPEC_FILE.test(name)) return true;
     const text = await readText(files, join(folder, name));
@@ -83,12 +86,15 @@ async function hasSpec(files: FolderReader, folder: string): Promise<boolean> {
   return false;
 }
 
-async function listNames({ inspect = inspectLocal }: FolderReader, folder: string): Promise<readonly string[]> {
+async function listNames({ inspect = inspectLocal }: ProjectSearchTools, folder: string): Promise<readonly string[]> {
   return (await inspect(resolve(folder)))?.names ?? [];
 }
 
 /** Returns a file's text, `undefined` if it is missing, or the system's code for why it can't be read. */
-export async function readText(files: FolderReader, path: string): Promise<string | { code: string } | undefined> {
+export async function readText(
+  files: ProjectSearchTools,
+  path: string,
+): Promise<string | { code: string } | undefined> {
   let bytes: Uint8Array | undefined;
   try {
     bytes = await files.readFile(path);
