@@ -111,7 +111,7 @@ function isStore(service: PlannedService, context: RuleContext): boolean {
 }
 
 /** Whether a service's name, image, command or role suggests a worker or a scheduler. */
-export function doesBackgroundWork(service: PlannedService, context: RuleContext): boolean {
+function doesBackgroundWork(service: PlannedService, context: RuleContext): boolean {
   const command = readCommand(service, context).replace(PROCESS_OPTION, '');
   const roles = (containerOf(service.spec).Env ?? []).flatMap((one) => ROLE_VARIABLE.exec(one)?.[1] ?? []);
   return [service.name, readImageName(service, context), command, ...roles].some((text) => BACKGROUND_WORK.test(text));

@@ -12,7 +12,7 @@ import { isSharing } from '../../swarm/specs/sharing.ts';
 import { changesSpecPart, type ServiceDefault } from '../defaults.ts';
 import { asLine, asNote } from '../findings.ts';
 import { hasRoomForAnother } from '../places.ts';
-import { doesBackgroundWork, weighServerEvidence } from '../requests/servers.ts';
+import { isEvidentWorker, weighServerEvidence } from '../requests/servers.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceCheck } from '../rule.ts';
 
 /**
@@ -105,7 +105,7 @@ function chooseUpdateOrder(service: PlannedService, context: RuleContext): Order
   if (spec.UpdateConfig?.Order) return {};
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
   // The label `shared` says that a volume can have two writers, and not that a scheduler may run twice.
-  const mayRunTwice = isSharing(spec) && !doesBackgroundWork(service, context);
+  const mayRunTwice = isSharing(spec) && !isEvidentWorker(service.name, spec);
   if (!(hasAddress(spec) || didStartFirst || mayRunTwice || isNewInnerServer(service, context))) return {};
   if (hasHostPort(spec)) return chooseStopFirst("two tasks can't share a port of their machine");
 

@@ -43,8 +43,10 @@ describe('a service whose volume is shared', () => {
     assert.deepEqual((await plan([web([UPLOADS], THREE)], { running: specs })).changes, []);
   });
 
+  const APP_IMAGE = { [`${CONTAINER}.Image`]: 'app:1' };
+
   it('stops first if it is a scheduler, unless it starts first already', async () => {
-    const scheduler = (values: Values = {}) => specOf('scheduler', [UPLOADS], values);
+    const scheduler = (values: Values = {}) => specOf('scheduler', [UPLOADS], { ...APP_IMAGE, ...values });
     const { specs, problems, warnings, notes } = await plan([scheduler()]);
     assert.equal(problems + warnings + notes, '');
     assert.equal(guardsOf(specs[0]).order, 'stop-first');
@@ -53,6 +55,11 @@ describe('a service whose volume is shared', () => {
     const running = await deployed([scheduler({ 'UpdateConfig.Order': 'start-first' })]);
     const changed = scheduler({ [`${CONTAINER}.Env`]: ['A=1'] });
     assert.equal(guardsOf((await deployed([changed], { running }))[0]).order, 'start-first');
+  });
+
+  it('starts first if it is a server whose command only resembles a worker', async () => {
+    const app = specOf('app', [UPLOADS], { ...APP_IMAGE, [`${CONTAINER}.Args`]: ['sh', '-c', 'cron && php-fpm'] });
+    assert.equal(guardsOf((await deployed([app]))[0]).order, 'start-first');
   });
 
   it('may read other volumes, but not write to them', async () => {
