@@ -1,11 +1,11 @@
 /** Finds the project to which a command belongs: the nearest folder whose `cdk.json` runs Everswarm's CDK app. */
+import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { SpecError } from '../../spec/error.ts';
 import { decodeTextFile } from '../../spec/read/utf8-text.ts';
 import type { CliWorld } from '../command-context.ts';
 import { readCdkSettings, readRecordedLocations } from '../init/cdk-settings.ts';
 import { readJson } from '../init/json-text.ts';
-import { inspectLocal } from '../system/inspect-local.ts';
 
 export type ProjectSearchTools = Pick<CliWorld, 'readFile' | 'inspect'>;
 
@@ -86,8 +86,13 @@ async function hasSpec(files: ProjectSearchTools, folder: string): Promise<boole
   return false;
 }
 
-async function listNames({ inspect = inspectLocal }: ProjectSearchTools, folder: string): Promise<readonly string[]> {
-  return (await inspect(resolve(folder)))?.names ?? [];
+/** Lists a folder, or nothing if it is unreadable. `inspectLocal` would make every command load the code for Git. */
+async function listNames({ inspect }: ProjectSearchTools, folder: string): Promise<readonly string[]> {
+  if (inspect !== undefined) return (await inspect(resolve(folder)))?.names ?? [];
+  return await readdir(folder).catch((error: unknown) => {
+    if (error instanceof Error && 'code' in error) return [];
+    throw error;
+  });
 }
 
 /** Returns a file's text, `undefined` if it is missing, or the system's code for why it can't be read. */
