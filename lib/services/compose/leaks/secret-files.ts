@@ -126,7 +126,7 @@ export function hasSecretsWithoutBrowserVariables(text: string): boolean {
   return secretValuesIn(text).length > 0 && !listVariableNames(text).some(isBrowserVariable);
 }
 
-/** Lists the name in each line that is no comment. The name is empty if the line sets no variable. */
+/** Lists the variables that a `.env` file sets. A line that is neither a comment nor `NAME=value` gives an empty name. */
 function listVariableNames(text: string): readonly string[] {
   return (text.match(/^[ \t]*[^#\s].*/gm) ?? []).map((line) => /^\s*(?:export\s+)?(\w+)\s*=/.exec(line)?.[1] ?? '');
 }

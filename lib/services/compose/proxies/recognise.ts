@@ -14,7 +14,7 @@ import { findTraefikLimits, judgeCaddyDockerProxySettings, judgeNginxProxySettin
  * nginx, or that gets TLS certificates for one.
  */
 export interface OwnProxy {
-  /** The program whose settings `readSettingsRoutes` can read. @default another program */
+  /** Set for the two proxies from whose settings files Everswarm can read routes. @default the proxy is neither */
   readonly program?: 'caddy' | 'nginx';
   /**
    * Set if the service is a proxy that discovers its routes from Docker labels: which proxy it is, and whether it reads

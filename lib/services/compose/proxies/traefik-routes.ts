@@ -15,7 +15,7 @@ const GUARDS: ReadonlyMap<string, string> = new Map([
 const REWRITES = /^(stripprefix|replacepath|addprefix)/;
 /** The kinds of middlewares that change answers or add headers, and that a service can do without. */
 const EXTRAS = /^(headers|redirectregex|errors)$/;
-/** The kinds of middlewares that visitors don't miss behind the load balancer. */
+/** The kinds of Traefik's middlewares without which a site still works if the load balancer replaces Traefik. */
 const DISPENSABLE = /^(redirectscheme|compress|retry|chain|contenttype|buffering)$/;
 
 /**

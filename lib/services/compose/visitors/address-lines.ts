@@ -48,7 +48,7 @@ function writeServiceEntry({ service, hosts, path, port: declared, protocol }: P
   ];
 }
 
-/** Makes an example host name. Services that share a local name get the same example. */
+/** Makes a host name for advice: `shop.example.com` from `shop.localhost`, or else from the service `shop`. */
 export function makeExampleHost(service: string, local?: string): string {
   const first = local === undefined ? service : (/^[a-z][\w-]*(?=\.)/i.exec(local)?.[0] ?? 'www');
   return `${first.replaceAll('_', '-')}.example.com`;

@@ -52,7 +52,7 @@ export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | 
     );
     const reason =
       describeFirstObstacle(addresses) ?? (otherHost === undefined ? undefined : `it also serves ${otherHost}`);
-    // Keeping a proxy that sees only its own machine is no choice, because it misses the containers on other machines.
+    // Only a proxy that reads the Swarm's services can stay. Any other would miss the containers on other machines.
     const isKept = reason !== undefined && reader.proxy?.finds?.where === 'swarm';
     return isKept ? keepProxy(reader, services, reason) : { kind: 'bypass', proxy: reader, addresses };
   }

@@ -14,7 +14,7 @@ export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
 export interface WrittenService extends ServiceOutline {
   /** The service's name without the stack's prefix. */
   readonly short: string;
-  /** The service as it runs now. It is `undefined` if the service has neither a disk, nor ever had a machine. */
+  /** The service as it runs now. It is `undefined` if the service is new, or has never got a machine or a disk. */
   readonly before: ServiceOutline | undefined;
   /** True if several tasks of the service may use its disks at once. */
   readonly shares: boolean;

@@ -9,7 +9,7 @@ import type { PlannedService } from '../rule.ts';
  */
 export function checkFormerMounts({ spec, current }: PlannedService): PlanFindings {
   const [refused] = findRefusedMounts(spec);
-  // A service that can't start today loses nothing by the return.
+  // If Docker refuses a mount of the current version too, the rollback stops no working task, so it is allowed.
   if (refused === undefined || findRefusedMounts(current).length > 0) return [];
   const { index, target } = refused;
   const found = 'is a path at which Docker refuses the mount';
