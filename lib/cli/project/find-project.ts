@@ -1,5 +1,5 @@
 /** Finds the project to which a command belongs: the nearest folder whose `cdk.json` runs Everswarm's CDK app. */
-import { readdir } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { SpecError } from '../../spec/error.ts';
 import { decodeTextFile } from '../../spec/read/utf8-text.ts';
@@ -89,10 +89,13 @@ async function hasSpec(files: ProjectSearchTools, folder: string): Promise<boole
 /** Lists a folder, or nothing if it is unreadable. `inspectLocal` would make every command load the code for Git. */
 async function listNames({ inspect }: ProjectSearchTools, folder: string): Promise<readonly string[]> {
   if (inspect !== undefined) return (await inspect(resolve(folder)))?.names ?? [];
-  return await readdir(folder).catch((error: unknown) => {
+  try {
+    // The call is synchronous, like those of `inspectLocal`, because a virtual clock doesn't wait for the file system.
+    return readdirSync(folder);
+  } catch (error) {
     if (error instanceof Error && 'code' in error) return [];
     throw error;
-  });
+  }
 }
 
 /** Returns a file's text, `undefined` if it is missing, or the system's code for why it can't be read. */
