@@ -87,7 +87,7 @@ export function explainError(
   }
   if (error instanceof SessionError) {
     const remedy =
-      'The manager may have carried out the command. Check with `everswarm services`, then run the command again.';
+      'The manager may have carried out the command. Check with `everswarm ps --all`, then run the command again.';
     return { exit: EXIT.failed, message: error.message, remedy };
   }
   if (error instanceof SpecError) {

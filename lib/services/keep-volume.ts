@@ -186,9 +186,9 @@ async function awaitServices(keeper: KeepTools, services: readonly string[], dea
     progressLines: new Map<string, string>(),
   };
   const following = withSession(operator, (session) => followStack(keeper, session, options));
-  const state = 'The disk has the data, and Swarm starts the services by itself. See `everswarm services`.';
+  const state = 'The disk has the data, and Swarm starts the services by itself. See `everswarm ps --all`.';
   const { kind, problems } = await orUnfinished(following, state);
   if (kind === 'running') return;
   const problem = `the disk has the data, but not all services run: ${problems.join('; ')}`;
-  throw new OperateError(ERROR_CODES[kind], problem, 'See `everswarm services` and `everswarm logs <service>`.');
+  throw new OperateError(ERROR_CODES[kind], problem, 'See `everswarm ps --all` and `everswarm logs <service>`.');
 }

@@ -50,7 +50,7 @@ export function chooseServiceCommand({ name, cause }: { readonly name: string; r
     case 'start-fails':
     case 'unhealthy':
     case 'killed':
-      return `everswarm services ${name}`;
+      return `everswarm ps ${name}`;
   }
 }
 

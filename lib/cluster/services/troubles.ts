@@ -49,7 +49,7 @@ export function chooseTroubleCommand(
   services: readonly Pick<WatchedService, 'name' | 'kind' | 'cause' | 'why'>[],
 ): string {
   const [service, ...others] = services;
-  if (service === undefined || others.length > 0) return 'everswarm services';
+  if (service === undefined || others.length > 0) return 'everswarm ps --all';
   return chooseServiceCommand({ name: service.name, cause: readServiceCause(service) });
 }
 

@@ -45,7 +45,7 @@ const ID = z.string().min(1);
 const NEXT = z.string().regex(SAFE_COMMAND);
 
 /** The command that a notification about several services advises, because each service may need a different fix. */
-const SEE_SERVICES = 'everswarm services';
+const SEE_SERVICES = 'everswarm ps --all';
 
 const SERVICES = z.object({
   source: z.literal(SWARM_EVENT_SOURCE),

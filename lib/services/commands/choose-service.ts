@@ -22,7 +22,7 @@ export function chooseServices<T extends Pick<ServiceState, 'name' | 'stack'>>(
   }
   const knownNames = all.flatMap((service) => [service.name, ...(service.stack === undefined ? [] : [service.stack])]);
   const suggestion = suggest(name, [...new Set(knownNames)]);
-  const remedy = suggestion === undefined ? 'See `everswarm services`.' : `Did you mean ${suggestion}?`;
+  const remedy = suggestion === undefined ? 'See `everswarm ps --all`.' : `Did you mean ${suggestion}?`;
   throw new UnknownServiceError(name, remedy);
 }
 

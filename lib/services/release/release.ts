@@ -275,11 +275,7 @@ async function awaitWrites(
   await write();
   signal.removeEventListener('abort', tellFinishing);
   if (!signal.aborted) return;
-  throw new OperateError(
-    'Interrupted',
-    `you interrupted the change of ${stack}`,
-    `See \`everswarm services ${stack}\`.`,
-  );
+  throw new OperateError('Interrupted', `you interrupted the change of ${stack}`, `See \`everswarm ps ${stack}\`.`);
 }
 
 async function logRelease(deployment: DeployContext, { plan, ingress }: Planned, reason: string): Promise<void> {

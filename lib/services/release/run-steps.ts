@@ -47,7 +47,7 @@ export async function runReleaseSteps(
     throw new OperateError(
       outcome.kind === 'failed' ? 'StackFailed' : 'StackUnfinished',
       problem,
-      `See \`everswarm services ${options.stack}\`.`,
+      `See \`everswarm ps ${options.stack}\`.`,
     );
   }
   const rest = await withAnyManager(deployment, () => writer.planAgain());

@@ -105,7 +105,7 @@ function createRetryPolicy(approved: StackPlan, { clock, waiting }: ApplyOptions
       deadline = clock.monotonic() + chooseTimeout(failure, approved);
     }
     if (isFinal(failure, previous) || clock.monotonic() > deadline) {
-      const remedy = `See \`everswarm services ${approved.stack}\`.`;
+      const remedy = `See \`everswarm ps ${approved.stack}\`.`;
       throw new OperateError('EngineRefused', `the Swarm refused the change: ${failure.reason}`, remedy);
     }
     if (failure.reason !== previous?.reason) waiting(failure.reason);

@@ -319,7 +319,7 @@ export function createNotAnsweringError(stack: string, { kind, addresses }: Addr
   const silent = addresses.filter((one) => !isAddressSettled(one)).flatMap(({ urls }) => urls);
   const what = `does not answer yet${silent.length === 0 ? '' : ` at ${silent.join(', ')}`}`;
   if (kind === 'interrupted') {
-    const remedy = 'The controller continues. See `everswarm services`.';
+    const remedy = 'The controller continues. See `everswarm ps --all`.';
     return new OperateError('Interrupted', `you interrupted the wait. ${stack} runs, but ${what}`, remedy);
   }
   const remedy = 'See `everswarm docs an-address-does-not-answer`.';

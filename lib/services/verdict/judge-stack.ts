@@ -249,7 +249,7 @@ function createStillStoppingError(stack: string, { problems }: StackOutcome): Op
 function createNotRunningError(stack: string, { kind, troubled, problems }: StackOutcome): OperateError {
   const [first] = troubled;
   const logs = first?.task?.container === undefined ? '' : ` and \`everswarm logs ${first.service.name}\``;
-  const remedy = `See \`everswarm services ${stack}\`${logs}.`;
+  const remedy = `See \`everswarm ps ${stack}\`${logs}.`;
   if (kind === 'failed') return new OperateError('StackFailed', `${stack} does not run as deployed`, remedy);
   const why = first === undefined || kind === 'interrupted' ? `: ${problems.join('; ')}` : '';
   return new OperateError(

@@ -80,7 +80,7 @@ export const APP_DAYS: readonly BadDay[] = [
       await team.finish(world.fleet.swarm.failHealthCheck(viaLeader(world), WEB, 12_000));
     },
     cause: /the health check fails/,
-    nextStep: /last output with.?.?everswarm services shop_web/,
+    nextStep: /last output with.?.?everswarm ps shop_web/,
     misleading: /repeating|everswarm logs/,
     follow: fixWeb,
   },

@@ -81,7 +81,7 @@ export const logs: CommandDefinition = {
       print(context, { data: sorted, lines: () => sorted.map((line) => formatLogLine(line, context)) });
       noteMissingLogLines(context, { lines, limit, cut });
       if (problems.size > 0 && !(follow && chosen.length > 1)) {
-        throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm services`.');
+        throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm ps --all`.');
       }
       printWarnings(context, [...problems]);
       if (follow) await followLogs(context, session, { chosen, read, known });

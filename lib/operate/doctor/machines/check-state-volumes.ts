@@ -56,7 +56,7 @@ function reportUnreadyDisk({ name, state, notes, failingService }: VolumeOvervie
   if (state !== 'waiting') return [];
   if (failingService !== undefined) {
     const what = `the disk of ${name} is not mounted, and ${failingService} can't start`;
-    const remedy = `\`everswarm services ${failingService}\` shows whether the service or the disk is the cause.`;
+    const remedy = `\`everswarm ps ${failingService}\` shows whether the service or the disk is the cause.`;
     return [{ severity: 'warning', symptom, what, remedy }];
   }
   const what = `the disk of ${name} is not ready: ${findNoteText('waiting') ?? 'waiting for the controller'}`;

@@ -52,7 +52,7 @@ export function parseFolderOperands(
   if (user === undefined || stack === undefined) {
     const names = users.map(({ name }) => name);
     const suggestion = names.find((name) => name.endsWith(`_${first.service}`)) ?? suggest(first.service, names);
-    const remedy = suggestion === undefined || user ? 'See `everswarm services`.' : `Did you mean ${suggestion}?`;
+    const remedy = suggestion === undefined || user ? 'See `everswarm ps --all`.' : `Did you mean ${suggestion}?`;
     throw new OperateError('UnknownVolume', `no stack has a service "${printableLine(first.service)}"`, remedy);
   }
   const volumes = new Map(
@@ -133,7 +133,7 @@ export async function planCopyOut(
   }
   const source = user && (await chooseTaskWithData(user, new Map(uncopied), choiceOptions));
   if (source === undefined) {
-    throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm services`.');
+    throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm ps --all`.');
   }
   return {
     machine: source.machine,

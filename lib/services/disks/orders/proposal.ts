@@ -13,7 +13,7 @@ export interface PlannedOrders extends VolumePlan {
  * A hint that is appended to the result of a `volumes` command, because the controller is done with the disk before the
  * services' tasks run.
  */
-export const SERVICES_START = ' `everswarm services` shows how its services start.';
+export const SERVICES_START = ' `everswarm ps --all` shows how its services start.';
 
 /** Shows a plan, and returns only if the person agrees. */
 export async function confirmPlan(person: Dialogue, plan: VolumePlan): Promise<void> {

@@ -57,7 +57,7 @@ export function isOvertaken({ error }: Pick<CommandFailure, 'error'>): boolean {
 }
 
 export function inspectStack(stack: string): NextStep {
-  return { kind: 'inspect', command: `everswarm services ${stack}` };
+  return { kind: 'inspect', command: `everswarm ps ${stack}` };
 }
 
 function offerRestore(offers: readonly DataOffer[]): readonly NextStep[] {

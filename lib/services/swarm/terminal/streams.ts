@@ -98,7 +98,7 @@ export function parseTerminalRefusal(content: Buffer): OperateError {
   const { refused, elsewhere, lacksShell } = REFUSED.parse(JSON.parse(content.toString()));
   if (lacksShell) return new NoShellError(refused);
   if (elsewhere) return new OperateError('NoWorkingManager', refused, 'See `everswarm status`.');
-  return new OperateError('EngineRefused', refused, 'See `everswarm services`.');
+  return new OperateError('EngineRefused', refused, 'See `everswarm ps --all`.');
 }
 
 /** Sends the user's input to the command, until the input or the session ends. @throws the input's error */

@@ -8,7 +8,7 @@ describe('the verdict on a service whose tasks fail', () => {
   it('says that a killed task probably lacked memory, and names the command that can tell', () => {
     const memory = 'exit code 137: killed, probably because it ran out of memory';
     const [loop] = heard(6, (minute) => ({ ...failing(every(18))(minute), lastEnd: 137 }));
-    assert.match(loop ?? '', new RegExp(`again and again \\(${memory}\\), .*; run \`everswarm services web\`$`));
+    assert.match(loop ?? '', new RegExp(`again and again \\(${memory}\\), .*; run \`everswarm ps web\`$`));
     const [once] = heard(6, (minute) => ({ running: 0, failures: [minute * MINUTE], lastEnd: 137 }));
     assert.match(once ?? '', new RegExp(`0 of 2 tasks run \\(the last one failed: ${memory}\\)`));
     assert.doesNotMatch(heard(6, failing(every(18))).join(), /memory/);

@@ -14,7 +14,7 @@ describe('the verdict on a service', () => {
     assert.deepEqual(
       heard(12, (minute) => (minute < 6 ? { running: 0, unplaced: 2 } : {})),
       [
-        '2 down: 0 of 2 tasks run (no machine is suitable for 2), for 2 min; run `everswarm services web`',
+        '2 down: 0 of 2 tasks run (no machine is suitable for 2), for 2 min; run `everswarm ps web`',
         '9 back: it works again, after 6 min',
       ],
     );

@@ -13,7 +13,7 @@ const SLACK = z.object({
     z.object({ text: z.object({ type: z.literal('plain_text'), text: z.string().min(1).max(150) }) }),
     z.object({ text: z.object({ type: z.literal('plain_text'), text: z.string().min(1).max(3_000) }) }),
     z.object({
-      text: z.object({ text: z.literal('Next, run `everswarm services --cluster demo --region eu-west-1`') }),
+      text: z.object({ text: z.literal('Next, run `everswarm ps --all --cluster demo --region eu-west-1`') }),
     }),
   ]),
 });
@@ -40,5 +40,5 @@ test('a chat gets as many services as fit, and the number of the others', () => 
   const { content } = DISCORD.parse(buildDiscordPayload(messageFor(serviceEvent({ services: fifty, count: 70 }))));
   const named = content.match(/^shop-/gm)?.length ?? 0;
   assert.ok(named > 20 && named < 50);
-  assert.match(content, new RegExp(`\\nAnd ${70 - named} more\\.\\nNext, run \`everswarm services`));
+  assert.match(content, new RegExp(`\\nAnd ${70 - named} more\\.\\nNext, run \`everswarm ps --all`));
 });

@@ -27,7 +27,7 @@ shop_web has been down since 2026-12-22 21:26 UTC: 0 of 2 tasks run.
 
 Next, run:
 
-    everswarm services --cluster demo --region eu-west-1
+    everswarm ps --all --cluster demo --region eu-west-1
 `,
     });
   });
@@ -45,7 +45,7 @@ Next, run:
 
   it('advises only a command that is safe to paste', () => {
     const { next } = messageFor(serviceEvent({ next: 'everswarm logs a; echo b' }));
-    assert.equal(next, 'everswarm services --cluster demo --region eu-west-1');
+    assert.equal(next, 'everswarm ps --all --cluster demo --region eu-west-1');
   });
 
   it('is none for another cluster', () => {

@@ -26,7 +26,7 @@ export function serviceEvent(given: Partial<SwarmEventDetail> = {}, type: SwarmE
     subject: 'shop_web',
     services,
     count: services.length,
-    next: 'everswarm services',
+    next: 'everswarm ps --all',
     text: 'Service Down',
     time: '2026-12-22T21:38:10.000Z',
     ...given,

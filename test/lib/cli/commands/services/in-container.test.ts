@@ -48,12 +48,12 @@ describe('everswarm exec', () => {
 
   it('exits with 125 if the command did not run, because the command can use all other codes', async () => {
     const it = await createWorld({
-      execute: () => Promise.reject(new OperateError('EngineRefused', 'no task runs', 'See `everswarm services`.')),
+      execute: () => Promise.reject(new OperateError('EngineRefused', 'no task runs', 'See `everswarm ps --all`.')),
     });
     assert.deepEqual(await it.run('exec', 'web', 'ls'), {
       exit: 125,
       out: [],
-      notes: ['error: no task runs', '  See `everswarm services`.'],
+      notes: ['error: no task runs', '  See `everswarm ps --all`.'],
     });
     for (const words of [['web'], ['--detach', 'web', 'ls'], ['-e', '=1', 'web', 'ls'], ['-w', 'srv', 'web', 'ls']]) {
       const { exit, notes } = await it.run('exec', ...words);

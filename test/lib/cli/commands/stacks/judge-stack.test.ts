@@ -111,7 +111,7 @@ describe('a failed deployment', () => {
       '  web  1 of 1  the previous version is back  nginx:1',
       '',
       'error: shop does not run as deployed',
-      '  See `everswarm services shop` and `everswarm logs shop_web`.',
+      '  See `everswarm ps shop` and `everswarm logs shop_web`.',
       '',
       'This command created web. Swarm rolled web back.',
       'Fix the cause, and run `everswarm deploy` again.',

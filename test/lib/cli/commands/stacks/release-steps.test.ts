@@ -125,13 +125,13 @@ describe('a release step', () => {
   });
 
   it('prevents the new version if it can not start', async () => {
-    const missing = new OperateError('EngineRefused', 'No such image: nginx:2', 'See `everswarm services`.');
+    const missing = new OperateError('EngineRefused', 'No such image: nginx:2', 'See `everswarm ps --all`.');
     const it = await createWorld(() => Promise.reject(missing));
     const { exit, notes } = await it.deploy('--yes');
     assert.deepEqual([exit, it.applied], [1, ['db']]);
     assert.deepEqual(notes.slice(-5, -1), [
       "error: web: can't run ./migrate --all: No such image: nginx:2",
-      '  See `everswarm services`.',
+      '  See `everswarm ps --all`.',
       '',
       'This command created db. It did not change web.',
     ]);
