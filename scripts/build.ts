@@ -7,16 +7,20 @@ import { fileURLToPath } from 'node:url';
 import { bundleCommandLine } from '../lib/infra/bundles/command-line.ts';
 import { copyTemplates } from '../lib/infra/bundles/copy-templates.ts';
 import { packFunctions } from '../lib/infra/bundles/function-archive.ts';
-import { cachedBundles } from '../lib/infra/bundles/functions.ts';
+import { cachedBundles, listBundledSources } from '../lib/infra/bundles/functions.ts';
+import { formatNotices, readBundledPackages } from './third-party-notices.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const DIST = join(ROOT, 'dist');
 
 rmSync(DIST, { recursive: true, force: true });
 emit();
-packFunctions(cachedBundles(ROOT), DIST);
-bundleCommandLine(ROOT, join(DIST, 'bin'));
+const functions = cachedBundles(ROOT);
+packFunctions(functions, DIST);
+const commandLineSources = bundleCommandLine(ROOT, join(DIST, 'bin'));
 copyTemplates(ROOT, DIST);
+const bundledPackages = readBundledPackages(ROOT, [...listBundledSources(functions), ...commandLineSources]);
+writeFileSync(join(DIST, 'THIRD-PARTY-NOTICES.txt'), formatNotices(bundledPackages));
 
 function emit(): void {
   // Not `.bin/tsc`, which needs a shell on Windows.

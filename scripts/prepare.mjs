@@ -1,5 +1,7 @@
 // Builds the package when npm installs it from Git: npm then packs a clone, and runs `prepare` but not `prepack`.
-// npm also runs this after `npm ci` in the repository, where there is nothing to do, and after `prepack`.
+// npm also runs this after `npm ci` in the repository, where there is nothing to do.
+// `prepack` takes this script out of package.json, and `postpack` puts it back, because npm would otherwise warn of it
+// when it installs the packed file, which is built already.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -14,7 +14,8 @@ export const CI: readonly string[] = [
   'test/e2e/keep-data.long.test.ts',
   'test/e2e/rollback.long.test.ts',
 
-  // The package, installed as a user does it.
+  // The package: what it contains, and installed as a user does it.
+  'test/package/manifest.long.test.ts',
   'test/package/getting-started.long.test.ts',
 
   // The simulation.

@@ -45,7 +45,10 @@ describe('the package in an empty project', () => {
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
     const wanted = [packed.tarball, exactly('aws-cdk-lib'), exactly('constructs')];
-    await succeed('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...wanted], project);
+    const words = ['install', '--no-audit', '--no-fund', '--prefer-offline', ...wanted];
+    const { code, stderr } = await run('npm', words, { cwd: project });
+    assert.equal(code, 0, stderr);
+    assert.doesNotMatch(stderr, /prepare/);
     cpSync(join(ROOT, 'examples', 'web-shop'), project, { recursive: true });
   });
 
@@ -123,7 +126,7 @@ describe('the package in an empty project', () => {
   it('installs no bundler, and no package twice', () => {
     const installed = readdirSync(join(project, 'node_modules'));
     assert.ok(installed.includes('everswarm'));
-    for (const name of ['esbuild', 'typescript', 'cdk-nag']) assert.ok(!installed.includes(name), name);
+    for (const name of ['esbuild', 'typescript', 'cdk-nag', '@aws-sdk']) assert.ok(!installed.includes(name), name);
     assert.ok(!existsSync(join(project, 'node_modules', 'everswarm', 'node_modules')));
   });
 

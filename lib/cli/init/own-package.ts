@@ -71,7 +71,7 @@ const BLOCK = 512;
 
 /**
  * Packs an installed npm package again, without its dependencies. The same files give the same bytes on every system.
- * `npm pack` can't do this: npm 10 runs the script `prepare` even with `--ignore-scripts`.
+ * `npm pack` can't do this for a copy from Git: npm 10 runs its script `prepare` even with `--ignore-scripts`.
  * Source of the format: POSIX, `pax`, "ustar Interchange Format".
  */
 function createTar(root: string): Buffer {

@@ -1,11 +1,14 @@
 import { createRequire } from 'node:module';
 import type { BuildOptions } from 'esbuild';
 
-/** Bundles programs for Node.js as ES modules, together with the npm packages that they import. */
-export function bundle(options: BuildOptions): void {
+/**
+ * Bundles programs for Node.js as ES modules, together with the npm packages that they import.
+ * @returns the source files whose code is in the bundles, relative to `absWorkingDir`
+ */
+export function bundle(options: BuildOptions): readonly string[] {
   // esbuild is loaded here and not imported, because the published package has finished bundles and no esbuild.
   const { buildSync }: typeof import('esbuild') = createRequire(import.meta.url)('esbuild');
-  buildSync({
+  const { metafile } = buildSync({
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -17,5 +20,8 @@ export function bundle(options: BuildOptions): void {
     },
     logLevel: 'warning',
     ...options,
+    metafile: true,
   });
+  const inputs = Object.values(metafile.outputs).flatMap((output) => Object.entries(output.inputs));
+  return inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
 }

@@ -10,15 +10,22 @@ const LEFT_OUT = ['pac-proxy-agent', 'kerberos', 'bufferutil', 'utf-8-validate']
  * Bundles the command line into `main.js`, which only `bin/run-bundle.ts` can run, and its launcher into `everswarm.js`.
  * They are not minified, so the stack trace of a bug names our functions.
  * @param root the repository
+ * @returns the source files whose code is in the bundles, relative to `root`
  */
-export function bundleCommandLine(root: string, outdir: string): void {
+export function bundleCommandLine(root: string, outdir: string): readonly string[] {
   const launcher = join(outdir, 'everswarm.js');
   const entryPoints = [join('bin', 'installed.ts')];
-  bundle({ absWorkingDir: root, entryPoints, outfile: launcher, target: 'node12.20', banner: {} });
+  const launcherSources = bundle({
+    absWorkingDir: root,
+    entryPoints,
+    outfile: launcher,
+    target: 'node12.20',
+    banner: {},
+  });
   chmodSync(launcher, 0o755);
   const chunks = mkdtempSync(join(outdir, 'chunks-'));
   try {
-    splitCommandLine(root, chunks);
+    const sources = splitCommandLine(root, chunks);
     // This second build joins esbuild's chunks into a single function, which runs each chunk at its first `import()`.
     bundle({
       absWorkingDir: chunks,
@@ -33,6 +40,7 @@ export function bundleCommandLine(root: string, outdir: string): void {
       banner: { js: '(function (require, bundleUrl) {"use strict";' },
       footer: { js: 'return program.ended;})' },
     });
+    return [...launcherSources, ...sources];
   } finally {
     rmSync(chunks, { recursive: true });
   }
@@ -42,9 +50,9 @@ export function bundleCommandLine(root: string, outdir: string): void {
  * Writes `main.js`, a chunk for each `import()`, and chunks for shared code. Only in this form does esbuild remove the
  * unused code behind an `import()`, which is a third of all code.
  */
-export function splitCommandLine(root: string, outdir: string): void {
+export function splitCommandLine(root: string, outdir: string): readonly string[] {
   const entryPoints = [join('bin', 'main.ts')];
-  bundle({
+  return bundle({
     absWorkingDir: root,
     entryPoints,
     outdir,
@@ -57,6 +65,6 @@ export function splitCommandLine(root: string, outdir: string): void {
 
 /** Returns the directory with the command line's bundle. Builds it only when the sources have changed. */
 export function cachedCommandLine(root: string): string {
-  const build = (directory: string): void => bundleCommandLine(root, directory);
+  const build = (directory: string) => bundleCommandLine(root, directory);
   return cachedBuild({ root, name: 'everswarm-cli', sources: ['bin', 'lib'], build });
 }

@@ -14,7 +14,8 @@ const FILES = ['index.mjs', 'index.mjs.map'];
 
 /** Writes the archive into `dist`. @param bundles the directory with a folder for each function */
 export function packFunctions(bundles: string, dist: string): void {
-  const names = readdirSync(bundles).sort();
+  const folders = readdirSync(bundles, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const names = folders.map(({ name }) => name).sort();
   // Similar files are neighbours, because Brotli finds repetitions only within its window of 16 MB.
   const paths = FILES.flatMap((file) => names.map((name) => `${name}/${file}`));
   const texts = Object.fromEntries(paths.map((path) => [path, readFileSync(join(bundles, path), 'utf8')]));
