@@ -46,7 +46,7 @@ jobs:
         - /var/cache/everswarm-lab:/var/cache/everswarm-lab
         - /tmp/everswarm:/tmp
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
         with:
           persist-credentials: false
           # Some long tests run the code of former releases.
