@@ -35,7 +35,7 @@ const WITH_HOMES = withHomes(ONE);
 const [HOME = ''] = HOME_IDS;
 const DAY = 24 * 60 * MINUTE;
 const NOTHING = /You need not do anything/;
-const SERVICE_ADVICE = /everswarm (logs|services) \w/;
+const SERVICE_ADVICE = /everswarm (logs|ps) \w/;
 const WAIT = /may elect|Wait until|need not do anything|launches it again/;
 
 const managersOf = (world: World) => world.truth.live().filter(isManager);
@@ -226,7 +226,7 @@ const MACHINE_DAYS: readonly BadDay[] = [
     },
     cause: /of the group homes is down: .*10\.42\.0\.110/,
     nextStep: /everswarm cluster resume/,
-    misleading: /need not do anything|everswarm (logs|services) \w/,
+    misleading: /need not do anything|everswarm (logs|ps) \w/,
     follow: (_, team) => team.run('everswarm cluster resume --yes'),
   },
   {
