@@ -21,7 +21,10 @@ import { describeMountSource, locateMountSource, type MountSource, pathBelow } f
 export interface SplitFolder {
   /** The web server's mount. */
   readonly server: BindWithFate;
-  /** The mount of an application whose image has the folder, and so has built files that the web server lacks. */
+  /**
+   * The application's mount of the folder, if the application's image already contains that folder. The image then has
+   * built files, such as CSS, that the web server's copy lacks.
+   */
   readonly builder: BindWithFate | undefined;
   /** The mounts through which applications write files that the web server doesn't see. */
   readonly writers: readonly BindWithFate[];
@@ -36,7 +39,10 @@ const WEB_SERVER = /^(nginx|openresty|caddy|httpd|apache2?|lighttpd|angie)(-unpr
 /** Matches the folders into which frameworks and bundlers put the files for a web server. */
 const PUBLIC_FOLDER = /^(public(_html)?|static(files)?|assets|web|wwwroot|dist|build)$/;
 const LARAVEL_UPLOADS = 'storage/app/public';
-/** The folders in which Laravel, Symfony, WordPress and Django keep uploads. They only make the advice exact. */
+/**
+ * The folders in which Laravel, Symfony, WordPress and Django keep uploads. This list doesn't decide whether there is a
+ * warning. It only lets the warning's advice name the right folder.
+ */
 const UPLOAD_FOLDERS = [LARAVEL_UPLOADS, 'public/uploads', 'wp-content/uploads', 'uploads', 'media'];
 
 export function findSplitFolders(facts: DecidedMounts): readonly SplitFolder[] {
@@ -45,7 +51,8 @@ export function findSplitFolders(facts: DecidedMounts): readonly SplitFolder[] {
     ({ fate, isAdded }) => !isAdded && ('sent' in fate ? fate.survey.kind !== 'file' : isInImage(fate)),
   );
   const servers = folders.filter(({ service }) => WEB_SERVER.test(findImageName(service, facts)));
-  // certbot writes only its challenges into the served folder, and has a warning of its own.
+  // certbot doesn't count as an application, because it writes only its challenges into the served folder, and
+  // `proxies/proxies.ts` already warns about it.
   const others = folders.filter((bind) => !servers.includes(bind) && findImageName(bind.service, facts) !== 'certbot');
   return servers.filter(mayBeServed).flatMap((server): SplitFolder[] => {
     const apps = others.filter((app) => sharesFolder(app, server, facts) && isSeparated(app, server, binds));
@@ -100,13 +107,17 @@ function locateInContainer({ source, target }: BindMount, path: string): string 
   return rest === undefined ? undefined : posix.join(target, rest);
 }
 
-/** Whether the common folder is no volume of both services, and has no other warning about that. */
+/**
+ * Whether an application and a web server get separate copies of their common folder, because they don't both get a
+ * volume for it. Also returns false if another warning already covers the folder, or if they should not share it.
+ */
 function isSeparated(app: BindWithFate, server: BindWithFate, binds: readonly BindWithFate[]): boolean {
   const path = findInnerSource(app, server)?.path ?? '';
   const hasVolume = ({ service }: BindMount): boolean =>
     binds.some((one) => one.service === service && isLasting(one.fate.kind) && locateInContainer(one, path));
   if (app.apart?.some(({ source }) => source.path === path) || app.fate.kind === 'scratch') return false;
-  // A folder without code needs no build, and the warning that it gets no disk has the line that shares it.
+  // The folder holds no code, and was meant to become a volume, but can't get a disk. The warning about that already
+  // names the line that lets both services share the folder, so a second warning isn't needed.
   if (app.obstacle !== undefined && app.source.path === server.source.path) return false;
   // An application's own volume in the served folder may be its database, which the web server must not get.
   if (isLasting(app.fate.kind) && !isForVisitors(posix.basename(path))) return false;
@@ -133,7 +144,8 @@ function listVolumes(service: string, { tree, binds }: DecidedMounts) {
  */
 function sharesUploadVolume(app: BindWithFate, server: BindWithFate, facts: DecidedMounts): boolean {
   const served = new Set(listVolumes(server.service, facts).map(({ source }) => source));
-  // If the application must fill the whole served folder, a volume for another folder doesn't help.
+  // If the web server gets none of the served folder's files, the application must write all of them. Only a shared
+  // volume for that folder helps then, and not a volume elsewhere in the application's mount.
   const folder = (isEmptyForServer(server) && locateInContainer(app, server.source.path)) || app.target;
   return listVolumes(app.service, facts).some(({ source, target }) => {
     if (!served.has(source)) return false;
@@ -236,7 +248,8 @@ function adviseSharedVolume({ server, builder, writers }: SplitFolder, facts: De
   const apps = listServices(writers).join(', ');
   const start = '  For written files, which a crash would lose too,';
   if (isServerInside && (isLasting(server.fate.kind) || isEmptyForServer(server))) {
-    // This cure needs the web server's mount, which the cure for built files removes.
+    // This advice needs the web server's mount, which `adviseBuildStage` tells the user to remove. So if the warning
+    // has both pieces of advice, it presents this one as an alternative.
     const lead = builder ? `  If ${apps} writes these files while it runs, change no build. Instead,` : start;
     return [`${lead} add the mount \`${common.name}:${locateInContainer(writer, common.path)}\` to ${apps}.`];
   }
@@ -249,13 +262,17 @@ function adviseSharedVolume({ server, builder, writers }: SplitFolder, facts: De
 
 /** Returns the absolute path on this computer of the folder to which an application probably writes its uploads. */
 function guessUploadFolder(app: BindMount, common: MountSource, { uploadFolders }: MountFacts): string {
-  // Laravel's folder lies outside `public`, and the web server reaches it through a link.
+  // Laravel's folder for uploads counts as served although it lies outside `public`, because the web server reaches it
+  // through a symbolic link.
   const isServed = (path: string) =>
     pathBelow(common.path, path) !== undefined || path === posix.join(app.source.path, LARAVEL_UPLOADS);
   return uploadFolders.find(isServed) ?? posix.join(common.path, 'uploads');
 }
 
-/** Writes how to say that a served subfolder has only files from the project, which ends the warning. */
+/**
+ * Writes the advice to mark the served subfolder as `files`. With that line, the user confirms that the subfolder has
+ * only files from the project, and no longer gets this warning.
+ */
 function adviseKeepingCopy({ server, builder, writers }: SplitFolder): readonly string[] {
   const apps = [builder ?? [], writers].flat();
   const isSubfolder = apps.every(({ source }) => pathBelow(source.path, server.source.path));

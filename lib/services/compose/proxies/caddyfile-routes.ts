@@ -10,7 +10,10 @@ import {
 } from './directives.ts';
 import { type ProxySettings, splitProxyList, withoutComments } from './route.ts';
 
-/** The global options that only concern certificates, logs and Caddy itself. */
+/**
+ * Caddy's global options that only concern certificates, logs and Caddy itself. Visitors don't miss them if the load
+ * balancer replaces Caddy.
+ */
 const DISPENSABLE_OPTIONS = /^(email|acme_\w+|admin|log|debug|auto_https|grace_period|storage|persist_config)$/;
 const DISPENSABLE = /^(encode|log|request_body)$/;
 const HTTPS_REDIRECT = /^https:\/\/\{host\}\{uri\}( (permanent|30[1278]))?$/;
@@ -18,7 +21,7 @@ const DISPENSABLE_FOR_UPSTREAM = /^(flush_interval|health_\w+|lb_try_\w+|lb_retr
 const DISPENSABLE_FOR_TLS = /^(dns|resolvers|protocols|ca|issuer|propagation_\w+)$/;
 const SITE = /^(?:https?:\/\/)?([\w.*-]*)(?::(?:80|443))?$/;
 
-/** The requests that reach a statement. */
+/** The hosts and the path of the requests to which a statement of a Caddyfile applies. */
 type Scope = Parameters<typeof routeToUpstream>[1];
 
 /** Replaces `{$NAME}` and `{$NAME:default}`, as Caddy does before it parses a Caddyfile. */
@@ -40,7 +43,8 @@ export function readCaddyfile(text: string, variables: ProxySettings): readonly 
   const options = statements.filter(({ name }) => name === '').flatMap(({ block }) => block);
   const named = statements.filter(({ name }) => name !== '');
   const [first, ...others] = named;
-  // A file with one site needs no braces.
+  // A Caddyfile with only one site needs no braces. Its first line is then the site's address, and all further
+  // statements belong to that site.
   const sites = first?.block.length === 0 ? [{ ...first, block: others }] : named;
   return [...allowOnly(DISPENSABLE_OPTIONS, options), ...sites.flatMap(readSite)];
 }

@@ -14,7 +14,10 @@ export type DirectiveEffect =
   | { readonly kind: 'securityHeader' }
   | { readonly kind: 'more'; readonly directive: string };
 
-/** No real settings are nested this deeply, and their readers are recursive. */
+/**
+ * The maximum nesting of blocks in a proxy's settings. Real settings are never nested this deeply, and without a limit
+ * the recursive functions that read the blocks could overflow the stack.
+ */
 const MAX_DEPTH = 20;
 
 /**
@@ -41,7 +44,10 @@ export function parseDirectives(tokens: readonly string[]): readonly ProxyDirect
   return open.length === 1 ? top : undefined;
 }
 
-/** Says that a statement does more than route. Only a plain name is repeated, because anything else may be a secret. */
+/**
+ * Returns the effect of a statement that does more than route requests. Messages show the statement's name, so the name
+ * is kept only if it looks like a directive, because any other word may be a secret.
+ */
 export function doesMore(name: string): readonly DirectiveEffect[] {
   return [{ kind: 'more', directive: /^[a-z_]{1,30}$/.test(name) ? name : 'other settings' }];
 }
@@ -61,7 +67,10 @@ export function routeToUpstream(
 const FORWARDING_HEADER =
   /^(host|x-real-ip|x-forwarded-(for|proto|host|port|server|scheme|ssl)|x-scheme|x-nginx-proxy|upgrade|connection)$/i;
 
-/** Whether a proxy only passes on a fact about the request in this header, as the load balancer does. */
+/**
+ * Whether a statement sets a request header, such as `X-Forwarded-For`, that only passes on a fact about the request.
+ * The load balancer does that too, so the service doesn't need the proxy for it.
+ */
 export function isForwardingHeader([name = '', value = '', ...others]: readonly string[]): boolean {
   const isKnown = FORWARDING_HEADER.test(name);
   return (
@@ -83,7 +92,10 @@ const SECURITY_HEADER = new RegExp(
   'i',
 );
 
-/** Reads a statement that sets these response headers. Other headers, such as those for CORS, may be needed. */
+/**
+ * Returns the effect of a statement that sets these response headers. Any header that is not a security header counts
+ * as doing more than routing, because the site may need it, as it needs the headers for CORS.
+ */
 export function readResponseHeaders(directive: string, headers: readonly string[]): readonly DirectiveEffect[] {
   return headers.every((header) => SECURITY_HEADER.test(header)) ? [{ kind: 'securityHeader' }] : doesMore(directive);
 }
@@ -93,7 +105,10 @@ export function listExtras(effects: readonly DirectiveEffect[]): readonly string
   return effects.some(({ kind }) => kind === 'securityHeader') ? ["the proxy's security headers"] : [];
 }
 
-/** Whether a block may answer its requests. A block that only sets headers hides its path from the services. */
+/**
+ * Whether a block of a proxy's settings may forward or answer the requests for its path. A block that only sets headers
+ * does neither, so the requests for its path reach no service.
+ */
 export function answersRequests(effects: readonly DirectiveEffect[]): boolean {
   return effects.some(({ kind }) => kind !== 'securityHeader');
 }

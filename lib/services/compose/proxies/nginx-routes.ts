@@ -20,11 +20,17 @@ const DISPENSABLE = new RegExp(
     'proxy_(http_version|redirect|buffer\\w*|busy_buffers_size|request_buffering|cache_bypass)',
   ].join('|')})$`,
 );
-/** The files of nginx's image and of certbot that have only dispensable statements, and the folder of mounted sites. */
+/**
+ * Matches the files that an `include` may name without hiding unknown settings. `mime.types` and certbot's
+ * `options-ssl-nginx.conf` have only dispensable statements, and the files in `conf.d` are read separately.
+ */
 const KNOWN_INCLUDES = /(^|\/)(mime\.types|options-ssl-nginx\.conf|conf\.d\/\*\.conf)$/;
 const HTTPS_REDIRECT = /^30[1278] https:\/\/([^/$]+|\$(?:host|http_host|server_name))\$request_uri$/;
 
-/** The requests that reach a statement, and the addresses of the servers in each `upstream` block. */
+/**
+ * The hosts and the `location` of the requests to which a statement of nginx applies. `upstreams` has the addresses of
+ * the servers in each `upstream` block, by the block's name.
+ */
 interface Scope {
   readonly hosts: readonly string[];
   readonly location: string;
@@ -90,7 +96,8 @@ function isDispensable({ name, values }: ProxyDirective, { hosts, location }: Sc
     case 'proxy_set_header':
       return isForwardingHeader(values);
     case 'return': {
-      // The load balancer redirects to HTTPS too, but never to another host.
+      // A redirect to HTTPS is dispensable only if it keeps the host, because the load balancer also redirects to
+      // HTTPS, but never to another host.
       const target = HTTPS_REDIRECT.exec(values.join(' '))?.[1];
       const keepsHost = target?.startsWith('$') || target === hosts.join();
       return keepsHost && (location === '' || location === '/');
@@ -101,17 +108,20 @@ function isDispensable({ name, values }: ProxyDirective, { hosts, location }: Sc
 }
 
 function readLocation({ name, values, block }: ProxyDirective, scope: Scope): readonly DirectiveEffect[] {
-  // This path only serves the requests with which certbot gets a certificate.
+  // The location for ACME challenges is ignored, because it only lets certbot get a certificate, and the load balancer
+  // has its own.
   if (/^\^?\/\\?\.well-known\/acme-challenge/.test(values.at(-1) ?? '')) return [];
   const location = /^(?:\^~ )?(\/\S*)$/.exec(values.join(' '))?.[1];
   const effects = readStatements(block, { ...scope, location: location ?? '' });
-  // A location that sends requests nowhere answers with nginx's own files, and so hides its path.
+  // If a location forwards its requests to no service, nginx answers them from its own files. That counts as more than
+  // routing, because without nginx the requests for that path would reach a service.
   const isPlain = location !== undefined && (answersRequests(effects) || location === '/');
   return isPlain ? effects : [...effects, ...doesMore(name)];
 }
 
 function readProxyPass(url: string, { hosts, location, upstreams }: Scope): readonly DirectiveEffect[] {
-  // nginx replaces the location's path with the path of the URL, if the URL has one.
+  // If the URL of `proxy_pass` has a path, nginx puts that path in the place of the location's path. The load balancer
+  // can't change a path, so the statement is a plain route only if both paths are the same.
   const [, address = '', path = location] = /^http:\/\/([^/]+)(\/.*)?$/.exec(url) ?? [];
   const route = routeToUpstream(upstreams.get(address) ?? address, { hosts, path: location.replace(/\/$/, '') });
   return route !== undefined && path === location ? route : doesMore('proxy_pass');

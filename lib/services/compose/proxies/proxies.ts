@@ -64,7 +64,10 @@ export const proxies: Translation = {
   },
 };
 
-/** The ports for 127.0.0.1 have been removed from `ports` by now, but they still show where a service listens. */
+/**
+ * Adds the ports that were published only on 127.0.0.1 to each service's `expose`. An earlier translation has removed
+ * them from `ports`, but the advice needs them, because they show at which port a service listens.
+ */
 function withLoopbackExposed(tree: TreeFields, loopback: TranslationResults['loopback']): TreeFields {
   return mapServices(tree, (service, name) => {
     const ports = (loopback?.get(name) ?? []).map(({ target, protocol }) =>
@@ -174,7 +177,8 @@ function warnOfOwnCertificates(
   const leaveOut = `${front.name} only routes, so leave out ${joinNames([...new Set([front, issuer])])} ${DOCS}`;
   if (remaining.length > 0)
     return [[`${cause} ${leaveOut}. For public URLs, add:`, ...writeHostLabelLines(remaining)].join('\n')];
-  // An idle proxy does no harm, unless it needs the helper's certificate to start.
+  // All services behind the proxy have their own URLs, so the proxy is idle and needs no warning. The exception is a
+  // proxy with a helper such as certbot, because it may not start without the helper's certificate.
   return isHelper ? [`${cause} ${leaveOut}`] : [];
 }
 

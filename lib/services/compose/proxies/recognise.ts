@@ -14,7 +14,10 @@ import { findTraefikLimits, judgeCaddyDockerProxySettings, judgeNginxProxySettin
  * nginx, or that gets TLS certificates for one.
  */
 export interface OwnProxy {
-  /** Set for the two proxies from whose settings files Everswarm can read routes. @default the proxy is neither */
+  /**
+   * Set if the proxy is Caddy or nginx, because Everswarm can read routes from the configuration files of only these
+   * two. @default the proxy is neither
+   */
   readonly program?: 'caddy' | 'nginx';
   /**
    * Set if the service is a proxy that discovers its routes from Docker labels: which proxy it is, and whether it reads
@@ -27,15 +30,21 @@ export interface OwnProxy {
   readonly hosts: readonly string[];
   /** The passwords and IP lists that protect all routes of the proxy, or may do so. */
   readonly guards: readonly string[];
-  /** What else may keep requests from all routes of a proxy that reads labels, as in `ProxyRoute`. @default nothing */
+  /**
+   * Descriptions of what may keep requests from all routes of a proxy that reads labels, apart from `guards`. An
+   * example is a rate limit, or settings that were not read. @default nothing
+   */
   readonly limits?: readonly string[];
-  /** What the proxy adds to all routes, as in `ProxyRoute`. @default nothing */
+  /** Descriptions of what the proxy adds to all its routes, such as headers. @default nothing */
   readonly extras?: readonly string[];
-  /** What changes the path in all routes of Traefik. @default nothing */
+  /** Descriptions of the middlewares that change the path in all routes of Traefik. @default nothing */
   readonly rewrites?: readonly string[];
   /** The entry points of Traefik that the internet doesn't reach. @default none */
   readonly privateEntryPoints?: readonly string[];
-  /** The hosts of each router in Traefik's files that may close a part of a site. @default none */
+  /**
+   * The hosts of each router in Traefik's files that may keep visitors from a part of a site, for example with a
+   * password. @default none
+   */
   readonly closingRouters?: readonly (readonly string[])[];
   /** The proxy's checks of the client's IP address. */
   readonly ipLists: readonly string[];

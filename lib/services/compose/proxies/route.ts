@@ -19,7 +19,8 @@ export interface ProxyRoute {
   readonly guards: readonly string[];
   /**
    * Descriptions of other things that may keep requests from the service, e.g. a rate limit, or settings that were not
-   * read. They keep `init` from going around the proxy, but a service that has a URL gets no warning. @default none
+   * read. They keep `init` from giving the service a URL that bypasses the proxy. But unlike `guards`, they cause no
+   * warning if the service already has a URL. @default none
    */
   readonly limits?: readonly string[];
   /** Descriptions of what the proxy adds without restricting access, e.g. headers. @default nothing */
@@ -34,10 +35,13 @@ export interface ProxyRoute {
 
 export type DeclaredRoute = Omit<ProxyRoute, 'isOnService'>;
 
-/** A route whose proxy doesn't matter. */
+/** A route without the name of its proxy, for code that treats the routes of all proxies alike. */
 export type ServedRoute = Omit<DeclaredRoute, 'proxy'>;
 
-/** Leaves out the empty ones of a route's optional lists. */
+/**
+ * Returns only those of the given lists that have entries, so that a route's optional fields stay unset instead of
+ * empty.
+ */
 export function withoutEmptyLists<Name extends string>(
   lists: Readonly<Record<Name, readonly string[]>>,
 ): Partial<Record<Name, readonly string[]>> {

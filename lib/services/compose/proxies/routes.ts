@@ -81,7 +81,10 @@ export const CADDY_GUARDS: Readonly<Record<string, string>> = {
   client_auth: 'the client certificates of client_auth',
 };
 
-/** The directives in labels that only route requests, or that a route's `guards` and `rewrites` describe. */
+/**
+ * The directives in caddy-docker-proxy's labels that are not reported as `limits` or `extras`. They only route
+ * requests, or a route's `guards` and `rewrites` already describe them.
+ */
 const CADDY_ROUTING =
   /^(reverse_proxy|handle|handle_path|route|rewrite|uri|import|encode|log|output|format|tls|dns|flush_interval)$/;
 const CADDY_EXTRAS = /^header(_up|_down)?$/;
@@ -122,11 +125,15 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
   });
 }
 
-/** Finds the directives of a site that do more than route, apart from its guards and rewrites. */
+/**
+ * Finds the directives in the labels of a Caddy site that do more than route requests. Directives that restrict access
+ * or change the path are left out, because the route's `guards` and `rewrites` already have them.
+ */
 function classifyCaddyDirectives(
   directives: readonly { readonly names: readonly string[]; readonly value: string }[],
 ): Pick<DeclaredRoute, 'limits' | 'extras'> {
-  // The names below the first such directive are its arguments, such as a header or a user.
+  // Only the first directive in a label's name that does more than route counts. The later parts of the name are that
+  // directive's arguments, such as the name of a header or a user.
   const others = new Set(
     directives.flatMap(({ names }) => names.slice(1).find((one) => !CADDY_ROUTING.test(one)) ?? []),
   );
@@ -142,8 +149,8 @@ function classifyCaddyDirectives(
 }
 
 /**
- * Lists the hosts of the sites in a service's labels that may keep visitors from a part of another service's site,
- * because caddy-docker-proxy merges the sites of one host.
+ * Lists the hosts of each Caddy site in a service's labels that may restrict access. caddy-docker-proxy merges all
+ * sites with the same host, so such a site may also protect a part of another service's site.
  */
 export function listClosingCaddySites(service: Tree): readonly (readonly string[])[] {
   const labels = labelsOfAll([service]);

@@ -9,7 +9,10 @@ import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, servicesOfTree, type Tree, textOf } from '../values/tree.ts';
 
 const MAY_BE_PROXY = /traefik|caddy|frankenphp|nginx|openresty/i;
-/** nginx-proxy names the files in `vhost.d` after their hosts. */
+/**
+ * Matches the paths of a proxy's configuration files. Any file in `vhost.d` matches, because nginx-proxy names those
+ * files after their hosts, without a fixed extension.
+ */
 const SETTINGS = /\.(ya?ml|toml|conf|template)$|caddyfile[^/]*$|\/vhost\.d\/[^/]+$/i;
 /** Limits the search for a proxy's settings, because a mount can be a whole disk. */
 const SEARCH_LIMITS = { paths: 200, bytes: 256 * 1024 } as const;
@@ -65,7 +68,10 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
   translate: (_tree, _project, proxyFiles) => ({ results: { proxyFiles } }),
 };
 
-/** Lists the container paths of a service's volumes, of its folders on the server, and of mounted `skipped` files. */
+/**
+ * Lists the container paths of a service's mounts whose content was not read: its volumes, its bind mounts of folders
+ * on the server, and the mounted files and folders that `readSettingsFiles` has skipped.
+ */
 function listUnreadMounts(service: Tree, mounted: readonly BindMount[], skipped: readonly string[]): readonly string[] {
   return itemsOf(fieldAt(service, 'volumes')).flatMap((entry) => {
     const { target } = parseMountEntry(entry);

@@ -86,7 +86,10 @@ export function classifyMiddlewares(list: string | undefined, labels: ProxySetti
 
 type MiddlewareEffects = Record<'guards' | 'rewrites' | 'limits' | 'extras', string[]>;
 
-/** @param kind `undefined` for a middleware whose definition was not found */
+/**
+ * Chooses the list of a route's effects to which a Traefik middleware belongs. `kind` is `undefined` if the
+ * middleware's definition was not found. Such a middleware counts as a guard, because it may ask for a password.
+ */
 function chooseEffect(kind: string | undefined): keyof MiddlewareEffects | undefined {
   if (kind === undefined || GUARDS.has(kind)) return 'guards';
   if (DISPENSABLE.test(kind)) return undefined;

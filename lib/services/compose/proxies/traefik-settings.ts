@@ -66,7 +66,10 @@ export function isTraefikSettingOn(settings: ProxySettings, part: string): boole
   return isSet && settings.get(part)?.toLowerCase() !== 'false';
 }
 
-/** Lists the entry points whose port Compose doesn't open to the internet, although it opens others. */
+/**
+ * Lists Traefik's entry points that the internet doesn't reach, because Compose doesn't open their port. If the service
+ * opens no port at all, the ports 80 and 443 are assumed to be public.
+ */
 export function listPrivateEntryPoints(settings: ProxySettings, { publicPorts = [] }: ProxyFiles): readonly string[] {
   const open = publicPorts.length === 0 ? [80, 443] : publicPorts;
   return [...settings].flatMap(([name, address]) => {
@@ -76,7 +79,10 @@ export function listPrivateEntryPoints(settings: ProxySettings, { publicPorts = 
   });
 }
 
-/** Turns the routers in Traefik's files into labels. A middleware without a provider is one of those files. */
+/**
+ * Converts the routers in Traefik's configuration files to labels, so that the code for labels can read them. A
+ * middleware without a provider gets `@file`, because Traefik looks for it in those same files.
+ */
 export function toRouterLabels(settings: ProxySettings): ProxySettings {
   const withProvider = (middleware: string): string => (middleware.includes('@') ? middleware : `${middleware}@file`);
   return new Map(

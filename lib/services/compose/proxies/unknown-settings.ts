@@ -48,8 +48,9 @@ export function findTraefikLimits(service: Tree, files: ProxyFiles, settings: Pr
 type EffectsOnRoutes = Pick<ProxyRoute, 'limits' | 'extras'>;
 
 export function judgeNginxProxySettings(service: Tree, files: ProxyFiles): EffectsOnRoutes {
-  // nginx-proxy and its helper share what they generate through named volumes, which begin empty, or through writable
-  // folders in the project, which a fresh clone lacks.
+  // Two kinds of unread mounts don't count as unknown settings, because nginx-proxy and its helper only use them to
+  // share the files that they generate. These are named volumes, which begin empty, and writable folders in the
+  // project, which a fresh clone lacks.
   const volumes = itemsOf(fieldAt(service, 'volumes')).map(parseMountEntry);
   const generated = volumes.filter(({ type }) => type === 'volume').map(({ target }) => target);
   const missing = volumes

@@ -13,13 +13,19 @@ import { isInternalService, isProxyService } from './kinds.ts';
 import { deriveServiceFacts, type ServiceFacts } from './service-facts.ts';
 import { DEBUG_PORTS, findUpstreams, findWebPorts, maySpeakHttp, onlyRedirects } from './web-port.ts';
 
-/** The ports at which the load balancer answers in the place of a proxy. */
+/** The load balancer answers at these ports, so visitors don't miss them when a proxy no longer opens them. */
 const BALANCER_PORTS = [80, 443];
-/** Devices reach an MQTT broker over the internet, unlike other queues. */
+/**
+ * The ports of MQTT count as meant for the internet, unlike those of other queues, because devices connect to an MQTT
+ * broker from outside.
+ */
 const MQTT_PORTS = [1883, 8883];
 const FASTCGI_PORT = 9000;
 
-/** Notes the ports that were public on the user's old server, and are closed in the cluster. It changes nothing. */
+/**
+ * Adds a note for each service with ports that Compose opens to the internet, but that stay closed in the cluster. This
+ * translation doesn't change the Compose files.
+ */
 export const closedPorts: Translation = {
   translate(tree, { results }) {
     const closed = findClosedPorts(deriveServiceFacts(tree, results.proxyFiles));
@@ -30,8 +36,8 @@ export const closedPorts: Translation = {
 };
 
 /**
- * Finds the ports that visitors or other programs on the internet would miss. While no service has a URL, there are
- * none, because the stack is private as a whole, or its author has yet to choose the public service.
+ * Finds the closed ports that visitors or other programs on the internet would miss. Returns no ports while no service
+ * has a URL, because then the whole stack is private, or its author has yet to choose the public service.
  */
 export function findClosedPorts(services: readonly ServiceFacts[]): readonly ClosedPorts[] {
   if (services.every(({ host }) => host === undefined)) return [];
@@ -49,7 +55,10 @@ export function findClosedPorts(services: readonly ServiceFacts[]): readonly Clo
 
 type Upstream = ReturnType<typeof findUpstreams>[number];
 
-/** Lists the ports that a proxy leads to. If its settings were not read, `depends_on` is the only evidence. */
+/**
+ * Lists the services and ports to which a proxy forwards requests. If the proxy's configuration files were not read, it
+ * is assumed to forward to the web ports of the services in its `depends_on`.
+ */
 function listPortsBehind(proxy: ServiceFacts, services: readonly ServiceFacts[]): readonly Upstream[] {
   if (proxy.settings !== '' || !isProxyService(proxy)) return findUpstreams(proxy, services);
   const needed = services.filter(({ name }) => proxy.needs.includes(name));
@@ -57,16 +66,21 @@ function listPortsBehind(proxy: ServiceFacts, services: readonly ServiceFacts[])
 }
 
 function isMeantForInternet({ target, mode }: PublishedPort, service: ServiceFacts): boolean {
-  // `mode: host` is written for a Swarm, so its author doesn't expect the port to behave as on a single server.
+  // A port with `mode: host` needs no note. That setting exists only for a Swarm, so its author doesn't expect the port
+  // to behave as on a single server.
   if (mode === 'host') return false;
   if (MQTT_PORTS.includes(target)) return true;
   const isFastCgi = target === FASTCGI_PORT && /php|fpm/.test(`${service.name} ${service.files?.image}`);
   if (isFastCgi || DATABASE_PORTS.includes(target) || DEBUG_PORTS.includes(target)) return false;
-  // The other ports of a proxy that reads labels are mostly its dashboard.
+  // Without a URL, an internal service gets no note. Neither does a proxy that finds its routes in labels, such as
+  // Traefik, because its ports other than 80 and 443 are mostly for its dashboard.
   return service.host !== undefined || (service.proxy?.finds === undefined && !isInternalService(service));
 }
 
-/** Whether a URL leads to this port, directly or through a proxy, or another message is about the proxy's port. */
+/**
+ * Whether a closed port needs no note, because a URL leads to the port, directly or through a proxy. Ports 80 and 443
+ * of a proxy need no note either if `proxies/proxies.ts` already warns about that proxy.
+ */
 function isServedOtherwise(port: PublishedPort, service: ServiceFacts, upstreams: readonly Upstream[]): boolean {
   const { target, published = 0, protocol } = port;
   const hasUrl = service.host !== undefined;
@@ -107,7 +121,10 @@ export function withoutOpenedPorts(closed: readonly ClosedPorts[], cluster: Clus
   });
 }
 
-/** Corrects the notes about closed ports, because only swarm.yaml tells which ports the cluster opens. */
+/**
+ * Removes the ports that the cluster does open from the notes about closed ports. This is a separate step, because the
+ * notes are made from the Compose files alone, and only swarm.yaml tells which ports the cluster opens.
+ */
 export function correctClosedPortNotes(
   notes: readonly string[],
   closed: readonly ClosedPorts[],

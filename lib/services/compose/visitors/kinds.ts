@@ -46,7 +46,10 @@ const PRIVATE_PROGRAMS: Readonly<Record<string, RegExp>> = {
   ),
 };
 
-/** The last part of the name of a service's image. It is empty for a build, whose image only has the project's name. */
+/**
+ * Returns the last part of the name of a service's image, such as `grafana`. It is empty for a service with a `build`,
+ * because that image is named after the project, and not after a known program.
+ */
 function parseProgramName({ image, isBuilt }: ServiceFacts): string {
   return isBuilt ? '' : (image.replace(/@.*/, '').split('/').at(-1)?.replace(/:.*/, '') ?? '');
 }
@@ -91,14 +94,17 @@ export const APPLICATION_NAMES = createWordPattern(
   'app application api server back-end web-(app|server|site)? front-(end)?',
 );
 /**
- * The names of services that a project has beside its main service. If such a service is alone, it may still be the
- * main one.
+ * Words in the names of services that a project usually has beside its main service, such as `admin` or `docs`. If a
+ * project has no other candidate, such a service may still be the main service.
  */
 const SIDE_SERVICE_NAMES = createWordPattern(`
   admin dashboard console manager panel monitor docs? swagger storybook debug dev test mock worker agent internal
   auth keycloak sso vite webpack assets? ws websockets? streaming mail smtp`);
 
-/** The names of side services that only a project's own people use. A mail server or a login service is not one. */
+/**
+ * Words in the names of side services that only the project's own team uses. Unlike `SIDE_SERVICE_NAMES`, this list has
+ * no mail servers and login services, because the public needs to reach those.
+ */
 const TEAM_SERVICE_NAMES = createWordPattern(
   'admin dashboard console manager panel monitor swagger storybook debug dev test mock internal vite webpack',
 );

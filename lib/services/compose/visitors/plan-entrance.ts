@@ -22,13 +22,16 @@ export type EntrancePlan =
   | {
       /** The services behind the proxy get URLs of their own. */
       readonly kind: 'bypass';
-      /** It is `undefined` if the services have labels for a proxy that is not in the Compose files. */
+      /**
+       * The proxy that visitors no longer pass. It is `undefined` if the services have labels for a proxy that is not
+       * in the Compose files.
+       */
       readonly proxy: ServiceFacts | undefined;
       /** One address for each service behind the proxy, also for those that `findObstacleToAddress` objects to. */
       readonly addresses: readonly ProposedAddress[];
     }
   | {
-      /** The proxy gets the URL, because it does more than route, or may do so. */
+      /** The proxy stays and gets the URL, because it does more than route requests, or may do so. */
       readonly kind: 'keep';
       readonly address: ProposedAddress;
       /**
@@ -52,7 +55,8 @@ export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | 
     );
     const reason =
       describeFirstObstacle(addresses) ?? (otherHost === undefined ? undefined : `it also serves ${otherHost}`);
-    // Only a proxy that reads the Swarm's services can stay. Any other would miss the containers on other machines.
+    // A proxy that reads labels can stay only if it reads them from the Swarm's services. If it asks its own machine
+    // for containers instead, it would miss the containers on other machines.
     const isKept = reason !== undefined && reader.proxy?.finds?.where === 'swarm';
     return isKept ? keepProxy(reader, services, reason) : { kind: 'bypass', proxy: reader, addresses };
   }
@@ -68,7 +72,8 @@ export function proposeLabelledAddresses(services: readonly ServiceFacts[]): rea
   const middlewares = services.flatMap(({ proxy }) => [...(proxy?.middlewares ?? [])]);
   const everywhere = new Map([...labelsOfAll(services.map(({ tree }) => tree)), ...middlewares]);
   const closers = services.flatMap((service) => {
-    // The password in front of a tool such as Adminer protects only that tool.
+    // Collects the routes that may restrict a part of another service's site. The routers of a tool such as Adminer
+    // don't count, because the password in front of such a tool protects only that tool.
     const routers = isOperatorTool(service) ? [] : listClosingRouters(new Map(labelsOfAll([service.tree])), everywhere);
     const all = [...routers, ...(service.proxy?.closingRouters ?? []), ...listClosingCaddySites(service.tree)];
     return all.map((hosts) => ({ service, hosts: hosts.map((host) => host.toLowerCase()) }));
@@ -87,7 +92,10 @@ export function proposeLabelledAddresses(services: readonly ServiceFacts[]): rea
 /** The names that people give Traefik's entry points for the internet, such as `web`, `websecure` and `https`. */
 const PUBLIC_ENTRY_POINT = /^((web|https?|(in|un)?secured?|ssl|tls|public|external|80|443)[-_]?)+$/;
 
-/** A proxy outside the Compose files has unknown settings, so only names show that a route is not for everybody. */
+/**
+ * Lists the signs that a route is not meant for everybody, if its proxy is not in the Compose files. The settings of
+ * that proxy are unknown, so the names of the route's entry points and hosts are the only evidence.
+ */
 function listSignsOfInternalRoute(address: ProposedAddress): readonly string[] {
   if (isOpenAnyway(address)) return [];
   const entryPoint = address.service.routes
@@ -98,7 +106,10 @@ function listSignsOfInternalRoute(address: ProposedAddress): readonly string[] {
   return host === undefined ? [] : [`the limit to the internal host ${host}`];
 }
 
-/** Finds the proxy that gets certificates, has a helper such as certbot for that, or answers only over HTTPS. */
+/**
+ * Finds the proxy that handles HTTPS for the project: it gets TLS certificates by itself, or a helper such as certbot
+ * gets them for it, or it answers only over HTTPS.
+ */
 function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undefined {
   const isHelper = ({ proxy }: ServiceFacts): boolean => proxy?.certificates?.isHelper === true;
   const issuer = services.find((service) => service.proxy?.certificates !== undefined && !isHelper(service));
@@ -139,11 +150,16 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
 
 const NGINX_PLACES = ['nginx.conf', 'conf.d', 'templates'].map((name) => `/etc/nginx/${name}`);
 
-/** Reads the settings of Caddy or nginx. Returns `undefined` if the proxy may have other settings than those. */
+/**
+ * Reads what the configuration files of Caddy or nginx do. Returns `undefined` if the proxy may have settings that were
+ * not read. The proxy must then stay, because those settings may ask for a password.
+ */
 function readOwnSettings({ proxy, files, tree, isBuilt }: ServiceFacts): readonly DirectiveEffect[] | undefined {
-  // A proxy on its machine's own ports needs no load balancer, as in examples/one-machine.
+  // A proxy that publishes ports with `mode: host` gets its requests without a load balancer, as in
+  // examples/one-machine. So its settings are not read, and the proxy stays.
   const isDirect = itemsOf(fieldAt(tree, 'ports')).some((entry) => textOf(fieldAt(entry, 'mode')) === 'host');
-  // A Dockerfile or an entry point of the user's own can change the settings.
+  // The user's own Dockerfile or `entrypoint` can change the proxy's settings, so the files may not tell what the proxy
+  // does.
   if (files === undefined || isDirect || isBuilt || tree.fields.has('entrypoint')) return undefined;
   const texts = [...files.texts.values()];
   const command = textsOf(fieldAt(tree, 'command')).join(' ');
@@ -187,7 +203,8 @@ export function proposeProxyAddress(service: ServiceFacts, services: readonly Se
     ...{ service, port, path: '', privateKind: undefined, rewrites: [], extras: [], missed: [], isShared: false },
     hosts: servesOtherStacks ? ['*.example.com'] : hosts,
     protocol: port === 443 ? 'https' : 'http',
-    // The proxy's IP lists would see only the load balancer's private addresses.
+    // The proxy's IP lists count as lost restrictions, because behind the load balancer they would see only the load
+    // balancer's private IP addresses, and not those of the visitors.
     restrictions: ipLists,
   };
 }

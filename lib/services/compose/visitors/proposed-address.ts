@@ -4,7 +4,10 @@ import { findPrivateKind } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { describeToolBehind, findWebPorts } from './web-port.ts';
 
-/** The URL that takes over a service's routes from a proxy, and what would differ. */
+/**
+ * A URL at the load balancer that could replace a proxy's routes to one service, and what would work differently with
+ * that URL.
+ */
 export interface ProposedAddress {
   readonly service: ServiceFacts;
   /** The hosts as the files spell them, which may be local ones. The list is empty if the files name no host. */
@@ -16,13 +19,13 @@ export interface ProposedAddress {
   readonly protocol: string;
   /** The kind of program, if the service is not for visitors, e.g. `a mail catcher`. */
   readonly privateKind: string | undefined;
-  /** What keeps visitors out under the proxy, or may do so, and would be gone. */
+  /** Descriptions of the proxy's settings that restrict access, or may do so, and that this URL would lack. */
   readonly restrictions: readonly string[];
-  /** What changes the path under the proxy, and would be gone. */
+  /** Descriptions of the proxy's settings that change the path of a request, and that this URL would lack. */
   readonly rewrites: readonly string[];
-  /** What else the proxy adds, such as headers. */
+  /** Descriptions of other things that the proxy adds and this URL would lack, such as headers. */
   readonly extras: readonly string[];
-  /** The routes that the labels leave out, because they allow only one port and one path. */
+  /** The proxy's routes that this URL doesn't cover, because Everswarm's labels allow only one port and one path. */
   readonly missed: readonly string[];
   /** Whether another service has the same host and path, which the load balancer gives to only one service. */
   readonly isShared: boolean;
@@ -48,7 +51,8 @@ export function proposeAddresses(
 ): readonly ProposedAddress[] {
   const split = routed.map(({ service, routes }) => ({ service, routes: routes.flatMap(splitPaths) }));
   const siteHosts = split.flatMap(({ routes }) => routes.flatMap(({ hosts, path }) => (path === '' ? hosts : [])));
-  // A proxy applies a path without a host to all its sites, but the load balancer would prefer each site's exact host.
+  // A route with a path but no host gets the hosts of all sites, because a proxy applies such a route to all its sites.
+  // Without those hosts, the load balancer would prefer each site's own rule, and never use the route.
   const withHosts = (route: SinglePathRoute): SinglePathRoute =>
     route.hosts.length === 0 && route.path !== '' ? { ...route, hosts: siteHosts } : route;
   const all = split.map(({ service, routes }) => ({ service, routes: routes.map(withHosts) }));
@@ -70,7 +74,10 @@ function splitPaths({ paths, ...route }: ServedRoute): readonly SinglePathRoute[
 const isBelow = (path: string, parent: string): boolean => `${path}/`.startsWith(`${parent}/`);
 const withoutDuplicates = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
 
-/** Takes the widest of a service's routes, because Everswarm's labels allow only one port and one path. */
+/**
+ * Proposes the URL for one service. Everswarm's labels allow only one port and one path, so the URL follows the
+ * service's route for all paths, or else its first route.
+ */
 function proposeAddress(
   service: ServiceFacts,
   routes: readonly SinglePathRoute[],
@@ -117,7 +124,10 @@ export function isOpenAnyway({ service, port }: ProposedAddress): boolean {
   return listPublicPorts(service.tree).some(({ target }) => target === port);
 }
 
-/** `.localhost` and `.test` are missing here, because they only stand in for a public host during development. */
+/**
+ * Matches the host names and IP addresses of private networks. `.localhost` and `.test` don't match, because they only
+ * stand in for a public host during development.
+ */
 const INTERNAL_HOST = /\.(local|localdomain|lan|internal|intranet|corp|home|home\.arpa)$|^(10|192\.168)(\.\d+)+$/;
 
 /** Returns a URL's first host if all its hosts belong to a private network. */

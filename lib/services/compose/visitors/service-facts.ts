@@ -9,7 +9,10 @@ import type { ProxyRoute } from '../proxies/route.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 
-/** The facts that show whether a service is meant for visitors. The service need not be fit for a deployment. */
+/**
+ * The facts that show whether a service is meant for visitors. They can also be derived for a service that `deploy`
+ * would refuse.
+ */
 export interface ServiceFacts {
   readonly name: string;
   /**

@@ -58,7 +58,8 @@ export function findWebPorts(service: ServiceFacts): readonly number[] {
     ({ outside = 0 }) => isUsualWebPort(outside),
   ];
   for (const prefers of preferences) if (candidates.some(prefers)) candidates = candidates.filter(prefers);
-  // These images expose only port 80, so their proxy labels name no port.
+  // The images of nginx, httpd and WordPress expose only port 80. A proxy then takes that port by itself, so the
+  // service's labels for the proxy often name no port.
   if (candidates.length === 0 && routes.length > 0 && /(^|\/)(nginx|httpd|wordpress)([:@]|$)/.test(service.image))
     return [80];
   return [...new Set(candidates.map(({ target }) => target))];
@@ -71,8 +72,8 @@ const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\
 const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
 
 /**
- * Whether a service may answer plain HTTP only with a redirect to HTTPS, which never ends behind the load balancer.
- * Caddy redirects by default.
+ * Whether a service may answer plain HTTP only with a redirect to HTTPS, as Caddy does by default. The load balancer
+ * forwards requests as plain HTTP, so visitors would be redirected forever.
  */
 export function onlyRedirects(service: ServiceFacts): boolean {
   const { ports, settings, proxy, tree } = service;
