@@ -47,3 +47,14 @@ groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.
   assert.doesNotMatch(stderr, /at .*\.ts:\d+/);
   assert.ok(!existsSync(join(out, 'manifest.json')));
 });
+
+test('the app refuses a malformed record in cdk.json, instead of skipping the check of the account', async () => {
+  const locations = { 'swarm.yaml': { region: 'eu-west-1', accounts: [111111111111] } };
+  const { code, stderr, out } = await synth('malformed', { 'everswarm:locations': locations });
+  assert.equal(code, 1);
+  assert.match(
+    stderr,
+    /^error: cdk\.json: everswarm:locations > swarm\.yaml > accounts is 1{12}\. Use 12 digits in quotes/,
+  );
+  assert.ok(!existsSync(join(out, 'manifest.json')));
+});

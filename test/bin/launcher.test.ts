@@ -41,8 +41,11 @@ function createTeam(t: TestContext, { hasPackages = false } = {}) {
     },
     lock: () => succeed(join(clone.path, home), 'npm install --package-lock-only --no-audit'),
     /** Runs a command on a computer without npm. */
-    deploy: () =>
-      run(process.execPath, ['.everswarm/run.mjs', 'deploy', '--yes'], { cwd: clone.path, env: { PATH: '' } }),
+    deploy: (...nodeOptions: readonly string[]) =>
+      run(process.execPath, [...nodeOptions, '.everswarm/run.mjs', 'deploy', '--yes'], {
+        cwd: clone.path,
+        env: { PATH: '' },
+      }),
     /** The CDK gives the command in cdk.json to a shell. This is the first command of every rescue. */
     synthesise: () => succeed(clone.path, JSON.parse(project.read('cdk.json') ?? '').app),
     listUnpacked() {
@@ -64,6 +67,24 @@ for (const hasPackages of [true, false]) {
     }
   });
 }
+
+test('a command waits until a virus scanner lets it rename the unpacked folder', async (t) => {
+  const { clone, update, deploy } = createTeam(t);
+  await update(1);
+  // Linux renames a folder whose files are open, so this script gives the first two attempts the error of Windows.
+  clone.write(
+    'scanner.cjs',
+    `const fs = require('node:fs'), { renameSync } = fs;
+    let refusals = 0;
+    fs.renameSync = (from, to) => {
+      if (refusals === 2) return renameSync(from, to);
+      console.log('refusal', ++refusals);
+      throw Object.assign(new Error('EPERM: operation not permitted, rename'), { code: 'EPERM' });
+    };`,
+  );
+  const ended = await deploy('--require', './scanner.cjs');
+  assert.deepEqual(ended, { code: 0, stdout: 'refusal 1\nrefusal 2\n1 deploy --yes\n', stderr: '' });
+});
 
 test('the CDK works in a fresh clone, and gets an update although the lock file is old', async (t) => {
   const { update, lock, synthesise } = createTeam(t, { hasPackages: true });

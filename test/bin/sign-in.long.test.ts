@@ -72,7 +72,6 @@ describe('`everswarm` signs in as `cdk` does', () => {
 describe('a failed sign-in gives the reason and the next step', () => {
   const proxy = (HTTPS_PROXY: string) => ({ ...behindProxy, ...PROFILE, HTTPS_PROXY });
   const FAULTS: Readonly<Record<string, readonly [variables: object, expected: RegExp, typed?: string]>> = {
-    'an expired SSO session': [{ AWS_PROFILE: 'old-sso' }, /"old-sso".*expired.*\n.*`aws sso login --profile old-sso`/],
     'a role whose source has expired': [
       { AWS_PROFILE: 'old-role' },
       /"old-role".*expired.*\n.*login --profile old-sso`/,
@@ -80,7 +79,6 @@ describe('a failed sign-in gives the reason and the next step', () => {
     ],
     'an expired `aws login`': [{ AWS_PROFILE: 'old-login' }, /has expired.*\n.*`aws login --profile old-login`/],
     'MFA without a terminal': [{ AWS_PROFILE: 'mfa' }, /^error: the profile "mfa" needs an MFA code/],
-    'a wrong MFA code': [{ AWS_PROFILE: 'mfa' }, /invalid MFA code\n.*a new MFA code/, '654321'],
     'a mistyped profile': [{ AWS_PROFILE: 'proces' }, /"proces".* is unknown\n {2}Did you mean process\?/],
     'a wrong secret key': [{ AWS_PROFILE: 'wrong' }, /does not match.*\n.*`aws configure --profile wrong`/],
     'an unknown certificate': [

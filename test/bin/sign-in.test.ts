@@ -28,6 +28,20 @@ describe('the sign-in of a command', () => {
     );
   });
 
+  it('advises a new login if the SSO session has expired', async () => {
+    const { code, said } = await stage.everswarm('status', { AWS_PROFILE: 'old-sso' });
+    assert.match(said, /"old-sso".*expired.*\n.*`aws sso login --profile old-sso`/);
+    assert.doesNotMatch(said, /unexpected|node:/);
+    assert.equal(code, 4);
+  });
+
+  it('advises a new MFA code if AWS refuses the code', async () => {
+    const { code, said } = await stage.everswarm('status', { AWS_PROFILE: 'mfa' }, '654321');
+    assert.match(said, /invalid MFA code\n.*a new MFA code/);
+    assert.doesNotMatch(said, /unexpected|node:/);
+    assert.equal(code, 4);
+  });
+
   it("opens Session Manager's socket through the proxy", async () => {
     new WebSocketServer({ server: stage.secure }).on('connection', (socket, request) =>
       socket.close(1000, `proxied: ${stage.tunnels.has(request.socket.remotePort)}`),

@@ -55,11 +55,12 @@ describe('the advice for a full disk', () => {
   });
 });
 
-it('doctor names each running image that its registry no longer has', async () => {
+/** Returns doctor's findings about images, if a manager reports this about the image of `web`, and `db` is fine. */
+async function checkImages(web: { isImageMissing: boolean; isImageRefused?: boolean }) {
   const { operator } = await createOperateWorld(wholeCluster());
   const placement = { constraints: [], reserved: { cpus: 0, memoryMiB: 0 }, maxPerNode: 0, hostPorts: [], runsOn: [] };
   const entries = ['web', 'db'].map((name) => {
-    const image = { image: `${name}:1`, isImageMissing: name === 'web' };
+    const image = { image: `${name}:1`, isImageMissing: false, ...(name === 'web' && web) };
     return JSON.stringify({ service: { name, mode: 'replicated', hosts: [], ...image, ...placement } });
   });
   const list = gzipSync(['total 2', ...entries].join('\n')).toString('base64');
@@ -71,9 +72,19 @@ it('doctor names each running image that its registry no longer has', async () =
     );
   };
   const facts = await gatherFacts({ ...operator, run }, { alarms: async () => [], declared: undefined, checkData });
-  const findings = runChecks(facts).find(({ check }) => check === 'images')?.findings;
+  return runChecks(facts).find(({ check }) => check === 'images')?.findings;
+}
+
+it('doctor names each running image that its registry no longer has', async () => {
+  const findings = await checkImages({ isImageMissing: true });
   assert.deepEqual(
     findings?.map(({ what }) => what),
     ["the registry no longer has web:1, so web can't start on a new machine after a repair"],
   );
+});
+
+it("doctor advises a new access token, and not a push, if a registry refuses the cluster's credentials", async () => {
+  const [finding] = (await checkImages({ isImageMissing: true, isImageRefused: true })) ?? [];
+  assert.match(finding?.what ?? '', /^the registry of web:1 refuses the cluster's credentials/);
+  assert.match(finding?.remedy ?? '', /^Store a new access token/);
 });
