@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { CAMPAIGN_FILE, CAMPAIGN_SEEDS, firstSeedOf } from '../sim/campaign-seeds.ts';
 import { chooseSlice, SLICES, sliceOf } from '../slices.ts';
-import { CI, means, runsIn } from '../tiers.ts';
+import { CI, isLong, means, runsIn } from '../tiers.ts';
 
 const tiersOf = (file: string) => (['quick', 'ci', 'all'] as const).filter((tier) => runsIn(tier, file));
 
@@ -13,6 +13,15 @@ describe('the tiers', () => {
     assert.deepEqual(tiersOf('test/lib/new.test.ts'), ['quick', 'ci', 'all']);
     assert.deepEqual(tiersOf('test/e2e/heal.long.test.ts'), ['ci', 'all']);
     for (const folder of ['e2e', 'sim', 'lab']) assert.deepEqual(tiersOf(`test/${folder}/new.long.test.ts`), ['all']);
+  });
+
+  it('keep the stories that guard the rules of `deploy` in the first', () => {
+    for (const name of ['edits/four-questions', 'access/access']) {
+      assert.ok(existsSync(join(import.meta.dirname, `../sim/deploys/${name}.test.ts`)), name);
+    }
+    const files = globSync('test/sim/deploys/{access,edits}/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
+    const moved = files.filter((file) => !isLong(file) && !runsIn('quick', file));
+    assert.deepEqual(moved, [], 'docs/dev/recipes.md says why `npm test` must run these files.');
   });
 
   it('lose no file of CI when it is renamed', () => {
