@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -68,6 +69,21 @@ describe('a command in a subfolder', () => {
     assert.equal((await runIn('api/src', { ...PROJECT, 'api/.git': 'gitdir: elsewhere' })).place, '');
     assert.equal((await runIn('api', WITHOUT_GIT)).place, '');
     assert.equal((await runIn('.', WITHOUT_GIT)).place, OWN);
+  });
+
+  it('runs in a folder that the user may not list', async (t) => {
+    // Root may list every folder, so the refusal is faked.
+    const { readdirSync } = fs;
+    const listing = t.mock.method(fs, 'readdirSync', (...words: Parameters<typeof readdirSync>) => {
+      if (words[0] === '.') throw Object.assign(new Error('permission denied'), { code: 'EACCES' });
+      return readdirSync(...words);
+    });
+    syncBuiltinESMExports();
+    t.after(() => {
+      listing.mock.restore();
+      syncBuiltinESMExports();
+    });
+    assert.deepEqual(await runIn('api', PROJECT), { place: OWN, said: '' });
   });
 
   it('inherits nothing in or below a folder with its own spec', async () => {
