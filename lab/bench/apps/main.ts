@@ -11,13 +11,14 @@ import { Judge } from './judge.ts';
 import { COLUMNS } from './trial.ts';
 
 const NAME = `judge-apps-${process.pid}`;
+// The default instance type has 2 GiB, and runs out of memory when all projects run at once.
 const SPEC = `
 cluster: apps
 network: { cidr: 10.84.0.0/16 }
 ingress: {}
 groups:
-  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.84.0.10] } }
-  workers: { flavor: swarm-worker, allocation: { logicalIds: [10.84.0.20] } }
+  managers: { flavor: swarm-manager, instanceType: t4g.large, allocation: { logicalIds: [10.84.0.10] } }
+  workers: { flavor: swarm-worker, instanceType: t4g.large, allocation: { logicalIds: [10.84.0.20] } }
 `;
 const ROW_LINES = table(
   ['ROW', 'PROJECT'],
