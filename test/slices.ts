@@ -6,7 +6,7 @@ const PATTERNS = {
   guests: [/^test\/guest\//],
   machines: [
     /^test\/(lab\/machines|lib\/aws|templates)\//,
-    /^test\/e2e\/(installed-software|connections|mesh|monitor|network|simulated-reports|usage)\./,
+    /^test\/e2e\/(installed-software|connections|mesh|monitor|network|simulated-reports|unregistered-tasks|usage)\./,
   ],
   repairs: [/^test\/e2e\/(bad-day|by-hand|false-alarms|full|half-dead|heal|refused-launch|slow-manager|throttled)\./],
   rollouts: [/^test\/e2e\/(ami-.*|docker-releases|ebs-key|ensembles|impact|refresh.*|workers)\./],

@@ -1,7 +1,7 @@
 import { AGENT_FAILED, type CommandOutcome } from '../../aws/ssm/command-outcome.ts';
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { NetworkSeen } from '../../cluster/seen/observation.ts';
-import { parseLookups, parseNetworkReport } from './reports/network-report.ts';
+import { parseLookups, parseNetworkReport, parseRestartable } from './reports/network-report.ts';
 
 interface NetworkOptions {
   readonly runner: CommandRunner;
@@ -24,9 +24,11 @@ export async function observeNetwork({
   const ask = (ids: readonly string[], parameters: Readonly<Record<string, string>>) =>
     runner.run({ document: 'network', instanceIds: ids, parameters, signal });
   const listed = (await ask([via], { step: 'list' })).get(via);
-  const lookups = listed?.kind === 'finished' ? parseLookups(listed.stdout, via) : undefined;
+  if (listed?.kind !== 'finished') return new Map();
+  const lookups = parseLookups(listed.stdout, via);
+  const restartable = parseRestartable(listed.stdout, via);
   if (lookups === undefined || signal?.aborted === true) return new Map();
-  const outcomes = await ask(instanceIds, { step: 'check', lookups });
+  const outcomes = await ask(instanceIds, { step: 'check', lookups, ...(restartable && { restartable }) });
   return new Map(
     [...outcomes].flatMap(([id, outcome]) => {
       const seen = readAnswer(outcome, id);

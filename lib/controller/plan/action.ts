@@ -140,7 +140,7 @@ export type Action = {
     }
   /**
    * Has machines restore lost forwarding entries of Docker's overlay networks, so that their tasks reach other
-   * machines.
+   * machines, and restart the tasks that Docker has not registered in those networks.
    */
   | { readonly kind: 'repairNetwork'; readonly instanceIds: readonly string[] }
   /** Has a manager set the declared labels and the zone on nodes. */

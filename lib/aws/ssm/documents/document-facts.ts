@@ -252,13 +252,18 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     parameters: {
       step: { description: 'Print what to look up, or look it up', allowedPattern: '^(list|check)$' },
       lookups: { description: 'The names to look up, as step list prints them', allowedPattern: LOOKUPS, default: '' },
+      restartable: {
+        description: 'The tasks that may restart, as step list prints them',
+        allowedPattern: LOOKUPS,
+        default: '',
+      },
     },
     executionSeconds: 20,
     deliverySeconds: 5,
     waitSeconds: 10,
   },
   'network-repair': {
-    description: 'Writes lost forwarding entries of overlay networks again',
+    description: 'Writes lost forwarding entries of overlay networks again, and restarts unregistered tasks',
     parameters: EFFECT_PARAMETERS,
     executionSeconds: 60,
     deliverySeconds: 5,

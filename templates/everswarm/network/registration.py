@@ -1,0 +1,139 @@
+"""Finds and restarts the tasks that Docker has left out of its DNS and its load balancing.
+
+Docker registers a task when the task passes its first health check. If the Swarm gets a new leader before that, Docker
+stops waiting and calls the task running, but never registers it (moby/moby#35508). Decision 111 explains which of those
+tasks may restart.
+"""
+
+import contextlib
+import re
+import socket
+import time
+
+from everswarm.engine import Refused, ask_engine, message_of, read_engine, with_query
+from everswarm.network.names import pack, resolve, unpack
+from everswarm.reports.listeners import read_listeners
+from everswarm.resources.containers import load_json, save_json
+from everswarm.resources.isolation import isolate
+from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
+from everswarm.swarm import Json, seconds
+
+# An older task may have done much work without a name, which a restart could lose.
+MAX_AGE_SECONDS = 3600
+# The list shares the 24,000 characters of a command's output with the names to look up.
+MAX_TASKS = 200
+# The controller waits ten seconds for the whole check of the network. The next check continues with the other tasks.
+SEARCH_SECONDS = 3
+REQUEST_SECONDS = 2
+DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
+# 127.0.0.0/8, also as an IPv6 address, and ::1, as the kernel writes them.
+LOOPBACK = re.compile("(0{16}FFFF0000)?.{6}7F:|0{24}01000000:")
+
+
+def is_recent(timestamp: str) -> bool:
+    return time.time() - seconds(timestamp) < MAX_AGE_SECONDS
+
+
+def is_settled(service: Json) -> bool:
+    """During an update, Swarm would take a stopped task for a failure of the new version."""
+    return (service.get("UpdateStatus") or {}).get("State") in (None, "completed", "rollback_completed")
+
+
+def is_restartable(task: Json) -> bool:
+    is_running = task["Status"]["State"] == "running" and is_recent(task["Status"]["Timestamp"])
+    return is_running and always_restarts(task) and not may_stay_stopped(task["Spec"])
+
+
+def grace_seconds_of(task: Json) -> int:
+    return int(task["Spec"]["ContainerSpec"].get("StopGracePeriod", DEFAULT_GRACE_NANOSECONDS) // 10**9)
+
+
+@isolate("list the tasks that may restart")
+def print_restartable() -> None:
+    """Runs on a manager, because other machines know neither a task's restart policy nor its grace period."""
+    services = read_engine("/services", REQUEST_SECONDS)
+    service_ids = {one["ID"] for one in services if is_settled(one) and not is_meant_to_end(one)}
+    wanted = read_engine("/tasks", REQUEST_SECONDS, filters={"desired-state": ["running"]})
+    tasks = [one for one in wanted if one.get("ServiceID") in service_ids and is_restartable(one)]
+    newest = sorted(tasks, key=lambda task: str(task["CreatedAt"]))[-MAX_TASKS:]
+    if newest:
+        print("restartable", pack({task["ID"]: grace_seconds_of(task) for task in newest}))
+
+
+def is_in_dns(container: Json, endpoints: list[Json]) -> bool:
+    """Compares the addresses, because Docker passes an unknown name on to a server that may answer for any name."""
+    with contextlib.suppress(OSError):
+        addresses = resolve(container["Id"], container["Name"].lstrip("/"))
+        return any(endpoint["IPAddress"] in addresses for endpoint in endpoints)
+    return False
+
+
+def is_missing_from_network(endpoint: Json) -> bool:
+    """DNS is no proof, because it may be slow, and has no names of stopping tasks or on the ingress network."""
+    network = read_engine(f"/networks/{endpoint['NetworkID']}", REQUEST_SECONDS, verbose="true")
+    services = (network.get("Services") or {}).values()
+    registered = {task["EndpointID"] for service in services for task in service["Tasks"]}
+    # Only an overlay network that this machine has joined has peers, and so a list that means something.
+    return bool(network.get("Peers")) and endpoint["EndpointID"] not in registered
+
+
+def needs_registration(container: Json) -> bool:
+    """Whether the task is a server that nobody reaches in another way. A database opens no port while it imports."""
+    listeners = [one for one in read_listeners(container["State"]["Pid"]) if not LOOPBACK.match(one)]
+    ports = {f"{int(one.split(':')[1], 16)}/tcp" for one in listeners}
+    return bool(ports) and ports.isdisjoint(container["HostConfig"].get("PortBindings") or {})
+
+
+def judge_container(container_id: str) -> str:
+    """Returns `unregistered`, `done` if the container will never need a restart, or `unknown` if it still may."""
+    container = read_engine(f"/containers/{container_id}/json", REQUEST_SECONDS)
+    endpoints = [one for one in container["NetworkSettings"]["Networks"].values() if one["IPAddress"]]
+    if not endpoints or not is_recent(container["State"]["StartedAt"]):
+        return "done"
+    if not needs_registration(container):
+        return "unknown"
+    # DNS comes first, because some engines read a network's list without a lock, and so should rarely be asked.
+    is_missing = not is_in_dns(container, endpoints) and any(map(is_missing_from_network, endpoints))
+    return "unregistered" if is_missing else "done"
+
+
+@isolate("look for unregistered tasks")
+def print_unregistered(restartable: str, file: str) -> None:
+    """Counts this machine's unregistered tasks, and notes them in the file for `stop_unregistered`.
+
+    One look is enough, because Docker registers a task before a manager lists that task as running.
+    """
+    deadline = time.monotonic() + SEARCH_SECONDS
+    grace_by_task = unpack(restartable)
+    healthy = read_engine("/containers/json", REQUEST_SECONDS, filters={"health": ["healthy"]}) if grace_by_task else []
+    earlier, notes = load_json(file, {}), {}
+    for container in healthy:
+        task_id = container["Labels"].get("com.docker.swarm.task.id")
+        if task_id not in grace_by_task:
+            continue
+        note = earlier.get(container["Id"], {"verdict": "unknown", "grace": grace_by_task[task_id]})
+        if note["verdict"] == "unknown" and time.monotonic() < deadline:
+            with isolate("check that a task is registered"):
+                note["verdict"] = judge_container(container["Id"])
+        notes[container["Id"]] = note
+    save_json(file, notes)
+    count = sum(note["verdict"] == "unregistered" for note in notes.values())
+    if count > 0:
+        print("unregistered", count)
+
+
+def stop_unregistered(file: str) -> None:
+    """Stops the containers that the last check has found, so that Swarm replaces their tasks."""
+    notes = load_json(file, {})
+    for container_id, note in notes.items():
+        if note["verdict"] != "unregistered":
+            continue
+        path = with_query(f"/containers/{container_id}/stop", t=note["grace"])
+        # The grace period can outlast this command, and the engine finishes the stop without its client.
+        with contextlib.suppress(socket.timeout):
+            answer = ask_engine("POST", path, seconds=1)
+            if answer.status >= 500:
+                raise Refused(message_of(answer.body))
+        note["verdict"] = "done"
+        save_json(file, notes)
+        print(f"stopped the unregistered container {container_id[:12]}")

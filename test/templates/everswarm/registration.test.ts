@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { python } from './resources/python.ts';
+
+/** Runs the steps as the controller does, and prints the counts of two checks. Only DNS and the kernel are replaced. */
+const PROGRAM = `
+import contextlib, io
+given = json.loads(sys.argv.pop())
+from everswarm.network import main, registration
+registration.resolve = lambda container, name: set(given["dns"] if name == "web.1.task" else [])
+registration.read_listeners = lambda process: given["listeners"]
+def run(step):
+    main.STEP = step
+    with contextlib.redirect_stdout(io.StringIO()) as output:
+        main.main()
+    return dict(line.split(" ", 1) for line in output.getvalue().splitlines())
+main.RESTARTABLE = run("list").get("restartable", "")
+counts = []
+for _ in range(2):
+    counts.append(int(run("check").get("unregistered", 0)))
+    run("repair")
+print(json.dumps(counts))`;
+
+const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
+const PEERS = [{ IP: '10.42.0.20' }];
+const networkWith = (EndpointID: string) => ({ Peers: PEERS, Services: { web: { Tasks: [{ EndpointID }] } } });
+
+/** A healthy server on port 80 that Docker has not registered. */
+const FORGOTTEN = {
+  service: {} as object,
+  policy: {} as object,
+  state: 'running',
+  health: 'healthy',
+  minutes: 2,
+  listeners: ['00000000:0050'],
+  hostPorts: null as object | null,
+  dns: [] as string[],
+  network: { Peers: PEERS } as object | undefined,
+  stopsSlowly: false,
+};
+type Situation = typeof FORGOTTEN;
+
+function answersFor(given: Situation, filters: string): Record<string, unknown> {
+  const NetworkSettings = { Networks: { app: { NetworkID: 'app', EndpointID: 'own', IPAddress: '10.0.1.5' } } };
+  const isListed = !filters.includes('health') || filters.includes(`"${given.health}"`);
+  const listed = { Id: 'box', Labels: { 'com.docker.swarm.task.id': 'task' }, NetworkSettings };
+  return {
+    '/services': [{ ID: 'web', Spec: { Name: 'web', Mode: { Replicated: {} } }, ...given.service }],
+    '/networks': [],
+    '/networks/app': given.network,
+    '/tasks': [
+      {
+        ID: 'task',
+        ServiceID: 'web',
+        CreatedAt: minutesAgo(given.minutes),
+        // Docker refreshes this time after an election.
+        Status: { State: given.state, Timestamp: minutesAgo(1) },
+        Spec: { RestartPolicy: given.policy, ContainerSpec: { StopGracePeriod: 90e9 } },
+      },
+    ],
+    '/containers/json': isListed ? [listed] : [],
+    '/containers/box/json': {
+      Id: 'box',
+      Name: '/web.1.task',
+      State: { Pid: 7, StartedAt: minutesAgo(given.minutes) },
+      HostConfig: { PortBindings: given.hostPorts },
+      NetworkSettings,
+    },
+  };
+}
+
+async function checkAndRepair(changes: Partial<Situation>) {
+  const given = { ...FORGOTTEN, ...changes };
+  const writes: string[] = [];
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-registration-'));
+  await using engine = createServer(({ method, url = '' }, response) => {
+    if (method !== 'GET') {
+      writes.push(url);
+      if (!given.stopsSlowly) response.writeHead(204).end();
+      return;
+    }
+    const { pathname, searchParams } = new URL(url, 'http://engine');
+    const answer = answersFor(given, searchParams.get('filters') ?? '')[pathname];
+    response.writeHead(answer === undefined ? 500 : 200).end(JSON.stringify(answer));
+  });
+  const paths = ['docker.sock', 'netns', 'memory'].map((name) => join(folder.path, name));
+  await once(engine.listen(paths[0]), 'listening');
+  return { counts: await python(PROGRAM, [...paths, 'list', JSON.stringify(given)]), writes };
+}
+
+const RESTARTED: Record<string, Partial<Situation>> = {
+  'its network lists no task at all': {},
+  'its network lists only another replica': { network: networkWith('other') },
+  'a DNS server outside answers for any name': { dns: ['192.0.2.1'] },
+  "it has the host port of its disk's lock": { hostPorts: { '61000/tcp': [{}] } },
+  'it listens on all IPv6 addresses': { listeners: [`${'0'.repeat(32)}:0050`] },
+  "its service's update is over": { service: { UpdateStatus: { State: 'completed' } } },
+  'it takes long to stop': { stopsSlowly: true },
+};
+
+const SPARED: Record<string, Partial<Situation>> = {
+  'DNS has its name': { dns: ['10.0.1.5'] },
+  'only DNS lacks it': { network: networkWith('own') },
+  'the engine fails to list its network': { network: undefined },
+  'its network is no overlay network': { network: {} },
+  'Swarm still waits for its health': { state: 'starting' },
+  'it is not healthy yet': { health: 'starting' },
+  'it has run for hours': { minutes: 120 },
+  'it has opened no port': { listeners: [] },
+  'it listens only on the loopback interface': {
+    listeners: ['0100007F:0050', `${'0'.repeat(24)}01000000:0050`, `${'0'.repeat(16)}FFFF00000100007F:0050`],
+  },
+  'visitors reach it at a host port': { hostPorts: { '80/tcp': [{}] } },
+  'Swarm restarts it only after a failure': { policy: { Condition: 'on-failure' } },
+  'its restarts are limited': { policy: { Condition: 'any', MaxAttempts: 3 } },
+  'it is a job': { service: { Spec: { Name: 'web', Mode: { ReplicatedJob: {} } } } },
+  'its service is being updated': { service: { UpdateStatus: { State: 'updating' } } },
+  "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
+};
+
+// test/e2e/unregistered-tasks.long.test.ts causes the fault on real engines.
+describe('a task that Docker may have left out of its network', () => {
+  for (const [condition, changes] of Object.entries(RESTARTED)) {
+    it(`is stopped once, with its grace period, if ${condition}`, async () => {
+      assert.deepEqual(await checkAndRepair(changes), { counts: [1, 0], writes: ['/containers/box/stop?t=90'] });
+    });
+  }
+
+  for (const [condition, changes] of Object.entries(SPARED)) {
+    it(`keeps running if ${condition}`, async () => {
+      assert.deepEqual(await checkAndRepair(changes), { counts: [0, 0], writes: [] });
+    });
+  }
+});
