@@ -7,10 +7,11 @@ import { waitForController } from './wait-for-controller.ts';
 const CHECK = "--health-cmd 'test -e /srv/index.html' --health-interval 2s --health-retries 999";
 /** As process 1, the server ignores the signal to stop, so Docker must kill it after its grace period. */
 const SERVER = 'busybox httpd -f -h /srv';
+const DISK_LOCK = '--publish mode=host,protocol=udp,published=62000,target=62000';
 
 /** These services become healthy only after the election. */
 const LATE = {
-  web: `--network app --publish 8097:80 ${SERVER}`,
+  web: `--network app --publish 8097:80 ${DISK_LOCK} ${SERVER}`,
   importing: `--network app ${SERVER} -p 127.0.0.1:80`,
   seed: `--network app --restart-condition on-failure ${SERVER}`,
   proxy: `--network app --publish mode=host,published=8098,target=80 ${SERVER}`,

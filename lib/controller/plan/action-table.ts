@@ -142,7 +142,7 @@ export const ACTIONS: { readonly [K in ActionKind]: ActionTraits<ActionOf<K>> } 
     subjects: ({ sets }) => sets.flatMap(({ nodeIds }) => nodeIds),
   },
   repairNetwork: {
-    words: 'repair its connections to other machines',
+    words: 'repair its network, and restart unreachable tasks',
     effect: 'change',
     subjects: ({ instanceIds }) => instanceIds,
   },

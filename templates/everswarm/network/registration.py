@@ -7,15 +7,19 @@ tasks may restart.
 
 import contextlib
 import re
+import signal
 import socket
 import time
+from typing import Iterator
 
 from everswarm.engine import Refused, ask_engine, message_of, read_engine, with_query
 from everswarm.network.names import pack, resolve, unpack
 from everswarm.reports.listeners import read_listeners
+from everswarm.resources.container_data import written_files
 from everswarm.resources.containers import load_json, save_json
 from everswarm.resources.isolation import isolate
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
+from everswarm.session.look import unnamed_volumes
 from everswarm.swarm import Json, seconds
 
 # An older task may have done much work without a name, which a restart could lose.
@@ -23,11 +27,32 @@ MAX_AGE_SECONDS = 3600
 # The list shares the 24,000 characters of a command's output with the names to look up.
 MAX_TASKS = 200
 # The controller waits ten seconds for the whole check of the network. The next check continues with the other tasks.
-SEARCH_SECONDS = 3
+SEARCH_SECONDS = 4
 REQUEST_SECONDS = 2
 DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
+# A service with a disk publishes one of these UDP ports as a lock (lib/services/swarm/specs/lock-port.ts).
+LOCK_PORTS = range(62000, 65000)
 # 127.0.0.0/8, also as an IPv6 address, and ::1, as the kernel writes them.
 LOOPBACK = re.compile("(0{16}FFFF0000)?.{6}7F:|0{24}01000000:")
+
+
+class OutOfTime(BaseException):
+    """Is no `Exception`, so that it passes the handlers for a single request's failure."""
+
+
+@contextlib.contextmanager
+def time_limit(limit: int) -> Iterator[None]:
+    """Leaves the block after so many seconds, whatever it waits for."""
+    def interrupt(*_: object) -> None:
+        raise OutOfTime()
+
+    signal.signal(signal.SIGALRM, interrupt)
+    with contextlib.suppress(OutOfTime):
+        signal.alarm(limit)
+        try:
+            yield
+        finally:
+            signal.alarm(0)
 
 
 def is_recent(timestamp: str) -> bool:
@@ -81,11 +106,21 @@ def needs_registration(container: Json) -> bool:
     """Whether the task is a server that nobody reaches in another way. A database opens no port while it imports."""
     listeners = [one for one in read_listeners(container["State"]["Pid"]) if not LOOPBACK.match(one)]
     ports = {f"{int(one.split(':')[1], 16)}/tcp" for one in listeners}
-    return bool(ports) and ports.isdisjoint(container["HostConfig"].get("PortBindings") or {})
+    host_ports = container["HostConfig"].get("PortBindings") or {}
+    udp_ports = [one["HostPort"] for port in host_ports if port.endswith("/udp") for one in host_ports[port]]
+    serves_udp = any(int(port or 0) not in LOCK_PORTS for port in udp_ports)
+    return bool(ports) and ports.isdisjoint(host_ports) and not serves_udp
+
+
+def may_lose_data(container: Json) -> bool:
+    """A worker with a port for metrics works without a name, and its next task gets only the named volumes."""
+    files = written_files(container)
+    volumes = tuple(mount["Destination"] + "/" for mount in unnamed_volumes(container, []))
+    return files is None or any(one["isDatabase"] or one["file"].startswith(volumes) for one in files)
 
 
 def judge_container(container_id: str) -> str:
-    """Returns `unregistered`, `done` if the container will never need a restart, or `unknown` if it still may."""
+    """Returns `unregistered`, `done` if the container must not restart, or `unknown` if that may change."""
     container = read_engine(f"/containers/{container_id}/json", REQUEST_SECONDS)
     endpoints = [one for one in container["NetworkSettings"]["Networks"].values() if one["IPAddress"]]
     if not endpoints or not is_recent(container["State"]["StartedAt"]):
@@ -94,7 +129,7 @@ def judge_container(container_id: str) -> str:
         return "unknown"
     # DNS comes first, because some engines read a network's list without a lock, and so should rarely be asked.
     is_missing = not is_in_dns(container, endpoints) and any(map(is_missing_from_network, endpoints))
-    return "unregistered" if is_missing else "done"
+    return "unregistered" if is_missing and not may_lose_data(container) else "done"
 
 
 @isolate("look for unregistered tasks")
@@ -103,19 +138,22 @@ def print_unregistered(restartable: str, file: str) -> None:
 
     One look is enough, because Docker registers a task before a manager lists that task as running.
     """
-    deadline = time.monotonic() + SEARCH_SECONDS
+    earlier = load_json(file, {})
+    # If this check fails, no repair may act on the earlier verdicts.
+    save_json(file, {})
     grace_by_task = unpack(restartable)
     healthy = read_engine("/containers/json", REQUEST_SECONDS, filters={"health": ["healthy"]}) if grace_by_task else []
-    earlier, notes = load_json(file, {}), {}
+    notes: Json = {}
     for container in healthy:
         task_id = container["Labels"].get("com.docker.swarm.task.id")
-        if task_id not in grace_by_task:
-            continue
-        note = earlier.get(container["Id"], {"verdict": "unknown", "grace": grace_by_task[task_id]})
-        if note["verdict"] == "unknown" and time.monotonic() < deadline:
-            with isolate("check that a task is registered"):
-                note["verdict"] = judge_container(container["Id"])
-        notes[container["Id"]] = note
+        if task_id in grace_by_task:
+            is_done = earlier.get(container["Id"], {}).get("verdict") == "done"
+            notes[container["Id"]] = {"verdict": "done" if is_done else "unknown", "grace": grace_by_task[task_id]}
+    with time_limit(SEARCH_SECONDS):
+        for container_id, note in notes.items():
+            if note["verdict"] == "unknown":
+                with isolate("check that a task is registered"):
+                    note["verdict"] = judge_container(container_id)
     save_json(file, notes)
     count = sum(note["verdict"] == "unregistered" for note in notes.values())
     if count > 0:
@@ -124,7 +162,7 @@ def print_unregistered(restartable: str, file: str) -> None:
 
 def stop_unregistered(file: str) -> None:
     """Stops the containers that the last check has found, so that Swarm replaces their tasks."""
-    notes = load_json(file, {})
+    notes, refusals = load_json(file, {}), []
     for container_id, note in notes.items():
         if note["verdict"] != "unregistered":
             continue
@@ -133,7 +171,10 @@ def stop_unregistered(file: str) -> None:
         with contextlib.suppress(socket.timeout):
             answer = ask_engine("POST", path, seconds=1)
             if answer.status >= 500:
-                raise Refused(message_of(answer.body))
+                refusals.append(message_of(answer.body))
+                continue
         note["verdict"] = "done"
         save_json(file, notes)
         print(f"stopped the unregistered container {container_id[:12]}")
+    if refusals:
+        raise Refused("; ".join(refusals))

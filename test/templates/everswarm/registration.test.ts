@@ -5,15 +5,17 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { LOCK_PORTS } from '../../../lib/services/swarm/specs/lock-port.ts';
 import { python } from './resources/python.ts';
 
-/** Runs the steps as the controller does, and prints the counts of two checks. Only DNS and the kernel are replaced. */
+/** Runs the steps as the controller does, and prints the counts of two checks. DNS, ports and files are given. */
 const PROGRAM = `
 import contextlib, io
 given = json.loads(sys.argv.pop())
 from everswarm.network import main, registration
 registration.resolve = lambda container, name: set(given["dns"] if name == "web.1.task" else [])
-registration.read_listeners = lambda process: given["listeners"]
+registration.read_listeners = lambda process: [] if given["opensLate"] and not counts else given["listeners"]
+registration.written_files = lambda container: given["files"]
 def run(step):
     main.STEP = step
     with contextlib.redirect_stdout(io.StringIO()) as output:
@@ -27,6 +29,8 @@ for _ in range(2):
 print(json.dumps(counts))`;
 
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
+const udpPorts = (...ports: number[]) =>
+  Object.fromEntries(ports.map((port) => [`${port}/udp`, [{ HostPort: `${port}` }]]));
 const PEERS = [{ IP: '10.42.0.20' }];
 const networkWith = (EndpointID: string) => ({ Peers: PEERS, Services: { web: { Tasks: [{ EndpointID }] } } });
 
@@ -42,17 +46,22 @@ const FORGOTTEN = {
   dns: [] as string[],
   network: { Peers: PEERS } as object | undefined,
   stopsSlowly: false,
+  opensLate: false,
+  files: [] as object[] | null,
 };
 type Situation = typeof FORGOTTEN;
 
-function answersFor(given: Situation, filters: string): Record<string, unknown> {
-  const NetworkSettings = { Networks: { app: { NetworkID: 'app', EndpointID: 'own', IPAddress: '10.0.1.5' } } };
+function answersFor(given: Situation, query: URLSearchParams): Record<string, unknown> {
+  const filters = query.get('filters') ?? '';
+  const lan = { NetworkID: 'lan', EndpointID: 'lan', IPAddress: '172.20.0.2' };
+  const NetworkSettings = { Networks: { lan, app: { NetworkID: 'app', EndpointID: 'own', IPAddress: '10.0.1.5' } } };
   const isListed = !filters.includes('health') || filters.includes(`"${given.health}"`);
   const listed = { Id: 'box', Labels: { 'com.docker.swarm.task.id': 'task' }, NetworkSettings };
   return {
     '/services': [{ ID: 'web', Spec: { Name: 'web', Mode: { Replicated: {} } }, ...given.service }],
     '/networks': [],
-    '/networks/app': given.network,
+    '/networks/app': query.has('verbose') ? given.network : { Peers: PEERS },
+    '/networks/lan': { Driver: 'macvlan' },
     '/tasks': [
       {
         ID: 'task',
@@ -63,11 +72,15 @@ function answersFor(given: Situation, filters: string): Record<string, unknown> 
         Spec: { RestartPolicy: given.policy, ContainerSpec: { StopGracePeriod: 90e9 } },
       },
     ],
-    '/containers/json': isListed ? [listed] : [],
+    '/containers/json': [
+      { ...listed, Id: 'old', Labels: { 'com.docker.swarm.task.id': 'old' } },
+      ...(isListed ? [listed] : []),
+    ],
     '/containers/box/json': {
       Id: 'box',
       Name: '/web.1.task',
       State: { Pid: 7, StartedAt: minutesAgo(given.minutes) },
+      Mounts: [{ Type: 'volume', Driver: 'local', RW: true, Name: 'a'.repeat(64), Destination: '/data' }],
       HostConfig: { PortBindings: given.hostPorts },
       NetworkSettings,
     },
@@ -85,7 +98,7 @@ async function checkAndRepair(changes: Partial<Situation>) {
       return;
     }
     const { pathname, searchParams } = new URL(url, 'http://engine');
-    const answer = answersFor(given, searchParams.get('filters') ?? '')[pathname];
+    const answer = answersFor(given, searchParams)[pathname];
     response.writeHead(answer === undefined ? 500 : 200).end(JSON.stringify(answer));
   });
   const paths = ['docker.sock', 'netns', 'memory'].map((name) => join(folder.path, name));
@@ -97,9 +110,12 @@ const RESTARTED: Record<string, Partial<Situation>> = {
   'its network lists no task at all': {},
   'its network lists only another replica': { network: networkWith('other') },
   'a DNS server outside answers for any name': { dns: ['192.0.2.1'] },
-  "it has the host port of its disk's lock": { hostPorts: { '61000/tcp': [{}] } },
+  "it has the host port of its disk's lock": {
+    hostPorts: udpPorts(LOCK_PORTS.first, LOCK_PORTS.first + LOCK_PORTS.count - 1),
+  },
   'it listens on all IPv6 addresses': { listeners: [`${'0'.repeat(32)}:0050`] },
   "its service's update is over": { service: { UpdateStatus: { State: 'completed' } } },
+  'it has only generated its settings': { files: [{ file: '/etc/app.conf', isDatabase: false }] },
   'it takes long to stop': { stopsSlowly: true },
 };
 
@@ -107,7 +123,7 @@ const SPARED: Record<string, Partial<Situation>> = {
   'DNS has its name': { dns: ['10.0.1.5'] },
   'only DNS lacks it': { network: networkWith('own') },
   'the engine fails to list its network': { network: undefined },
-  'its network is no overlay network': { network: {} },
+  'its network is no overlay network': { network: { Driver: 'bridge' } },
   'Swarm still waits for its health': { state: 'starting' },
   'it is not healthy yet': { health: 'starting' },
   'it has run for hours': { minutes: 120 },
@@ -118,6 +134,10 @@ const SPARED: Record<string, Partial<Situation>> = {
   'visitors reach it at a host port': { hostPorts: { '80/tcp': [{}] } },
   'Swarm restarts it only after a failure': { policy: { Condition: 'on-failure' } },
   'its restarts are limited': { policy: { Condition: 'any', MaxAttempts: 3 } },
+  'visitors reach it at a host port for UDP': { hostPorts: udpPorts(51_820) },
+  'it has a database outside its volumes': { files: [{ file: '/app/db.sqlite', isDatabase: true }] },
+  'it has files in an unnamed volume': { files: [{ file: '/data/report.pdf', isDatabase: false }] },
+  'the storage driver hides its files': { files: null },
   'it is a job': { service: { Spec: { Name: 'web', Mode: { ReplicatedJob: {} } } } },
   'its service is being updated': { service: { UpdateStatus: { State: 'updating' } } },
   "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
@@ -130,6 +150,10 @@ describe('a task that Docker may have left out of its network', () => {
       assert.deepEqual(await checkAndRepair(changes), { counts: [1, 0], writes: ['/containers/box/stop?t=90'] });
     });
   }
+
+  it('is found by a later check if it opens its port only after an import', async () => {
+    assert.deepEqual((await checkAndRepair({ opensLate: true })).counts, [0, 1]);
+  });
 
   for (const [condition, changes] of Object.entries(SPARED)) {
     it(`keeps running if ${condition}`, async () => {

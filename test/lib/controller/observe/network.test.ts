@@ -12,7 +12,7 @@ async function observe(listed: readonly string[], checked: readonly string[]) {
     sent.push(parameters);
     const lines = id === MANAGER ? ['lookups AAAA', ...listed] : ['forwarding 0 0', 'names ok 0', ...checked];
     const stdout = ['everswarm-network 1', `instance ${id}`, ...lines, 'end', ''].join('\n');
-    return new Map([[id, { kind: 'finished', stdout, stderr: '' }]]);
+    return new Map([[id, { kind: 'finished', exitCode: 0, stdout, stderr: '' }]]);
   };
   const seen = await observeNetwork({ runner: { run } as CommandRunner, via: MANAGER, instanceIds: [WORKER] });
   return { parameters: sent.at(-1), count: seen.get(WORKER)?.unregisteredTasks };
