@@ -31,7 +31,7 @@ SEARCH_SECONDS = 4
 REQUEST_SECONDS = 2
 DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
 # A service with a disk publishes one of these UDP ports as a lock (lib/services/swarm/specs/lock-port.ts).
-LOCK_PORTS = range(62000, 65000)
+LOCK_PORTS = range(62000, 65001)
 # 127.0.0.0/8, also as an IPv6 address, and ::1, as the kernel writes them.
 LOOPBACK = re.compile("(0{16}FFFF0000)?.{6}7F:|0{24}01000000:")
 
@@ -107,8 +107,7 @@ def needs_registration(container: Json) -> bool:
     listeners = [one for one in read_listeners(container["State"]["Pid"]) if not LOOPBACK.match(one)]
     ports = {f"{int(one.split(':')[1], 16)}/tcp" for one in listeners}
     host_ports = container["HostConfig"].get("PortBindings") or {}
-    udp_ports = [one["HostPort"] for port in host_ports if port.endswith("/udp") for one in host_ports[port]]
-    serves_udp = any(int(port or 0) not in LOCK_PORTS for port in udp_ports)
+    serves_udp = any(int(port.split("/")[0]) not in LOCK_PORTS for port in host_ports if port.endswith("/udp"))
     return bool(ports) and ports.isdisjoint(host_ports) and not serves_udp
 
 

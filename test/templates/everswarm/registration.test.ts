@@ -111,7 +111,7 @@ const RESTARTED: Record<string, Partial<Situation>> = {
   'its network lists only another replica': { network: networkWith('other') },
   'a DNS server outside answers for any name': { dns: ['192.0.2.1'] },
   "it has the host port of its disk's lock": {
-    hostPorts: udpPorts(LOCK_PORTS.first, LOCK_PORTS.first + LOCK_PORTS.count - 1),
+    hostPorts: udpPorts(LOCK_PORTS.first, LOCK_PORTS.first + LOCK_PORTS.count),
   },
   'it listens on all IPv6 addresses': { listeners: [`${'0'.repeat(32)}:0050`] },
   "its service's update is over": { service: { UpdateStatus: { State: 'completed' } } },
