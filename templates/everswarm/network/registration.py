@@ -6,23 +6,23 @@ tasks may restart.
 """
 
 import contextlib
-import re
+import ipaddress
 import signal
 import socket
 import time
 from typing import Iterator
 
 from everswarm.engine import Refused, ask_engine, message_of, read_engine, with_query
-from everswarm.network.names import pack, resolve, unpack
-from everswarm.reports.listeners import read_listeners
+from everswarm.network.names import pack, read_services_and_wanted_tasks, resolve, unpack
 from everswarm.resources.container_data import written_files
 from everswarm.resources.containers import load_json, save_json
 from everswarm.resources.isolation import isolate
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
 from everswarm.session.look import unnamed_volumes
+from everswarm.sockets import listening_sockets
 from everswarm.swarm import Json, seconds
 
-# An older task may have done much work without a name, which a restart could lose.
+# An older task may have worked for long without getting requests, and a restart could lose that work.
 MAX_AGE_SECONDS = 3600
 # The list shares the 24,000 characters of a command's output with the names to look up.
 MAX_TASKS = 200
@@ -32,12 +32,10 @@ REQUEST_SECONDS = 2
 DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
 # A service with a disk publishes one of these UDP ports as a lock (lib/services/swarm/specs/lock-port.ts).
 LOCK_PORTS = range(62000, 65001)
-# 127.0.0.0/8, also as an IPv6 address, and ::1, as the kernel writes them.
-LOOPBACK = re.compile("(0{16}FFFF0000)?.{6}7F:|0{24}01000000:")
 
 
 class OutOfTime(BaseException):
-    """Is no `Exception`, so that it passes the handlers for a single request's failure."""
+    """Derives from `BaseException`, so that the handlers for a failed request don't catch it."""
 
 
 @contextlib.contextmanager
@@ -76,9 +74,8 @@ def grace_seconds_of(task: Json) -> int:
 @isolate("list the tasks that may restart")
 def print_restartable() -> None:
     """Runs on a manager, because other machines know neither a task's restart policy nor its grace period."""
-    services = read_engine("/services", REQUEST_SECONDS)
+    services, wanted = read_services_and_wanted_tasks()
     service_ids = {one["ID"] for one in services if is_settled(one) and not is_meant_to_end(one)}
-    wanted = read_engine("/tasks", REQUEST_SECONDS, filters={"desired-state": ["running"]})
     tasks = [one for one in wanted if one.get("ServiceID") in service_ids and is_restartable(one)]
     newest = sorted(tasks, key=lambda task: str(task["CreatedAt"]))[-MAX_TASKS:]
     if newest:
@@ -104,15 +101,15 @@ def is_missing_from_network(endpoint: Json) -> bool:
 
 def needs_registration(container: Json) -> bool:
     """Whether the task is a server that nobody reaches in another way. A database opens no port while it imports."""
-    listeners = [one for one in read_listeners(container["State"]["Pid"]) if not LOOPBACK.match(one)]
-    ports = {f"{int(one.split(':')[1], 16)}/tcp" for one in listeners}
+    sockets = listening_sockets(container["State"]["Pid"])
+    ports = {f"{one['port']}/tcp" for one in sockets if not ipaddress.ip_address(one["address"]).is_loopback}
     host_ports = container["HostConfig"].get("PortBindings") or {}
     serves_udp = any(int(port.split("/")[0]) not in LOCK_PORTS for port in host_ports if port.endswith("/udp"))
     return bool(ports) and ports.isdisjoint(host_ports) and not serves_udp
 
 
 def may_lose_data(container: Json) -> bool:
-    """A worker with a port for metrics works without a name, and its next task gets only the named volumes."""
+    """Whether the task may have data outside its named volumes. A worker writes data even if no request reaches it."""
     files = written_files(container)
     volumes = tuple(mount["Destination"] + "/" for mount in unnamed_volumes(container, []))
     return files is None or any(one["isDatabase"] or one["file"].startswith(volumes) for one in files)
@@ -141,9 +138,10 @@ def print_unregistered(restartable: str, file: str) -> None:
     # If this check fails, no repair may act on the earlier verdicts.
     save_json(file, {})
     grace_by_task = unpack(restartable)
-    healthy = read_engine("/containers/json", REQUEST_SECONDS, filters={"health": ["healthy"]}) if grace_by_task else []
+    if not grace_by_task:
+        return
     notes: Json = {}
-    for container in healthy:
+    for container in read_engine("/containers/json", REQUEST_SECONDS, filters={"health": ["healthy"]}):
         task_id = container["Labels"].get("com.docker.swarm.task.id")
         if task_id in grace_by_task:
             is_done = earlier.get(container["Id"], {}).get("verdict") == "done"

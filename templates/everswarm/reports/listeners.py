@@ -18,25 +18,22 @@ LISTEN = "0A"
 NAME_SERVER = "0B00007F:"
 
 
-def listeners_in(table: str) -> list[str]:
+def has_listener(table: str) -> bool:
     """Takes the text of /proc/net/tcp or /proc/net/tcp6."""
     sockets = [line.split() for line in table.splitlines()[1:]]
-    return [fields[1] for fields in sockets if fields[3] == LISTEN and not fields[1].startswith(NAME_SERVER)]
-
-
-def read_listeners(process: int) -> list[str]:
-    """Returns `ADDRESS:PORT`, in the kernel's hexadecimal digits, for each open TCP port in a process's network."""
-    with open(f"/proc/{process}/net/tcp", encoding="ascii") as table:
-        listeners = listeners_in(table.read())
-    # A kernel without IPv6 lacks this table.
-    with contextlib.suppress(FileNotFoundError), open(f"/proc/{process}/net/tcp6", encoding="ascii") as table:
-        listeners += listeners_in(table.read())
-    return listeners
+    return any(fields[3] == LISTEN and not fields[1].startswith(NAME_SERVER) for fields in sockets)
 
 
 def is_listening(container_id: str) -> bool:
     """Raises OSError if the container has ended meanwhile."""
-    return bool(read_listeners(read_engine(f"/containers/{container_id}/json", 5)["State"]["Pid"]))
+    process = read_engine(f"/containers/{container_id}/json", 5)["State"]["Pid"]
+    with open(f"/proc/{process}/net/tcp", encoding="ascii") as table:
+        if has_listener(table.read()):
+            return True
+    # A kernel without IPv6 lacks this table.
+    with contextlib.suppress(FileNotFoundError), open(f"/proc/{process}/net/tcp6", encoding="ascii") as table:
+        return has_listener(table.read())
+    return False
 
 
 @needs_engine()

@@ -7,9 +7,9 @@ import selectors
 import socket
 from typing import Any, Optional
 
+from everswarm.sockets import listening_sockets
 from everswarm.terminal.calls import Refused, ask, exists
 from everswarm.terminal.connection import Operator
-from everswarm.terminal.examine import listening_sockets
 from everswarm.terminal.execute import container_of, machine_of, running_task
 from everswarm.terminal.streams import MOST_TOGETHER, WINDOW, watch
 

@@ -10,12 +10,16 @@ import { python } from './resources/python.ts';
 
 /** Runs the steps as the controller does, and prints the counts of two checks. DNS, ports and files are given. */
 const PROGRAM = `
-import contextlib, io
+import contextlib, io, time
 given = json.loads(sys.argv.pop())
 from everswarm.network import main, registration
 registration.resolve = lambda container, name: set(given["dns"] if name == "web.1.task" else [])
-registration.read_listeners = lambda process: [] if given["opensLate"] and not counts else given["listeners"]
+sockets = [{"address": address, "port": 80} for address in given["listeners"]]
+registration.listening_sockets = lambda process: [] if given["opensLate"] and not counts else sockets
 registration.written_files = lambda container: given["files"]
+if given["diskHangsOnce"]:
+    registration.SEARCH_SECONDS = 1
+    registration.written_files = lambda container: [] if counts else time.sleep(30) or []
 def run(step):
     main.STEP = step
     with contextlib.redirect_stdout(io.StringIO()) as output:
@@ -25,7 +29,13 @@ main.RESTARTABLE = run("list").get("restartable", "")
 counts = []
 for _ in range(2):
     counts.append(int(run("check").get("unregistered", 0)))
-    run("repair")
+    if given["nextCheckFails"]:
+        main.RESTARTABLE = "garbled"
+        run("check")
+    try:
+        run("repair")
+    except registration.Refused as refusal:
+        counts.append(str(refusal))
 print(json.dumps(counts))`;
 
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
@@ -41,11 +51,14 @@ const FORGOTTEN = {
   state: 'running',
   health: 'healthy',
   minutes: 2,
-  listeners: ['00000000:0050'],
+  listeners: ['0.0.0.0'],
   hostPorts: null as object | null,
   dns: [] as string[],
   network: { Peers: PEERS } as object | undefined,
   stopsSlowly: false,
+  refusesStopOnce: false,
+  diskHangsOnce: false,
+  nextCheckFails: false,
   opensLate: false,
   files: [] as object[] | null,
 };
@@ -94,7 +107,8 @@ async function checkAndRepair(changes: Partial<Situation>) {
   await using engine = createServer(({ method, url = '' }, response) => {
     if (method !== 'GET') {
       writes.push(url);
-      if (!given.stopsSlowly) response.writeHead(204).end();
+      if (given.refusesStopOnce && writes.length === 1) response.writeHead(500).end('{"message":"busy"}');
+      else if (!given.stopsSlowly) response.writeHead(204).end();
       return;
     }
     const { pathname, searchParams } = new URL(url, 'http://engine');
@@ -113,7 +127,7 @@ const RESTARTED: Record<string, Partial<Situation>> = {
   "it has the host port of its disk's lock": {
     hostPorts: udpPorts(LOCK_PORTS.first, LOCK_PORTS.first + LOCK_PORTS.count),
   },
-  'it listens on all IPv6 addresses': { listeners: [`${'0'.repeat(32)}:0050`] },
+  'it listens on all IPv6 addresses': { listeners: ['::'] },
   "its service's update is over": { service: { UpdateStatus: { State: 'completed' } } },
   'it has only generated its settings': { files: [{ file: '/etc/app.conf', isDatabase: false }] },
   'it takes long to stop': { stopsSlowly: true },
@@ -128,9 +142,7 @@ const SPARED: Record<string, Partial<Situation>> = {
   'it is not healthy yet': { health: 'starting' },
   'it has run for hours': { minutes: 120 },
   'it has opened no port': { listeners: [] },
-  'it listens only on the loopback interface': {
-    listeners: ['0100007F:0050', `${'0'.repeat(24)}01000000:0050`, `${'0'.repeat(16)}FFFF00000100007F:0050`],
-  },
+  'it listens only on the loopback interface': { listeners: ['127.0.0.1', '127.0.0.11', '::1'] },
   'visitors reach it at a host port': { hostPorts: { '80/tcp': [{}] } },
   'Swarm restarts it only after a failure': { policy: { Condition: 'on-failure' } },
   'its restarts are limited': { policy: { Condition: 'any', MaxAttempts: 3 } },
@@ -153,6 +165,19 @@ describe('a task that Docker may have left out of its network', () => {
 
   it('is found by a later check if it opens its port only after an import', async () => {
     assert.deepEqual((await checkAndRepair({ opensLate: true })).counts, [0, 1]);
+  });
+
+  it('is found by a later check if the search runs out of time', async () => {
+    assert.deepEqual((await checkAndRepair({ diskHangsOnce: true })).counts, [0, 1]);
+  });
+
+  it('is stopped again if the engine refuses, and the failed repair says why', async () => {
+    const { counts, writes } = await checkAndRepair({ refusesStopOnce: true });
+    assert.deepEqual([counts, writes.length], [[1, 'busy', 1], 2]);
+  });
+
+  it('keeps running if a newer check has failed', async () => {
+    assert.deepEqual(await checkAndRepair({ nextCheckFails: true }), { counts: [1, 0], writes: [] });
   });
 
   for (const [condition, changes] of Object.entries(SPARED)) {

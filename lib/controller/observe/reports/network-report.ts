@@ -27,7 +27,7 @@ export function parseLookups(text: string, instanceId: string): string | undefin
   return parseEncodedList('lookups', text, instanceId);
 }
 
-/** Parses the same output's list of the tasks that Swarm would replace. Returns `undefined` if there are none. */
+/** Parses a manager's encoded list of the tasks that may restart. Returns `undefined` if there are none. */
 export function parseRestartable(text: string, instanceId: string): string | undefined {
   return parseEncodedList('restartable', text, instanceId);
 }
