@@ -34,14 +34,14 @@ names.read_engine = forwarding.read_engine = lambda path, seconds, **query: answ
   const task = (service: string, node: string, networks: Readonly<Record<string, string>>, state = 'running') => ({
     ServiceID: service,
     NodeID: node,
-    Status: { State: state },
+    Status: { State: state, Timestamp: '2026-01-01T00:00:00Z' },
     NetworksAttachments: Object.entries(networks).map(([id, address]) => ({
       Network: { ID: id },
       Addresses: [`${address}/24`],
     })),
   });
   const ENGINE = {
-    '/services': ['web', 'db', 'cache'].map((name) => ({ ID: `${name}-id`, Spec: { Name: name } })),
+    '/services': ['web', 'db', 'cache'].map((name) => ({ ID: `${name}-id`, Spec: { Name: name, Mode: {} } })),
     '/networks': [
       { Id: 'in', Name: 'ingress', Ingress: true },
       { Id: 'a', Name: 'front' },
