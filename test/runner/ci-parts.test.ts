@@ -49,3 +49,15 @@ describe('.ci/run', () => {
     assert.deepEqual(divided, [], 'Give the files of these batches one part in test/tiers.ts.');
   });
 });
+
+describe('npm test -- --ci --part', () => {
+  const runPart = (part: string) => {
+    const words = ['test/run.ts', '--ci', '--part', part, 'test/runner/tiers.test.ts'];
+    return execFileSync(process.execPath, words, { cwd: ROOT, encoding: 'utf8', stdio: 'pipe' });
+  };
+
+  it("runs a file in the file's own part, and not in another part", () => {
+    assert.match(runPart('rest'), /✔ 1\/1 /);
+    assert.throws(() => runPart('faults'), { status: 1, stderr: /in the part "faults"/ });
+  });
+});
