@@ -14,7 +14,8 @@ function git(...words: readonly string[]): string | undefined {
 }
 
 function findPathsToFormat(): readonly string[] {
-  const base = git('merge-base', 'HEAD', 'main')?.trim() ?? 'HEAD';
+  // The remote branch comes first, because a contributor may have committed to the local `main`.
+  const base = (git('merge-base', 'HEAD', 'main@{upstream}') ?? git('merge-base', 'HEAD', 'main'))?.trim() ?? 'HEAD';
   const changed = git('diff', '--name-only', '--relative', '-z', base, '--');
   const untracked = git('ls-files', '--others', '--exclude-standard', '-z');
   if (changed === undefined || untracked === undefined) return EVERYTHING;

@@ -41,6 +41,15 @@ describe('npm run format', () => {
     assert.deepEqual(format(), ['-new file.ts', 'a.ts', 'committed.ts']);
   });
 
+  it("formats the files of commits on main that aren't pushed yet", (test) => {
+    const { run, write, commit, format } = createRepository(test);
+    run('git', 'branch', 'pushed');
+    run('git', 'branch', '--set-upstream-to=pushed');
+    write('committed.ts');
+    commit();
+    assert.deepEqual(format(), ['committed.ts']);
+  });
+
   it('formats unchanged files only if they are named, or if the settings have changed', (test) => {
     const { write, format } = createRepository(test);
     assert.deepEqual(format(), []);
