@@ -12,6 +12,8 @@ const SERVICES: readonly ServiceOptions[] = [
   { name: 'web', replicas: 2 },
   { name: 'single', replicas: 1, labels: LABELS, healthyAfter: 4_000 },
   { name: 'several', replicas: 3, labels: LABELS },
+  // An election often interrupts so long a start, which leaves the task unregistered.
+  { name: 'slow-starter', replicas: 1, healthyAfter: 45_000 },
 ];
 /** Its new tasks never run in time. */
 const HOPELESS: ServiceOptions = {

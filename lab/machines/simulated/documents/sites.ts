@@ -1,5 +1,5 @@
 import type { AmiFlaw } from '../../fleet.ts';
-import type { ServiceRecord, SwarmState } from '../swarm/log.ts';
+import { getsRequests, type ServiceRecord, type SwarmState } from '../swarm/log.ts';
 import type { Script } from './document.ts';
 
 /** What a visit gets on a machine with a bad AMI. A port that drops its packets gives no answer at all. */
@@ -12,9 +12,10 @@ const ANSWERS: Partial<Record<AmiFlaw, number | 'unknown'>> = { 'breaks-sites': 
 export function visitSites({ machine, parameter }: Script, state: SwarmState, service: ServiceRecord): string[] {
   const hosts = service.labels['everswarm.host']?.split(',').filter((host) => host.includes('.')) ?? [];
   if (parameter('sites') === '') return [];
-  const runs = [...state.tasks.values()].some((task) => task.serviceId === service.id && task.state === 'running');
+  const tasks = [...state.tasks.values()].filter((task) => task.serviceId === service.id);
+  const runs = tasks.some((task) => task.state === 'running');
   if (!runs && parameter('sites').startsWith('http')) return [];
   const { flaw } = machine.launchRequest;
-  const answer = runs ? ((flaw && ANSWERS[flaw]) ?? 200) : 'unknown';
+  const answer = tasks.some(getsRequests) ? ((flaw && ANSWERS[flaw]) ?? 200) : 'unknown';
   return hosts.map((host) => JSON.stringify({ url: `https://${host.trim()}/`, host: host.trim(), path: '/', answer }));
 }

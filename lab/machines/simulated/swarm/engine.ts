@@ -48,6 +48,8 @@ export interface Voter {
   leader: Engine | undefined;
   leaderless: { readonly since: number; readonly how: 'lost' | 'started' | 'handover' };
   election: Timer | undefined;
+  /** True if a leader with a quorum has gone on without this member, because the network separates them. */
+  isCutOff?: boolean;
   leaderState: LeaderState | undefined;
 }
 

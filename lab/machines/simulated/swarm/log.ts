@@ -115,6 +115,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly ports: readonly PublishedPort[];
   /** Milliseconds until a new task is healthy. `undefined`: it has no health check. */
   readonly healthyAfter: number | undefined;
+  /** False if its tasks are on no overlay network of their own. @default true, as for the services of a stack */
+  readonly hasOverlay?: boolean | undefined;
   /** @default none */
   readonly mounts?: readonly VolumeMount[] | undefined;
   /** Its constraints: the labels that a node must have. @default none */
@@ -161,6 +163,15 @@ export interface TaskRecord {
   readonly state: 'starting' | 'restarting' | 'running' | 'stopping';
   /** As `grace` of its service, which may be removed before it. */
   readonly grace?: number | undefined;
+  /** When its container passes the first health check, and under which leader it began. @default no such container */
+  readonly firstCheck?: { readonly passesAt: number; readonly leader: string } | undefined;
+  /** True if an election has interrupted its start. It counts as running, but never gets requests. @default false */
+  readonly isUnregistered?: boolean | undefined;
+}
+
+/** True if the service's name and its ports in the routing mesh lead to this task. */
+export function getsRequests({ state, isUnregistered }: TaskRecord): boolean {
+  return state === 'running' && isUnregistered !== true;
 }
 
 /** Changes one service. Returns the same state if it is unknown. */

@@ -1,3 +1,4 @@
+import type { Span } from '../../../sim/random.ts';
 import { plan } from './dispatcher.ts';
 import type { Engine, Participant } from './engine.ts';
 import { avoids, crash, note, reject, withoutRejections } from './failures.ts';
@@ -57,7 +58,13 @@ function settleTask(world: World, leader: Participant, task: TaskRecord): void {
     change('restarting', (before) =>
       task.state === 'stopping'
         ? withoutTask(before, task)
-        : withTask(before, { ...task, state: 'restarting', run: node.run }),
+        : withTask(before, {
+            ...task,
+            state: 'restarting',
+            run: node.run,
+            firstCheck: undefined,
+            isUnregistered: false,
+          }),
     );
     return;
   }
@@ -68,7 +75,7 @@ function settleTask(world: World, leader: Participant, task: TaskRecord): void {
   else if (node.availability === 'active' && !fits(node, service)) {
     change('rejected', (before) => withTask(before, { ...task, state: 'stopping' }));
   } else if (task.state === 'running') crash(world, leader, task, service);
-  else if (canRunOn(world, node, service)) start(world, leader, task);
+  else if (canRunOn(world, node, service)) start(world, leader, task, service);
   else if (eligible(state, service).some((other) => canRunOn(world, other, service))) {
     change('failed', (before) => withoutTask(before, task));
   }
@@ -87,11 +94,29 @@ function canRunOn(world: World, node: NodeRecord, { mounts }: ServiceRecord): bo
   return mounts === undefined || (engine !== undefined && canMount(engine, mounts));
 }
 
-function start(world: World, leader: Participant, task: TaskRecord): void {
-  const { timings: figures } = world;
-  const slow = leader.raft.head.state.services.get(task.serviceId)?.healthyAfter;
-  const usual = task.state === 'restarting' ? figures.restartTask : figures.startTask;
-  const time = slow === undefined ? usual : ([slow, slow] as const);
+/**
+ * A new leader sends each node its tasks with new versions of their networks. The engine then stops waiting for the
+ * first health check, reports the task as running, and never registers it (moby#35508, measured with 26.1).
+ */
+function start(world: World, leader: Participant, task: TaskRecord, service: ServiceRecord): void {
+  const { timings, clock } = world;
+  if (service.healthyAfter === undefined) {
+    runAfter(world, leader, task, task.state === 'restarting' ? timings.restartTask : timings.startTask);
+    return;
+  }
+  if (leader.raft.head.state.nodes.get(task.nodeId)?.state !== 'ready') return;
+  const { firstCheck = { passesAt: clock.now() + service.healthyAfter, leader: updaterOf(leader) } } = task;
+  if (task.firstCheck === undefined) {
+    append(world, leader, `task ${task.id} starting`, (before) => withTask(before, { ...task, firstCheck }));
+  }
+  // A task whose engine has died never starts, and its retries must let time pass.
+  const left = Math.max(timings.startTask[0], firstCheck.passesAt - clock.now());
+  const hasNetwork = service.hasOverlay !== false || service.ports.some(({ mode }) => mode !== 'host');
+  const isUnregistered = hasNetwork && clock.now() < firstCheck.passesAt && firstCheck.leader !== updaterOf(leader);
+  runAfter(world, leader, { ...task, isUnregistered }, isUnregistered ? timings.startTask : [left, left]);
+}
+
+function runAfter(world: World, leader: Participant, task: TaskRecord, time: Span): void {
   plan(world, leader, `task ${task.id}`, `running ${task.run}`, time, (before) => {
     const current = before.tasks.get(task.id);
     const engine = runner(world, task);
@@ -104,6 +129,7 @@ function start(world: World, leader: Participant, task: TaskRecord): void {
     const started = withTask(withoutRejections(before, task), {
       ...current,
       state: 'running',
+      isUnregistered: task.isUnregistered,
       since: world.clock.now(),
     });
     const isRestored = service?.lostAt !== undefined && tasksOf(before, service).length >= service.replicas;

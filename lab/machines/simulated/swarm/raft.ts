@@ -109,6 +109,7 @@ function diesOfStaleLog(world: World): boolean {
 /** Updates leaders, followers and elections after a change. */
 export function settleRaft(world: World): void {
   for (const one of participants(world)) if (one.voter.role === 'leader') yieldToNewer(world, one);
+  for (const leader of leaders(world)) yieldToReturning(world, leader);
   for (const one of participants(world)) if (one.voter.role === 'leader') settleLeader(world, one);
   for (const one of participants(world)) if (one.voter.role === 'follower') settleFollower(world, one);
   for (const one of participants(world)) settleCandidate(world, one);
@@ -124,6 +125,23 @@ function yieldToNewer(world: World, old: Participant): void {
       areConnected(world, one.engine, old.engine),
   );
   if (newer) stepDown(world, old.voter);
+}
+
+/**
+ * A member that is cut off keeps calling elections, which raises its term. Swarm doesn't use Raft's pre-vote, so the
+ * leader steps down when that member returns, and the managers elect again (measured in 10 of 10 cuts).
+ */
+function yieldToReturning(world: World, leader: Participant): void {
+  const members = participants(world).filter(({ raft }) => leader.raft.head.state.members.has(raft.raftId));
+  let hasHigherTerm = false;
+  for (const { engine, voter } of members) {
+    const isConnected = areConnected(world, leader.engine, engine);
+    const hasCampaigned =
+      voter.leader === undefined && world.clock.now() - voter.leaderless.since >= world.timings.election[0];
+    if (isConnected && voter.isCutOff && hasCampaigned) hasHigherTerm = true;
+    voter.isCutOff = !isConnected;
+  }
+  if (hasHigherTerm) stepDown(world, leader.voter);
 }
 
 function stepDown(world: World, voter: Voter): void {
@@ -227,6 +245,7 @@ function timeToElection(world: World, candidate: Participant): number {
 export function becomeLeader(world: World, one: Participant): void {
   const electors = voters(world, one);
   const term = 1 + Math.max(one.raft.term, ...electors.map(({ raft }) => raft.term));
+  for (const { voter } of participants(world)) if (voter.leader === undefined) voter.isCutOff = false;
   for (const { raft } of electors) {
     raft.term = term;
     raft.changedAt = world.clock.now();
