@@ -46,8 +46,10 @@ it("no page for users sends its reader to the contributors' pages for an answer"
   const exclude = ['docs/README.md', 'docs/architecture.md'];
   const pages = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT, exclude });
   assert.ok(pages.length > 40);
+  // Users must be able to find the gaps that lose data or leave an app down, so those two sections are the exception.
+  const linkForContributors = /\]\((\.\.\/)?dev\/(?!gaps\.md#gaps-that-can-)/;
   assert.deepEqual(
-    pages.filter((page) => /\]\((\.\.\/)?dev\//.test(readFileSync(join(ROOT, page), 'utf8'))),
+    pages.filter((page) => linkForContributors.test(readFileSync(join(ROOT, page), 'utf8'))),
     [],
   );
 });

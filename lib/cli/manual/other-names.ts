@@ -107,7 +107,7 @@ const FORMER_NAMES: Names = {
   'releases#if-a-deployment-fails': 'releases#what-a-failure-prints',
   'release-rules#what-exit-code-0-means': 'releases#the-check-of-an-address releases#other-exit-codes',
   'release-rules#one-release-at-a-time': 'services#two-people-at-once-and-failures-in-between',
-  'release-rules': 'release-checks',
+  'release-rules': 'edge-cases edge-cases-of-releases release-checks',
   'release-rules#what-deploy-refuses': 'what-it-refuses',
   'updates#steps-for-your-version':
     'from-030 from-020 from-010 further-checks-for-010 from-an-earlier-version from-an-early-010',
@@ -117,11 +117,11 @@ const FORMER_NAMES: Names = {
   'images#what-stays': 'images#disk-space',
   'mounts#data-in-a-folder': 'mounts#data',
   'limits#mounted-files': 'mounts#limits',
-  'data-rules#what-a-mount-becomes': 'mounts#a-mount-stays-what-it-is',
-  'data-rules': 'data-checks mount-rules volume-rules',
+  'data-rules#what-a-mount-becomes': 'copies-and-new-disks mounts#a-mount-stays-what-it-is',
+  'data-rules': 'edge-cases-of-data data-checks mount-rules volume-rules',
   'data-rules#a-running-service-keeps-its-disk': 'a-service-keeps-its-disk',
   'data-rules#a-stack-knows-its-project': 'two-stacks',
-  'data-rules#what-counts-as-data': 'data-checks#data-without-a-disk',
+  'data-rules#what-counts-as-data': 'files-that-a-task-writes data-checks#data-without-a-disk',
   'data-rules#which-volumes-without-a-name-get-a-disk':
     'data-checks#volumes-without-a-name mount-rules#volumes-without-a-name',
   'data-rules#services-with-a-disk': 'volume-rules#labels',
@@ -148,7 +148,7 @@ const FORMER_NAMES: Names = {
   'measurements#rollouts':
     'rollout-steps#measurements on-real-docker-engines compared-with-infrakit-in-the-simulation ' +
     'from-zero-to-a-thousand-workers-in-the-simulation workers-that-follow-the-load-in-the-simulation',
-  'measurements#apps-and-policies': 'sizes-of-the-policies',
+  'measurements#roles-autoscaling-and-new-urls': 'apps-and-policies',
   'cost#item-by-item': 'what-the-alarms-cost',
   limits: 'known-limits',
   'limits#jobs': 'reliability#jobs',
@@ -190,6 +190,15 @@ const FORMER_NAMES: Names = {
   'notifications#slack-or-discord': 'notifications#chat',
   'cluster#remove-a-cluster': 'cluster#delete-the-snapshots',
   'updates#services-that-were-deployed-earlier': 'services#services-from-before-a-field-worked',
+  'addresses#occasional-502-bad-gateway-and-other-failures': 'addresses#if-something-fails if-something-fails',
+  'release-rules#services-that-run-once': 'runs-and-release-steps',
+  'release-rules#rollbacks': 'targets-of-a-rollback',
+  'gaps#gaps-that-can-lose-data': 'data-outside-volumes',
+  'controller-rules#times':
+    'when-a-machine-is-repaired when-failed-work-is-retried other-waits-and-intervals when-an-alarm-fires',
+  'runbook#something-was-deleted': 'after-somebody-has-deleted-a-part-of-the-cloudformation-stack',
+  'runbook#held-boot-failed': 'controller-rules#reports reports',
+  'team#which-policy': 'sizes-of-the-policies',
 };
 
 /** Maps each alias that `everswarm docs` accepts to the page, or the `page#section`, that it opens. */
