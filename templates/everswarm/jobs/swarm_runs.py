@@ -6,6 +6,7 @@ from typing import Optional
 
 from everswarm.engine import Answer, Headers, ask_engine, with_query
 from everswarm.swarm import RUN, Json, seconds
+from everswarm.task_times import ended_at
 
 TIMEOUT = "everswarm.timeout"
 # How a task can end, and what that means for its run.
@@ -33,14 +34,14 @@ def replicas_of(service: Json) -> Optional[int]:
     return None if replicated is None else int(replicated.get("Replicas", 1))
 
 
-def state_of(task: Json, nodes: dict[str, str]) -> Json:
+def state_of(task: Json, tasks: list[Json], nodes: dict[str, str]) -> Json:
     """It has no text that a container or a worker wrote."""
     state, node = task["Status"].get("State"), task.get("NodeID")
     if state in ENDS:
         container = task["Status"].get("ContainerStatus") or {}
         code = container.get("ExitCode") if container.get("ContainerID") and ENDS[state] != "lost" else None
         known = {"exit": code} if code in range(256) else {}
-        return {"phase": "over", "end": ENDS[state], "ended": seconds(task["UpdatedAt"]), **known}
+        return {"phase": "over", "end": ENDS[state], "ended": ended_at(task, tasks), **known}
     if not node and task["DesiredState"] in ("ready", "running"):
         return {"phase": "waiting"}
     if node not in nodes:
@@ -55,7 +56,7 @@ def describe_run(service: Json, tasks: list[Json], nodes: dict[str, str]) -> Jso
     is_cancelled = replicas_of(service) == 0
     without_task = {"phase": "over", "end": "lost"} if is_cancelled else {"phase": "waiting"}
     # A run has one task, unless a person has updated its service.
-    states = [state_of(task, nodes) for task in sorted(tasks, key=lambda one: seconds(one["CreatedAt"]))]
+    states = [state_of(task, tasks, nodes) for task in sorted(tasks, key=lambda one: seconds(one["CreatedAt"]))]
     grace = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("StopGracePeriod", 10**10)
     return {
         "run": spec["Name"],

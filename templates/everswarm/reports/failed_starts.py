@@ -3,6 +3,7 @@
 from typing import Optional
 
 from everswarm.swarm import Json, seconds
+from everswarm.task_times import ended_at, in_state_since, slot_of
 
 # Seconds after which a failed start says nothing about the present.
 RECENT = 600
@@ -29,7 +30,7 @@ def has_started(task: Json) -> bool:
 
 def hangs(task: Json, now: int) -> bool:
     is_due = task["DesiredState"] in ("running", "complete") and task["Status"].get("State") in UNDER_WAY
-    return is_due and now - seconds(task["UpdatedAt"]) > SLOW
+    return is_due and now - in_state_since(task) > SLOW
 
 
 def vxlans_of(task: Json) -> list[str]:
@@ -38,18 +39,22 @@ def vxlans_of(task: Json) -> list[str]:
     return [word for word in listed.split(",") if word.isascii() and word.isdigit()]
 
 
-def word_for(own: list[Json], running: list[Json], now: int) -> Optional[str]:
+def word_for(own: list[Json], slots: dict[object, list[Json]], now: int) -> Optional[str]:
     """`own` are the tasks of one node. None: it has started a task since its last failure."""
+    def end(task: Json) -> int:
+        return ended_at(task, slots[slot_of(task)])
+
     started = max((seconds(task["CreatedAt"]) for task in own if has_started(task)), default=0)
     later = [task for task in own if seconds(task["CreatedAt"]) > started]
-    failed = [task for task in later if has_failed(task) and now - seconds(task["UpdatedAt"]) < RECENT]
+    failed = [task for task in later if has_failed(task) and now - end(task) < RECENT]
     hanging = [task for task in later if hangs(task, now)]
     if not failed and not hanging:
         return None
-    last = max(hanging or failed, key=lambda task: seconds(task["UpdatedAt"]))
-    age = 0 if hanging else max(1, now - seconds(last["UpdatedAt"]))
+    last = max(hanging, key=in_state_since) if hanging else max(failed, key=end)
+    age = 0 if hanging else max(1, now - end(last))
     # A task also stays `starting` while its program runs and is not yet healthy.
     lasts = len(failed) > 1 or any(task["Status"]["State"] != "starting" for task in hanging)
+    running = (task for slot in slots.values() for task in slot if task["Status"].get("State") == "running")
     runs_elsewhere = any(task["NodeID"] != last["NodeID"] and task["Spec"] == last["Spec"] for task in running)
     return ":".join([last["NodeID"], str(age), "e" if lasts and runs_elsewhere else "-", *vxlans_of(last)])
 
@@ -57,8 +62,9 @@ def word_for(own: list[Json], running: list[Json], now: int) -> Optional[str]:
 def failed_starts(tasks: list[Json], now: int) -> list[str]:
     """Takes a service's tasks on the nodes that work. A node gets one word at most, so it can't crowd out others."""
     by_node: dict[str, list[Json]] = {}
+    slots: dict[object, list[Json]] = {}
     for task in tasks:
         by_node.setdefault(task["NodeID"], []).append(task)
-    running = [task for task in tasks if task["Status"].get("State") == "running"]
-    words = (word_for(own, running, now) for own in by_node.values())
+        slots.setdefault(slot_of(task), []).append(task)
+    words = (word_for(own, slots, now) for own in by_node.values())
     return sorted(filter(None, words))[:MOST_NODES]

@@ -9,6 +9,7 @@ import time
 
 from everswarm.engine import read_engine, seconds_until
 from everswarm.swarm import Json
+from everswarm.task_times import in_state_since
 
 DEFAULT_RETRIES = 3
 DEFAULT_INTERVAL = 30
@@ -58,7 +59,7 @@ def judge_completed_tasks(tasks: list[Json]) -> dict[str, bool]:
     deadline = time.monotonic() + TIMEOUT
     completed = [task for task in tasks if task["Status"].get("State") == "complete"]
     verdicts = {}
-    for task in sorted(completed, key=lambda one: str(one["UpdatedAt"]), reverse=True):
+    for task in sorted(completed, key=in_state_since, reverse=True):
         if time.monotonic() > deadline:
             break
         try:

@@ -13,6 +13,7 @@ from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_packed
 from everswarm.restarts import has_given_up, runs_only_once
 from everswarm.swarm import Json, seconds
+from everswarm.task_times import ended_at
 
 MOST_LINES = 4096
 # Seconds. Swarm creates the first tasks for a new machine earlier than its launch, when the old machine is drained.
@@ -31,7 +32,7 @@ def can_judge_ami(service: Json, tasks: list[Json], node: str, since: float) -> 
     def has_ended_on_new_machine(task: Json) -> bool:
         if task.get("NodeID") != node or task["Status"].get("State") not in ("failed", "rejected", "complete"):
             return False
-        return seconds(task["UpdatedAt"]) >= since and seconds(task["CreatedAt"]) >= since - DRAIN_TO_LAUNCH
+        return seconds(task["CreatedAt"]) >= since - DRAIN_TO_LAUNCH and ended_at(task, tasks) >= since
 
     if runs_only_once(service):
         return False

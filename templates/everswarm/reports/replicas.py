@@ -11,6 +11,7 @@ from everswarm.engine import read_engine, seconds_until
 from everswarm.network_use import network_use, networks_of
 from everswarm.report import needs_engine, print_list
 from everswarm.swarm import ROLLED_BACK, RUN, SCALING, SCHEDULE, seconds
+from everswarm.task_times import in_state_since
 
 OBSTACLES = (SCHEDULE, RUN, "everswarm.disk.")
 MOST_SERVICES = 100
@@ -18,8 +19,8 @@ MOST_SERVICES = 100
 OLDEST = 180
 
 
-def age_of(stamp: str) -> int:
-    return max(0, int(time.time()) - seconds(stamp))
+def age_of(moment: int) -> int:
+    return max(0, int(time.time()) - moment)
 
 
 def cpus_of(spec: Any, kind: str) -> int:
@@ -41,8 +42,7 @@ def describe_task(task: Any) -> list[Any]:
     status = task["Status"]
     is_unplaced = not task.get("NodeID") and "no suitable node" in status.get("Err", "")
     state = "running" if status["State"] == "running" else "unplaced" if is_unplaced else "starting"
-    # A manager sets `UpdatedAt`. The time in the status is the worker's claim.
-    return [task["Slot"], task.get("NodeID") or None, state, min(OLDEST, age_of(task["UpdatedAt"]))]
+    return [task["Slot"], task.get("NodeID") or None, state, min(OLDEST, age_of(in_state_since(task)))]
 
 
 def describe(service: Any, tasks: list[Any], networks: list[Any]) -> dict[str, Any]:
@@ -60,7 +60,7 @@ def describe(service: Any, tasks: list[Any], networks: list[Any]) -> dict[str, A
         "reserved": cpus_of(spec, "Reservations"),
         "limit": cpus_of(spec, "Limits"),
         "update": (service.get("UpdateStatus") or {}).get("State") or "none",
-        "deployed": age_of(service["UpdatedAt"]) if was_updated(service) else None,
+        "deployed": age_of(seconds(service["UpdatedAt"])) if was_updated(service) else None,
         "tasks": sorted(map(describe_task, newest.values())) if mode == "replicated" else [],
         "networks": networks_of(spec, networks),
     }

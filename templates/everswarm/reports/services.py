@@ -13,8 +13,9 @@ from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
 from everswarm.reports.health_checks import could_fail_check, fits_failed_start, judge_completed_tasks, overdue_after
-from everswarm.restarts import is_meant_to_end, may_stay_stopped
+from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
+from everswarm.task_times import ended_at, in_state_since, slot_of
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
 BRIEF = 30
@@ -35,8 +36,8 @@ def state(task: Json) -> str:
     return str(task["Status"].get("State"))
 
 
-def lifetime(task: Json) -> int:
-    return seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"])
+def lifetime(task: Json, slot: list[Json]) -> int:
+    return ended_at(task, slot) - seconds(task["CreatedAt"])
 
 
 def was_restarted(slot: list[Json], index: int) -> bool:
@@ -44,6 +45,11 @@ def was_restarted(slot: list[Json], index: int) -> bool:
     if index == 0 or slot[index - 1]["Spec"] != slot[index]["Spec"]:
         return False
     return seconds(slot[index - 1]["CreatedAt"]) - seconds(slot[index]["UpdatedAt"]) <= 2
+
+
+def was_repeated(slot: list[Json], index: int) -> bool:
+    """Whether the task exited with 0 and its restart policy ran it again. After an election, the times can't tell."""
+    return state(slot[index]) == "complete" and always_restarts(slot[index]) and was_restarted(slot, index)
 
 
 @dataclass
@@ -62,9 +68,9 @@ class Service:
         policy = self.listed["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
         return int(policy.get("Delay", 5 * 10**9)) // 10**9
 
-    def duration(self, task: Json) -> int:
+    def duration(self, task: Json, slot: list[Json]) -> int:
         """The seconds for which the container of an ended task ran. Swarm creates a task before its restart delay."""
-        return lifetime(task) - self.delay()
+        return lifetime(task, slot) - self.delay()
 
     def is_up(self, task: Json) -> bool:
         """A new leader lists nodes as unknown until it hears from them."""
@@ -81,24 +87,24 @@ class Service:
     def was_unhealthy(self, task: Json) -> bool:
         return self.unhealthy.get(task.get("ID", ""), False)
 
-    def may_have_been_unhealthy(self, task: Json) -> bool:
+    def may_have_been_unhealthy(self, task: Json, slot: list[Json]) -> bool:
         if state(task) != "complete":
             return False
-        return self.unhealthy.get(task.get("ID", ""), could_fail_check(task, self.duration(task)))
+        return self.unhealthy.get(task.get("ID", ""), could_fail_check(task, self.duration(task, slot)))
 
-    def is_stopped_server(self, task: Json) -> bool:
+    def is_stopped_server(self, task: Json, slot: list[Json]) -> bool:
         """A server exits with 0 when it is stopped, which doesn't mean that its work is done."""
-        is_server = has_server_port(self.listed) or self.may_have_been_unhealthy(task)
+        is_server = has_server_port(self.listed) or self.may_have_been_unhealthy(task, slot)
         return is_server and not is_meant_to_end(self.listed)
 
     def failures(self, slot: list[Json]) -> list[Json]:
         def is_brief(task: Json) -> bool:
-            return self.duration(task) < BRIEF and self.delay() < BRIEF
+            return self.duration(task, slot) < BRIEF and self.delay() < BRIEF
 
         return [
             task for index, task in enumerate(slot)
             if state(task) in ("failed", "rejected") or self.was_unhealthy(task)
-            or (state(task) == "complete" and is_brief(task) and was_restarted(slot, index))
+            or (was_repeated(slot, index) and is_brief(task))
         ]
 
     def is_abandoned(self, slot: list[Json]) -> bool:
@@ -140,19 +146,19 @@ class Service:
         if has_server_port(self.listed) and not is_meant_to_end(self.listed):
             return False
         # A single exit after more than a minute proves nothing, because a reboot ends a database in the same way.
-        return self.delay() >= BRIEF or self.has_exited(slot, 1 if lifetime(slot[1]) < 2 * BRIEF else 2)
+        return self.delay() >= BRIEF or self.has_exited(slot, 1 if lifetime(slot[1], slot) < 2 * BRIEF else 2)
 
     def is_overdue(self, slot: list[Json]) -> bool:
         """Whether the slot's task has been starting for about as long as the task before it has lived."""
-        previous, duration = slot[1], self.duration(slot[1])
-        limit = overdue_after(previous, duration) if self.may_have_been_unhealthy(previous) else duration + BRIEF
-        return self.now - seconds(slot[0]["UpdatedAt"]) > limit
+        previous, duration = slot[1], self.duration(slot[1], slot)
+        limit = overdue_after(previous, duration) if self.may_have_been_unhealthy(previous, slot) else duration + BRIEF
+        return self.now - in_state_since(slot[0]) > limit
 
     def may_never_be_healthy(self, slot: list[Json], running: int) -> bool:
         """Whether a slot that waits for its next round would look the same if its tasks never passed their check."""
-        if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1]):
+        if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1], slot):
             return False
-        fits_check = fits_failed_start(slot[1], self.duration(slot[1]))
+        fits_check = fits_failed_start(slot[1], self.duration(slot[1], slot))
         # A pause on purpose must not count as a start, because an AMI fails its trial if a start takes too long.
         if self.delay() >= BRIEF and state(slot[0]) != "starting":
             return fits_check and self.delay() < LONG_PAUSE
@@ -161,7 +167,7 @@ class Service:
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
-        if any(seconds(task["UpdatedAt"]) >= seconds(self.listed["UpdatedAt"]) for task in self.failures(slot)):
+        if any(ended_at(task, slot) >= seconds(self.listed["UpdatedAt"]) for task in self.failures(slot)):
             return False
         if self.keeps_failing_checks(slot):
             return False
@@ -173,7 +179,7 @@ class Service:
         started, lost = [], []
         for slot in slots:
             if self.runs(slot):
-                started.append(seconds(slot[0]["UpdatedAt"]))
+                started.append(in_state_since(slot[0]))
             elif len(slot) > 1 and state(slot[1]) in ("running", "orphaned") and not self.is_up(slot[1]):
                 lost.append(seconds(slot[0]["CreatedAt"]))
             else:
@@ -197,7 +203,7 @@ class Service:
         found: dict[Any, list[Json]] = {}
         for task in sorted(tasks, key=lambda one: int(one["Version"]["Index"]), reverse=True):
             if task["DesiredState"] != "remove" and task.get("JobIteration") == iteration:
-                found.setdefault(task.get("Slot") or task.get("NodeID"), []).append(task)
+                found.setdefault(slot_of(task), []).append(task)
         # The sort is stable, so of two tasks from the same second, the one that changed last stays first.
         slots = [sorted(slot, key=lambda one: seconds(one["CreatedAt"]), reverse=True) for slot in found.values()]
         if "Replicated" not in self.listed["Spec"]["Mode"]:
@@ -208,35 +214,36 @@ class Service:
 
     def recent_failures(self, slots: list[list[Json]]) -> list[Json]:
         """Those of one slot, because a machine that restarts fails one task of many slots."""
-        def age(task: Json) -> int:
-            return self.now - seconds(task["UpdatedAt"])
+        def recent(slot: list[Json]) -> list[Json]:
+            return [task for task in self.failures(slot) if self.now - ended_at(task, slot) < FORGOTTEN][:3]
 
-        def rank(failures: list[Json]) -> tuple[int, int]:
-            return sum(age(task) <= 600 for task in failures), -age(failures[0])
+        def rank(slot: list[Json]) -> tuple[int, int]:
+            ages = [self.now - ended_at(task, slot) for task in recent(slot)]
+            return sum(age <= 600 for age in ages), -min(ages, default=FORGOTTEN)
 
-        recent = [[task for task in self.failures(slot) if age(task) < FORGOTTEN][:3] for slot in slots]
-        return max(filter(None, recent), key=rank, default=[])
+        return recent(max(slots, key=rank, default=[]))
 
     def has_exited(self, slot: list[Json], times: int) -> bool:
         """Whether so many tasks in a row have exited with 0, and Swarm has replaced each of them at once."""
         if len(slot) <= times or state(slot[0]) in ENDED:
             return False
-        return all(state(slot[at]) == "complete" and was_restarted(slot, at) for at in range(1, times + 1))
+        return all(was_repeated(slot, at) for at in range(1, times + 1))
 
     def has_just_exited(self, slot: list[Json], times: int) -> bool:
         """Whether so many tasks in a row have exited with 0 after a short run, and the next has started at once."""
         if not self.has_exited(slot, times) or self.delay() >= BRIEF:
             return False
-        return max(lifetime(slot[1]), self.now - seconds(slot[1]["UpdatedAt"])) < FORGOTTEN
+        return max(lifetime(slot[1], slot), self.now - ended_at(slot[1], slot)) < FORGOTTEN
 
     def keeps_failing_checks(self, slot: list[Json]) -> bool:
         """For a slot that lacks its task: whether failed health checks are the likely cause."""
-        if not self.has_exited(slot, 2) or not self.may_have_been_unhealthy(slot[1]):
+        if not self.has_exited(slot, 2) or not self.may_have_been_unhealthy(slot[1], slot):
             return False
         return state(slot[0]) == "starting" if self.works_in_rounds(slot) else self.has_just_exited(slot, 2)
 
     def repeats(self, slot: list[Json]) -> bool:
-        return self.has_just_exited(slot, 1) and self.works_in_rounds(slot) and not self.is_stopped_server(slot[1])
+        has_ended_round = self.has_just_exited(slot, 1) and self.works_in_rounds(slot)
+        return has_ended_round and not self.is_stopped_server(slot[1], slot)
 
     def lacks_address(self, task: Json) -> bool:
         is_wanted = task["DesiredState"] in ("ready", "running", "complete")
@@ -256,6 +263,7 @@ class Service:
         failures = self.recent_failures(slots) if declared > 0 else []
         labels = spec.get("Labels") or {}
         lacks_address = any(map(self.lacks_address, tasks))
+        may_have_failed_check = any(self.may_have_been_unhealthy(task, tasks) for task in failures[:1])
         flags = {
             "u": (self.listed.get("UpdateStatus") or {}).get("State") in ("updating", "rollback_started"),
             "s": running < wanted and all(map(self.is_starting, lacking)) and not lacks_address,
@@ -264,7 +272,7 @@ class Service:
             "j": SCHEDULE in labels or RUN in labels,
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
-            "h": any(map(self.may_have_been_unhealthy, failures[:1])) or any(map(self.keeps_failing_checks, lacking)),
+            "h": may_have_failed_check or any(map(self.keeps_failing_checks, lacking)),
             "b": any(self.may_never_be_healthy(slot, running) for slot in idle if self.is_done(slot)),
             "n": lacks_address,
             "x": any(map(self.is_abandoned, lacking)),
@@ -272,7 +280,7 @@ class Service:
             "w": self.was_just_whole(slots),
         }
         mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
-        ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)
+        ages = ",".join(str(max(0, self.now - ended_at(task, tasks))) for task in failures)
         changed = max(0, self.now - seconds(self.listed["UpdatedAt"]))
         starts = failed_starts(list(filter(self.is_up, tasks)), self.now)
         end = end_of(failures[0], self.was_unhealthy(failures[0])) if failures else ""

@@ -48,7 +48,9 @@ it('ami-trial leaves out work that Swarm does not restart, unless it has ended o
   });
   const ended = (node: string, state: string, age: number) => {
     const one = task(node, state, age);
-    return { ...one, DesiredState: 'shutdown', UpdatedAt: one.CreatedAt };
+    // The machine has just registered with a leader, which renews `UpdatedAt`.
+    const times = { Status: { State: state, Timestamp: one.CreatedAt }, UpdatedAt: new Date().toISOString() };
+    return { ...one, DesiredState: 'shutdown', ...times };
   };
   const [running, drained] = [task('old', 'running'), ended('new', 'shutdown', 1_100)];
   const cases = {
@@ -60,6 +62,7 @@ it('ami-trial leaves out work that Swarm does not restart, unless it has ended o
     'attempts-used-by-drain': [policy('on-failure', 2), drained],
     'attempts-left': [policy('on-failure', 2), drained, task(undefined, 'pending')],
     'attempts-used-on-new-ami': [policy('on-failure', 2), drained, ended('new', 'failed', 50)],
+    'attempts-used-on-previous-ami': [policy('on-failure', 2), ended('new', 'failed', 1_200)],
     server: [policy('any'), drained],
   };
   const entries = Object.entries(cases);

@@ -27,6 +27,8 @@ interface Task {
   readonly slot?: number;
   readonly node?: string;
   readonly status?: object;
+  /** The number of the update that has created the task. */
+  readonly forced?: number;
 }
 
 interface Given {
@@ -50,23 +52,32 @@ const failedStart = (age: number, runsElsewhere = false) => ({
 });
 /** The manager can inspect the containers `sick` and `well`. */
 const local = (ContainerID: 'sick' | 'well') => ({ status: { ContainerStatus: { ContainerID, ExitCode: 0 } } });
+/** A crash loop on a machine whose clock is so many seconds ahead. */
+const crashesWithSkew = (skew: number) => [
+  ...[50, 30, 10].map((age) => exits(1, [age + 20, age], { status: { Timestamp: ago(age - skew) } })),
+  runs({ ages: [10, 4] }),
+];
 const replicas = (Replicas: number) => ({ Mode: { Replicated: { Replicas } } });
 const GLOBAL = { Mode: { Global: {} } };
 
-/** Runs the document on what the engine's API lists: https://docs.docker.com/reference/api/engine/version/v1.47/ */
-async function listed(given: Readonly<Record<string, Given>>) {
+/**
+ * Runs the document on what the engine's API lists: https://docs.docker.com/reference/api/engine/version/v1.47/
+ * @param registered seconds since the living machines registered with a leader, which renews their tasks' `UpdatedAt`
+ */
+async function listed(given: Readonly<Record<string, Given>>, registered = Infinity) {
   const services = Object.entries(given).map(([Name, { spec, delay = 5 }]) => {
     const TaskTemplate = { RestartPolicy: { Delay: delay * 1e9 } };
     return { ID: Name, UpdatedAt: ago(1000), Spec: { Name, TaskTemplate, ...replicas(1), ...spec } };
   });
   const tasks = Object.entries(given).flatMap(([ServiceID, one]) =>
-    one.tasks.map(({ state, ages, desired = 'shutdown', slot = 1, node = 'up', status }, Index) => ({
-      ...{ ServiceID, Version: { Index }, CreatedAt: ago(ages[0]), UpdatedAt: ago(ages[1]) },
+    one.tasks.map(({ state, ages, desired = 'shutdown', slot = 1, node = 'up', status, forced }, Index) => ({
+      ...{ ServiceID, Version: { Index }, CreatedAt: ago(ages[0]) },
+      UpdatedAt: ago(['', 'dead'].includes(node) ? ages[1] : Math.min(ages[1], registered)),
       ID: `${ServiceID}-${Index}`,
       Spec: one.hasCheck
         ? { ContainerSpec: { Healthcheck: { Test: ['CMD', 'true'] } } }
-        : { RestartPolicy: one.policy },
-      ...{ DesiredState: desired, Status: { State: state, ...status } },
+        : { RestartPolicy: one.policy, ForceUpdate: forced },
+      ...{ DesiredState: desired, Status: { State: state, Timestamp: ago(ages[1]), ...status } },
       ...(one.spec !== GLOBAL && { Slot: slot }),
       ...(node !== '' && { NodeID: node }),
     })),
@@ -81,7 +92,7 @@ async function listed(given: Readonly<Record<string, Given>>) {
   await made.stub(
     'curl',
     `case "$*" in */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
-      */sick/json) cat sick ;; */well/json) cat well ;;
+      */sick/json) cat sick ;; */well/json) cat well ;; */tasks?filters*) cat tasks ;;
       */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
   );
   const clock = `import time\ntime.time = lambda: ${NOW / 1000}\n`;
@@ -141,6 +152,24 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [exits(1, [80, 60]), exits(1, [60, 40]), exits(1, [40, 25]), exits(3, [25, 8]), runs({ ages: [8, 2] })] },
     { running: 1, failures: [8_000, 25_000, 40_000], lastEnd: 3 },
   ],
+  'failed-long-ago': [
+    { tasks: [exits(1, [9000, 7000]), exits(1, [7000, 5000]), exits(1, [5000, 3000]), runs({ ages: [3000, 2990] })] },
+    { running: 1, failures: [] },
+  ],
+  'failed-long-ago-on-a-machine-that-has-just-returned': [
+    { tasks: [exits(255, [9000, 20]), runs({ node: 'other', ages: [3000, 2990] })] },
+    { running: 1, failures: [] },
+  ],
+  'crashes-long-after-an-update-beside-it-was-rolled-back': [
+    { tasks: [exits(1, [9000, 20]), exits(1, [5000, 4990], { forced: 1 }), runs({ ages: [20, 14] })] },
+    { failures: [20_000] },
+  ],
+  'crashes-long-after-another-replica-has-started': [
+    { spec: replicas(2), tasks: [exits(1, [9000, 20]), runs({ slot: 2 })] },
+    { failures: [20_000] },
+  ],
+  'crashes-where-the-clock-is-behind': [{ tasks: crashesWithSkew(-3600) }, { failures: [10_000, 30_000, 50_000] }],
+  'crashes-where-the-clock-is-ahead': [{ tasks: crashesWithSkew(3600) }, { failures: [10_000, 30_000, 50_000] }],
   'has-lost-one-task-of-each-slot': [
     {
       spec: replicas(3),
@@ -155,7 +184,7 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
   'has-no-image': [{ tasks: [{ state: 'rejected', ages: [6, 5] }, waits(5)] }, { lastEnd: 'rejected' }],
   'has-finished': [{ tasks: [exits(0, [900, 899])] }, { wanted: 0, done: 1, failures: [] }],
   'has-finished-after-each-deployment': [
-    { tasks: [exits(0, [90, 89]), exits(0, [60, 59]), exits(0, [30, 29])] },
+    { policy: { Condition: 'on-failure' }, tasks: [exits(0, [90, 89]), exits(0, [60, 59]), exits(0, [30, 29])] },
     { wanted: 0, failures: [] },
   ],
   'exits-with-0-at-once': [
@@ -242,8 +271,13 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
 
 describe("a manager's list of services", () => {
   let services: readonly ListedService[] = [];
+  const allCases = Object.fromEntries(Object.entries(CASES).map(([name, [given]]) => [name, given]));
   before(async () => {
-    ({ services } = await listed(Object.fromEntries(Object.entries(CASES).map(([name, [given]]) => [name, given]))));
+    ({ services } = await listed(allCases));
+  });
+
+  it('is the same after all machines have registered with a new leader', async () => {
+    assert.deepEqual((await listed(allCases, 1)).services, services);
   });
 
   it('calls only those repeating that have just ended with 0 and began again at once', () => {

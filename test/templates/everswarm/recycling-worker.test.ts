@@ -1,4 +1,4 @@
-/** The manager's real report and the controller's real judge, for tasks that exit with 0 on another machine. */
+/** The manager's real report and the controller's real judge, for tasks that keep ending on another machine. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -19,6 +19,10 @@ interface Rounds {
   readonly interval?: number | undefined;
   /** The minute from which all containers are healthy after a second. @default never */
   readonly fixedAt?: number;
+  /** How each task ends. @default 'complete' */
+  readonly end?: 'failed';
+  /** How often each of three machines registers with a leader, which renews its tasks' `UpdatedAt`. @default never */
+  readonly registersEvery?: number;
 }
 
 const NEVER = 1e6;
@@ -34,7 +38,7 @@ delay, starts = given["delay"], given["starts"]
 cycle = delay + given["limit"] + 1
 check = {"Test": ["CMD", "check"], "Interval": given.get("interval", 0) * 10**9}
 spec = {"ContainerSpec": {"Healthcheck": check}, "RestartPolicy": {"Condition": "any", "Delay": delay * 10**9}}
-nodes = {"n": {"Status": {"State": "ready"}}}
+nodes = {f"n{node}": {"Status": {"State": "ready"}} for node in range(3)}
 stamp = lambda second: time.strftime("%Y-%m-%dT%H:%M:%S.0Z", time.gmtime(second))
 mode = {"Replicated": {"Replicas": len(starts)}}
 listed = {"UpdatedAt": stamp(0), "Spec": {"Name": "shop_worker", "Mode": mode, "TaskTemplate": spec}}
@@ -42,10 +46,13 @@ listed = {"UpdatedAt": stamp(0), "Spec": {"Name": "shop_worker", "Mode": mode, "
 def task(slot, back, now, start):
     created = now - (now + slot * cycle // len(starts)) % cycle - back * cycle
     steps = [(0, "ready", "ready"), (delay, "starting", "running"), (delay + start, "running", "running"),
-             (cycle, "complete", "shutdown")]
+             (cycle, given.get("end", "complete"), "shutdown")]
     after, state, desired = [step for step in steps if created + step[0] <= now][-1]
-    return {"Slot": slot + 1, "NodeID": "n", "Spec": spec, "Version": {"Index": created}, "DesiredState": desired,
-            "Status": {"State": state}, "CreatedAt": stamp(created), "UpdatedAt": stamp(created + after)}
+    node, every = created // cycle % 3, given.get("registersEvery")
+    registered = now - (now + node * every // 3) % every if every else 0
+    return {"Slot": slot + 1, "NodeID": f"n{node}", "Spec": spec, "Version": {"Index": created},
+            "DesiredState": desired, "Status": {"State": state, "Timestamp": stamp(created + after)},
+            "CreatedAt": stamp(created), "UpdatedAt": stamp(max(created + after, registered))}
 
 for minute in range(120):
     now = 86400 + minute * 60
@@ -112,4 +119,20 @@ describe('a server that never passes its health check is reported once, and is b
     const kinds = listEvents({ limit: 90, starts: [NEVER, 5], delay: 5 }).map(({ kind }) => kind);
     assert.deepEqual(kinds, ['down']);
   });
+});
+
+describe('machines that register with a leader neither cause nor delay an event', () => {
+  const stories: readonly (readonly [string, Rounds, readonly string[]])[] = [
+    ['a server that crashes every few hours', { limit: 20_000, starts: [1], delay: 5, end: 'failed' }, []],
+    ['a worker with a time limit', { limit: 60, starts: [50], delay: 5 }, []],
+    ['a crash loop', { limit: 20, starts: [1], delay: 5, end: 'failed' }, ['down']],
+    ['a server that exits with 0 at once', { limit: 10, starts: [1], delay: 5 }, ['down']],
+    ['a server that is never healthy', { limit: 180, starts: [NEVER], delay: 5 }, ['down']],
+  ];
+  for (const [name, rounds, kinds] of stories) {
+    it(name, () => {
+      const events = listEvents({ ...rounds, registersEvery: 200 });
+      assert.deepEqual([events.map(({ kind }) => kind), events], [kinds, listEvents(rounds)]);
+    });
+  }
 });

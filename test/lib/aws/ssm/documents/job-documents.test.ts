@@ -131,6 +131,21 @@ describe('the report about jobs', () => {
     );
   });
 
+  const [REPORTED, UPDATED] = ['2020-01-01T00:00:05Z', '2020-01-02T00:00:00Z'];
+  for (const [what, State, Timestamp, endedAt] of [
+    ['its machine has registered with a leader since', 'complete', REPORTED, REPORTED],
+    ['its machine has reported only its start', 'orphaned', REPORTED, UPDATED],
+    ['its machine claims a time before its start', 'complete', '0000-01-01T00:00:00Z', UPDATED],
+    ['its machine claims a time in the future', 'complete', '9999-01-01T00:00:00Z', UPDATED],
+  ] as const) {
+    it(`knows when a run ended if ${what}`, async () => {
+      const ended = { ...task(RUN, 'ready', State), UpdatedAt: UPDATED, Status: { State, Timestamp } };
+      await using one = await manager([TEMPLATE, run(RUN)], [ended]);
+      const listed = await listJobs(one.runner, ME);
+      assert.equal(listed.seen && listed.value.runs[0]?.endedAt, Date.parse(endedAt));
+    });
+  }
+
   it('counts for nothing if it may lack a run', () => {
     const reportOf = (list: string) =>
       `everswarm-jobs 1\ninstance ${ME}\njobs ${gzipSync(list).toString('base64')}\nend\n`;

@@ -97,6 +97,14 @@ describe('the document replicas', { concurrency: true }, () => {
     );
   });
 
+  it("doesn't take a task for a new one after its machine has registered with a leader", async () => {
+    const task = { ServiceID: 'web', Slot: 1, Version: { Index: 9 }, NodeID: 'a', CreatedAt: LONG_AGO };
+    const Status = { State: 'running', Timestamp: LONG_AGO };
+    await using engine = await manager([service('web')], [{ ...task, Status, UpdatedAt: new Date().toISOString() }]);
+    const listed = await listReplicas(engine.runner, ME);
+    assert.equal(listed.seen && listed.value.services[0]?.tasks[0]?.age, 180_000);
+  });
+
   it('counts all services and declared tasks in the networks of a service', async () => {
     const joined = (id: string, Mode: object, networks: readonly string[], PublishMode?: string) => {
       const TaskTemplate = { Networks: networks.map((name) => ({ Target: `${name}-id` })) };
