@@ -13,7 +13,7 @@ export const EVERYDAY_WORDS: Names = {
   'services#open-a-shell-or-run-a-command': 'exec shell ssh psql bash dump pg_dump rails-console copy-file ssh-machine',
   'services#run-a-command-once': 'run one-off seed-data',
   'services#deploy-your-app': 'deploy-one-service',
-  'services#deploy-a-second-app': 'multiple-apps several-apps',
+  'services#deploy-two-apps-on-one-cluster': 'multiple-apps several-apps',
   'services#remove-a-service': 'delete-service',
   'services#remove-a-stack': 'down delete-app remove-app delete-stack',
   'services#rename-a-stack': 'rename rename-stack',
@@ -199,6 +199,9 @@ const FORMER_NAMES: Names = {
   'runbook#something-was-deleted': 'after-somebody-has-deleted-a-part-of-the-cloudformation-stack',
   'runbook#held-boot-failed': 'controller-rules#reports reports',
   'team#which-policy': 'sizes-of-the-policies',
+  'reliability#further-promises-and-their-limits': 'reliability#guarantees',
+  'services#deploy-two-apps-on-one-cluster': 'deploy-a-second-app',
+  'team#remove-access-when-an-employee-leaves': 'when-a-colleague-leaves',
 };
 
 /** Maps each alias that `everswarm docs` accepts to the page, or the `page#section`, that it opens. */

@@ -19,6 +19,9 @@ describe('the search in the manual', () => {
     'add more servers': 'workers#add-workers',
     'upgrade postgres version': 'volumes#upgrade-a-database',
     'deploy stuck': 'troubleshooting#a-deployment-is-stuck',
+    'users logged out with replicas': 'replicas#users-are-logged-out-with-several-replicas',
+    'app starts before database': 'releases#the-app-starts-before-its-database',
+    'env change not applied': 'services#a-change-of-env-is-not-applied',
     'increase volume size': 'volumes#grow-a-disk',
     'uploads disappear after deploy': 'troubleshooting#files-or-rows-have-disappeared',
   })) {
