@@ -45,9 +45,24 @@ const KNOWN_MACHINE_DISKS = z.object({
 export type AbsentHome = Stored<typeof ABSENT_HOME>;
 const ABSENT_HOME = z.object({ logicalId: z.string(), since: time });
 
+/** A manager that a quorum has listed as down and unreachable while it was a target of the load balancer. */
+export type IsolatedManager = Stored<typeof ISOLATED_MANAGER>;
+const ISOLATED_MANAGER = z.object({
+  logicalId: z.string(),
+  instanceId: z.string(),
+  /** Since when every quorum has listed the manager as down and unreachable. @default that is no longer so */
+  listedSince: time.optional(),
+  /** Since when there has been no quorum to confirm the isolation. @default there is a quorum */
+  noQuorumSince: time.optional(),
+  /** True once a second sighting has confirmed the isolation, so that the manager may have been deregistered. */
+  wasConfirmed: z.boolean(),
+  /** The IDs of the services for which the manager was healthy when the load balancer last checked it. */
+  healthyFor: z.array(z.string()),
+});
+
 /**
- * What the machines have last reported, kept for the time in which they don't answer. Only views and alarms use this
- * record, and no repair depends on it.
+ * What the machines have last reported, kept for the time in which they don't answer. Views, alarms and the choice of
+ * the load balancer's targets use this record, but no repair depends on it.
  */
 export type LastKnown = Stored<typeof LAST_KNOWN>;
 export const LAST_KNOWN = z.object({
@@ -55,4 +70,5 @@ export const LAST_KNOWN = z.object({
   disks: z.array(KNOWN_DISK),
   absentHomes: z.array(ABSENT_HOME).optional(),
   machineDisks: z.array(KNOWN_MACHINE_DISKS).optional(),
+  isolatedManagers: z.array(ISOLATED_MANAGER).optional(),
 });

@@ -120,6 +120,11 @@ export const LIMITS = {
    */
   balancer: 2 * MINUTE,
   /**
+   * A manager leaves the load balancer after a quorum has listed it as down and unreachable for this long, and returns
+   * after this long without a quorum. So neither a short network cut nor an election changes the targets.
+   */
+  isolation: 30 * SECOND,
+  /**
    * Before it drains or replaces a machine, the controller waits this long to learn which services would stop. After
    * that, only harm that it knows of prevents the action.
    */

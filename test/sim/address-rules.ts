@@ -32,6 +32,8 @@ export class AddressRules {
   readonly #answered = new Map<string, number>();
   /** When the controller began to replace or remove a machine, by instance id. */
   readonly #leaving = new Map<string, number>();
+  /** The machines that were deregistered while they could not vote, and have not been registered with a vote since. */
+  readonly #isolated = new Set<string>();
   readonly #private: PrivateRules;
   readonly domainRemoval: DomainRemoval;
 
@@ -240,6 +242,9 @@ export class AddressRules {
     if (leavingSince !== undefined && this.#isOld(leavingSince)) {
       report('no-requests-to-leaving', `${address} leaves and gets requests again`);
     }
+    if (health.voteMissingFor(address) === 0) this.#isolated.delete(machine?.id ?? '');
+    // An isolated manager must return without a quorum, and the controller can't tell a silent quorum from a lost one.
+    if (this.#isolated.has(machine?.id ?? '')) return;
     if (health.voteMissingFor(address) >= MAX_DATA_AGE && health.ledFor() >= MAX_DATA_AGE) {
       report('only-managers-get-requests', `${address} gets requests, but it does not work`);
     }
@@ -248,6 +253,7 @@ export class AddressRules {
   #deregisters({ Id: address, Port }: InputTarget, groupArn: string): void {
     const { health, report, truth } = this.#parts;
     const machine = this.#machineAt(address);
+    if (machine !== undefined && health.voteMissingFor(address) > 0) this.#isolated.add(machine.id);
     if (machine === undefined || health.votedFor(address) < MAX_DATA_AGE) return;
     if (this.#leaving.has(machine.id) || health.outdatedLately(machine.id) || health.droppedLately(address)) return;
     const { rules } = this.#parts.inside.balancer;

@@ -109,3 +109,8 @@ export interface TargetSeen extends BalancerTarget {
   /** AWS's code for the reason, such as `Target.Timeout`. */
   readonly reason?: string | undefined;
 }
+
+/** A manager's targets in a target group, without those that are already deregistered. */
+export function listRegisteredTargets({ targets }: RouteSeen, logicalId: string): readonly TargetSeen[] {
+  return targets.filter(({ address, state }) => address === logicalId && state !== 'draining');
+}

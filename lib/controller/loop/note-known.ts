@@ -1,3 +1,4 @@
+import { trackIsolatedManagers } from '../../cluster/addresses/isolated-managers.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import { findAbsentHomes } from '../../cluster/disks/absent-homes.ts';
 import { type Disk, offeredDisksOn } from '../../cluster/disks/disks.ts';
@@ -14,11 +15,13 @@ import type { KnownDisk, KnownSwarm, LastKnown } from '../../cluster/last-known.
 export function noteKnown(cluster: Cluster): LastKnown {
   const absent = findAbsentHomes(cluster);
   const machineDisks = findTroubledMachineDisks(cluster).map(({ isManager: _, ...known }) => known);
+  const isolatedManagers = trackIsolatedManagers(cluster);
   return {
     swarm: summarizeSwarm(cluster),
     disks: cluster.disks.flatMap((disk) => summarizeDisk(cluster, disk) ?? []),
     ...(absent.length > 0 && { absentHomes: absent }),
     ...(machineDisks.length > 0 && { machineDisks }),
+    ...(isolatedManagers.length > 0 && { isolatedManagers }),
   };
 }
 

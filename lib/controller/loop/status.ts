@@ -224,6 +224,13 @@ function serializeForComparison(status: ClusterStatus): string {
     status.known?.swarm?.fullDisks,
     status.known?.machineDisks?.map(({ instanceId, full, agentFailsSince }) => [instanceId, full, agentFailsSince]),
     status.known?.absentHomes,
+    status.known?.isolatedManagers?.map(({ instanceId, listedSince, noQuorumSince, wasConfirmed, healthyFor }) => [
+      instanceId,
+      listedSince,
+      noQuorumSince,
+      wasConfirmed,
+      healthyFor,
+    ]),
     status.known?.disks.map(({ volume, offered, percentUsed = 0 }) => [
       volume,
       offered,

@@ -1,13 +1,16 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import { listBarredPorts } from '../../../cluster/addresses/access.ts';
+import { judgeIsolation, trackIsolatedManagers } from '../../../cluster/addresses/isolated-managers.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { machineAt } from '../../../cluster/groups/logical-ids.ts';
 import { isDead } from '../../../cluster/health/status-checks.ts';
-import type { RouteSeen, TargetSeen } from '../../../cluster/seen/balancer-seen.ts';
+import type { IsolatedManager } from '../../../cluster/last-known.ts';
+import { listRegisteredTargets, type RouteSeen, type TargetSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { isDrainedForRemedy } from '../../../cluster/starts/faults.ts';
+import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Draft } from '../draft.ts';
 import { MAX_CHANGES_PER_PASS, pickInTurn } from './in-turn.ts';
 
@@ -17,14 +20,34 @@ export interface WantedTargets {
   readonly port: number | undefined;
 }
 
+/** The target groups that a manager should enter or leave. */
+interface TargetChange {
+  readonly logicalId: string;
+  readonly groups: readonly WantedTargets[];
+  readonly reason: string;
+}
+
 /**
- * Registers the managers that work, and deregisters those that leave or are gone. All other managers stay as they are,
- * because the load balancer's own health checks find those that don't answer.
+ * Registers the managers that work, and deregisters those that leave, are gone or have lost their peers. All other
+ * managers stay as they are, because the load balancer's own health checks find those that don't answer.
  */
 export function planTargets(cluster: Cluster, draft: Draft, wanted: readonly WantedTargets[]): void {
-  registerWorking(cluster, draft, wanted);
+  const serving = servingManagers(cluster);
+  for (const logicalId of serving) {
+    register(cluster, draft, { logicalId, groups: wanted, reason: `${logicalId} works in the Swarm` });
+  }
+  const isolated = trackIsolatedManagers(cluster).filter(
+    ({ logicalId }) => !serving.includes(logicalId) && whyLeaving(cluster, logicalId) === undefined,
+  );
+  for (const manager of isolated) {
+    awaitSecondSighting(cluster, draft, manager);
+    if (manager.wasConfirmed) register(cluster, draft, chooseReturn(cluster, manager, wanted));
+  }
   const addresses = wanted.flatMap(({ route }) => route.targets.map(({ address }) => address));
-  for (const address of [...new Set(addresses)].sort(compareText)) deregisterLeaving(cluster, draft, wanted, address);
+  for (const logicalId of [...new Set(addresses)].sort(compareText)) {
+    const isolation = isolated.find((manager) => manager.logicalId === logicalId);
+    deregister(cluster, draft, { logicalId, isolation, wanted });
+  }
 }
 
 /** The addresses of the managers that should get requests: they work in the Swarm and stay. */
@@ -52,36 +75,44 @@ export function chooseTargetManagers(cluster: Cluster, route: RouteSeen | undefi
   return [...new Set([...serving, ...staying])].sort(compareText);
 }
 
-function registerWorking(cluster: Cluster, draft: Draft, wanted: readonly WantedTargets[]): void {
-  for (const logicalId of servingManagers(cluster)) {
-    const targets = wanted.flatMap(({ route, port }) => {
-      // Skip a target group that should have no targets, or that no listener rule names yet. For a service without a
-      // rule, the action `openAddress` registers the managers before it creates the rule.
-      if (port === undefined || (lastRuleOf(route) === undefined && route.isSpare !== true)) return [];
-      if (isBarred(cluster, route, port)) return [];
-      const isThere = listRegisteredTargets(route, logicalId).some((target) => target.port === port);
-      return isThere ? [] : [{ targetGroupArn: route.targetGroupArn, port }];
-    });
-    if (targets.length === 0) continue;
-    draft.act({
-      kind: 'registerManager',
-      logicalId,
-      targets: pickInTurn(cluster, targets, MAX_CHANGES_PER_PASS.targets),
-      reason: `${logicalId} works in the Swarm`,
-    });
-  }
+function register(cluster: Cluster, draft: Draft, { logicalId, groups, reason }: TargetChange): void {
+  const targets = groups.flatMap(({ route, port }) => {
+    // Skip a target group that should have no targets, or that no listener rule names yet. For a service without a
+    // rule, the action `openAddress` registers the managers before it creates the rule.
+    if (port === undefined || (lastRuleOf(route) === undefined && route.isSpare !== true)) return [];
+    if (isBarred(cluster, route, port)) return [];
+    const isThere = listRegisteredTargets(route, logicalId).some((target) => target.port === port);
+    return isThere ? [] : [{ targetGroupArn: route.targetGroupArn, port }];
+  });
+  if (targets.length === 0) return;
+  draft.act({
+    kind: 'registerManager',
+    logicalId,
+    targets: pickInTurn(cluster, targets, MAX_CHANGES_PER_PASS.targets),
+    reason,
+  });
 }
 
-function deregisterLeaving(cluster: Cluster, draft: Draft, wanted: readonly WantedTargets[], logicalId: string): void {
-  const why = whyLeaving(cluster, logicalId);
-  const targets = wanted.flatMap(({ route, port }) => {
+interface RegisteredManager {
+  readonly logicalId: string;
+  readonly isolation: IsolatedManager | undefined;
+  readonly wanted: readonly WantedTargets[];
+}
+
+/** Deregisters a manager from the target groups that it must leave, and from outdated ports in all other groups. */
+function deregister(cluster: Cluster, draft: Draft, manager: RegisteredManager): void {
+  const { logicalId, wanted } = manager;
+  const departure = chooseDeparture(cluster, manager);
+  const targets = wanted.flatMap((group) => {
+    const { route, port } = group;
     const managerTargets = listRegisteredTargets(route, logicalId);
-    const former = why === undefined && port !== undefined ? findReplacedTargets(managerTargets, port) : managerTargets;
+    const leavesGroup = port === undefined || departure?.groups.includes(group) === true;
+    const former = leavesGroup ? managerTargets : findReplacedTargets(managerTargets, port);
     const leaving = managerTargets.filter((target) => former.includes(target) || isBarred(cluster, route, target.port));
     return leaving.map((target) => ({ targetGroupArn: route.targetGroupArn, port: target.port }));
   });
   if (targets.length === 0) return;
-  const reason = why ?? 'the service now has another port or protocol';
+  const reason = departure?.reason ?? 'the service now has another port or protocol';
   draft.act({
     kind: 'deregisterManager',
     logicalId,
@@ -90,13 +121,54 @@ function deregisterLeaving(cluster: Cluster, draft: Draft, wanted: readonly Want
   });
 }
 
+function chooseDeparture(
+  cluster: Cluster,
+  { logicalId, isolation, wanted }: RegisteredManager,
+): TargetChange | undefined {
+  const reason = whyLeaving(cluster, logicalId);
+  if (reason !== undefined) return { logicalId, groups: wanted, reason };
+  if (isolation === undefined || judgeIsolation(cluster, isolation) !== 'confirmed') return undefined;
+  const serving = servingManagers(cluster);
+  const groups = wanted.filter(({ route }) =>
+    listSubstitutes(cluster, isolation, route).some(({ address }) => serving.includes(address)),
+  );
+  return { logicalId, groups, reason: `the other managers list ${logicalId} as down and unreachable` };
+}
+
+/**
+ * Chooses the target groups to which an isolated manager returns, with or without a quorum. A substitute need not be
+ * proven to work here, because otherwise one late answer would bring the isolated manager back.
+ */
+function chooseReturn(cluster: Cluster, manager: IsolatedManager, wanted: readonly WantedTargets[]): TargetChange {
+  const { logicalId } = manager;
+  if (judgeIsolation(cluster, manager) === 'over') {
+    return { logicalId, groups: wanted, reason: `no quorum lists ${logicalId} as down any more` };
+  }
+  const groups = wanted.filter(({ route }) => listSubstitutes(cluster, manager, route).length === 0);
+  return { logicalId, groups, reason: `no other manager can take the requests of ${logicalId}` };
+}
+
+/** The other targets that can take an isolated manager's requests. They must be healthy if that manager is. */
+function listSubstitutes(cluster: Cluster, manager: IsolatedManager, route: RouteSeen): readonly TargetSeen[] {
+  const mustBeHealthy = manager.healthyFor.includes(route.serviceId);
+  return route.targets
+    .filter(({ address }) => address !== manager.logicalId && whyLeaving(cluster, address) === undefined)
+    .filter(({ port }) => !isBarred(cluster, route, port))
+    .filter(({ state }) => (mustBeHealthy ? state === 'healthy' : state !== 'draining'));
+}
+
+/** Keeps the repair loop running, because the schedule would bring the next sighting only after a minute. */
+function awaitSecondSighting(cluster: Cluster, draft: Draft, manager: IsolatedManager): void {
+  const { logicalId } = manager;
+  const verdict = judgeIsolation(cluster, manager);
+  const voter = cluster.nodesAt(logicalId).find(({ raft }) => raft !== undefined);
+  if (verdict === 'suspected' && voter !== undefined) draft.wait(until('nodeReachable', voter.id), logicalId);
+  if (verdict === 'expiring' && manager.wasConfirmed) draft.wait(until('leaderElected'), logicalId);
+}
+
 /** True if the port belongs to another, private service. No other service's requests may go there (Safety 44). */
 function isBarred({ swarm }: Cluster, { serviceId }: RouteSeen, port: number): boolean {
   return swarm.kind === 'quorum' && listBarredPorts(swarm.services?.addressed ?? [], serviceId).includes(port);
-}
-
-function listRegisteredTargets({ targets }: RouteSeen, logicalId: string): readonly TargetSeen[] {
-  return targets.filter(({ address, state }) => address === logicalId && state !== 'draining');
 }
 
 /**
