@@ -3,7 +3,7 @@ export const BENCHMARKS: ReadonlyMap<string, readonly [program: string, about: s
   ['addresses', ['addresses/main.ts', 'failed requests during updates and rollouts']],
   ['commands', ['commands/main.ts', 'the round trips of ps, logs and deploy']],
   ['data', ['data/main.ts', 'whether common mistakes with deploy lose data']],
-  ['dead-machines', ['addresses/dead-machines.ts', 'failed and stalled requests when a machine loses power']],
+  ['dead-machines', ['addresses/dead-machines.ts', 'failed and stalled requests when a machine or its Docker dies']],
   ['deploy', ['deploy/main.ts', 'the time until a changed page answers']],
   ['domains', ['addresses/domains.ts', 'failed requests while other domains come and go']],
   ['full-disks', ['volumes/full-disks.ts', "the runbook's remedies for full disks"]],

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
 import { runEverswarm } from '../../cli/run-everswarm.ts';
+import { UsageError } from '../../cli/usage-error.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { waitUntilWhole } from '../../demo/heal.ts';
 import { Progress } from '../../demo/progress.ts';
@@ -16,8 +17,9 @@ import { declare, Shop } from './shop.ts';
 import { describeRequests, SteadyClient } from './steady-client.ts';
 
 /**
- * Measures how many requests fail or stall when a machine loses power:
- * `npm run bench -- dead-machines [--rounds N] [--docker oldest|recent|newest]`. Needs real engines, so root on Linux.
+ * Measures how many requests fail or stall when a machine loses power, or a manager's Docker ends:
+ * `npm run bench -- dead-machines [FAULT…] [--rounds N] [--docker oldest|recent|newest]`.
+ * Without the name of a fault, all run. Needs real engines, so root on Linux.
  */
 const NAME = `bench-dead-${process.pid}`;
 const [MANAGERS, WORKERS] = [3, 2];
@@ -27,6 +29,22 @@ const WARM_UP_MS = 15_000;
 /** AWS notices a dead host late. If it told the controller at once, the load balancer would not have to find out. */
 const { powerCutNoticeMilliseconds, statusCheckMilliseconds, agentLostMilliseconds } = EC2_DELAYS;
 const settings = { powerCutNoticeMilliseconds, statusCheckMilliseconds, agentLostMilliseconds };
+
+/** Longer than the load balancer needs for two failed checks, and shorter than the controller waits before a repair. */
+const DOCKER_DOWN_MS = 20_000;
+
+/**
+ * A machine without power is silent, so its requests stay open. A manager without Docker refuses connections at once, so
+ * it has the fewest open requests, and attracts more of them.
+ */
+const FAULTS = {
+  'dead-worker': (stage: Stage) => cutPower(stage, 'worker'),
+  'dead-manager': (stage: Stage) => cutPower(stage, 'manager'),
+  'dead-leader': (stage: Stage) => cutPower(stage, 'leader'),
+  'docker-killed': (stage: Stage) =>
+    interruptDocker(stage, ['kill', '--kill-who=main', '--signal=KILL', 'docker.service']),
+  'docker-stopped': (stage: Stage) => interruptDocker(stage, ['stop', 'docker.socket', 'docker.service']),
+};
 
 /** The `Connection` header of each server's answers, which is also the name of its service. */
 const SERVERS = ['keep-alive', 'close'] as const;
@@ -70,19 +88,35 @@ async function runBenchmark(directory: string): Promise<void> {
   const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
   const { address } = await Shop.create(stage, directory, progress);
   await deployServers(stage, directory);
-  await countRequests(address, 'no kill', () => waitForTasks(stage));
+  await countRequests(address, 'no fault', () => waitForTasks(stage));
   for (let round = 1; round <= rounds; round++) {
-    progress.heading(`Killing machines, round ${round}`);
-    for (const role of ['worker', 'manager', 'leader'] as const) {
-      await countRequests(address, `a dead ${role}`, async () => {
-        await stage.kill(await machineOf(stage, role));
-        await sleep(powerCutNoticeMilliseconds);
+    progress.heading(`Causing faults, round ${round}`);
+    for (const [name, causeFault] of faults) {
+      await countRequests(address, name, async () => {
+        await causeFault(stage);
         await waitUntilWhole(stage, 'the cluster is whole', progress);
         await waitForTasks(stage);
       });
     }
   }
   stage.close();
+}
+
+async function cutPower(stage: Stage, role: Parameters<typeof machineOf>[1]): Promise<void> {
+  await stage.kill(await machineOf(stage, role));
+  await sleep(powerCutNoticeMilliseconds);
+}
+
+/** Ends Docker on a manager that doesn't lead, and later starts Docker again unless systemd has done so. */
+async function interruptDocker(stage: Stage, systemctlArguments: readonly string[]): Promise<void> {
+  const manager = await machineOf(stage, 'manager');
+  const systemctl = async (words: readonly string[]) => {
+    const { code, stderr } = await stage.engines.run(manager, ['systemctl', ...words]);
+    if (code !== 0) throw new Error(`systemctl ${words.join(' ')} failed on ${manager}: ${stderr}`);
+  };
+  await systemctl(systemctlArguments);
+  await sleep(DOCKER_DOWN_MS);
+  await systemctl(['start', 'docker.service']);
 }
 
 async function deployServers(stage: Stage, cwd: string): Promise<void> {
@@ -111,9 +145,15 @@ async function countRequests(balancer: string, what: string, event: () => Promis
     progress.say(`${what}, "Connection: ${SERVERS[index]}": ${describeRequests(requests)}`);
 }
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: { docker: { type: 'string', default: DEFAULT_DOCKER }, rounds: { type: 'string', default: '1' } },
 });
+const unknownFault = positionals.find((name) => !Object.hasOwn(FAULTS, name));
+if (unknownFault !== undefined) {
+  throw new UsageError(`There is no fault "${unknownFault}". Choose from ${Object.keys(FAULTS).join(', ')}.`);
+}
+const faults = Object.entries(FAULTS).filter(([name]) => positionals.length === 0 || positionals.includes(name));
 const rounds = z.coerce.number().int().positive().parse(values.rounds);
 const progress = new Progress(process.stdout, { coloured: false });
 await withLab({ name: NAME, docker: dockerRelease(values.docker), settings }, progress, runBenchmark);
