@@ -8,6 +8,7 @@ import { createCommandRunner } from '../../lib/aws/ssm/run-command.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
 import type { Clock } from '../../lib/base/clock.ts';
 import type { Measurement } from '../../lib/base/metrics.ts';
+import { RoutingAlgorithms } from '../../lib/controller/act/balancer/routing-algorithms.ts';
 import { CommandSlots } from '../../lib/controller/act/command-slots.ts';
 import { performAction } from '../../lib/controller/act/perform.ts';
 import { createJobChoreOptions, JobChore, type JobChoreOptions } from '../../lib/controller/jobs/chore.ts';
@@ -82,6 +83,16 @@ export function assembleReconciler(
   const runner = createCommandRunner({ ssm, clock, cluster });
   const loads = new LoadsReader({ runner, ec2 });
   const memory = new BalancerMemory();
+  const algorithms = new RoutingAlgorithms({
+    client: balancer,
+    clock,
+    onError: (error, targetGroup) =>
+      logger.warn('routing algorithm not updated', {
+        targetGroup,
+        code: errorCode(error),
+        reason: errorMessage(error),
+      }),
+  });
   const sender = new EventSender({
     store,
     cluster,
@@ -126,6 +137,7 @@ export function assembleReconciler(
       askAboutImpact: (seen, question, signal) => gatherImpact({ runner, ec2, signal }, seen, question),
       askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
       observeBalancer: (ingress, look) => access.observe(ingress, look),
+      updateRoutingAlgorithms: (seen, signal) => algorithms.update(seen, access.pace, signal),
       perform: (action, context) =>
         access.around(action, () =>
           performAction(action, { ...context, store, ec2, ec2In, ssm, balancer, runner, clock, pace, slots }),

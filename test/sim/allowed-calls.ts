@@ -22,6 +22,7 @@ export const ALLOWED_CALLS: ReadonlySet<string> = new Set([
   'DescribeRules',
   'DescribeSnapshots',
   'DescribeTags',
+  'DescribeTargetGroupAttributes',
   'DescribeTargetGroups',
   'DescribeTargetHealth',
   'DescribeVolumes',

@@ -30,7 +30,6 @@ global
 defaults
   mode http
   load-server-state-from-file global
-  balance roundrobin
   option allbackups
   # Closing an idle connection could fail the client's next request. So old workers close it after one more answer.
   option idle-close-on-response
@@ -150,6 +149,7 @@ function backend(group: TargetGroupPlan): string {
   const unreachable = '{ status 503 } { srv_name -m found } !{ var(txn.answered) -m found }';
   return `
 backend ${backendName(group.arn)}
+  balance ${group.algorithm === 'least_outstanding_requests' ? 'leastconn' : 'roundrobin'}
   option httpchk
   http-check send meth GET uri ${word(path)} ver HTTP/1.1 hdr Host %[srv_name] hdr User-Agent ELB-HealthChecker/2.0
   http-check expect status ${word(codes)}

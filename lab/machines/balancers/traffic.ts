@@ -60,6 +60,8 @@ export type BalancerAction =
 export interface TargetGroupPlan {
   readonly arn: string;
   readonly protocol: 'HTTP' | 'HTTPS';
+  /** How a request's target is chosen. @default `round_robin`, as in AWS */
+  readonly algorithm?: 'round_robin' | 'least_outstanding_requests';
   readonly targets: readonly {
     readonly address: string;
     readonly port: number;

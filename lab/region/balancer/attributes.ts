@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { TargetGroupPlan } from '../../machines/balancers/traffic.ts';
 import type { JsonObject, JsonOperation } from '../protocol/json-service.ts';
 import { ServiceError } from '../protocol/service-error.ts';
 import { findBalancer, findGroup } from './find.ts';
@@ -14,13 +15,19 @@ type Attributes = Readonly<Record<string, Attribute>>;
 
 const isFlag = (value: string) => value === 'true' || value === 'false';
 const DEREGISTRATION_DELAY = 'deregistration_delay.timeout_seconds';
+const ALGORITHM = 'load_balancing.algorithm.type';
+const SLOW_START = 'slow_start.duration_seconds';
 const DELETION_PROTECTION = 'deletion_protection.enabled';
 
 /** Source: `TargetGroupAttribute` in the API. */
 const OF_GROUPS: Attributes = {
   [DEREGISTRATION_DELAY]: { standard: '300', allowed: (value) => /^\d{1,4}$/.test(value) && Number(value) <= 3600 },
-  'load_balancing.algorithm.type': { standard: 'round_robin' },
-  'slow_start.duration_seconds': { standard: '0' },
+  [ALGORITHM]: { standard: 'round_robin', allowed: (value) => value === 'least_outstanding_requests' },
+  // The lab stores a slow start only because it excludes an algorithm. New targets get their full share at once.
+  [SLOW_START]: {
+    standard: '0',
+    allowed: (value) => /^\d+$/.test(value) && Number(value) >= 30 && Number(value) <= 900,
+  },
   'stickiness.enabled': { standard: 'false' },
 };
 
@@ -51,9 +58,11 @@ export function attributeOperations(world: BalancerWorld): Readonly<Record<strin
       const { TargetGroupArn } = read(inputs.ofGroup, input);
       return render(OF_GROUPS, findGroup(world, TargetGroupArn).attributes);
     },
-    ModifyTargetGroupAttributes(input) {
+    async ModifyTargetGroupAttributes(input) {
       const { TargetGroupArn, Attributes } = read(inputs.changeGroup, input);
-      return change(OF_GROUPS, findGroup(world, TargetGroupArn).attributes, Attributes);
+      const changed = change(OF_GROUPS, findGroup(world, TargetGroupArn).attributes, Attributes);
+      await world.traffic.update();
+      return changed;
     },
     DescribeLoadBalancerAttributes(input) {
       const { LoadBalancerArn } = read(inputs.ofBalancer, input);
@@ -75,6 +84,17 @@ export function isProtected({ attributes }: { readonly attributes: ReadonlyMap<s
   return attributes.get(DELETION_PROTECTION) === 'true';
 }
 
+export function routingAlgorithm(attributes: ReadonlyMap<string, string>): TargetGroupPlan['algorithm'] {
+  return attributes.get(ALGORITHM) === 'least_outstanding_requests' ? 'least_outstanding_requests' : 'round_robin';
+}
+
+/** Source: https://github.com/code-dot-org/code-dot-org/pull/51253 */
+function checkCombination(attributes: ReadonlyMap<string, string>): void {
+  if (routingAlgorithm(attributes) === 'round_robin' || (attributes.get(SLOW_START) ?? '0') === '0') return;
+  const message = "A target group with a slow start can't use the algorithm least_outstanding_requests";
+  throw new ServiceError('InvalidConfigurationRequest', message);
+}
+
 function render(known: Attributes, changed: ReadonlyMap<string, string>): JsonObject {
   return {
     Attributes: Object.entries(known).map(([Key, { standard }]) => ({ Key, Value: changed.get(Key) ?? standard })),
@@ -88,6 +108,7 @@ function change(known: Attributes, attributes: Map<string, string>, given: z.inf
     const message = `The lab does not support the attribute '${Key}' with the value '${Value}'`;
     throw new ServiceError('ValidationError', message);
   }
+  checkCombination(new Map([...attributes, ...given.map(({ Key, Value }) => [Key, Value] as const)]));
   for (const { Key, Value } of given) attributes.set(Key, Value);
   return render(known, attributes);
 }

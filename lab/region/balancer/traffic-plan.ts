@@ -1,4 +1,5 @@
 import type { BalancerAction, BalancerPlan, TargetGroupPlan, TlsPlan } from '../../machines/balancers/traffic.ts';
+import { routingAlgorithm } from './attributes.ts';
 import { findGroup } from './find.ts';
 import type { BalancerWorld, LoadBalancer, RuleAction, RuleCondition } from './model.ts';
 import { orderedRules } from './rules.ts';
@@ -67,6 +68,7 @@ function groupPlan(world: BalancerWorld, balancer: LoadBalancer, groupArn: strin
   return {
     arn: group.id,
     protocol: group.protocol,
+    algorithm: routingAlgorithm(group.attributes),
     targets: targets.map(({ address, port, drainsUntil }) => ({
       address,
       port,

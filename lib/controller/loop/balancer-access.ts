@@ -43,6 +43,11 @@ export class BalancerAccess {
     this.#parts = { ...parts, pace: new BalancerPace(parts.clock, CALLS_PER_SECOND), again: GROUPS_TO_READ_AGAIN };
   }
 
+  /** The rate limit, for other calls that the same invocation makes to the load balancer. */
+  get pace(): BalancerPace {
+    return this.#parts.pace;
+  }
+
   observe(ingress: IngressDeployment, { fence, ...options }: BalancerReadOptions): Promise<Sighting<BalancerSeen>> {
     this.#ingress = ingress;
     this.#parts.memory.continueAt(fence);

@@ -152,7 +152,7 @@ async function passAndReport(
   );
   if (delay !== undefined) return delay;
   if (mayHaveJustLostLeader(result, recorder.status)) return LEADER_CHECK_INTERVAL;
-  if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run);
+  if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run, result);
   // The status in DynamoDB says since when the controller has been waiting for each thing, such as a machine's boot. If
   // the read of that status finished only after this round had made its plan, the plan lacked those times, so run
   // another round.
@@ -218,16 +218,21 @@ function selectActionsForPace({ cluster, plan, performed }: PassResult): PassRes
 }
 
 /**
- * Keeps the controller's lock until the status is written and the work for cron jobs and autoscaling is done. If an
- * event wakes the controller, the wait ends, and all that work continues beside the loop's next round.
+ * Keeps the controller's lock until the status is written and the work for target groups, cron jobs and autoscaling is
+ * done. If an event wakes the controller, the wait ends. The target groups are then left for later, and the other work
+ * continues beside the loop's next round.
  */
 async function finishSideWork(
-  { watch }: ReconcileDependencies,
-  { keeper, recorder, remaining }: ConvergenceRun,
+  { watch, updateRoutingAlgorithms }: ReconcileDependencies,
+  { keeper, side, recorder, remaining }: ConvergenceRun,
+  { cluster }: PassResult,
 ): Promise<void> {
   const woken = new AbortController();
   const finish = async () => {
     await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END, woken.signal);
+    if (remaining() > HAND_OVER_BEFORE_END) {
+      await side.attempt('updating the target groups', () => updateRoutingAlgorithms?.(cluster, woken.signal));
+    }
     if (watch?.needsLease === true) await watch.settled(remaining() - HAND_OVER_BEFORE_END, woken.signal);
   };
   await keeper.during(finish, () => woken.abort('a wake-up'));

@@ -10,6 +10,7 @@ import type { ClusterStatus } from '../../aws/store/status.ts';
 import { LeaseLostError } from '../../aws/store/store.ts';
 import { awaitAtMost } from '../../base/clock.ts';
 import { type Milliseconds, SECOND } from '../../base/time.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { converge, HAND_OVER_BEFORE_END, NO_ACTIONS_BEFORE_END, releaseLeaseDespiteWakeUps } from './converge.ts';
 import type { EventSender } from './events/event-sender.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
@@ -33,6 +34,8 @@ export interface ReconcileDependencies extends PassDependencies {
   readonly sender?: Pick<EventSender, 'start' | 'settled'> | undefined;
   /** Notices services that are down, and starts cron jobs and autoscaling. @default none of this happens */
   readonly watch?: Pick<ServiceWatch, 'start' | 'needsLease' | 'settled' | 'finish'> | undefined;
+  /** Sets the routing algorithm of existing target groups, when no other work is left. @default they stay as they are */
+  updateRoutingAlgorithms?(cluster: Cluster, signal: AbortSignal): Promise<void>;
   /** Called after each completed round of the repair loop (pass), for the log and the metrics. */
   onPass?(report: PassReport): void;
   /** Called after each round of the repair loop (pass) that ended with an error. */

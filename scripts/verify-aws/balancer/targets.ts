@@ -6,7 +6,7 @@ import {
   DEREGISTRATION_DELAY,
   deregisterTargets,
   registerTargets,
-  setDeregistrationDelay,
+  setInitialAttributes,
 } from '../../../lib/controller/act/balancer/target-groups.ts';
 import type { Findings } from '../findings.ts';
 import { trialOwner } from '../names.ts';
@@ -86,7 +86,7 @@ async function watchDeregistration(
 async function openTrialGroup({ operator, clients, ingress }: Balancing): Promise<string> {
   const owner = trialOwner(operator.cluster);
   const group = await createTargetGroup(clients.balancer, TRIAL, owner, ingress);
-  await setDeregistrationDelay(clients.balancer, group);
+  await setInitialAttributes(clients.balancer, group);
   await clients.balancer.send(
     new CreateRuleCommand({
       ListenerArn: ingress.listenerArn,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServiceAddress } from '../../../lib/cluster/addresses/service-address.ts';
 import type { RouteSeen } from '../../../lib/cluster/seen/balancer-seen.ts';
+import { usesRoundRobin } from '../../../lib/controller/act/balancer/target-groups.ts';
 import { performAction } from '../../../lib/controller/act/perform.ts';
 import { observeBalancer } from '../../../lib/controller/observe/balancer/balancer.ts';
 import type { Action } from '../../../lib/controller/plan/action.ts';
@@ -84,6 +85,8 @@ async function lifeOfAnAddress(): Promise<string | undefined> {
     const balancerSeen = await observeBalancer(balancer, SPEC.cluster, ingress);
     if (!balancerSeen.seen) return balancerSeen.reason;
     [seen] = balancerSeen.value.routes;
+    const algorithmProblem = seen && (await usesRoundRobin(balancer, seen.targetGroupArn).catch(String));
+    if (typeof algorithmProblem === 'string') return algorithmProblem;
     const outcome = await performAction(step(), { ...context, committed, balancer });
     if (!outcome.ok) return `${outcome.code}: ${outcome.message}`;
   }

@@ -134,6 +134,7 @@ const DEPENDENCIES: {
     },
   },
   onPass: { 'the metrics throw': throwing('onPass') },
+  updateRoutingAlgorithms: { 'the update of target groups throws': throwing('updateRoutingAlgorithms') },
 };
 
 /** A load balancer with a target group on which every planner fails. */

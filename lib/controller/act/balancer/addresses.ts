@@ -16,7 +16,7 @@ import {
   createTargetGroup,
   deregisterTargets,
   registerTargets,
-  setDeregistrationDelay,
+  setInitialAttributes,
 } from './target-groups.ts';
 
 /**
@@ -51,7 +51,7 @@ async function prepareTargetGroup(
   const { balancer, committed } = context;
   const groupArn =
     seen?.targetGroupArn ?? (await createTargetGroup(balancer, address, committed.spec.cluster, ingress));
-  if (!isInUse(seen)) await setDeregistrationDelay(balancer, groupArn);
+  if (!isInUse(seen)) await setInitialAttributes(balancer, groupArn);
   if (seen !== undefined && seen.healthPath !== chooseBalancerCheckPath(address))
     await changeHealthPath(balancer, groupArn, address);
   await setTargets(action, groupArn, context);

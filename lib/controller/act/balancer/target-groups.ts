@@ -2,12 +2,14 @@ import { createHash } from 'node:crypto';
 import {
   CreateTargetGroupCommand,
   DeregisterTargetsCommand,
+  DescribeTargetGroupAttributesCommand,
   type ElasticLoadBalancingV2Client,
   ModifyTargetGroupAttributesCommand,
   ModifyTargetGroupCommand,
   RegisterTargetsCommand,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { IncompleteAnswerError } from '../../../aws/calls/incomplete-answer.ts';
+import { isAwsError, isUnavailable } from '../../../aws/errors.ts';
 import { TAG, TARGET_GROUP_PREFIX } from '../../../base/names.ts';
 import { SECOND } from '../../../base/time.ts';
 import {
@@ -23,6 +25,9 @@ import type { IngressDeployment } from '../../../spec/spec.ts';
  * and some seconds until the deregistration takes effect, which `npm run verify:aws` measures.
  */
 export const DEREGISTRATION_DELAY = 70;
+
+/** A silent manager's requests stay open, so it gets hardly any more of them even before its health checks fail. */
+const ROUTING_ALGORITHM = { Key: 'load_balancing.algorithm.type', Value: 'least_outstanding_requests' };
 
 const PROTOCOLS = { http: 'HTTP', https: 'HTTPS' } as const;
 
@@ -92,13 +97,33 @@ export async function changeHealthPath(
   await client.send(new ModifyTargetGroupCommand({ TargetGroupArn, ...buildHealthCheck(address) }));
 }
 
-/** Sets the deregistration delay. Call this before the group gets targets, because AWS drains them for that long. */
-export async function setDeregistrationDelay(
+/**
+ * Sets the deregistration delay and, if AWS allows it, the routing algorithm. Call this before the group gets targets,
+ * because AWS drains them for as long as the delay says.
+ */
+export async function setInitialAttributes(
   client: ElasticLoadBalancingV2Client,
   TargetGroupArn: string,
 ): Promise<void> {
-  const Attributes = [{ Key: 'deregistration_delay.timeout_seconds', Value: String(DEREGISTRATION_DELAY) }];
-  await client.send(new ModifyTargetGroupAttributesCommand({ TargetGroupArn, Attributes }));
+  const delay = { Key: 'deregistration_delay.timeout_seconds', Value: String(DEREGISTRATION_DELAY) };
+  try {
+    await client.send(
+      new ModifyTargetGroupAttributesCommand({ TargetGroupArn, Attributes: [delay, ROUTING_ALGORITHM] }),
+    );
+  } catch (error) {
+    if (!isAwsError(error) || isUnavailable(error)) throw error;
+    // The site also works with round robin. `RoutingAlgorithms` tries again later, and logs why AWS refuses.
+    await client.send(new ModifyTargetGroupAttributesCommand({ TargetGroupArn, Attributes: [delay] }));
+  }
+}
+
+export async function usesRoundRobin(client: ElasticLoadBalancingV2Client, TargetGroupArn: string): Promise<boolean> {
+  const { Attributes = [] } = await client.send(new DescribeTargetGroupAttributesCommand({ TargetGroupArn }));
+  return Attributes.some(({ Key, Value }) => Key === ROUTING_ALGORITHM.Key && Value === 'round_robin');
+}
+
+export async function setRoutingAlgorithm(client: ElasticLoadBalancingV2Client, TargetGroupArn: string): Promise<void> {
+  await client.send(new ModifyTargetGroupAttributesCommand({ TargetGroupArn, Attributes: [ROUTING_ALGORITHM] }));
 }
 
 export async function registerTargets(

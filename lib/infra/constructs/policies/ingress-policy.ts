@@ -46,7 +46,7 @@ export function addressStatements(scope: Construct, props: AddressPolicyProps): 
   const listenerArns = listeners.map(({ listenerArn }) => listenerArn);
   const tagged = { StringEquals: { [`aws:RequestTag/${TAG.cluster}`]: cluster } };
   return [
-    statement('ReadAddresses', READ_ADDRESSES, ['*']),
+    statement('ReadAddresses', [...READ_ADDRESSES, 'elasticloadbalancing:DescribeTargetGroupAttributes'], ['*']),
     statement('ReadTargetNetwork', READ_TARGET_NETWORK, ['*']),
     statement('CreateTargetGroups', ['elasticloadbalancing:CreateTargetGroup'], [groups], tagged),
     statement('CreateRules', ['elasticloadbalancing:CreateRule'], listenerArns, tagged),

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { configurationOf } from '../../../../lab/machines/balancers/configuration.ts';
+import { trafficPlan } from '../../../../lab/region/balancer/traffic-plan.ts';
 import { codeOf, given } from '../support/lab-region.ts';
 import { balancerStage } from './stage.ts';
 
@@ -32,6 +34,22 @@ describe('targets of a load balancer', () => {
     assert.deepEqual(await states(), ['healthy']);
     await lab.clock.advance(5_000);
     assert.deepEqual(await states(), ['unhealthy']);
+  });
+
+  it("are chosen by the group's algorithm, which a slow start keeps at round robin", async () => {
+    const { lab, elb, TargetGroupArn } = await withTarget();
+    const set = (Key: string) => (Value: string) =>
+      elb.modifyTargetGroupAttributes({ TargetGroupArn, Attributes: [{ Key, Value }] });
+    const [setAlgorithm, setSlowStart] = [set('load_balancing.algorithm.type'), set('slow_start.duration_seconds')];
+    const around = { directory: '', outside: '', addressOf: () => '' };
+    const configuration = () => configurationOf(trafficPlan(lab.region.internals.balancer), around);
+    await setSlowStart('30');
+    assert.match(String(await codeOf(setAlgorithm('least_outstanding_requests'))), /^InvalidConfigurationRequest/);
+    assert.match(configuration(), /balance roundrobin/);
+    await setSlowStart('0');
+    await setAlgorithm('least_outstanding_requests');
+    assert.match(configuration(), /balance leastconn/);
+    assert.match(String(await codeOf(setSlowStart('30'))), /^InvalidConfigurationRequest/);
   });
 
   it('drain for the whole deregistration delay', async () => {
