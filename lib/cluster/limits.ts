@@ -133,6 +133,10 @@ export const LIMITS = {
   move: 10 * MINUTE,
   /** Without a maintenance window to go by, a planned drain waits this long for jobs and other work to end. */
   work: 15 * MINUTE,
+  /** An election that the controller causes by choice waits this long for tasks that are starting. */
+  startsBeforeElection: 10 * MINUTE,
+  /** The same wait if the leader can't start containers. It is short, because Safety 39 limits that repair's time. */
+  startsBeforeRepair: 2 * MINUTE,
   /** If tasks can't find services by name for longer than this, the controller reports it. */
   wrongNames: 3 * MINUTE,
   /**

@@ -51,6 +51,10 @@ export const WAIT_CLAUSES = {
   managersHealthyForPromotion: (subject: string) =>
     `the other managers to be healthy, before ${subject} becomes a manager`,
   nodeDemoted: (subject: string) => `${subject} to be demoted from manager to worker`,
+  tasksStarted: (subject: string) =>
+    `a moment in which no task starts, before ${subject} steps down as the leader (10 minutes at most)`,
+  serviceStarted: (_: string, service: string) =>
+    `${service} to start, because electing a new leader now could leave that service unreachable`,
   // The next entries are about draining a machine.
   impactKnown: (subject: string) => `the answers that show whether the services on ${subject} could start again`,
   tasksEnded: (subject: string) => `the tasks on ${subject} to stop, because the machine is being drained`,

@@ -15,6 +15,8 @@ const PLANNED_WAITS: readonly (string | undefined)[] = [
   'newRunsEnded',
   'serviceMoved',
   'tasksEnded',
+  'tasksStarted',
+  'serviceStarted',
   'trialEnded',
   'otherTrialEnded',
   'newMachineProved',

@@ -108,6 +108,7 @@ const SERVICE = z.object({
   maxPerNode: z.number(),
   hostPorts: z.array(z.string()),
   runsOn: z.array(z.string()),
+  isStarting: z.boolean().optional(),
   movement: MOVEMENT.optional(),
 });
 const NODE = z.object({ id: z.string(), attributes: z.record(z.string(), z.string()), free: RESOURCES });

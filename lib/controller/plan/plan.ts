@@ -47,6 +47,7 @@ import { determinePlanScope, HOLDINGS_LISTED, holdForSideWork, type PlanScope, w
 import { rebalance } from './services/rebalance.ts';
 import { delayUntilServicesListed, moveServicesBeforeDrains } from './services/start-first-drains.ts';
 import { planSizes } from './sizes/sizes.ts';
+import { delayElections } from './swarm/elections.ts';
 import { mayBeOurSwarm, planInitialisation } from './swarm/initialise.ts';
 import { planDeadNodes, planFormerMembers, planManagerJoins, planPromotions } from './swarm/membership.ts';
 import { demotePromotedWorkers, removeDeadVote } from './swarm/promoted-workers.ts';
@@ -66,6 +67,8 @@ const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   delayUntilTargetsHealthy,
   // This filter delays no drain, only stopping a manager, so its place among the filters for drains doesn't matter.
   delayUntilRequestsEnd,
+  // This filter precedes the preparation of drains, because it delays the whole replacement of an only manager.
+  delayElections,
   delayUntilNamesResolve,
   delayUntilServicesListed,
   // Runs of jobs are held back only when nothing else keeps the drain's preparation from beginning.

@@ -2,12 +2,15 @@
 
 import time
 
-from everswarm.restarts import is_meant_to_end, runs_only_once
+from everswarm.restarts import is_meant_to_end, policy_of, runs_only_once
 from everswarm.swarm import ENDED, Json, seconds
 
 DEFAULT_GRACE_SECONDS = 10
 # A restart that has failed is tried again in the next weekly window.
 FAILED_RESTART_SECONDS = 6 * 24 * 3600
+STARTING = ("assigned", "accepted", "preparing", "ready", "starting")
+# With a longer restart delay, a service repeats work on a schedule, and its next task is not about to start.
+MAX_RESTART_DELAY_SECONDS = 60
 
 
 def ends_by_itself(service: Json) -> bool:
@@ -33,6 +36,13 @@ def needs_all_tasks(service: Json) -> bool:
 
 def is_running(task: Json) -> bool:
     return bool(task["Status"]["State"] == "running" and task.get("DesiredState") not in ("shutdown", "remove"))
+
+
+def is_starting(task: Json) -> bool:
+    """A task's desired state is "ready" during its restart delay, and until the task that it replaces has stopped."""
+    is_due_soon = policy_of(task["Spec"]).get("Delay", 0) <= MAX_RESTART_DELAY_SECONDS * 10**9
+    wanted = ("running", "ready") if is_due_soon else ("running",)
+    return task.get("DesiredState") in wanted and task["Status"]["State"] in STARTING
 
 
 def judge_update(service: Json, tasks: list[Json], age: float) -> str:

@@ -9,7 +9,7 @@ import sys
 from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_list
 from everswarm.reports.missing_images import find_missing_images
-from everswarm.reports.movement import describe_movement, ends_by_itself, is_running, needs_all_tasks
+from everswarm.reports.movement import describe_movement, ends_by_itself, is_running, is_starting, needs_all_tasks
 from everswarm.swarm import ADDRESS, ENDED, PRIVATE_ADDRESS, Json, labels_of
 
 MOST_LINES = 4096
@@ -80,10 +80,9 @@ def describe_node(node: Json, tasks: list[Json], keys: set[str]) -> Json:
     }
 
 
-def read_tasks(services: list[Json]) -> list[Json]:
-    """Lists the tasks that should run, and all tasks of a few services. The whole history would take too long."""
-    tasks = read_engine("/tasks", seconds=4, filters={"desired-state": ["running"]})
-    detailed = [one["ID"] for one in services if needs_all_tasks(one)]
+def read_tasks(detailed: list[str]) -> list[Json]:
+    """Lists the tasks that should run now or soon, and all tasks of a few services. The history would take too long."""
+    tasks = read_engine("/tasks", seconds=4, filters={"desired-state": ["running", "ready"]})
     if not detailed:
         return list(tasks)
     others = [task for task in tasks if task["ServiceID"] not in detailed]
@@ -96,16 +95,26 @@ def main() -> None:
     nodes = {node["ID"]: node for node in read_engine("/nodes", seconds=4)}
     by_service: dict[str, list[Json]] = {}
     placed: dict[str, list[Json]] = {}
-    for task in read_tasks(services):
+    starting: set[str] = set()
+    detailed = [one["ID"] for one in services if needs_all_tasks(one)]
+    for task in read_tasks(detailed):
         node = nodes.get(task.get("NodeID", ""))
         if task.get("NodeID") and (node is None or node["Status"].get("State") == "down"):
+            continue
+        if is_starting(task):
+            starting.add(task["ServiceID"])
+        # A task that waits for its restart does no work yet, so a drain has nothing to move or to wait for.
+        if task.get("DesiredState") == "ready" and task["ServiceID"] not in detailed:
             continue
         by_service.setdefault(task["ServiceID"], []).append(task)
         if node is not None and task["Status"]["State"] not in ENDED and task.get("DesiredState") != "shutdown":
             placed.setdefault(node["ID"], []).append(task)
 
     missing = find_missing_images(set(filter(None, map(image_of, services))), sys.argv[2], REGISTRY_SECONDS)
-    described = [describe_service(one, by_service.get(one["ID"], []), missing) for one in services]
+    described: list[Json] = [
+        {**describe_service(one, by_service.get(one["ID"], []), missing), "isStarting": one["ID"] in starting}
+        for one in services
+    ]
     # A list that is too long loses its end, so the services with a missing image come first.
     described.sort(key=lambda one: (not one["isImageMissing"], one["name"]))
     keys = {re.split("==|!=", constraint)[0].strip() for one in described for constraint in one["constraints"]}

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { SwarmState } from '../../../lab/machines/simulated/swarm/log.ts';
+import { getsRequests, type SwarmState } from '../../../lab/machines/simulated/swarm/log.ts';
 import type { ServiceOptions } from '../../../lab/machines/simulated/swarm/services.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import { PACES } from '../../../lab/region/paces.ts';
@@ -92,7 +92,7 @@ export class OrdinaryCluster {
     const { truth } = this.world;
     this.#state = truth.state() ?? this.#state;
     return [...(this.#state?.tasks.values() ?? [])]
-      .filter(({ state, serviceId }) => state === 'running' && this.#state?.services.get(serviceId)?.name === name)
+      .filter((task) => getsRequests(task) && this.#state?.services.get(task.serviceId)?.name === name)
       .flatMap(({ nodeId }) => truth.instance(truth.holderOf(nodeId) ?? '') ?? []);
   }
 

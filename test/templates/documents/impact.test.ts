@@ -135,6 +135,33 @@ it('impact calls an update failed only if a new task would be like those that ha
   );
 });
 
+it('impact says which services have a task that starts or is about to start', async () => {
+  const task = (ServiceID: string, State: string, DesiredState = 'running', more = {}) => {
+    return { ServiceID, NodeID: 'n1', DesiredState, Status: { State }, Spec: {}, ...more };
+  };
+  const starting = [task('checked', 'starting'), task('pulling', 'preparing'), task('restarted', 'ready', 'ready')];
+  const tasks = [
+    ...starting,
+    task('healthy', 'running'),
+    task('hourly', 'ready', 'ready', { Spec: { RestartPolicy: { Delay: 3600e9 } } }),
+    task('lost', 'starting', 'running', { NodeID: 'gone' }),
+    task('no-room', 'pending'),
+    task('stopped', 'starting', 'shutdown'),
+  ];
+  await using made = await createMachine(
+    new Map<string, EngineAnswer>([
+      ['/services', [200, tasks.map(({ ServiceID }) => service(ServiceID, 'app'))]],
+      ['/nodes', [200, [NODE]]],
+      ['/tasks', [200, tasks]],
+    ]),
+  );
+  const { services } = parseWorkloads(await made.report('workloads'), ME) ?? assert.fail();
+  assert.deepEqual(
+    services.flatMap(({ name, isStarting }) => (isStarting ? name : [])),
+    starting.map(({ ServiceID }) => ServiceID),
+  );
+});
+
 it("impact lists the machine's volumes that have data, and its copies of missing images", async () => {
   const answers = new Map<string, EngineAnswer>([['/images/api:1/json', [200, {}]]]);
   await using made = await createMachine(answers);

@@ -48,6 +48,7 @@ function describeService(world: World, { tasks }: SwarmState, service: ServiceRe
     maxPerNode,
     hostPorts: ports.flatMap(({ mode, published }) => (mode === 'host' ? `tcp/${published}` : [])),
     runsOn: running.map(({ nodeId }) => nodeId),
+    isStarting: own.some(({ state }) => state === 'starting' || state === 'restarting'),
     movement: describeMovement(world, service, own),
   };
 }

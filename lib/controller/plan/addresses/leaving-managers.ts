@@ -5,7 +5,8 @@ import { findMovableServices } from '../../../cluster/impact/impact.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
-import type { Action, Plan } from '../action.ts';
+import type { Plan } from '../action.ts';
+import { stopsAnyOf } from '../impact/disruptions.ts';
 import type { DrainDelay } from '../waits.ts';
 import { createWait, withWaits } from '../waits.ts';
 import { isAboutToStop } from './targets.ts';
@@ -105,22 +106,4 @@ function servesHostPortAlone(cluster: Cluster, instance: InstanceSeen): boolean 
   return findMovableServices(cluster, { instance, kind: 'drain' }).some(
     ({ service, runsElsewhere }) => !runsElsewhere && service.hosts.length > 0 && service.hostPorts.length > 0,
   );
-}
-
-/** True if the action stops, demotes or removes one of these machines or nodes. */
-function stopsAnyOf(action: Action, ids: readonly string[]): boolean {
-  switch (action.kind) {
-    case 'stopEngine':
-    case 'restartEngine':
-    case 'rebootMachine':
-      return ids.includes(action.instanceId);
-    case 'terminate':
-      return action.instanceIds.some((id) => ids.includes(id));
-    case 'demoteNode':
-      return ids.includes(action.nodeId);
-    case 'removeNodes':
-      return action.nodeIds.some((id) => ids.includes(id));
-    default:
-      return false;
-  }
 }

@@ -201,3 +201,21 @@ export function withoutMachines({ swarm }: Cluster, action: Action, refused: rea
   const nodeIds = action.nodeIds.filter((id) => !refused.includes(swarm.machines.get(id) ?? ''));
   return nodeIds.length === 0 ? undefined : { ...action, nodeIds };
 }
+
+/** True if the action stops, demotes or removes one of these machines or nodes. */
+export function stopsAnyOf(action: Action, ids: readonly string[]): boolean {
+  switch (action.kind) {
+    case 'stopEngine':
+    case 'restartEngine':
+    case 'rebootMachine':
+      return ids.includes(action.instanceId);
+    case 'terminate':
+      return action.instanceIds.some((id) => ids.includes(id));
+    case 'demoteNode':
+      return ids.includes(action.nodeId);
+    case 'removeNodes':
+      return action.nodeIds.some((id) => ids.includes(id));
+    default:
+      return false;
+  }
+}

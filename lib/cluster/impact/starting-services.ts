@@ -1,0 +1,34 @@
+import { compareText } from '../../base/text/text-order.ts';
+import type { ClusterWithQuorum } from '../cluster.ts';
+import { findVolumeUse } from '../disks/volume-use.ts';
+import type { WorkloadSeen, WorkloadsSeen } from '../seen/impact-seen.ts';
+import { mayRunTasks } from '../swarm/swarm-view.ts';
+import { findUnplaceable } from './places.ts';
+
+/** Names the services with a task that starts, or is about to start. Jobs don't count, because they get no requests. */
+export function findStartingServices(cluster: ClusterWithQuorum, workloads: WorkloadsSeen): readonly string[] {
+  const isStarting = (service: WorkloadSeen) => {
+    if (service.mode === 'job') return false;
+    if (service.isStarting === true || service.movement?.update === 'running') return true;
+    if ((service.movement?.unplaced ?? 0) === 0) return false;
+    // The service of a disk has no place until the controller has mounted the disk on a machine that has just returned.
+    return usesDisk(cluster, service) || hasPlace(cluster, service, workloads);
+  };
+  return workloads.services
+    .filter(isStarting)
+    .map(({ name }) => name)
+    .sort(compareText);
+}
+
+function usesDisk(cluster: ClusterWithQuorum, { name }: WorkloadSeen): boolean {
+  return findVolumeUse(cluster)?.services.some((user) => user.name === name && user.wishes.length > 0) === true;
+}
+
+function hasPlace({ swarm }: ClusterWithQuorum, service: WorkloadSeen, { nodes, services }: WorkloadsSeen): boolean {
+  if (nodes === undefined) return true;
+  const activeIds = new Set(
+    swarm.nodes.filter((node) => node.availability === 'active' && mayRunTasks(node)).map(({ id }) => id),
+  );
+  const activeNodes = nodes.filter(({ id }) => activeIds.has(id));
+  return findUnplaceable([service], activeNodes, services).length === 0;
+}
