@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DAY, SECOND } from '../../../lib/base/time.ts';
+import { SECOND } from '../../../lib/base/time.ts';
 import { describeWait } from '../../../lib/cluster/waits/waits.ts';
 import type { Lab } from '../../lab.ts';
-import { publishImage } from '../../region/ec2/images.ts';
 import { composeWeb, HOST } from '../addresses/shop.ts';
 import { SteadyClient } from '../addresses/steady-client.ts';
+import { makeRefreshDue } from '../due-refresh.ts';
 import { type Database, WAIT_SECONDS } from './database.ts';
 import type { Scenario } from './scenarios.ts';
 
@@ -38,17 +38,12 @@ async function refresh(database: Database, lab: Lab): Promise<void> {
   await writeFile(join(directory, 'site.yaml'), composeWeb(1, '80', 1) + JOB);
   await database.everswarm('deploy', 'site', '-f', 'site.yaml', '--yes');
   const { committed } = await stage.store.load();
-  const [pin, source] = [committed?.images['managers'], committed?.spec.groups['managers']?.ami.source];
-  if (committed === undefined || pin === undefined || source?.kind !== 'parameter')
-    throw new Error('The managers have no AMI to refresh.');
-  const address = committed.deployment.ingress?.dnsName;
+  const address = committed?.deployment.ingress?.dnsName;
   if (!address) throw new Error('The cluster has no load balancer.');
 
   await using client = new SteadyClient(address, HOST, stage.lab.state.authorities);
   const began = Date.now();
-  publishImage(lab.region.internals.ec2, source.name);
-  const { version, ...rest } = committed;
-  await stage.store.commit(version, { ...rest, images: { managers: { ...pin, pinnedAt: began - 31 * DAY } } });
+  const isRefreshed = await makeRefreshDue(stage, lab);
   const runs = new Map<number, string>();
   let [notWhole, state] = [0, ''];
   const isOver = async () => {
@@ -56,7 +51,7 @@ async function refresh(database: Database, lab: Lab): Promise<void> {
     for (const { due, outcome } of records.jobs?.jobs[0]?.runs ?? []) runs.set(due, outcome);
     notWhole = Math.max(notWhole, Date.now() - (status?.notWholeSince ?? Date.now()));
     state = status?.waiting.map(describeWait).join('; ') ?? '';
-    return (records.rollouts.get('managers')?.good?.version ?? 0) > version + 1 || undefined;
+    return (await isRefreshed()) || undefined;
   };
   await progress.until('all machines have the new AMI', 2 * WAIT_SECONDS, isOver, () => state);
   await database.untilItWrites();

@@ -21,7 +21,7 @@ if [ ! -s \$PGDATA/PG_VERSION ]; then
   if [ -n "\${POSTGRES_PASSWORD:-}" ]; then
     echo "alter role postgres password '\$POSTGRES_PASSWORD'" | /$programs/bin/postgres --single postgres
     echo "listen_addresses = '*'" >> \$PGDATA/postgresql.conf
-    echo 'host all all all scram-sha-256' >> \$PGDATA/pg_hba.conf
+    echo "host all all all \${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}" >> \$PGDATA/pg_hba.conf
     # A test can cut the power within seconds.
     /$programs/bin/initdb --sync-only
   fi

@@ -80,6 +80,19 @@ export async function removeCgroups(layout: CgroupLayout, name: string, instance
   }
 }
 
+/**
+ * Freezes all processes of a machine, until the result is disposed of. This needs version 2 of cgroups, because a
+ * process that version 1 has frozen can't be killed, so that an interrupted lab could not be removed.
+ */
+export async function freezeProcesses(name: string, instanceId: string): Promise<AsyncDisposable> {
+  const layout = await readLayout();
+  const root = layout.version === 2 ? layout.path : layout.unified;
+  if (root === undefined) throw new Error("The lab can't freeze a machine, because no cgroup2 file system is mounted.");
+  const file = join(root, cgroupName(name), instanceId, 'cgroup.freeze');
+  await writeFile(file, '1');
+  return { [Symbol.asyncDispose]: () => writeFile(file, '0') };
+}
+
 export function cgroupRoots(layout: CgroupLayout): readonly string[] {
   if (layout.version === 2) return [layout.path];
   const paths = layout.hierarchies.map(({ path }) => path);

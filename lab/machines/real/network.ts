@@ -81,6 +81,25 @@ export async function setLink(name: string, instanceId: string, state: 'up' | 'd
   await run('ip', ['-n', vpcNamespace(name), 'link', 'set', portName(instanceId), state]);
 }
 
+/** No machine has this MAC address, so every machine drops the frames that are sent to it. */
+const UNUSED_MAC = '0e:00:00:00:00:02';
+
+/**
+ * Lets a machine's packets to one IP address get lost without an error, until the result is disposed of.
+ * The machine still reaches all other addresses, the load balancer and AWS.
+ */
+export async function losePackets(name: string, instanceId: string, address: string): Promise<AsyncDisposable> {
+  const namespace = machineNamespace(name, instanceId);
+  const change = (verb: string) =>
+    run('ip', ['-n', namespace, 'neigh', verb, address, 'lladdr', UNUSED_MAC, 'dev', 'eth0']);
+  await change('replace');
+  return {
+    async [Symbol.asyncDispose]() {
+      if ((await listNamespaces()).includes(namespace)) await change('del');
+    },
+  };
+}
+
 /** Disconnects a dead machine at once. The kernel may take longer to delete its namespace. */
 export async function disconnectMachine(name: string, instanceId: string): Promise<void> {
   await attempt('ip', ['-n', vpcNamespace(name), 'link', 'del', portName(instanceId)]);
