@@ -37,12 +37,16 @@ export async function listMachinesWithoutDisks(shop: Shop): Promise<readonly str
 /** Docker has no command to hand over, so this pauses the leader's engine until another manager leads. Its tasks stay. */
 export async function makeFollower({ lab, stage, progress }: Shop, instanceId: string): Promise<void> {
   if ((await machineOf(stage, 'leader')) !== instanceId) return;
+  // A follower passes the question on to the paused leader, and would wait for that answer for ever.
+  const list = ['timeout', '2', 'docker', 'node', 'ls', '--format', '{{.ManagerStatus}} {{.Hostname}}'];
+  const findOtherLeader = async () => {
+    const leader = /^Leader (\S+)/m.exec(await stage.engines.onAnyManager(list).catch(() => ''))?.[1];
+    return leader === instanceId ? undefined : leader;
+  };
   const engines = processesNamed(lab.name, 'dockerd').filter((one) => one.instanceId === instanceId);
   for (const { pid } of engines) signal(pid, 'SIGSTOP');
   try {
-    await progress.until('another manager leads', 120, async () =>
-      (await stage.engines.nodes())?.find((node) => node.managerStatus === 'Leader' && node.hostname !== instanceId),
-    );
+    await progress.until('another manager leads', 120, findOtherLeader);
   } finally {
     for (const { pid } of engines) signal(pid, 'SIGCONT');
   }

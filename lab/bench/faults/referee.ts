@@ -39,7 +39,7 @@ export class Referee {
   async restore(problems: readonly Problem[]): Promise<void> {
     const broken = problems.flatMap(({ service }) => service ?? []);
     for (const service of broken) await everswarm(this.#shop, 'restart', `${STACK}_${service}`, '--yes');
-    const remaining = (await this.#waitForRecovery(Date.now(), 0)).filter(({ isFinal }) => !isFinal);
+    const remaining = (await this.#waitForRecovery(Date.now(), FIRST_LOOK)).filter(({ isFinal }) => !isFinal);
     if (remaining.length > 0)
       throw new ClaimError('the app works before a round', remaining.map(({ text }) => text).join('; '));
   }
