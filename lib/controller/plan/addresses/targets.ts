@@ -142,7 +142,7 @@ function chooseDeparture(
 function chooseReturn(cluster: Cluster, manager: IsolatedManager, wanted: readonly WantedTargets[]): TargetChange {
   const { logicalId } = manager;
   if (judgeIsolation(cluster, manager) === 'over') {
-    return { logicalId, groups: wanted, reason: `no quorum lists ${logicalId} as down any more` };
+    return { logicalId, groups: wanted, reason: `${logicalId} is no longer known to be down` };
   }
   const groups = wanted.filter(({ route }) => listSubstitutes(cluster, manager, route).length === 0);
   return { logicalId, groups, reason: `no other manager can take the requests of ${logicalId}` };
