@@ -37,7 +37,7 @@ export function cliDocument(): string {
       ['code', 'meaning'],
       EXIT_MEANINGS.map(({ code, what }) => [String(code), what]),
     ),
-    '`ps` also exits with 3 if a service runs fewer tasks than it should, and `deploy` does if your computer refuses ' +
+    '`ps` also exits with 3 if a service lacks tasks that get requests, and `deploy` does if your computer refuses ' +
       "the site's certificate. `exec` and `run` pass on the exit code of your command, and exit with 125 if they " +
       'could not run it.',
     '## Short names',

@@ -45,7 +45,7 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
       'no run meets the pause of its database',
     ],
   },
-  25: { rules: ['no-missed-message', 'no-false-message', 'no-doubled-message'] },
+  25: { rules: ['no-missed-message', 'no-false-message', 'no-doubled-message', 'no-forgotten-server'] },
   26: { rules: ['due-time-runs-once', 'runs-do-not-overlap'], tests: ['is neither started nor ended by a deployment'] },
   27: { rules: ['replicas-stay-in-range', 'updates-are-left-alone', 'shrinks-after-five-minutes'] },
   28: {

@@ -27,6 +27,7 @@ import { probeMachines } from '../../lib/controller/observe/probe.ts';
 import { listServices } from '../../lib/controller/observe/services.ts';
 import { tryStarts } from '../../lib/controller/observe/start-trial.ts';
 import { observeTrial } from '../../lib/controller/observe/trial.ts';
+import { RegistrationCheck } from '../../lib/controller/registration/check.ts';
 import {
   createReplicaChoreOptions,
   ReplicaChore,
@@ -120,6 +121,7 @@ export function assembleReconciler(
         askMonitors: (seen, signal) => askMonitors(runner, seen, signal),
         refreshTargets: (seen, signal, addresses) =>
           access.refreshTargets(seen, signal, { addresses, ask: surroundings.askBalancer }),
+        registration: new RegistrationCheck({ ...parts, onEvents: () => sender.start() }),
         chores: [
           create.jobs(createJobChoreOptions({ ...parts, onEvents: () => sender.start() })),
           create.replicas(createReplicaChoreOptions(parts)),

@@ -301,6 +301,7 @@ export const DOCUMENTS = [
   'ami-trial',
   'impact',
   'monitor',
+  'registration',
 ] as const;
 export type DocumentKey = (typeof DOCUMENTS)[number];
 

@@ -7,6 +7,7 @@ import type { JobsRecord } from './jobs/records.ts';
 import type { LaunchRecord } from './launches/launch-record.ts';
 import type { ScalingRecord } from './replicas/records.ts';
 import type { WatchRecord } from './services/records.ts';
+import type { RegistrationRecord } from './services/unregistered.ts';
 import type { StartRepair } from './starts/records.ts';
 import { count, type Stored, time } from './stored.ts';
 import { TRIAL } from './trials/records.ts';
@@ -68,6 +69,8 @@ export interface Records {
   readonly jobs?: JobsRecord | undefined;
   /** The scaling of services, or `undefined` if no service has had labels for its replicas yet. */
   readonly scaling?: ScalingRecord | undefined;
+  /** The tasks that Docker sends no requests to, or `undefined` if no task has been checked yet. */
+  readonly registration?: RegistrationRecord | undefined;
   /** The records in DynamoDB that this version can't read. The other fields lack these records. @default none */
   readonly unreadable?: readonly UnreadableRecord[] | undefined;
 }
@@ -114,6 +117,7 @@ export const ID_FIELDS = {
   watch: undefined,
   jobs: undefined,
   scaling: undefined,
+  registration: undefined,
 } as const satisfies IdFields;
 
 type RecordIds = { readonly [K in RecordKind]: (typeof ID_FIELDS)[K] extends undefined ? undefined : string };

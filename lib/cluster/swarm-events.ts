@@ -54,8 +54,16 @@ export interface ServiceNews {
  * - `memory-limit`: the kernel kills the service's processes at the service's own limit.
  * - `disk-space`: the service fills the disk of a machine.
  * - `logs`: the service's logs cost much, or lose lines.
+ * - `unregistered`: Docker sends no requests to some of the service's tasks, and a person must restart them.
  */
-export const WARNING_KINDS = ['machine-memory', 'outside-memory', 'memory-limit', 'disk-space', 'logs'] as const;
+export const WARNING_KINDS = [
+  'machine-memory',
+  'outside-memory',
+  'memory-limit',
+  'disk-space',
+  'logs',
+  'unregistered',
+] as const;
 
 export type WarningKind = (typeof WARNING_KINDS)[number];
 

@@ -60,6 +60,7 @@ export const ALL_BUT_WORKERS: HeldWork = {
 export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | HeldWork | 'stop' } = {
   watch: 'discard',
   scaling: 'discard',
+  registration: 'discard',
   // An unreadable record of the cron jobs can safely be deleted, because the controller doesn't start runs again that
   // were due before (Safety 26).
   jobs: 'discard',

@@ -13,7 +13,9 @@ const DISK_LOCK = '--publish mode=host,protocol=udp,published=62000,target=62000
 const LATE = {
   web: `--network app --publish 8097:80 ${DISK_LOCK} ${SERVER}`,
   importing: `--network app ${SERVER} -p 127.0.0.1:80`,
-  seed: `--network app --restart-condition on-failure ${SERVER}`,
+  /** This server exits with 0 when it is stopped, so Swarm would not replace its task. */
+  api: `--network app --restart-condition on-failure busybox sh -c 'trap "exit 0" TERM; httpd -f -h /srv & wait'`,
+  pair: `--network app --restart-condition on-failure --replicas 2 ${SERVER}`,
   proxy: `--network app --publish mode=host,published=8098,target=80 ${SERVER}`,
 };
 /** Docker's DNS has no name for a task that is only on the ingress network. */
@@ -33,7 +35,8 @@ describe('a server that starts while the Swarm elects a leader', { skip: await u
     until(`${service} is ${state}`, async () =>
       (await onManager(`docker service ps --format '{{.CurrentState}}' ${service} || true`)).startsWith(state),
     );
-  const listOthers = () => onWorker("docker ps --filter label=election --format '{{.Names}}' | grep -v ^web | sort");
+  const listOthers = () =>
+    onWorker("docker ps --filter label=election --format '{{.Names}}' | grep -Ev '^(web|api)' | sort");
   const requestByName = (host: string) =>
     onWorker(
       `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | docker exec -i $(docker ps -qf name=^steady) nc -w 3 ${host} 80 | tail -n 1`,
@@ -53,7 +56,8 @@ describe('a server that starts while the Swarm elects a leader', { skip: await u
     await onManager('docker network create --driver overlay app');
     await create(EARLY, '/run/early', 'Running');
     await create(LATE, '/run/late', 'Starting');
-    await until('all containers run', async () => (await listOthers()).split('\n').length === 5);
+    await until('all containers run', async () => (await listOthers()).split('\n').length === 6);
+    await until('api runs', async () => (await onWorker('docker ps -qf name=^api')) !== '');
     othersBefore = await listOthers();
     await stage.engines.onLeader(['systemctl', 'restart', 'docker']);
   });
@@ -61,8 +65,8 @@ describe('a server that starts while the Swarm elects a leader', { skip: await u
   it('counts as running before it is healthy, and Docker never gives it its name', async () => {
     for (const name of Object.keys(LATE)) await untilState(name, 'Running');
     await onWorker('echo page > /run/late/index.html');
-    await until('seed is healthy', async () => (await onWorker('docker ps -qf name=^seed -f health=healthy')) !== '');
-    assert.deepEqual([await requestByName('steady'), await requestByName('seed')], ['page', '']);
+    await until('pair is healthy', async () => (await onWorker('docker ps -qf name=^pair -f health=healthy')) !== '');
+    assert.deepEqual([await requestByName('steady'), await requestByName('pair')], ['page', '']);
   });
 
   it('is restarted by the controller, and then answers under its name and at its port', async () => {
@@ -77,7 +81,16 @@ describe('a server that starts while the Swarm elects a leader', { skip: await u
     assert.equal((await onManager('docker service ps --quiet web')).trim().split('\n').length, 2);
   });
 
-  it('keeps running if it imports data, may not come back, or gets its requests anyway', async () => {
+  it('gets one forced update if Swarm would not restart its only task', async () => {
+    await waitForController(
+      get().stage,
+      until('api has its name', async () => (await requestByName('api')) === 'page'),
+    );
+    const forced = await onManager("docker service inspect --format '{{.Spec.TaskTemplate.ForceUpdate}}' api pair web");
+    assert.deepEqual(forced.trim().split('\n'), ['1', '0', '0']);
+  });
+
+  it('keeps running if it imports data, has several tasks that may not come back, or gets its requests anyway', async () => {
     assert.equal(await listOthers(), othersBefore);
   });
 

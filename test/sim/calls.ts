@@ -4,6 +4,9 @@ import { TAG } from '../../lib/base/names.ts';
 /** Does the call change anything in AWS or on a machine? */
 export function isChange(name: string, input: object): boolean {
   if (name === 'SendCommand') {
+    if (/-registration-[0-9a-f]{12}$/.test(String(Reflect.get(input, 'DocumentName')))) {
+      return ['stop', 'force'].includes(String(Reflect.get(Object(Reflect.get(input, 'Parameters')), 'step')));
+    }
     const isProbe =
       /-(probe|network|addresses|loads|services|start-trial|replicas|usage|monitor|impact|ami-trial)-[0-9a-f]{12}$/.test(
         String(Reflect.get(input, 'DocumentName')),

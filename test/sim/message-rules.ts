@@ -1,4 +1,9 @@
-import type { NodeRecord, ServiceRecord, SwarmState } from '../../lab/machines/simulated/swarm/log.ts';
+import {
+  getsRequests,
+  type NodeRecord,
+  type ServiceRecord,
+  type SwarmState,
+} from '../../lab/machines/simulated/swarm/log.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
 import { HOST_LABELS, NOTIFY_LABEL, RUN_LABEL } from '../../lib/base/names.ts';
 import { type ServiceNews, SWARM_EVENT } from '../../lib/cluster/swarm-events.ts';
@@ -41,6 +46,10 @@ export class MessageRules {
   readonly #told = new Map<string, ServiceNews['kind']>();
   /** The services that were called "still down", with the circumstances of that message while they are unchanged. */
   readonly #handedOver = new Map<string, string>();
+  /** By service: until when it had running tasks, of which none got requests. Infinity while that lasts. */
+  readonly #unreachableUntil = new Map<string, number>();
+  /** The services that a warning has named, because some of their tasks get no requests. */
+  readonly #warned = new Set<string>();
   #last: SwarmState | undefined;
   #lastLed: SwarmState | undefined;
   /** Since when the Swarm has a leader. Without one, no task is started or fails. */
@@ -57,6 +66,10 @@ export class MessageRules {
     return this.#told.size > 0 || [...this.#spells.values()].some(isRecent);
   }
 
+  hasReported(service: string): boolean {
+    return this.#told.has(service) || this.#warned.has(service);
+  }
+
   /** Must run after each change in the Swarm. */
   swarmChanged(): void {
     const now = this.#parts.now();
@@ -69,6 +82,7 @@ export class MessageRules {
     this.#last = state;
     if (state === undefined) return;
     this.#lastLed = state;
+    this.#noteUnreachable(state, now);
     const services = [...state.services.values()];
     for (const { name, labels } of services) if (HOST_LABELS.some((one) => one in labels)) this.#addressed.add(name);
     const down = new Map(services.filter((one) => isDown(state, one)).map((one) => [one.name, one]));
@@ -84,6 +98,15 @@ export class MessageRules {
       const isMoved = crashesAfter === undefined && isDraining;
       if (spell !== undefined) spell.isExcused ||= isMoved || changedAt >= spell.from - 2 * MINUTE;
       this.#spells.set(name, spells);
+    }
+  }
+
+  #noteUnreachable({ tasks, services }: SwarmState, now: number): void {
+    for (const [name, until] of this.#unreachableUntil) this.#unreachableUntil.set(name, Math.min(until, now));
+    for (const { serviceId, isUnregistered } of tasks.values()) {
+      if (!isUnregistered) continue;
+      const hasOther = [...tasks.values()].some((other) => other.serviceId === serviceId && getsRequests(other));
+      if (!hasOther) this.#unreachableUntil.set(services.get(serviceId)?.name ?? '', Infinity);
     }
   }
 
@@ -107,6 +130,15 @@ export class MessageRules {
   watch(store: Store): Store {
     return {
       ...store,
+      putRevised: async (kind, record, events) => {
+        const isStored = await store.putRevised(kind, record, events);
+        for (const { notice } of isStored ? events : []) {
+          if (notice?.warning === undefined) continue;
+          this.messages.push(`${notice.type}: ${notice.warning.service}`);
+          this.#warned.add(notice.warning.service);
+        }
+        return isStored;
+      },
       putWatch: async (record, events) => {
         const isStored = await store.putWatch(record, events);
         for (const { at, notice } of isStored ? events : []) {
@@ -155,7 +187,8 @@ export class MessageRules {
     const lackedTasks = downFor(5 * MINUTE) >= SHORTEST_TROUBLE;
     // An outage that began with a broken site goes on while its machine is replaced, and is then named by its tasks.
     const lostSite = this.#addressed.has(name) && downFor(MINUTE) > 0 && this.#hadBrokenSites(at - 5 * MINUTE);
-    const wasDown = kind === 'address' ? this.#addressed.has(name) : lackedTasks || lostSite;
+    const wasUnreachable = (this.#unreachableUntil.get(name) ?? 0) > at - MINUTE;
+    const wasDown = kind === 'address' ? this.#addressed.has(name) : lackedTasks || lostSite || wasUnreachable;
     const staysDown = downFor(2 * MINUTE) === 2 * MINUTE && this.#ledSince < at - 2 * MINUTE;
     if (isDown ? !wasDown : staysDown) report('no-false-message', `people hear that ${name} is ${word}: ${why}`);
   }
@@ -174,7 +207,7 @@ export class MessageRules {
       const { from = 0, until = 0, isExcused = false } = this.#spells.get(name)?.at(-1) ?? {};
       const isDown = until === Infinity;
       if (this.#told.has(name) === isDown || this.#told.get(name) === 'address') continue;
-      const waited = now() - Math.max(since, isDown ? from : until);
+      const waited = now() - Math.max(since, isDown ? from : Math.max(until, this.#unreachableUntil.get(name) ?? 0));
       if (waited <= (isDown && isExcused ? TIME_LIMIT.excused : TIME_LIMIT.plain)) continue;
       report('no-missed-message', `${name} is ${isDown ? 'down' : 'back'} for ${waited / 1000} s, without a message`);
     }

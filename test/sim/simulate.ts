@@ -18,6 +18,7 @@ import { hasSlowManagers, slowManagersAtRest } from './slow/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
 import { hasSlowTerminations, slowDownTerminations } from './terminations/ordeal.ts';
+import { expectServersReachable } from './unregistered.ts';
 import { hasLatentFaults, rollOutAfterLatentFault } from './visitors/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
 import { drawBackups } from './volumes/locks.ts';
@@ -129,6 +130,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
     async isWhole() {
       await owner?.finish();
       await shop?.finish();
+      if (overrides.checksServices && !lasting?.isEarly) await expectServersReachable(world);
     },
   });
   atRest.abort();

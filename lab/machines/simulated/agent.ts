@@ -18,6 +18,7 @@ import { nodeList } from './documents/node-list.ts';
 import { nodeActivate, nodeDemote, nodeDrain, nodePromote, nodeRemove } from './documents/nodes.ts';
 import { probe } from './documents/probe.ts';
 import { swarmLeave, swarmRecover } from './documents/recovery.ts';
+import { registration } from './documents/registration.ts';
 import { replicas, scale } from './documents/replicas.ts';
 import { services } from './documents/service-list.ts';
 import { startTrial } from './documents/start-trial.ts';
@@ -33,6 +34,7 @@ const SCRIPTS: Readonly<Record<DocumentKey, (script: Script) => Promise<Outcome>
   addresses,
   loads,
   services,
+  registration,
   'start-trial': startTrial,
   'swarm-init': swarmInit,
   'swarm-join': swarmJoin,
@@ -89,6 +91,7 @@ const READS: ReadonlySet<DocumentKey> = new Set([
   'reservations',
   'replicas',
   'scale',
+  'registration',
 ]);
 
 /** Milliseconds that a document waits for the machine's lock. */

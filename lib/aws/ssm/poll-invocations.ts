@@ -53,6 +53,7 @@ const WHOLE_OUTPUT: ReadonlySet<DocumentKey> = new Set<DocumentKey>([
   'monitor',
   'reservations',
   'replicas',
+  'registration',
 ]);
 
 /**

@@ -22,6 +22,7 @@ import {
 } from '../../cluster/records.ts';
 import { SCALING } from '../../cluster/replicas/records.ts';
 import { WATCH } from '../../cluster/services/records.ts';
+import { REGISTRATION } from '../../cluster/services/unregistered.ts';
 import { START_REPAIR } from '../../cluster/starts/records.ts';
 import { type ItemKey, parseItem, type TableItem } from './items.ts';
 
@@ -81,6 +82,7 @@ const KINDS: { readonly [K in RecordKind]: StoredKind<RecordOf<K>> } = {
     words: 'the order for the volume',
     schema: z.object({ order: DISK_ORDER.optional() }).transform(({ order }) => order),
   },
+  registration: { key: 'STATE#REGISTRATION', words: 'the unregistered tasks', schema: REGISTRATION },
   scaling: { key: 'STATE#SCALING', words: 'the replicas of services', schema: SCALING },
   jobs: { key: 'STATE#JOBS', words: 'the jobs', schema: JOBS },
   watch: { key: 'STATE#WATCH', words: 'the services in trouble', schema: WATCH },

@@ -88,7 +88,7 @@ type SharedKind = 'rollouts' | 'orders' | 'diskOrders' | 'recovery' | 'pause' | 
  * The kinds of DynamoDB records that are written without the controller's lock. Each has a revision number instead, and
  * a write succeeds only if it raises the stored number by one.
  */
-export type RevisedKind = 'watch' | 'scaling' | 'jobs';
+export type RevisedKind = 'watch' | 'scaling' | 'jobs' | 'registration';
 /** The kinds of the controller's DynamoDB records that are only ever overwritten, and never deleted. */
 type LastingKind =
   | 'launches'

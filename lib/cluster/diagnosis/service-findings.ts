@@ -3,10 +3,11 @@ import { shortList } from '../../base/text/few.ts';
 import { activeWarnings } from '../resources/warnings.ts';
 import { CAUSES_IN_APP, chooseServiceCommand } from '../services/causes.ts';
 import { seemToShareStack } from '../services/scaled-to-zero.ts';
+import { isUnregisteredCause } from '../services/unregistered.ts';
 import { type DiagnosedService, type FindingSource, listServiceSymptoms } from './facts.ts';
 import { askToRun, type FindingStep, SYMPTOM, toSentence } from './finding.ts';
 
-function chooseServiceStep(service: DiagnosedService): FindingStep {
+export function chooseServiceStep(service: DiagnosedService): FindingStep {
   const step = (words: (command: string) => string) => askToRun(chooseServiceCommand(service), words);
   const undo = 'If a release has caused this, undo it with `everswarm rollback`.';
   switch (service.cause) {
@@ -31,6 +32,19 @@ function chooseServiceStep(service: DiagnosedService): FindingStep {
       );
     case 'proxy':
       return step((command) => `Run ${command}, which checks the DNS records and the proxy in front of the service.`);
+    case 'unregistered':
+      return step((command) => `Run ${command}, because Docker registers a task only when the task starts.`);
+    case 'unregistered-with-data':
+      return step(
+        (command) =>
+          'Only a restart helps, but the task may have data outside its named volumes. ' +
+          `Run ${command}, which first looks for such data, and tells you how to keep it.`,
+      );
+    case 'unregistered-restarting':
+      return {
+        by: 'controller',
+        text: 'The controller restarts such a task as soon as the task is healthy and its service is not being updated.',
+      };
     default:
       return step((command) => `Run ${command}, which shows what keeps the tasks from starting.`);
   }
@@ -52,7 +66,9 @@ export const findDownServices: FindingSource = ({ services, scaledToZero = [] })
     about: SYMPTOM.service(service.name),
     subject: service.name,
     severity: 'warning',
-    cause: toSentence(`The service ${service.name} doesn't work: ${service.why}`),
+    cause: toSentence(
+      `The service ${service.name} ${isUnregisteredCause(service.cause) ? 'needs a restart' : "doesn't work"}: ${service.why}`,
+    ),
     effect: `Requests and work that need ${service.name} may fail.`,
     nextStep: adviseOnService(service, scaledToZero),
     symptoms: [SYMPTOM.alarm('requests-failing')],

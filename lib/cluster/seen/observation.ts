@@ -64,8 +64,6 @@ export interface NetworkSeen {
    * The number of lost forwarding entries that the machine can't write again, because it doesn't know where they lead.
    */
   readonly hopelessEntries: number;
-  /** The number of healthy tasks that need a restart, because Docker's DNS and load balancing lack them. @default 0 */
-  readonly unregisteredTasks?: number;
   /**
    * For how long, and in what way, the machine's tasks have failed to find services by name. `undefined` if they find
    * them.

@@ -1,4 +1,5 @@
 import type { Milliseconds, Timestamp } from '../../base/time.ts';
+import type { UnregisteredTask } from '../services/unregistered.ts';
 
 /** All services of the Swarm with their tasks, as one manager lists them (the document `services`). */
 export interface ServiceList {
@@ -71,6 +72,8 @@ export interface ListedService {
    * node IDs (`failedStarts`), and `withMachineNames` adds this field.
    */
   readonly failsOn?: readonly string[];
+  /** The running tasks that Docker sends no requests to. `withUnregisteredTasks` adds this field. @default none */
+  readonly unregistered?: readonly UnregisteredTask[] | undefined;
   /**
    * The results of HTTP requests to the service's hosts.
    * @default none, also from an older cluster

@@ -24,6 +24,12 @@ export const SERVICE_CAUSES = [
   'no-answer',
   /** The proxy in front of the service takes no requests, or has no certificate. */
   'proxy',
+  /** Docker has left a running server out of its DNS and its load balancing, and a person must restart it. */
+  'unregistered',
+  /** As `unregistered`, but a restart could delete data. */
+  'unregistered-with-data',
+  /** As `unregistered`, but the controller restarts the server. */
+  'unregistered-restarting',
 ] as const;
 
 export type ServiceCause = (typeof SERVICE_CAUSES)[number];
@@ -35,6 +41,9 @@ export const CAUSES_IN_APP: readonly ServiceCause[] = ['exits', 'unhealthy', 'no
 export function chooseServiceCommand({ name, cause }: { readonly name: string; readonly cause: ServiceCause }): string {
   switch (cause) {
     case 'not-restarted':
+    case 'unregistered':
+    case 'unregistered-with-data':
+    case 'unregistered-restarting':
       return `everswarm restart ${name}`;
     case 'run-cut':
       // `restart` refuses a service that runs once, but `deploy` repeats a run that has not succeeded.

@@ -2,6 +2,8 @@
 import * as z from 'zod';
 import { MINUTE, type Timestamp } from '../../base/time.ts';
 import { count, type Stored, time } from '../stored.ts';
+import type { ServiceCause } from './causes.ts';
+import { isUnregisteredCause } from './unregistered.ts';
 
 export type ReleaseFailure = Stored<typeof RELEASE_FAILURE>;
 export const RELEASE_FAILURE = z.object({
@@ -59,12 +61,18 @@ export function readReleaseFailure({ kind, at, next, failure }: StackEvent): Rel
  */
 export function listStackFailures(
   events: readonly StackEvent[],
-  troubled: readonly { readonly name: string; readonly since?: Timestamp | undefined }[],
+  troubled: readonly {
+    readonly name: string;
+    readonly since?: Timestamp | undefined;
+    readonly cause?: ServiceCause | undefined;
+  }[],
   now: Timestamp,
 ): readonly StackFailure[] {
   // The longest name comes first, because `shop_eu_web` belongs to `shop_eu` and not to `shop`.
   const stacks = events.map(({ subject }) => subject).sort((a, b) => b.length - a.length);
-  const byStack = Map.groupBy(troubled, ({ name }) => stacks.find((stack) => name.startsWith(`${stack}_`)));
+  // A task that Docker has not registered needs a restart, whatever has become of the last release.
+  const unexplained = troubled.filter(({ cause }) => !isUnregisteredCause(cause));
+  const byStack = Map.groupBy(unexplained, ({ name }) => stacks.find((stack) => name.startsWith(`${stack}_`)));
   const failures = events.flatMap((event): readonly StackFailure[] => {
     const failure = readReleaseFailure(event);
     if (failure === undefined) return [];

@@ -9,6 +9,7 @@ import type { TroubleKind } from '../swarm-events.ts';
 import type { ServiceCause } from './causes.ts';
 import { NO_IP_ADDRESS } from './network-use.ts';
 import type { WatchedService } from './records.ts';
+import { findUnregisteredOutage } from './unregistered.ts';
 
 /** What is wrong with a service right now. The symptom may still end by itself. */
 export interface ServiceSymptom {
@@ -80,6 +81,8 @@ export function findServiceSymptom(service: ListedService, isUrlDead: boolean | 
   if (isLooping && (running >= wanted || !isCrashLoopOver(service))) return describeCrashLoop(service);
   if (running < wanted) return describeMissingTasks(service);
   const visit = service.visits?.find(hasVisitFailed);
+  const unregistered = findUnregisteredOutage(service, visit !== undefined || isUrlDead === true);
+  if (unregistered !== undefined) return unregistered;
   if (visit !== undefined) return describeFailedVisit(visit);
   return isUrlDead === true
     ? { kind: 'address', cause: 'no-answer', why: 'its URL has no healthy target in the load balancer' }

@@ -13,6 +13,7 @@ import {
   type ServiceSymptom,
   withMachineNames,
 } from './symptoms.ts';
+import { describeUnregistered, withUnregisteredTasks } from './unregistered.ts';
 
 /** A service that is down: `Service Down` has named it, and `Service Back` has not yet. */
 export interface ServiceTrouble {
@@ -66,7 +67,7 @@ export interface ServiceHealth extends ListedService {
  * Lists the services with their health: first those reported as down, then those with a new problem, then the others.
  */
 export function listServiceHealth(
-  cluster: Pick<PlanInput, 'records'> & AddressFacts,
+  cluster: Pick<PlanInput, 'records' | 'now'> & AddressFacts,
   services: readonly ListedService[],
 ): readonly ServiceHealth[] {
   const troubles = new Map(listServiceTroubles(cluster).map((trouble) => [trouble.name, trouble]));
@@ -75,14 +76,20 @@ export function listServiceHealth(
     if (trouble) return 0;
     return symptom ? 1 : 2;
   };
+  const { registration } = cluster.records;
+  // If an update has begun and ended since the controller's check, the tasks that the check has found are gone.
+  const hasNewTasks = ({ changedFor, isUpdating }: ListedService) =>
+    !isUpdating && cluster.now - changedFor > (registration?.listedAt ?? 0);
   return services
+    .map((service) => (hasNewTasks(service) ? service : withUnregisteredTasks(service, registration)))
     .map((service) => withMachineNames(cluster, service))
     .map((service) => ({
       ...service,
       trouble: troubles.get(service.name),
       symptom:
         findServiceSymptom(service, hasDeadAddress(service.name, service.visits)) ??
-        findContinuingSymptom(service, troubles.get(service.name)),
+        findContinuingSymptom(service, troubles.get(service.name)) ??
+        describeUnregistered(service),
     }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
 }

@@ -106,16 +106,22 @@ export class Chores {
     return this.#running.size > 0;
   }
 
-  /** Starts each kind of background work that is needed and not running yet. Returns at once, and never throws. */
-  start({ holdsLease, ...input }: ChoreInput): void {
-    const { chores, clock, onError } = this.#options;
+  /** Creates `ChoreContext.mayAct` for background work that begins now. */
+  createPermission({ holdsLease, signal }: Pick<ChoreInput, 'holdsLease' | 'signal'>): ChoreContext['mayAct'] {
+    const { clock } = this.#options;
     const startedAt = clock.monotonic();
     const isAllowed = () =>
       this.#records?.pause === undefined && this.#records?.mode !== 'removing' && !mustStop(this.#records ?? {});
-    const isFresh = () => !input.signal.aborted && clock.monotonic() - startedAt <= CHORE_TIMEOUT;
+    const isFresh = () => !signal.aborted && clock.monotonic() - startedAt <= CHORE_TIMEOUT;
     // Check the controller's lock first. That check may renew the lock, and Lambda may freeze the function meanwhile,
     // so the other two conditions would be outdated if they were checked earlier.
-    const mayAct = async () => (await holdsLease()) && isAllowed() && isFresh();
+    return async () => (await holdsLease()) && isAllowed() && isFresh();
+  }
+
+  /** Starts each kind of background work that is needed and not running yet. Returns at once, and never throws. */
+  start({ holdsLease, ...input }: ChoreInput): void {
+    const { chores, onError } = this.#options;
+    const mayAct = this.createPermission({ holdsLease, signal: input.signal });
     for (const chore of chores) {
       const hasWork =
         chore.hasRecord(input.cluster.records) || input.list.services.some(({ follows }) => follows === chore.follows);

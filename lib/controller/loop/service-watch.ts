@@ -18,10 +18,12 @@ import { updateKnownServices } from '../../cluster/services/known.ts';
 import type { WatchedService, WatchRecord } from '../../cluster/services/records.ts';
 import { listScaledToZero, seemToShareStack } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/symptoms.ts';
+import { withUnregisteredTasks } from '../../cluster/services/unregistered.ts';
 import { findStartSuspects, judgeStartSuspect, needsStartTrial } from '../../cluster/starts/judge.ts';
 import type { WatchedMachine } from '../../cluster/starts/records.ts';
 import { leaderOf, toQuorumWitness } from '../../cluster/swarm/quorum.ts';
 import { canonicalJson } from '../../spec/canonical-json.ts';
+import type { RegistrationCheck } from '../registration/check.ts';
 import { CHORE_TIMEOUT, type Chore, type ChoreInput, Chores } from './chores.ts';
 import { createServiceEvents } from './events/service-events.ts';
 import { createWarningEvent } from './events/warning-events.ts';
@@ -43,6 +45,8 @@ export interface ServiceWatchOptions {
   askMonitors?(cluster: Cluster, signal: AbortSignal): Promise<readonly MachineFindings[]>;
   /** The background work (cron jobs, autoscaling) to start each time the services have been listed. @default none */
   readonly chores?: readonly Chore[];
+  /** Finds and restarts the servers that Docker sends no requests to. @default nobody looks for them */
+  readonly registration?: Pick<RegistrationCheck, 'run' | 'newestRecord'> | undefined;
   /** Called when the check of the services has stored new events in DynamoDB, so that they can be sent. */
   onEvents(): void;
   /**
@@ -62,6 +66,8 @@ const CHECK_TIMEOUT = 30 * SECOND;
 const TARGETS_TIMEOUT = 15 * SECOND;
 /** If a machine's monitor doesn't answer within this time, the next check asks it again. */
 const MONITORS_TIMEOUT = 15 * SECOND;
+/** If the search for unregistered tasks takes longer, the services are judged by its previous result. */
+const REGISTRATION_TIMEOUT = 15 * SECOND;
 /**
  * How long to wait for the read of which services a failed deploy has found down. Then the check decides without that.
  */
@@ -81,6 +87,7 @@ export class ServiceWatch {
   readonly #chores: Chores;
   readonly #invocationEnd = new AbortController();
   #running: Promise<void> | undefined;
+  #registrationCheck: Promise<void> | undefined;
   #startedAt = -Infinity;
   #onFailure: OnFailure | undefined;
   #readStatus: (() => ClusterStatus | undefined) | undefined;
@@ -117,6 +124,7 @@ export class ServiceWatch {
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
     if (chooseManagersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
+    this.#registrationCheck ??= this.#checkRegistration(cluster, holdsLease);
     this.#running = this.#checkServices(pass, holdsLease)
       .catch((error: unknown) => this.#fail('checking the services', error))
       .finally(() => {
@@ -125,10 +133,11 @@ export class ServiceWatch {
   }
 
   /**
-   * True if the controller must keep its lock (the lease), because work for cron jobs or autoscaling runs or is about
-   * to start. Checking whether the services are up needs no lock.
+   * True if the controller must keep its lock (the lease), because work for cron jobs, autoscaling or unregistered
+   * tasks runs or is about to start. Checking whether the services are up needs no lock.
    */
   get needsLease(): boolean {
+    if (this.#registrationCheck !== undefined) return true;
     return this.#chores.areRunning || (this.#running !== undefined && this.#chores.areExpected);
   }
 
@@ -139,6 +148,8 @@ export class ServiceWatch {
     const end = this.#options.clock.monotonic() + timeout;
     if (this.#running !== undefined)
       await this.#awaitUntil(this.#running, Math.min(end, this.#startedAt + CHECK_TIMEOUT), signal);
+    if (this.#registrationCheck !== undefined)
+      await this.#awaitUntil(this.#registrationCheck, Math.min(end, this.#startedAt + CHORE_TIMEOUT), signal);
     if (!this.#chores.areRunning) return;
     await this.#awaitUntil(
       this.#chores.settled(),
@@ -163,6 +174,25 @@ export class ServiceWatch {
     return this.#invocationEnd.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
   }
 
+  #checkRegistration(cluster: Cluster, holdsLease: ChoreInput['holdsLease']): Promise<void> | undefined {
+    if (!hasQuorum(cluster)) return undefined;
+    const { signal } = this.#invocationEnd;
+    const mayAct = this.#chores.createPermission({ holdsLease, signal });
+    return this.#options.registration
+      ?.run({ cluster, managers: chooseManagersToAsk(cluster), signal, mayAct })
+      .catch((error: unknown) => this.#fail('looking for unregistered tasks', error))
+      .finally(() => {
+        this.#registrationCheck = undefined;
+      });
+  }
+
+  async #addUnregisteredTasks(cluster: Cluster, list: ServiceList): Promise<ServiceList> {
+    const deadline = this.#startedAt + REGISTRATION_TIMEOUT;
+    if (this.#registrationCheck) await this.#awaitUntil(this.#registrationCheck, deadline, this.#invocationEnd.signal);
+    const record = this.#options.registration?.newestRecord(cluster);
+    return { ...list, services: list.services.map((service) => withUnregisteredTasks(service, record)) };
+  }
+
   async #checkServices(pass: FinishedPass, holdsLease: ChoreInput['holdsLease']): Promise<void> {
     const { cluster } = pass;
     const { store, clock, correlationId, onEvents } = this.#options;
@@ -174,8 +204,9 @@ export class ServiceWatch {
       return { list: { ...listing.list, services }, now: clock.now() };
     });
     const containerStarts = listed.then(({ list }) => this.#judgeContainerStarts(cluster, list));
-    const [{ list, now }, machines, balancer, findings] = await Promise.all([
+    const [{ now }, list, machines, balancer, findings] = await Promise.all([
       listed,
+      listed.then((listing) => this.#addUnregisteredTasks(cluster, listing.list)),
       containerStarts,
       this.#refreshBalancer(cluster),
       this.#askMonitors(cluster),

@@ -176,6 +176,7 @@ const WARNING_TITLES: Readonly<Record<WarningKind, string>> = {
   'memory-limit': 'loses processes at its memory limit',
   'disk-space': 'fills the disk of a machine',
   logs: 'writes costly logs, or loses log lines',
+  unregistered: 'has tasks that get no requests',
 };
 
 function createWarningMessage(

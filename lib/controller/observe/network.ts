@@ -1,7 +1,7 @@
 import { AGENT_FAILED, type CommandOutcome } from '../../aws/ssm/command-outcome.ts';
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { NetworkSeen } from '../../cluster/seen/observation.ts';
-import { parseLookups, parseNetworkReport, parseRestartable } from './reports/network-report.ts';
+import { parseLookups, parseNetworkReport } from './reports/network-report.ts';
 
 interface NetworkOptions {
   readonly runner: CommandRunner;
@@ -26,9 +26,8 @@ export async function observeNetwork({
   const listed = (await ask([via], { step: 'list' })).get(via);
   if (listed?.kind !== 'finished') return new Map();
   const lookups = parseLookups(listed.stdout, via);
-  const restartable = parseRestartable(listed.stdout, via);
   if (lookups === undefined || signal?.aborted === true) return new Map();
-  const outcomes = await ask(instanceIds, { step: 'check', lookups, ...(restartable && { restartable }) });
+  const outcomes = await ask(instanceIds, { step: 'check', lookups });
   return new Map(
     [...outcomes].flatMap(([id, outcome]) => {
       const seen = readAnswer(outcome, id);

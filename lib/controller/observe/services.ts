@@ -64,7 +64,7 @@ function mayBeDown({ isWatched, running, wanted, failures, visits, isBetweenRoun
  * Matches the service names that Swarm allows. They have only harmless characters, so they are safe in a shell command.
  * Source: moby/swarmkit, manager/controlapi/common.go
  */
-const SERVICE_NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
+export const SERVICE_NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
 
 function parseService(line: string, certified: SiteQuestion['certified']): ListedService {
   const words = line.split(' ');

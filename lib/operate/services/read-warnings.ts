@@ -1,5 +1,7 @@
 import { isAwsError } from '../../aws/errors.ts';
+import { chooseServiceStep } from '../../cluster/diagnosis/service-findings.ts';
 import { activeWarnings, type ServiceWarning } from '../../cluster/resources/warnings.ts';
+import { describeUnregistered, type RegistrationRecord } from '../../cluster/services/unregistered.ts';
 import type { Operator } from '../operator.ts';
 
 /**
@@ -10,18 +12,43 @@ function concerns({ service, victims }: ServiceWarning, name: string): boolean {
   return service === name || victims.includes(name);
 }
 
+/** A service with tasks that run, but get no requests. */
+export interface UnreachableService {
+  readonly name: string;
+  readonly why: string;
+  readonly remedy: string;
+}
+
+interface ServiceWithTasks {
+  readonly name: string;
+  readonly running: number;
+  readonly tasks: readonly { readonly id: string; readonly wanted: boolean }[];
+}
+
 /**
- * Reads the controller's warnings about these services. Returns none if the DynamoDB table can't be read, so that
- * `everswarm ps` still works.
+ * Reads the controller's warnings about these services, and which of their tasks get no requests. Returns nothing if
+ * the DynamoDB table can't be read, so that `everswarm ps` still works.
  */
-export async function readWarnings({ store }: Operator, names: readonly string[]): Promise<readonly ServiceWarning[]> {
+export async function readWarnings(
+  { store }: Operator,
+  services: readonly ServiceWithTasks[],
+): Promise<{ readonly warnings: readonly ServiceWarning[]; readonly unreachable: readonly UnreachableService[] }> {
   try {
-    const { records } = await store.load();
-    return activeWarnings(records.watch?.warnings).filter((warning) => names.some((name) => concerns(warning, name)));
+    const { watch, registration } = (await store.load()).records;
+    return {
+      warnings: activeWarnings(watch?.warnings).filter((one) => services.some(({ name }) => concerns(one, name))),
+      unreachable: services.flatMap((service) => findUnreachable(service, registration) ?? []),
+    };
   } catch (error) {
-    if (isAwsError(error)) return [];
+    if (isAwsError(error)) return { warnings: [], unreachable: [] };
     throw error;
   }
+}
+
+function findUnreachable({ name, running, tasks }: ServiceWithTasks, record: RegistrationRecord | undefined) {
+  const unregistered = record?.tasks.filter(({ id }) => tasks.some((task) => task.id === id && task.wanted));
+  const symptom = describeUnregistered({ running, unregistered });
+  return symptom && { name, why: symptom.why, remedy: chooseServiceStep({ name, ...symptom }).text };
 }
 
 /** Builds the field `warnings` of a service for `-o json`. The field is left out if there are no warnings. */

@@ -9,6 +9,7 @@ import type { KnownServices } from '../../cluster/services/records.ts';
 import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
 import { listServiceHealth, listServiceTroubles, type ServiceHealth } from '../../cluster/services/troubles.ts';
+import { isUnregisteredCause } from '../../cluster/services/unregistered.ts';
 import { formatServiceUrls } from '../addresses/address-overview.ts';
 import { isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
@@ -238,7 +239,8 @@ function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefin
     const { why, cause } = symptom;
     if (trouble === undefined && isStarting(state, symptom))
       return { ...common, condition: 'starting', ...NO_TROUBLE, why };
-    const condition = trouble === undefined ? 'failing' : 'down';
+    const condition =
+      trouble === undefined || (trouble.isRecovering && isUnregisteredCause(cause)) ? 'failing' : 'down';
     const next = chooseServiceCommand({ name, cause });
     return { ...common, condition, cause, why, since: seenSince.get(name), next };
   };

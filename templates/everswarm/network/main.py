@@ -1,11 +1,10 @@
 """Checks how this machine's tasks reach those on other machines. templates/README.md describes the output.
 
 Usage: main.py <socket of the engine> <directory of network namespaces> <file for this program> <step> [lookups]
-               [restartable]
 
-list    prints which names the machines should look up, and which tasks may restart. Only managers can tell
-check   looks the names up, and counts lost forwarding entries and unregistered tasks
-repair  writes lost forwarding entries again, and stops unregistered tasks
+list    prints which names the machines should look up. Only managers can tell
+check   looks the names up, and counts lost forwarding entries
+repair  writes lost forwarding entries again
 """
 
 import json
@@ -15,12 +14,9 @@ import time
 
 from everswarm.network.forwarding import lost_entries, repair, with_machines
 from everswarm.network.names import check_names, choose_lookups, pack, unpack
-from everswarm.network.registration import print_restartable, print_unregistered, stop_unregistered
 
 NAMESPACES, MEMORY, STEP = sys.argv[2:5]
 LOOKUPS = "".join(sys.argv[5:6])
-RESTARTABLE = "".join(sys.argv[6:7])
-TASKS_FILE = MEMORY + "-tasks"
 # Docker up to 28 may write a lost entry again by itself. When it did, that took up to 66 s.
 LASTING = 75
 
@@ -57,17 +53,14 @@ def main():
     now = time.monotonic()
     if STEP == "list":
         print("lookups", pack(choose_lookups()))
-        print_restartable()
         return
     lost = lost_entries(NAMESPACES)
     if STEP == "repair":
         old = lasting(now, lost)
         print(f"wrote {repair(old)} of {len(old)} lost forwarding entries")
-        stop_unregistered(TASKS_FILE)
         return
     right, wrong = check_names(unpack(LOOKUPS))
     names = remember(now, lost, wrong)
     machines = [machine for _, machine in with_machines(lasting(now, lost))]
     print("forwarding", sum(machine is not None for machine in machines), sum(machine is None for machine in machines))
     print(f"names wrong {int(now - names)} {wrong}" if wrong else f"names ok {right}")
-    print_unregistered(RESTARTABLE, TASKS_FILE)

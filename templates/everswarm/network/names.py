@@ -2,7 +2,6 @@
 
 import base64
 import collections
-import functools
 import json
 import socket
 import struct
@@ -10,16 +9,10 @@ import zlib
 
 from everswarm.engine import read_engine
 from everswarm.network.namespaces import socket_in
-from everswarm.swarm import Json
 
 # Docker's DNS server answers with at most 512 bytes, which hold fewer than 30 addresses.
 MOST_TASKS = 20
 MOST_NETWORKS = 100
-
-
-@functools.cache
-def read_services_and_wanted_tasks() -> tuple[list[Json], list[Json]]:
-    return read_engine("/services", 5), read_engine("/tasks", 5, filters={"desired-state": ["running"]})
 
 
 def choose_lookups():
@@ -27,7 +20,7 @@ def choose_lookups():
 
     The name ends with the network, because a service can be on several.
     """
-    services, wanted = read_services_and_wanted_tasks()
+    services, wanted = read_engine("/services", 5), read_engine("/tasks", 5, filters={"desired-state": ["running"]})
     names = {service["ID"]: service["Spec"]["Name"] for service in services}
     networks = {network["Id"]: network["Name"]
                 for network in read_engine("/networks", 5, filters={"driver": ["overlay"]})

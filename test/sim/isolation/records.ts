@@ -25,6 +25,7 @@ const volume = (world: World) => db(world).volume;
 /** What each kind costs while it is unreadable. This states it a second time, in terms of machines. */
 const KINDS: { readonly [K in RecordKind]: Row } = {
   watch: { fate: 'discarded' },
+  registration: { fate: 'discarded' },
   scaling: { fate: 'discarded' },
   jobs: { fate: 'discarded' },
   backupCheck: { fate: 'discarded' },

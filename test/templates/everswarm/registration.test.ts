@@ -4,39 +4,34 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import { LOCK_PORTS } from '../../../lib/services/swarm/specs/lock-port.ts';
 import { python } from './resources/python.ts';
 
-/** Runs the steps as the controller does, and prints the counts of two checks. DNS, ports and files are given. */
+/** Runs the steps twice, and prints what each round finds. DNS, ports and files are given. */
 const PROGRAM = `
-import contextlib, io, time
+import base64, contextlib, gzip, io, time
 given = json.loads(sys.argv.pop())
-from everswarm.network import main, registration
-registration.resolve = lambda container, name: set(given["dns"] if name == "web.1.task" else [])
+from everswarm.registration import containers, main
+containers.resolve = lambda container, name: set(given["dns"] if name == "web.1.task" else [])
 sockets = [{"address": address, "port": 80} for address in given["listeners"]]
-registration.listening_sockets = lambda process: [] if given["opensLate"] and not counts else sockets
-registration.written_files = lambda container: given["files"]
+containers.listening_sockets = lambda process: [] if given["opensLate"] and not rounds else sockets
+containers.written_files = lambda container: given["files"]
 if given["diskHangsOnce"]:
-    registration.SEARCH_SECONDS = 1
-    registration.written_files = lambda container: [] if counts else time.sleep(30) or []
-def run(step):
-    main.STEP = step
+    containers.SEARCH_SECONDS = 1
+    containers.written_files = lambda container: [] if rounds else time.sleep(30) or []
+def run(step, tasks):
+    sys.argv[3:] = ["everswarm.notify", "false", step, tasks]
     with contextlib.redirect_stdout(io.StringIO()) as output:
         main.main()
-    return dict(line.split(" ", 1) for line in output.getvalue().splitlines())
-main.RESTARTABLE = run("list").get("restartable", "")
-counts = []
-for _ in range(2):
-    counts.append(int(run("check").get("unregistered", 0)))
-    if given["nextCheckFails"]:
-        main.RESTARTABLE = "garbled"
-        run("check")
-    try:
-        run("repair")
-    except registration.Refused as refusal:
-        counts.append(str(refusal))
-print(json.dumps(counts))`;
+    return list(map(json.loads, gzip.decompress(base64.b64decode(output.getvalue().split()[1])).splitlines()[1:]))
+rounds = []
+for task in run("list", "") * 2:
+    verdicts = [one["verdict"] for one in run("check", "task")]
+    refusals = run("stop", f"task:{task['grace']}") if task["cure"] == "stop" else run("force", "task")
+    rounds.append(" ".join([task["cure"], *verdicts, *(one["reason"] for one in refusals)]))
+print(json.dumps(rounds))`;
 
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
 const udpPorts = (...ports: number[]) =>
@@ -49,7 +44,7 @@ const FORGOTTEN = {
   service: {} as object,
   policy: {} as object,
   state: 'running',
-  health: 'healthy',
+  health: 'healthy' as string | undefined,
   minutes: 2,
   listeners: ['0.0.0.0'],
   hostPorts: null as object | null,
@@ -58,21 +53,30 @@ const FORGOTTEN = {
   stopsSlowly: false,
   refusesStopOnce: false,
   diskHangsOnce: false,
-  nextCheckFails: false,
+  replicas: 1,
+  forceUpdate: 0,
+  otherTasks: [] as object[],
+  lockedMinutesAgo: 5,
   opensLate: false,
   files: [] as object[] | null,
 };
 type Situation = typeof FORGOTTEN;
 
 function answersFor(given: Situation, query: URLSearchParams): Record<string, unknown> {
-  const filters = query.get('filters') ?? '';
   const lan = { NetworkID: 'lan', EndpointID: 'lan', IPAddress: '172.20.0.2' };
   const NetworkSettings = { Networks: { lan, app: { NetworkID: 'app', EndpointID: 'own', IPAddress: '10.0.1.5' } } };
-  const isListed = !filters.includes('health') || filters.includes(`"${given.health}"`);
+  const template = { RestartPolicy: given.policy, ContainerSpec: { StopGracePeriod: 90e9 } };
+  const Spec = {
+    Name: 'web',
+    Labels: { 'com.docker.stack.namespace': 'shop' },
+    Mode: { Replicated: { Replicas: given.replicas } },
+    TaskTemplate: { ...template, ForceUpdate: given.forceUpdate },
+  };
+  const lock = { 'everswarm.kept.lock': `${Math.floor(Date.now() / 1000) - given.lockedMinutesAgo * 60}` };
   const listed = { Id: 'box', Labels: { 'com.docker.swarm.task.id': 'task' }, NetworkSettings };
   return {
-    '/services': [{ ID: 'web', Spec: { Name: 'web', Mode: { Replicated: {} } }, ...given.service }],
-    '/networks': [],
+    '/services': [{ ID: 'web', Version: { Index: 7 }, Spec, ...given.service }],
+    '/configs': [{ ID: 'release', Version: { Index: 1 }, CreatedAt: minutesAgo(9), Spec: { Labels: lock } }],
     '/networks/app': query.has('verbose') ? given.network : { Peers: PEERS },
     '/networks/lan': { Driver: 'macvlan' },
     '/tasks': [
@@ -80,19 +84,19 @@ function answersFor(given: Situation, query: URLSearchParams): Record<string, un
         ID: 'task',
         ServiceID: 'web',
         CreatedAt: minutesAgo(given.minutes),
-        // Docker refreshes this time after an election.
-        Status: { State: given.state, Timestamp: minutesAgo(1) },
-        Spec: { RestartPolicy: given.policy, ContainerSpec: { StopGracePeriod: 90e9 } },
+        NodeID: 'node',
+        DesiredState: 'running',
+        NetworksAttachments: [{}],
+        Status: { State: given.state },
+        Spec: template,
       },
+      ...given.otherTasks,
     ],
-    '/containers/json': [
-      { ...listed, Id: 'old', Labels: { 'com.docker.swarm.task.id': 'old' } },
-      ...(isListed ? [listed] : []),
-    ],
+    '/containers/json': [{ ...listed, Id: 'old', Labels: { 'com.docker.swarm.task.id': 'old' } }, listed],
     '/containers/box/json': {
       Id: 'box',
       Name: '/web.1.task',
-      State: { Pid: 7, StartedAt: minutesAgo(given.minutes) },
+      State: { Pid: 7, Health: given.health && { Status: given.health }, StartedAt: minutesAgo(given.minutes) },
       Mounts: [{ Type: 'volume', Driver: 'local', RW: true, Name: 'a'.repeat(64), Destination: '/data' }],
       HostConfig: { PortBindings: given.hostPorts },
       NetworkSettings,
@@ -104,20 +108,22 @@ async function checkAndRepair(changes: Partial<Situation>) {
   const given = { ...FORGOTTEN, ...changes };
   const writes: string[] = [];
   await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-registration-'));
-  await using engine = createServer(({ method, url = '' }, response) => {
+  await using engine = createServer(async (request, response) => {
+    const { method, url = '' } = request;
     if (method !== 'GET') {
       writes.push(url);
+      if (url.includes('/update')) given.forceUpdate = Object(await json(request)).TaskTemplate.ForceUpdate;
       if (given.refusesStopOnce && writes.length === 1) response.writeHead(500).end('{"message":"busy"}');
-      else if (!given.stopsSlowly) response.writeHead(204).end();
+      else if (!given.stopsSlowly) response.writeHead(url.includes('/update') ? 200 : 204).end();
       return;
     }
     const { pathname, searchParams } = new URL(url, 'http://engine');
     const answer = answersFor(given, searchParams)[pathname];
     response.writeHead(answer === undefined ? 500 : 200).end(JSON.stringify(answer));
   });
-  const paths = ['docker.sock', 'netns', 'memory'].map((name) => join(folder.path, name));
+  const paths = ['docker.sock', 'memory'].map((name) => join(folder.path, name));
   await once(engine.listen(paths[0]), 'listening');
-  return { counts: await python(PROGRAM, [...paths, 'list', JSON.stringify(given)]), writes };
+  return { rounds: await python(PROGRAM, [...paths, JSON.stringify(given)]), writes };
 }
 
 const RESTARTED: Record<string, Partial<Situation>> = {
@@ -133,56 +139,85 @@ const RESTARTED: Record<string, Partial<Situation>> = {
   'it takes long to stop': { stopsSlowly: true },
 };
 
-const SPARED: Record<string, Partial<Situation>> = {
-  'DNS has its name': { dns: ['10.0.1.5'] },
-  'only DNS lacks it': { network: networkWith('own') },
-  'the engine fails to list its network': { network: undefined },
-  'its network is no overlay network': { network: { Driver: 'bridge' } },
-  'Swarm still waits for its health': { state: 'starting' },
-  'it is not healthy yet': { health: 'starting' },
-  'it has run for hours': { minutes: 120 },
-  'it has opened no port': { listeners: [] },
-  'it listens only on the loopback interface': { listeners: ['127.0.0.1', '127.0.0.11', '::1'] },
-  'visitors reach it at a host port': { hostPorts: { '80/tcp': [{}] } },
-  'Swarm restarts it only after a failure': { policy: { Condition: 'on-failure' } },
-  'its restarts are limited': { policy: { Condition: 'any', MaxAttempts: 3 } },
-  'visitors reach it at a host port for UDP': { hostPorts: udpPorts(51_820) },
-  'it has a database outside its volumes': { files: [{ file: '/app/db.sqlite', isDatabase: true }] },
-  'it has files in an unnamed volume': { files: [{ file: '/data/report.pdf', isDatabase: false }] },
-  'the storage driver hides its files': { files: null },
-  'it is a job': { service: { Spec: { Name: 'web', Mode: { ReplicatedJob: {} } } } },
-  'its service is being updated': { service: { UpdateStatus: { State: 'updating' } } },
-  "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
+const ON_FAILURE = { policy: { Condition: 'on-failure' } };
+const FAILED_RESTART = {
+  ServiceID: 'web',
+  DesiredState: 'shutdown',
+  CreatedAt: minutesAgo(0),
+  Spec: { ForceUpdate: 1 },
+};
+
+/** The situations without a restart, by the manager's cure and the machine's verdict. */
+const SPARED: Record<string, Record<string, Partial<Situation>>> = {
+  'stop registered': {
+    'DNS has its name': { dns: ['10.0.1.5'] },
+    'only DNS lacks it': { network: networkWith('own') },
+    'its network is no overlay network': { network: { Driver: 'bridge' } },
+    'it has no health check': { health: undefined },
+  },
+  stop: { 'the engine fails to list its network': { network: undefined } },
+  'stop starting': { 'it is not healthy yet': { health: 'starting' } },
+  'stop old': { 'it has run for hours': { minutes: 120 } },
+  'stop unneeded': {
+    'it has opened no port': { listeners: [] },
+    'it listens only on the loopback interface': { listeners: ['127.0.0.1', '127.0.0.11', '::1'] },
+    'visitors reach it at a host port': { hostPorts: { '80/tcp': [{}] } },
+    'visitors reach it at a host port for UDP': { hostPorts: udpPorts(51_820) },
+  },
+  'stop has-data': {
+    'it has a database outside its volumes': { files: [{ file: '/app/db.sqlite', isDatabase: true }] },
+    'it has files in an unnamed volume': { files: [{ file: '/data/report.pdf', isDatabase: false }] },
+    'the storage driver hides its files': { files: null },
+  },
+  'wait unregistered': {
+    'its service is being updated': { service: { UpdateStatus: { State: 'updating' } } },
+    'it needs a forced update while a release has the lock': { ...ON_FAILURE, lockedMinutesAgo: 0 },
+  },
+  'none unregistered': {
+    "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
+    'a forced update would restart another replica': { ...ON_FAILURE, replicas: 2 },
+    'Swarm has rolled its forced update back': { ...ON_FAILURE, otherTasks: [FAILED_RESTART] },
+  },
 };
 
 // test/e2e/unregistered-tasks.long.test.ts causes the fault on real engines.
 describe('a task that Docker may have left out of its network', () => {
   for (const [condition, changes] of Object.entries(RESTARTED)) {
     it(`is stopped once, with its grace period, if ${condition}`, async () => {
-      assert.deepEqual(await checkAndRepair(changes), { counts: [1, 0], writes: ['/containers/box/stop?t=90'] });
+      assert.deepEqual((await checkAndRepair(changes)).writes, ['/containers/box/stop?t=90']);
+    });
+  }
+
+  for (const policy of [ON_FAILURE.policy, { Condition: 'none' }, { Condition: 'any', MaxAttempts: 3 }]) {
+    it(`gets one forced update, although the command is repeated, with ${JSON.stringify(policy)}`, async () => {
+      assert.deepEqual((await checkAndRepair({ policy })).writes, ['/services/web/update?version=7']);
     });
   }
 
   it('is found by a later check if it opens its port only after an import', async () => {
-    assert.deepEqual((await checkAndRepair({ opensLate: true })).counts, [0, 1]);
+    assert.deepEqual((await checkAndRepair({ opensLate: true })).rounds, ['stop unneeded', 'stop unregistered']);
   });
 
   it('is found by a later check if the search runs out of time', async () => {
-    assert.deepEqual((await checkAndRepair({ diskHangsOnce: true })).counts, [0, 1]);
+    assert.deepEqual((await checkAndRepair({ diskHangsOnce: true })).rounds, ['stop', 'stop unregistered']);
   });
 
-  it('is stopped again if the engine refuses, and the failed repair says why', async () => {
-    const { counts, writes } = await checkAndRepair({ refusesStopOnce: true });
-    assert.deepEqual([counts, writes.length], [[1, 'busy', 1], 2]);
+  it('is stopped again if the engine refuses, and the report says why', async () => {
+    const { rounds, writes } = await checkAndRepair({ refusesStopOnce: true });
+    assert.deepEqual([rounds, writes.length], [['stop unregistered busy', 'stop unregistered'], 2]);
   });
 
-  it('keeps running if a newer check has failed', async () => {
-    assert.deepEqual(await checkAndRepair({ nextCheckFails: true }), { counts: [1, 0], writes: [] });
+  it('is not listed if it is a job, or while Swarm still waits for its health', async () => {
+    for (const changes of [{ service: { Spec: { Mode: { ReplicatedJob: {} } } } }, { state: 'starting' }]) {
+      assert.deepEqual((await checkAndRepair(changes)).rounds, []);
+    }
   });
 
-  for (const [condition, changes] of Object.entries(SPARED)) {
-    it(`keeps running if ${condition}`, async () => {
-      assert.deepEqual(await checkAndRepair(changes), { counts: [0, 0], writes: [] });
-    });
+  for (const [found, situations] of Object.entries(SPARED)) {
+    for (const [condition, changes] of Object.entries(situations)) {
+      it(`keeps running if ${condition}`, async () => {
+        assert.deepEqual(await checkAndRepair(changes), { rounds: [found, found], writes: [] });
+      });
+    }
   }
 });

@@ -115,6 +115,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly ports: readonly PublishedPort[];
   /** Milliseconds until a new task is healthy. `undefined`: it has no health check. */
   readonly healthyAfter: number | undefined;
+  /** A `worker` opens no port, and a `server-with-data` writes outside its volumes. @default a server without data */
+  readonly program?: 'worker' | 'server-with-data' | undefined;
   /** False if its tasks are on no overlay network of their own. @default true, as for the services of a stack */
   readonly hasOverlay?: boolean | undefined;
   /** @default none */
@@ -140,7 +142,7 @@ export interface ServiceRecord extends NamedRecord {
   /** When it last lost a task with its machine while all its tasks ran. @default never */
   readonly wholeUntil?: number | undefined;
   /** `none`: it has one replica, whose task isn't replaced when it ends. @default any */
-  readonly restart?: 'none' | undefined;
+  readonly restart?: 'none' | 'on-failure' | undefined;
   /** What the container of such a task does. @default it succeeds after some seconds */
   readonly work?: Work | undefined;
   /** Such a task, once it has a node. */

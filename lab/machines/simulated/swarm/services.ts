@@ -11,7 +11,7 @@ export type VolumeOptions = Pick<ServiceRecord, 'mounts' | 'nodeLabels' | 'order
 /** What `docker service create` sets. */
 export type ServiceOptions = Pick<ServiceRecord, 'name' | 'replicas'> &
   Partial<Pick<ServiceRecord, 'maxPerNode' | 'memoryMiB' | 'cpus' | 'grace' | 'labels' | 'healthyAfter'>> &
-  Pick<ServiceRecord, 'restart' | 'work' | 'hasOverlay'> &
+  Pick<ServiceRecord, 'restart' | 'work' | 'hasOverlay' | 'program'> &
   VolumeOptions & {
     /** Without `published`, the Swarm chooses a free port. @default none */
     readonly ports?: readonly (Pick<PublishedPort, 'target'> & Partial<PublishedPort>)[];

@@ -252,22 +252,33 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     parameters: {
       step: { description: 'Print what to look up, or look it up', allowedPattern: '^(list|check)$' },
       lookups: { description: 'The names to look up, as step list prints them', allowedPattern: LOOKUPS, default: '' },
-      restartable: {
-        description: 'The tasks that may restart, as step list prints them',
-        allowedPattern: LOOKUPS,
-        default: '',
-      },
     },
     executionSeconds: 20,
     deliverySeconds: 5,
     waitSeconds: 10,
   },
   'network-repair': {
-    description: 'Writes lost forwarding entries of overlay networks again, and restarts unregistered tasks',
+    description: 'Writes lost forwarding entries of overlay networks again',
     parameters: EFFECT_PARAMETERS,
     executionSeconds: 60,
     deliverySeconds: 5,
     waitSeconds: 15,
+  },
+  registration: {
+    description: 'Finds and restarts the tasks that Docker has left out of its DNS and its load balancing',
+    ...REPORT_DEFAULTS,
+    parameters: {
+      step: { description: 'What to do with the tasks', allowedPattern: '^(list|check|stop|force)$' },
+      tasks: {
+        description: 'Ids of tasks, comma-separated. For the step stop, each is <id>:<grace period in seconds>',
+        allowedPattern: '^[0-9a-z:,]*$',
+        default: '',
+      },
+      expires: {
+        ...EFFECT_PARAMETERS.expires,
+        description: 'The machine refuses the steps stop and force after this time, in seconds since the epoch',
+      },
+    },
   },
   'ami-trial': {
     description: 'Reports whether a machine with a new AMI works',

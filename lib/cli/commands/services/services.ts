@@ -5,7 +5,7 @@ import { describeAddressProblem } from '../../../operate/addresses/in-words.ts';
 import type { IngressOverview } from '../../../operate/addresses/ingress-overview.ts';
 import { beginIngressOverview } from '../../../operate/addresses/read-ingress.ts';
 import type { Operator } from '../../../operate/operator.ts';
-import { readWarnings, warningData } from '../../../operate/services/read-warnings.ts';
+import { readWarnings, type UnreachableService, warningData } from '../../../operate/services/read-warnings.ts';
 import { loadSpecAndRecords, readMachines } from '../../../operate/situation.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { type FailedCheck, findLastFailedCheck, listEndedTasks } from '../../../services/commands/failed-checks.ts';
@@ -39,7 +39,7 @@ export const services: CommandDefinition = {
     'It names the newest release of each stack, with its commit.',
     'It also shows their addresses, and how many machines the load balancer finds healthy there.',
     'If the replicas of a service follow its CPU, it says why their number is what it is.',
-    'It exits with 3 if a service has fewer tasks than it should have.',
+    'It exits with 3 if a service has fewer tasks than it should have, or one that gets no requests.',
   ],
   operands: [{ syntax: '[name]', what: 'a stack or a service' }],
   examples: [
@@ -86,13 +86,13 @@ async function showServices(
   const [only] = chosen;
   const names = new Set(chosen.map((service) => service.name));
   const isSingleService = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;
-  const [ingress, reasons, failing, killed, failedCheck, warnings] = await Promise.all([
+  const [ingress, reasons, failing, killed, failedCheck, { warnings, unreachable }] = await Promise.all([
     ingressReader.finish(addressed),
     readScalingReasons(operator, chosen),
     readFailingJobs(operator, chosen),
     isSingleService ? explainKilledTask(containers, only) : undefined,
     isSingleService ? findLastFailedCheck(containers, only) : undefined,
-    readWarnings(operator, [...names]),
+    readWarnings(operator, chosen),
   ]);
   // The controller's stored warnings that are printed. If a machine has just reported why it killed a task of this
   // service (`killed`), the warnings that name the service as a victim are left out, because they are older reports of
@@ -107,6 +107,7 @@ async function showServices(
       release: findNewestRelease(service.stack),
       killed,
       failedCheck,
+      unreachable: unreachable.find((one) => one.name === service.name),
       ...warningData(warnings, service.name),
     })),
     lines: () => [
@@ -115,6 +116,7 @@ async function showServices(
         : formatServiceTable(chosen, { runs, failing }, context)),
       ...formatFailedCheck(failedCheck, context),
       ...formatFailingJobs(failing, context),
+      ...formatUnreachableServices(unreachable, context),
       ...formatStoppedServices(chosen, context),
       ...(killed === undefined ? [] : ['', ...wrapAfterLead('', killed, context.terminal.columns)]),
       ...warningLines(shownWarnings, context),
@@ -123,7 +125,8 @@ async function showServices(
       ...ingressLines(ingress, names, context),
     ],
   });
-  return chosen.every(({ running, desired }) => running >= desired) ? EXIT.done : EXIT.notWhole;
+  const isWhole = unreachable.length === 0 && chosen.every(({ running, desired }) => running >= desired);
+  return isWhole ? EXIT.done : EXIT.notWhole;
 }
 
 function formatFailedCheck(check: FailedCheck | undefined, { paint, terminal }: CommandContext): readonly string[] {
@@ -153,6 +156,13 @@ async function readFailingJobs(operator: Operator, services: readonly ServiceSta
 function formatFailingJobs(failing: FailingJobs, { paint, terminal }: CommandContext): readonly string[] {
   const lines = [...failing].flatMap(([name, { why, next }]) =>
     wrapAfterLead(`${paint('bad', `✗ ${name}`)}  `, `${why}; run \`${next}\``, terminal.columns),
+  );
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+function formatUnreachableServices(services: readonly UnreachableService[], { paint, terminal }: CommandContext) {
+  const lines = services.flatMap(({ name, why, remedy }) =>
+    wrapAfterLead(`${paint('bad', `✗ ${name}`)}  `, `${why}. ${remedy}`, terminal.columns),
   );
   return lines.length === 0 ? [] : ['', ...lines];
 }

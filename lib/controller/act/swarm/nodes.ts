@@ -109,8 +109,7 @@ export async function restartEngine(action: ActionOf<'restartEngine'>, context: 
 }
 
 /**
- * Repairs the overlay networks on machines. The script restores only network entries that have been missing for long,
- * and stops only the tasks that the machine's last check has found unregistered.
+ * Repairs the overlay networks on machines. The script restores only network entries that have been missing for long.
  */
 export async function repairNetwork(action: ActionOf<'repairNetwork'>, context: ActContext): Promise<ActionOutcome> {
   return combineOutcomes(await runScriptOnMany('network-repair', action.instanceIds, {}, context));

@@ -1,7 +1,6 @@
 import type { EventRecord } from '../../../aws/store/events.ts';
 import { SERVICE_NOTICE } from '../../../aws/store/keys.ts';
-import type { ServiceWarning } from '../../../cluster/resources/warnings.ts';
-import { SWARM_EVENT, type WarningKind } from '../../../cluster/swarm-events.ts';
+import { SWARM_EVENT, type WarningKind, type WarningNews } from '../../../cluster/swarm-events.ts';
 
 const NEXT_COMMAND: Readonly<Record<WarningKind, string>> = {
   'machine-memory': 'everswarm top',
@@ -9,11 +8,12 @@ const NEXT_COMMAND: Readonly<Record<WarningKind, string>> = {
   'memory-limit': 'everswarm top',
   'disk-space': 'everswarm doctor',
   logs: 'everswarm doctor',
+  unregistered: 'everswarm status',
 };
 
-/** Creates the event `Service Warning`, which reports a shortage of memory or disk space. */
+/** Creates the event `Service Warning`, which reports a problem of a service that may still work. */
 export function createWarningEvent(
-  { kind, service, instanceId, why, remedy }: ServiceWarning,
+  { kind, service, instanceId, why, remedy }: WarningNews & { readonly instanceId?: string },
   at: number,
 ): EventRecord {
   const notice = {

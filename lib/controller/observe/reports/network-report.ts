@@ -24,27 +24,15 @@ const VERSION = 'everswarm-network 1';
  * encoded, because it is passed to those machines as the parameter `lookups` of the SSM document `network`.
  */
 export function parseLookups(text: string, instanceId: string): string | undefined {
-  return parseEncodedList('lookups', text, instanceId);
-}
-
-/** Parses a manager's encoded list of the tasks that may restart. Returns `undefined` if there are none. */
-export function parseRestartable(text: string, instanceId: string): string | undefined {
-  return parseEncodedList('restartable', text, instanceId);
-}
-
-const LISTS = ['lookups', 'restartable'] as const;
-
-function parseEncodedList(name: (typeof LISTS)[number], text: string, instanceId: string): string | undefined {
   return parseOrUndefined(() =>
-    requireMatch(name, parseFields(text, instanceId, LISTS).required(name), LOOKUPS_PATTERN),
+    requireMatch('lookups', parseFields(text, instanceId, ['lookups']).required('lookups'), LOOKUPS_PATTERN),
   );
 }
 
 export function parseNetworkReport(text: string, instanceId: string): NetworkSeen | undefined {
   return parseOrUndefined(() => {
-    const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space', 'unregistered']);
+    const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space']);
     const space = facts.optional('space');
-    const unregistered = facts.optional('unregistered');
     const [lostCount = '', hopelessCount = '', ...rest] = facts.required('forwarding').split(' ');
     if (rest.length > 0) throw new ReportError(`"forwarding" is ${quoteReportValue(facts.required('forwarding'))}`);
     return {
@@ -52,7 +40,6 @@ export function parseNetworkReport(text: string, instanceId: string): NetworkSee
       hopelessEntries: parseWholeNumber('forwarding', hopelessCount),
       wrongNames: parseWrongNames(facts.required('names')),
       ...(space !== undefined && { space: parseSpace(space) }),
-      ...(unregistered !== undefined && { unregisteredTasks: parseWholeNumber('unregistered', unregistered) }),
     };
   });
 }

@@ -3,13 +3,12 @@ import { MINUTE } from '../../../base/time.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { machinesWithTasks, machinesWithWrongNames } from '../../../cluster/health/tasks-network.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
-import type { NetworkSeen } from '../../../cluster/seen/observation.ts';
 import type { Draft } from '../draft.ts';
 
 /**
  * Has machines restore lost forwarding entries of overlay networks, because connections to the tasks behind them would
- * time out for good (moby#52661). They also restart the tasks that Docker will never register (moby#35508). Other
- * missing DNS names come back by themselves, so the controller only reports those.
+ * time out for good (moby#52661). Missing DNS names are only reported here, because they come back by themselves,
+ * unless Docker has never registered their tasks (`../../registration/`).
  *
  * The machines are asked last, when the plan has nothing else to do.
  */
@@ -19,11 +18,11 @@ export function planNetworkRepairs(cluster: ClusterWithQuorum, draft: Draft): vo
     if (draft.isQuiet) draft.askAboutNetwork(machinesWithTasks(cluster));
     return;
   }
-  const repairable = [...network].filter(([, seen]) => listRepairReasons(seen).length > 0);
+  const repairable = [...network].filter(([, seen]) => seen.lostEntries > 0);
   if (repairable.length > 0) {
     const instanceIds = repairable.map(([id]) => id).sort();
-    const reasons = new Set(repairable.flatMap(([, seen]) => listRepairReasons(seen)));
-    draft.act({ kind: 'repairNetwork', instanceIds, reason: [...reasons].sort().join('; ') });
+    const reason = 'their tasks would lose the connection to tasks on other machines';
+    draft.act({ kind: 'repairNetwork', instanceIds, reason });
   }
   for (const [instanceId, { hopelessEntries }] of network) {
     if (hopelessEntries === 0) continue;
@@ -40,11 +39,4 @@ export function planNetworkRepairs(cluster: ClusterWithQuorum, draft: Draft): vo
       `the machine's tasks have not found all services by name for ${minutes} min: ${wrong.what}`,
     );
   }
-}
-
-function listRepairReasons({ lostEntries, unregisteredTasks = 0 }: NetworkSeen): readonly string[] {
-  return [
-    ...(lostEntries > 0 ? ['their tasks would lose the connection to tasks on other machines'] : []),
-    ...(unregisteredTasks > 0 ? ['Docker sends no requests to some healthy tasks, so those tasks must restart'] : []),
-  ];
 }

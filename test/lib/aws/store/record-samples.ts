@@ -24,6 +24,14 @@ const OUTAGE = {
 } as const;
 const RECOVERY = { survivor: '10.42.0.10', clusterId: 'c', by: 'ada', requestedAt: 1 };
 const OPERATION = { kind: 'settings', instanceId: 'i-1', since: 3, hash: '4f53cda18c2b', appliedAt: 5 } as const;
+const REGISTRATION: RecordOf<'registration'> = {
+  revision: 1,
+  listedAt: 9,
+  tasks: [
+    { id: 't1', service: 'web', slot: '1', state: 'restarting', since: 8, restarts: 1, restarted: { id: 't1', at: 9 } },
+  ],
+  verified: ['0123456789ab'],
+};
 const SCALING: RecordOf<'scaling'> = {
   revision: 1,
   services: [
@@ -178,6 +186,7 @@ export const RECORD_SAMPLES: { readonly [K in RecordKind]: Sample<K> } = {
   disks: { record: DISK, item: { sk: 'STATE#DISK#shop_data', ...DISK } },
   diskOrders: { record: DISK_ORDER, item: { sk: 'STATE#DISK-ORDER#shop_data', order: DISK_ORDER } },
   watch: { record: WATCH, item: { sk: 'STATE#WATCH', ...WATCH } },
+  registration: { record: REGISTRATION, item: { sk: 'STATE#REGISTRATION', ...REGISTRATION } },
   scaling: { record: SCALING, item: { sk: 'STATE#SCALING', ...SCALING } },
   jobs: { record: JOBS, item: { sk: 'STATE#JOBS', ...JOBS } },
   outage: { record: OUTAGE, item: { sk: 'STATE#OUTAGE', ...OUTAGE } },
@@ -203,6 +212,7 @@ const OWN_WRITES: { readonly [K in Exclude<RecordKind, PutKind>]: Write } = {
   diskOrders: (store) => store.setDiskOrder(DISK_ORDER.volume, DISK_ORDER),
   watch: (store) => store.putWatch(WATCH, []),
   jobs: (store) => store.putRevised('jobs', JOBS, []),
+  registration: (store) => store.putRevised('registration', REGISTRATION, []),
   scaling: (store) => store.putRevised('scaling', SCALING, []),
 };
 const NOT_REMOVED: { readonly [K in Exclude<RecordKind, RemovedKind>]: true } = {
@@ -219,6 +229,7 @@ const NOT_REMOVED: { readonly [K in Exclude<RecordKind, RemovedKind>]: true } = 
   watch: true,
   jobs: true,
   scaling: true,
+  registration: true,
 };
 
 /** The kinds that `put` writes. */

@@ -126,14 +126,3 @@ describe('lost forwarding entries', () => {
     assert.deepEqual(plannedWith(cluster, undefined).askAboutNetwork, [W1, W2]);
   });
 });
-
-describe('tasks that Docker has not registered', () => {
-  it('restart only on the machine that reports them, and the plan says why', () => {
-    const cluster = wholeCluster();
-    relist(cluster, (node) => ({ ...node, tasks: 2 }));
-    const { actions } = plannedWith(cluster, { [W1]: { ...RIGHT, unregisteredTasks: 1 }, [W2]: RIGHT });
-    const [repair, ...others] = ofKind(actions, 'repairNetwork');
-    assert.deepEqual([repair?.instanceIds, others], [[W1], []]);
-    assert.match(repair?.reason ?? '', /^Docker sends no requests .* must restart$/);
-  });
-});

@@ -1,4 +1,4 @@
-"""Finds and restarts the tasks that Docker has left out of its DNS and its load balancing.
+"""The steps that run on a task's own machine, which alone can prove that Docker has not registered the task.
 
 Docker registers a task when the task passes its first health check. If the Swarm gets a new leader before that, Docker
 stops waiting and calls the task running, but never registers it (moby/moby#35508). Decision 111 explains which of those
@@ -12,24 +12,20 @@ import socket
 import time
 from typing import Iterator
 
-from everswarm.engine import Refused, ask_engine, message_of, read_engine, with_query
-from everswarm.network.names import pack, read_services_and_wanted_tasks, resolve, unpack
+from everswarm.engine import ask_engine, message_of, read_engine, with_query
+from everswarm.network.names import resolve
 from everswarm.resources.container_data import written_files
 from everswarm.resources.containers import load_json, save_json
 from everswarm.resources.isolation import isolate
-from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
 from everswarm.session.look import unnamed_volumes
 from everswarm.sockets import listening_sockets
 from everswarm.swarm import Json, seconds
 
 # An older task may have worked for long without getting requests, and a restart could lose that work.
 MAX_AGE_SECONDS = 3600
-# The list shares the 24,000 characters of a command's output with the names to look up.
-MAX_TASKS = 200
-# The controller waits ten seconds for the whole check of the network. The next check continues with the other tasks.
-SEARCH_SECONDS = 4
+# The controller waits twelve seconds for the answer. The next check continues with the other tasks.
+SEARCH_SECONDS = 6
 REQUEST_SECONDS = 2
-DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
 # A service with a disk publishes one of these UDP ports as a lock (lib/services/swarm/specs/lock-port.ts).
 LOCK_PORTS = range(62000, 65001)
 
@@ -55,31 +51,6 @@ def time_limit(limit: int) -> Iterator[None]:
 
 def is_recent(timestamp: str) -> bool:
     return time.time() - seconds(timestamp) < MAX_AGE_SECONDS
-
-
-def is_settled(service: Json) -> bool:
-    """During an update, Swarm would take a stopped task for a failure of the new version."""
-    return (service.get("UpdateStatus") or {}).get("State") in (None, "completed", "rollback_completed")
-
-
-def is_restartable(task: Json) -> bool:
-    is_running = task["Status"]["State"] == "running" and is_recent(task["Status"]["Timestamp"])
-    return is_running and always_restarts(task) and not may_stay_stopped(task["Spec"])
-
-
-def grace_seconds_of(task: Json) -> int:
-    return int(task["Spec"]["ContainerSpec"].get("StopGracePeriod", DEFAULT_GRACE_NANOSECONDS) // 10**9)
-
-
-@isolate("list the tasks that may restart")
-def print_restartable() -> None:
-    """Runs on a manager, because other machines know neither a task's restart policy nor its grace period."""
-    services, wanted = read_services_and_wanted_tasks()
-    service_ids = {one["ID"] for one in services if is_settled(one) and not is_meant_to_end(one)}
-    tasks = [one for one in wanted if one.get("ServiceID") in service_ids and is_restartable(one)]
-    newest = sorted(tasks, key=lambda task: str(task["CreatedAt"]))[-MAX_TASKS:]
-    if newest:
-        print("restartable", pack({task["ID"]: grace_seconds_of(task) for task in newest}))
 
 
 def is_in_dns(container: Json, endpoints: list[Json]) -> bool:
@@ -115,63 +86,65 @@ def may_lose_data(container: Json) -> bool:
     return files is None or any(one["isDatabase"] or one["file"].startswith(volumes) for one in files)
 
 
-def judge_container(container_id: str) -> str:
-    """Returns `unregistered`, `done` if the container must not restart, or `unknown` if that may change."""
+def judge_container(container_id: str, previous: str) -> str:
+    """Returns a verdict that templates/README.md lists.
+
+    One look is proof enough, because Docker registers a task before a manager lists that task as running.
+    """
     container = read_engine(f"/containers/{container_id}/json", REQUEST_SECONDS)
     endpoints = [one for one in container["NetworkSettings"]["Networks"].values() if one["IPAddress"]]
-    if not endpoints or not is_recent(container["State"]["StartedAt"]):
-        return "done"
+    health = (container["State"].get("Health") or {}).get("Status", "none")
+    if not endpoints or health == "none":
+        return "registered"
+    if health != "healthy":
+        return "starting" if health == "starting" else "unknown"
+    if is_in_dns(container, endpoints):
+        return "registered"
     if not needs_registration(container):
-        return "unknown"
-    # DNS comes first, because some engines read a network's list without a lock, and so should rarely be asked.
-    is_missing = not is_in_dns(container, endpoints) and any(map(is_missing_from_network, endpoints))
-    return "unregistered" if is_missing and not may_lose_data(container) else "done"
+        return "unneeded"
+    # Some engines read a network's list without a lock, so they are asked last, and only until there is proof.
+    is_proven = previous in ("unregistered", "old", "has-data")
+    if not is_proven and not any(map(is_missing_from_network, endpoints)):
+        return "registered"
+    if may_lose_data(container):
+        return "has-data"
+    return "unregistered" if is_recent(container["State"]["StartedAt"]) else "old"
 
 
-@isolate("look for unregistered tasks")
-def print_unregistered(restartable: str, file: str) -> None:
-    """Counts this machine's unregistered tasks, and notes them in the file for `stop_unregistered`.
-
-    One look is enough, because Docker registers a task before a manager lists that task as running.
-    """
+def check_tasks(task_ids: list[str], file: str) -> list[Json]:
+    """Judges those of the tasks that run on this machine, and notes the verdicts in the file."""
     earlier = load_json(file, {})
-    # If this check fails, no repair may act on the earlier verdicts.
-    save_json(file, {})
-    grace_by_task = unpack(restartable)
-    if not grace_by_task:
-        return
     notes: Json = {}
-    for container in read_engine("/containers/json", REQUEST_SECONDS, filters={"health": ["healthy"]}):
-        task_id = container["Labels"].get("com.docker.swarm.task.id")
-        if task_id in grace_by_task:
-            is_done = earlier.get(container["Id"], {}).get("verdict") == "done"
-            notes[container["Id"]] = {"verdict": "done" if is_done else "unknown", "grace": grace_by_task[task_id]}
+    for container in read_engine("/containers/json", REQUEST_SECONDS):
+        task_id = (container["Labels"] or {}).get("com.docker.swarm.task.id")
+        if task_id in task_ids:
+            notes[task_id] = earlier.get(task_id, {"container": container["Id"], "verdict": "unknown", "triedAt": 0})
+    verdicts = {task_id: "registered" for task_id, note in notes.items() if note["verdict"] == "registered"}
     with time_limit(SEARCH_SECONDS):
-        for container_id, note in notes.items():
-            if note["verdict"] == "unknown":
-                with isolate("check that a task is registered"):
-                    note["verdict"] = judge_container(container_id)
+        # The tasks take turns, so that a task with a hanging disk can't use up the time of every check.
+        for task_id in sorted(notes.keys() - verdicts.keys(), key=lambda one: float(notes[one]["triedAt"])):
+            note = notes[task_id]
+            note["triedAt"] = time.time()
+            with isolate("check that a task is registered"):
+                verdicts[task_id] = note["verdict"] = judge_container(note["container"], note["verdict"])
     save_json(file, notes)
-    count = sum(note["verdict"] == "unregistered" for note in notes.values())
-    if count > 0:
-        print("unregistered", count)
+    return [{"id": task_id, "verdict": verdict} for task_id, verdict in verdicts.items() if verdict != "unknown"]
 
 
-def stop_unregistered(file: str) -> None:
-    """Stops the containers that the last check has found, so that Swarm replaces their tasks."""
+def stop_tasks(grace_by_task: dict[str, str], file: str) -> list[Json]:
+    """Stops those of the tasks that the last check has found, so that Swarm replaces them. Returns the refusals."""
     notes, refusals = load_json(file, {}), []
-    for container_id, note in notes.items():
-        if note["verdict"] != "unregistered":
+    for task_id, note in notes.items():
+        # Many servers take a second signal as the order to end at once.
+        if task_id not in grace_by_task or note["verdict"] != "unregistered" or note.get("isStopping"):
             continue
-        path = with_query(f"/containers/{container_id}/stop", t=note["grace"])
+        path = with_query(f"/containers/{note['container']}/stop", t=grace_by_task[task_id])
         # The grace period can outlast this command, and the engine finishes the stop without its client.
         with contextlib.suppress(socket.timeout):
             answer = ask_engine("POST", path, seconds=1)
             if answer.status >= 500:
-                refusals.append(message_of(answer.body))
+                refusals.append({"id": task_id, "reason": message_of(answer.body)})
                 continue
-        note["verdict"] = "done"
+        note["isStopping"] = True
         save_json(file, notes)
-        print(f"stopped the unregistered container {container_id[:12]}")
-    if refusals:
-        raise Refused("; ".join(refusals))
+    return refusals

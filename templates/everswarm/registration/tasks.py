@@ -1,0 +1,107 @@
+"""The steps that run on a manager, because other machines know neither a task's restart policy nor its service."""
+
+import functools
+from typing import Iterator
+
+from everswarm.engine import Refused, ask_engine, message_of, read_engine
+from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
+from everswarm.session.releases import Releases
+from everswarm.swarm import NAMESPACE, Json, labels_of
+
+REQUEST_SECONDS = 5
+DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
+
+read = functools.partial(read_engine, seconds=REQUEST_SECONDS)
+
+
+@functools.cache
+def is_being_released(stack: str) -> bool:
+    return Releases(stack, read, ask_engine).is_busy()
+
+
+def count_forced_updates(template: Json) -> int:
+    return int(template.get("ForceUpdate", 0))
+
+
+class Service:
+    def __init__(self, listed: Json, tasks: list[Json]) -> None:
+        self.listed, self.tasks = listed, tasks
+        self.wanted = [task for task in tasks if task["DesiredState"] in ("ready", "running")]
+        self.running = [task for task in self.wanted if task["Status"]["State"] == "running"]
+
+    def choose_cure(self, task: Json) -> str:
+        """Returns how the task may restart if it turns out to be unregistered: `stop`, `force`, `wait` or `none`."""
+        update = (self.listed.get("UpdateStatus") or {}).get("State")
+        # During an update, Swarm would take a stopped task for a failure of the new version.
+        if update in ("updating", "rollback_started"):
+            return "wait"
+        if update not in (None, "completed", "rollback_completed"):
+            return "none"
+        if always_restarts(task) and not may_stay_stopped(task["Spec"]):
+            return "stop"
+        if not self.has_one_task() or self.has_survived_update(task):
+            return "none"
+        stack = labels_of(self.listed).get(NAMESPACE)
+        return "wait" if stack and is_being_released(stack) else "force"
+
+    def has_one_task(self) -> bool:
+        """A forced update replaces all tasks, and a worker must not restart those of other machines (Safety 17)."""
+        return len(self.wanted) == 1 and self.listed["Spec"]["Mode"].get("Replicated", {}).get("Replicas", 1) == 1
+
+    def has_survived_update(self, task: Json) -> bool:
+        """Whether an update should have replaced the task already. Swarm's own state thus prevents a second update."""
+        template = self.listed["Spec"]["TaskTemplate"]
+        successors = [one["Spec"] for one in self.tasks if one["CreatedAt"] > task["CreatedAt"]]
+        was_forced = max(map(count_forced_updates, [template, *successors])) > count_forced_updates(task["Spec"])
+        return was_forced or task["Spec"]["ContainerSpec"] != template["ContainerSpec"]
+
+    def describe(self, task: Json, opt_out: tuple[str, str]) -> Json:
+        return {
+            "id": task["ID"],
+            "service": self.listed["Spec"]["Name"],
+            "slot": str(task.get("Slot") or task["NodeID"]),
+            "nodeId": task["NodeID"],
+            "running": len(self.running),
+            "cure": self.choose_cure(task),
+            "grace": task["Spec"]["ContainerSpec"].get("StopGracePeriod", DEFAULT_GRACE_NANOSECONDS) // 10**9,
+            "isWatched": opt_out not in labels_of(self.listed).items(),
+        }
+
+    def force_update(self) -> None:
+        """Docker refuses the request if somebody has changed the service since this program read it."""
+        spec = self.listed["Spec"]
+        spec["TaskTemplate"]["ForceUpdate"] = count_forced_updates(spec["TaskTemplate"]) + 1
+        path = f"/services/{self.listed['ID']}/update?version={self.listed['Version']['Index']}"
+        # Without a header for the registry, the engine keeps the service's credentials.
+        answer = ask_engine("POST", path, spec, seconds=REQUEST_SECONDS)
+        if answer.status != 200:
+            raise Refused(message_of(answer.body))
+
+
+def read_running_tasks() -> Iterator[tuple[Service, Json]]:
+    """Leaves out jobs, and the tasks without a network in which Docker could register them."""
+    services = [one for one in read("/services") if not is_meant_to_end(one)]
+    tasks: dict[str, list[Json]] = {}
+    for task in read("/tasks"):
+        tasks.setdefault(task.get("ServiceID", ""), []).append(task)
+    for listed in services:
+        service = Service(listed, tasks.get(listed["ID"], []))
+        yield from ((service, task) for task in service.running if task.get("NetworksAttachments"))
+
+
+def list_tasks(known_ids: list[str], opt_out: tuple[str, str]) -> list[Json]:
+    """The tasks with known trouble come first, and then the newest, because a long list loses its end."""
+    found = sorted(read_running_tasks(), key=lambda pair: (pair[1]["ID"] in known_ids, pair[1]["CreatedAt"]))
+    return [service.describe(task, opt_out) for service, task in reversed(found)]
+
+
+def force_updates(task_ids: list[str]) -> list[Json]:
+    """Decides again for each task, so that a late or repeated command does nothing. Returns the refusals."""
+    refusals = []
+    for service, task in read_running_tasks():
+        if task["ID"] in task_ids and service.choose_cure(task) == "force":
+            try:
+                service.force_update()
+            except Refused as refusal:
+                refusals.append({"id": task["ID"], "reason": str(refusal)})
+    return refusals
