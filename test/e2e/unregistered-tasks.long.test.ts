@@ -90,7 +90,7 @@ describe('a server that starts while the Swarm elects a leader', { skip: await u
     assert.deepEqual(forced.trim().split('\n'), ['1', '0', '0']);
   });
 
-  it('keeps running if it imports data, has several tasks that may not come back, or gets its requests anyway', async () => {
+  it('keeps running if it imports data, has two tasks with on-failure, or gets its requests anyway', async () => {
     assert.equal(await listOthers(), othersBefore);
   });
 

@@ -70,7 +70,7 @@ export function listStackFailures(
 ): readonly StackFailure[] {
   // The longest name comes first, because `shop_eu_web` belongs to `shop_eu` and not to `shop`.
   const stacks = events.map(({ subject }) => subject).sort((a, b) => b.length - a.length);
-  // A task that Docker has not registered needs a restart, whatever has become of the last release.
+  // A task that Docker has not registered needs a restart, even if the last release has failed.
   const unexplained = troubled.filter(({ cause }) => !isUnregisteredCause(cause));
   const byStack = Map.groupBy(unexplained, ({ name }) => stacks.find((stack) => name.startsWith(`${stack}_`)));
   const failures = events.flatMap((event): readonly StackFailure[] => {

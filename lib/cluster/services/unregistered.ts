@@ -15,7 +15,7 @@ const UNREGISTERED_TASK = z.object({
   slot: z.string(),
   /**
    * - `starting`: the task is not healthy yet, so nobody knows whether it is a server.
-   * - `restarting`: the controller restarts the task, at the latest when the service's update has ended.
+   * - `restarting`: the controller restarts the task, but first waits for any update of its service.
    * - `needs-person`: the controller may not restart the task, or its restarts have not helped.
    * - `has-data`: a restart could delete data.
    * - `replaced`: the task is gone, and the entry only keeps `restarts` for the replica's next task.

@@ -172,7 +172,7 @@ describe('people hear of an unregistered server', () => {
     }));
 });
 
-it('a broken engine is repaired while the search for unregistered tasks hangs, and the campaign would notice', async () => {
+it('a hanging search for unregistered tasks stops no repair, and the campaign notices it', async () => {
   const watch: Overrides['watch'] = (real) => ({
     ...real,
     registration: {
