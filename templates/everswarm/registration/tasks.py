@@ -4,7 +4,7 @@ import functools
 from typing import Iterator
 
 from everswarm.engine import Refused, ask_engine, message_of, read_engine
-from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
+from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped, runs_only_once
 from everswarm.session.releases import Releases
 from everswarm.swarm import NAMESPACE, Json, labels_of
 
@@ -39,7 +39,7 @@ class Service:
             return "none"
         if always_restarts(task) and not may_stay_stopped(task["Spec"]):
             return "stop"
-        if not self.has_one_task() or self.has_survived_update(task):
+        if runs_only_once(self.listed) or not self.has_one_task() or self.has_survived_update(task):
             return "none"
         stack = labels_of(self.listed).get(NAMESPACE)
         return "wait" if stack and is_being_released(stack) else "force"

@@ -175,6 +175,7 @@ const SPARED: Record<string, Record<string, Partial<Situation>>> = {
   },
   'none unregistered': {
     "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
+    'its restart policy says that it must not run twice': { policy: { Condition: 'none' } },
     'a forced update would restart another replica': { ...ON_FAILURE, replicas: 2 },
     'Swarm has rolled its forced update back': { ...ON_FAILURE, otherTasks: [FAILED_RESTART] },
   },
@@ -188,7 +189,7 @@ describe('a task that Docker may have left out of its network', () => {
     });
   }
 
-  for (const policy of [ON_FAILURE.policy, { Condition: 'none' }, { Condition: 'any', MaxAttempts: 3 }]) {
+  for (const policy of [ON_FAILURE.policy, { Condition: 'any', MaxAttempts: 3 }]) {
     it(`gets one forced update, although the command is repeated, with ${JSON.stringify(policy)}`, async () => {
       assert.deepEqual((await checkAndRepair({ policy })).writes, ['/services/web/update?version=7']);
     });
