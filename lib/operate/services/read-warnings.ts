@@ -1,7 +1,8 @@
 import { isAwsError } from '../../aws/errors.ts';
 import { chooseServiceStep } from '../../cluster/diagnosis/service-findings.ts';
+import type { Records } from '../../cluster/records.ts';
 import { activeWarnings, type ServiceWarning } from '../../cluster/resources/warnings.ts';
-import { describeUnregistered, type RegistrationRecord } from '../../cluster/services/unregistered.ts';
+import { describeUnregistered } from '../../cluster/services/unregistered.ts';
 import type { Operator } from '../operator.ts';
 
 /**
@@ -34,10 +35,12 @@ export async function readWarnings(
   services: readonly ServiceWithTasks[],
 ): Promise<{ readonly warnings: readonly ServiceWarning[]; readonly unreachable: readonly UnreachableService[] }> {
   try {
-    const { watch, registration } = (await store.load()).records;
+    const { records } = await store.load();
     return {
-      warnings: activeWarnings(watch?.warnings).filter((one) => services.some(({ name }) => concerns(one, name))),
-      unreachable: services.flatMap((service) => findUnreachable(service, registration) ?? []),
+      warnings: activeWarnings(records.watch?.warnings).filter((one) =>
+        services.some(({ name }) => concerns(one, name)),
+      ),
+      unreachable: services.flatMap((service) => findUnreachable(service, records) ?? []),
     };
   } catch (error) {
     if (isAwsError(error)) return { warnings: [], unreachable: [] };
@@ -45,10 +48,14 @@ export async function readWarnings(
   }
 }
 
-function findUnreachable({ name, running, tasks }: ServiceWithTasks, record: RegistrationRecord | undefined) {
-  const unregistered = record?.tasks.filter(({ id }) => tasks.some((task) => task.id === id && task.wanted));
+function findUnreachable({ name, running, tasks }: ServiceWithTasks, { registration, pause }: Records) {
+  const unregistered = registration?.tasks.filter(({ id }) => tasks.some((task) => task.id === id && task.wanted));
   const symptom = describeUnregistered({ running, unregistered });
-  return symptom && { name, why: symptom.why, remedy: chooseServiceStep({ name, ...symptom }).text };
+  if (symptom === undefined) return undefined;
+  const { why } = symptom;
+  // A paused controller restarts nothing, so a person must do that.
+  const cause = pause !== undefined && symptom.cause === 'unregistered-restarting' ? 'unregistered' : symptom.cause;
+  return { name, why, remedy: chooseServiceStep({ name, cause, why }).text };
 }
 
 /** Builds the field `warnings` of a service for `-o json`. The field is left out if there are no warnings. */

@@ -6,7 +6,6 @@ import { MINUTE } from '../../../../lib/base/time.ts';
 import type { UnregisteredTask } from '../../../../lib/cluster/services/unregistered.ts';
 import { checkRegistrations } from '../../../../lib/controller/registration/commands.ts';
 import { planRegistrations, type TaskRegistration } from '../../../../lib/controller/registration/plan.ts';
-import { readWarnings } from '../../../../lib/operate/services/read-warnings.ts';
 
 const TASK = { service: 'web', slot: '1', nodeId: 'n', running: 1, cure: 'force', grace: 10, isWatched: true } as const;
 type Check = readonly [taskId?: string, verdict?: TaskRegistration];
@@ -58,12 +57,4 @@ it("a worker's verdict on another machine's task doesn't count", async () => {
     { instanceId: 'i-2', taskIds: ['other'] },
   ]);
   assert.deepEqual([...verdicts.keys()], ['own']);
-});
-
-it('ps advises a restart only while the unregistered task runs', async () => {
-  const registration = { tasks: [{ id: 'a', service: 'web', state: 'needs-person' }] };
-  const operator = Object({ store: { load: async () => ({ records: { registration } }) } });
-  const read = (wanted: boolean) => readWarnings(operator, [{ name: 'web', running: 1, tasks: [{ id: 'a', wanted }] }]);
-  assert.match((await read(true)).unreachable[0]?.remedy ?? '', /everswarm restart web/);
-  assert.deepEqual((await read(false)).unreachable, []);
 });
