@@ -103,6 +103,20 @@ describe('the controller restarts an unregistered server', () => {
       assert.equal((await world.store.status())?.whole, false);
     }));
 
+  it('whose machine did not answer the first checks', () =>
+    expectStory([], async (world) => {
+      createWeb(world);
+      await run(world, 2 * SECOND);
+      const { swarm, faults } = world.fleet;
+      const node = swarm.nodes().find(({ id }) => id === swarm.tasks()[0]?.nodeId);
+      const machine = (node && world.truth.machineOf(node)) ?? assert.fail('the task has no machine');
+      faults.agentOffline(machine);
+      await interruptStarts(world);
+      await run(world, MINUTE);
+      faults.agentOnline(machine);
+      await expectCure(world);
+    }));
+
   it('with one forced update if Swarm would not replace a stopped task', () =>
     expectStory([], async (world) => {
       await startDuringElection(world, ON_FAILURE);

@@ -38,6 +38,17 @@ describe('everswarm status with services', () => {
     assert.deepEqual(out.slice(1, 6), ['', '· old is scaled to 0.', '', 'services  1 healthy, 1 done, 1 stopped', '']);
   });
 
+  it('forgets an unregistered task if its service has been restarted since the controller looked', async () => {
+    const showStatus = async (secondsSinceUpdate: number) => {
+      const it = await clusterWith([`web replicated 1 1 0 0 ${secondsSinceUpdate} - - -`]);
+      const tasks = [{ id: 'a', service: 'web', slot: '1', state: 'needs-person', restarts: 0 }] as const;
+      await it.store.putRevised('registration', { revision: 1, listedAt: NOW - 40_000, tasks, verified: [] }, []);
+      return (await it.run('status')).out.join('\n');
+    };
+    assert.match(await showStatus(3600), /web +failing/);
+    assert.match(await showStatus(20), /services +1 healthy/);
+  });
+
   it('begins with each app: its address, its release and its last backup', async () => {
     const cluster = withIngress(serving());
     report(cluster, [], { addressed: [addressed('shop_eu_web', { host: 'eu.example.com' })] });
