@@ -125,6 +125,15 @@ describe('the routing algorithm', () => {
       assert.deepEqual([shop?.get(ALGORITHM), blog?.get(ALGORITHM)], ['weighted_random', 'round_robin']);
     }));
 
+  it('stays while the controller is paused', () =>
+    withSite(9, async (world) => {
+      await world.store.setPause({ by: 'ada', reason: 'to investigate', at: world.clock.now() });
+      for (const { attributes } of groupsOf(world)) attributes.delete(ALGORITHM);
+      await run(world, 12 * MINUTE);
+      assert.deepEqual(algorithmsOf(world), ['round_robin']);
+      await world.store.setPause(undefined);
+    }));
+
   it('holds up no new site and alarms nobody if AWS refuses it, and is set later', () =>
     withSite(7, async (world, api) => {
       api.trouble = 'refuses';
