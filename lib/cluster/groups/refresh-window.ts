@@ -52,6 +52,12 @@ export function hasTimeForPause(cluster: Cluster): boolean {
   return hasTimeFor(cluster, 1);
 }
 
+/** True if the leader can hand over a little later, wait for `healthySeconds`, and still be replaced in this window. */
+export function hasTimeBeforeHandOver(cluster: Cluster, leader: InstanceSeen): boolean {
+  const healthySeconds = cluster.groups.find(({ name }) => name === leader.group)?.spec.update.healthySeconds ?? 0;
+  return hasTimeFor(cluster, 1.5 + (healthySeconds * SECOND) / (MINUTES_PER_REPLACEMENT * MINUTE));
+}
+
 export function isWindowOpen({ committed, now }: Cluster, at = now): boolean {
   const window = refreshWindowOf(committed.spec);
   return window === undefined || minutesLeft(window, at) > 0;

@@ -3,7 +3,7 @@ import type { ClusterWithQuorum } from '../cluster.ts';
 import { findVolumeUse } from '../disks/volume-use.ts';
 import type { WorkloadSeen, WorkloadsSeen } from '../seen/impact-seen.ts';
 import { mayRunTasks } from '../swarm/swarm-view.ts';
-import { findUnplaceable } from './places.ts';
+import { findUnplaceable, meetsConstraints } from './places.ts';
 
 /** Names the services with a task that starts, or is about to start. Jobs don't count, because they get no requests. */
 export function findStartingServices(cluster: ClusterWithQuorum, workloads: WorkloadsSeen): readonly string[] {
@@ -18,6 +18,17 @@ export function findStartingServices(cluster: ClusterWithQuorum, workloads: Work
     .filter(isStarting)
     .map(({ name }) => name)
     .sort(compareText);
+}
+
+/** True if a service has no running task, and can start none until this drained node takes tasks again. */
+export function isNeededByStoppedService(cluster: ClusterWithQuorum, nodeId: string): boolean {
+  const workloads = cluster.observation.impact?.workloads;
+  const node = workloads?.nodes?.find(({ id }) => id === nodeId);
+  if (workloads === undefined || node === undefined) return false;
+  return workloads.services
+    .filter(({ mode, movement }) => mode !== 'job' && (movement?.unplaced ?? 0) > 0)
+    .filter(({ runsOn, isStarting }) => runsOn.length === 0 && isStarting !== true)
+    .some((service) => meetsConstraints(service, node) && !hasPlace(cluster, service, workloads));
 }
 
 function usesDisk(cluster: ClusterWithQuorum, { name }: WorkloadSeen): boolean {

@@ -71,6 +71,20 @@ it("the only manager's replacement begins after the tasks on the workers have st
   await passWithoutLoss(cluster, 5);
 });
 
+it("the only manager's planned outage alarms nobody after the longest wait", async () => {
+  const cluster = await OrdinaryCluster.start({ machines: 1, workers: 2 });
+  const { world } = cluster;
+  const leader = findLeader(cluster);
+  const hopeless = { name: 'hopeless', replicas: 3, maxPerNode: 1, labels: { 'everswarm.notify': 'false' } };
+  void world.fleet.swarm.createService(leader.id, { ...hopeless, healthyAfter: 600 * MINUTE });
+  world.outages.accepts(leader.id);
+  await replace(cluster, HOME);
+  assert.ok(await cluster.pass(14, () => leader.state !== 'running'));
+  const reportsLostQuorum = () => (world.outlets.metrics.get('QuorumMargin') ?? 0) < 0;
+  assert.equal(await cluster.pass(6, reportsLostQuorum), false);
+  cluster.expectNoTrouble();
+});
+
 it('a task that never becomes healthy delays the hand-over by ten minutes, also beside a frequent job', async () => {
   const cluster = await OrdinaryCluster.start({ machines: 3 });
   const { world } = cluster;

@@ -6,12 +6,12 @@
 
 import { MINUTE, type Milliseconds } from '../../../base/time.ts';
 import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../../cluster/cluster.ts';
+import { volumesAt } from '../../../cluster/disks/homes-in-use.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
-import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
-import { hasTimeFor, isRefreshedAutomatically } from '../../../cluster/groups/refresh-window.ts';
+import { hasTimeBeforeHandOver, isRefreshedAutomatically } from '../../../cluster/groups/refresh-window.ts';
 import { isReplacementDue } from '../../../cluster/groups/replacement.ts';
-import { findStartingServices } from '../../../cluster/impact/starting-services.ts';
-import { pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
+import { findStartingServices, isNeededByStoppedService } from '../../../cluster/impact/starting-services.ts';
+import { isWaitForWork, pausesSharedServices } from '../../../cluster/jobs/running-work.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { InstanceSeen, SwarmNode } from '../../../cluster/seen/observation.ts';
 import { hasProvenFault } from '../../../cluster/starts/faults.ts';
@@ -40,7 +40,7 @@ interface Leader {
 export function delayElections(cluster: Cluster, plan: Plan): Plan {
   const leader = findLeader(cluster);
   if (!hasQuorum(cluster) || leader === undefined) return keepTimer(cluster, plan);
-  if (!plan.actions.some((action) => causesElection(cluster, leader, action))) return keepTimer(cluster, plan);
+  if (!plan.actions.some((action) => causesElection(leader, action))) return keepTimer(cluster, plan);
   const limit = chooseTimeLimit(cluster, leader);
   if (limit === 0) return plan;
 
@@ -53,7 +53,7 @@ export function delayElections(cluster: Cluster, plan: Plan): Plan {
   // The controller answers the question and plans again before it acts.
   if (cluster.observation.impact === undefined) return asking;
   const actions = withoutDrains(plan.actions, new Map([[leader.node.id, leader.instance.id]])).filter(
-    (action) => !causesElection(cluster, leader, action),
+    (action) => !causesElection(leader, action),
   );
   const reasons = listReasonsToWait(cluster, plan, name);
   if (reasons.length === 0 && !actions.some(({ kind }) => STARTS_TASKS.includes(kind))) return asking;
@@ -75,17 +75,18 @@ function nameOf({ id, logicalId = id }: InstanceSeen): string {
   return logicalId;
 }
 
-function causesElection(cluster: Cluster, { node, instance }: Leader, action: Action): boolean {
-  if (action.kind !== 'beginOperation') return stopsAnyOf(action, [node.id, instance.id]);
-  // A cluster's only manager can't hand over, so it waits before its replacement begins.
-  const { kind, instanceId } = action.operation;
-  return kind === 'rolling' && instanceId === instance.id && !isBeingRemoved(cluster, instance);
+function causesElection({ node, instance }: Leader, action: Action): boolean {
+  // A cluster's only manager can't hand over, so it waits before the checks with which its replacement begins.
+  if (action.kind === 'prepareOutage') return action.outage.instanceId === instance.id;
+  return stopsAnyOf(action, [node.id, instance.id]);
 }
 
 /** Returns 0 if waiting would do more harm than the election. */
 function chooseTimeLimit(cluster: ClusterWithQuorum, { node, instance }: Leader): Milliseconds {
   // On a single machine, no task outlives the leader.
   if (cluster.swarm.nodes.length === 1) return 0;
+  // The time for the only manager's outage counts from its checks, so waiting after them would cause a false alarm.
+  if (cluster.records.outage?.instanceId === instance.id) return 0;
   const manager = cluster.allManagers.find(({ machine }) => machine?.instance.id === instance.id);
   const health = manager?.health ?? cluster.workerHealth(instance);
   if (health.kind !== 'healthy' || hasFailedAmi(cluster, instance)) return 0;
@@ -93,13 +94,17 @@ function chooseTimeLimit(cluster: ClusterWithQuorum, { node, instance }: Leader)
   if (!isDeclared && isDeploymentEnding(cluster)) return 0;
   const stopsAt = cluster.observation.statusChecks?.get(instance.id)?.scheduledEvent?.at ?? Infinity;
   if (stopsAt - cluster.now < BEFORE_SCHEDULED_EVENT) return 0;
-  if (pausesSharedServices(cluster, instance)) {
-    // The machine's database is down from the drain on, and the starting tasks may be waiting for that database.
-    if (node.availability === 'drain') return 0;
-    // A refresh replaces such a machine only inside the window, so a longer wait would postpone it by a week.
-    if (isRefreshedAutomatically(cluster, instance) && !hasTimeFor(cluster, 1.5)) return 0;
-  }
+  if (hasDrainStoppedService(cluster, { node, instance })) return 0;
+  // A refresh pauses shared services only inside the window, so a longer wait would postpone the machine by a week.
+  const needsWindow = pausesSharedServices(cluster, instance) && isRefreshedAutomatically(cluster, instance);
+  if (needsWindow && !hasTimeBeforeHandOver(cluster, instance)) return 0;
   return hasProvenFault(cluster, instance.id) ? LIMITS.startsBeforeRepair : LIMITS.startsBeforeElection;
+}
+
+/** A service that needs the leader's machine is down from the drain on, and the starting tasks may be waiting for it. */
+function hasDrainStoppedService(cluster: ClusterWithQuorum, { node, instance }: Leader): boolean {
+  if (node.availability !== 'drain') return false;
+  return volumesAt(cluster.records, instance.logicalId).length > 0 || isNeededByStoppedService(cluster, node.id);
 }
 
 /** `cdk deploy` waits for the removal of machines in one Lambda invocation, and fails if that takes 14 minutes. */
@@ -131,7 +136,9 @@ function listReasonsToWait(cluster: ClusterWithQuorum, plan: Plan, name: string)
  */
 function keepTimer(cluster: Cluster, plan: Plan): Plan {
   const timer = cluster.lastWaits?.find(({ kind }) => kind === TIMER.kind);
-  if (timer === undefined || cluster.now - timer.since >= 2 * LIMITS.startsBeforeElection) return plan;
+  if (timer === undefined) return plan;
+  const awaitsWork = plan.waiting.some((wait) => isWaitForWork(wait) && wait.subject === timer.subject);
+  if (!awaitsWork && cluster.now - timer.since >= 2 * LIMITS.startsBeforeElection) return plan;
   // If another machine was replaced first, the tasks on its successor need the whole time.
   if (cluster.atLogicalIds.some(({ instance }) => instance.launchedAt > timer.since)) return plan;
   const instance = cluster.instances.find((candidate) => isLive(candidate) && nameOf(candidate) === timer.subject);

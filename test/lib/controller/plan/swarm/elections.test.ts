@@ -8,6 +8,7 @@ import { toStoredWait } from '../../../../../lib/cluster/waits/waits.ts';
 import type { Plan } from '../../../../../lib/controller/plan/action.ts';
 import { plan } from '../../../../../lib/controller/plan/plan.ts';
 import {
+  declaredHash,
   MANAGER_IPS,
   NOW,
   nodeIdOf,
@@ -19,7 +20,7 @@ import {
 import { DB, listed, recorded } from '../disks/with-disk.ts';
 import { inOperation, kinds, M1, M2, M3, planned, W1 } from '../planned.ts';
 import { FIFTH, FOURTH, M4, shrunk } from '../removal/five-managers.ts';
-import { ledBy, relist, silence } from '../worlds.ts';
+import { ledBy, outdate, relist, renewManager, silence } from '../worlds.ts';
 
 const [LEADER] = MANAGER_IPS;
 const NEEDS = { constraints: [], reserved: { cpus: 0, memoryMiB: 0 }, maxPerNode: 0, hostPorts: [], hosts: [] };
@@ -44,7 +45,11 @@ const UNPLACED = { ...IDLE, movement: { ...SETTLED, unplaced: 1, busyOn: [] } };
 
 /** Plans with a manager's list of services, or without an answer, after the leader has waited for some time. */
 function planWith(cluster: TestCluster, services: readonly WorkloadSeen[] | undefined, waited = 0): Plan {
-  const nodes = nodesOf(cluster).map(({ id }) => ({ id, attributes: {}, free: { cpus: 2_000, memoryMiB: 1_000 } }));
+  const nodes = nodesOf(cluster).map(({ id }) => ({
+    id,
+    attributes: { 'node.id': id },
+    free: { cpus: 2_000, memoryMiB: 1_000 },
+  }));
   const answer = { copies: { volumes: [], images: [] }, launch: { kind: 'allowed' } } as const;
   const machines = new Map(cluster.instances.map(({ id }) => [id, answer]));
   const impact = { workloads: services && { services, nodes }, machines };
@@ -172,6 +177,42 @@ describe('the wait before an election', () => {
   it('ends before "cdk deploy" gives up on a removal', () => {
     const cluster = undeclared();
     cluster.committed = { ...cluster.committed, committedAt: NOW - 10 * MINUTE };
+    assert.ok(elects(planWith(cluster, [STARTING])));
+  });
+
+  it('keeps its timer during a long job, whose pauses may all be shorter than the wait', () => {
+    const job = { ...IDLE, mode: 'job', runsOn: [nodeIdOf(M1)] } as const;
+    const { waiting } = planWith(ordered(), [job, STARTING], 25 * MINUTE);
+    assert.equal(waiting.find(({ kind }) => kind === 'tasksStarted')?.since, NOW - 25 * MINUTE);
+  });
+
+  it("leaves enough of the window for the new leader to settle, before a disk's machine is refreshed", () => {
+    const planWith18MinutesLeft = (healthySeconds: number) => {
+      const cluster = wholeCluster();
+      recorded(cluster, { state: 'used', diskId: 'vol-1' });
+      outdate(cluster, 'managers', { healthySeconds });
+      const { spec } = cluster.committed;
+      cluster.committed = { ...cluster.committed, spec: { ...spec, volumes: { window: 'Fri 02:22-03:22' } } };
+      for (const address of MANAGER_IPS.slice(1)) renewManager(cluster, address, DAY);
+      const refreshedTo = declaredHash(cluster, 'managers');
+      cluster.records.imageChecks.set('managers', { group: 'managers', at: NOW, refreshedTo });
+      return planWith(cluster, [STARTING]);
+    };
+    assert.deepEqual([30, 420].map(planWith18MinutesLeft).map(elects), [false, true]);
+  });
+
+  it("doesn't prolong the outage of a service that only the drained leader can run", () => {
+    const pinned = { ...UNPLACED, name: 'queue', constraints: [`node.id==${nodeIdOf(M1)}`] };
+    assert.ok(elects(planWith(electedDuringReplacement(), [STARTING, pinned])));
+    const fitsNowhere = { ...pinned, constraints: ['node.labels.disk==here'] };
+    const runsElsewhere = { ...pinned, runsOn: [nodeIdOf(M2)] };
+    for (const other of [UNPLACED, fitsNowhere, runsElsewhere])
+      assert.ok(!elects(planWith(electedDuringReplacement(), [STARTING, other])));
+  });
+
+  it("doesn't delay the replacement of a leader that no longer answers", () => {
+    const cluster = ordered();
+    silence(cluster, M1);
     assert.ok(elects(planWith(cluster, [STARTING])));
   });
 
