@@ -37,7 +37,7 @@ export async function listMachinesWithoutDisks(shop: Shop): Promise<readonly str
 /** Docker has no command to hand over, so this pauses the leader's engine until another manager leads. Its tasks stay. */
 export async function makeFollower({ lab, stage, progress }: Shop, instanceId: string): Promise<void> {
   if ((await machineOf(stage, 'leader')) !== instanceId) return;
-  // A follower passes the question on to the paused leader, and would wait for that answer for ever.
+  // A follower passes the question on to the paused leader, and would wait for that answer forever.
   const list = ['timeout', '2', 'docker', 'node', 'ls', '--format', '{{.ManagerStatus}} {{.Hostname}}'];
   const findOtherLeader = async () => {
     const leader = /^Leader (\S+)/m.exec(await stage.engines.onAnyManager(list).catch(() => ''))?.[1];

@@ -70,7 +70,7 @@ function judgeLedger({ ledger, at }: Evidence, faultEndedAt: Timestamp): readonl
   ];
 }
 
-/** A message is false if the service has worked for the whole minute before it, because the controller looks that often. */
+/** The controller looks once a minute, so a message is false if the service has worked for the minute before it. */
 function listFalseAlarms(evidence: Evidence): readonly Problem[] {
   return evidence.alarms.flatMap(({ service: name, at }) => {
     const service = SERVICES.find((one) => one === name);
