@@ -8,6 +8,9 @@ export const SERVICES = [...SERVERS, 'worker'] as const;
 export type Service = (typeof SERVICES)[number];
 export const REPLICAS: Readonly<Record<Service, number>> = { web: 2, db: 1, api: 1, slow: 1, worker: 1 };
 
+/** The versions of the servers that get releases. The version `bad` answers every request with 500. */
+export type Versions = Readonly<Record<'web' | 'api', string>>;
+
 /** One request through the load balancer. The requests for `db` and `api` pass through `web`. */
 export interface Visit {
   readonly server: Server;
@@ -19,6 +22,7 @@ export interface Visit {
 /** A container that runs, according to its own machine. */
 export interface Replica {
   readonly service: Service;
+  /** A server's ID begins with its version. */
   readonly id: string;
 }
 
@@ -42,6 +46,8 @@ export interface Evidence {
   readonly at: Timestamp;
   readonly visits: readonly Visit[];
   readonly replicas: readonly Replica[];
+  /** The versions of the last good release. */
+  readonly versions: Readonly<Partial<Record<Service, string>>>;
   readonly routes: readonly Route[];
   /** `undefined` if the database doesn't run. */
   readonly ledger: Ledger | undefined;

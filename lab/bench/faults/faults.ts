@@ -64,8 +64,15 @@ export function isTerminated({ lab }: Shop, instanceId: string): boolean {
 
 /** Cuts a machine off from everything. The fault ends early if the controller has terminated the machine. */
 export async function cut(shop: Shop, instanceId: string, duration: Milliseconds): Promise<void> {
-  await shop.lab.region.ec2.cutNetwork(instanceId, duration);
-  await waitFor(async () => isTerminated(shop, instanceId), duration);
+  const { fleet, region } = shop.lab;
+  const endsAt = Date.now() + duration;
+  await waitFor(async () => {
+    if (isTerminated(shop, instanceId)) return true;
+    // A reboot gives a machine of the lab its network back, so the cut may have to be repeated.
+    if (fleet.isReachable(instanceId) && Date.now() < endsAt)
+      await region.ec2.cutNetwork(instanceId, endsAt - Date.now());
+    return false;
+  }, duration);
 }
 
 /** Separates a manager from the other managers. The load balancer and Systems Manager still reach it. */

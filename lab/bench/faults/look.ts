@@ -37,6 +37,7 @@ export async function look(shop: Shop, visitors: Visitors, since: Timestamp): Pr
     at,
     visits: visitors.visits,
     replicas: tasks.replicas,
+    versions: shop.versions,
     routes: [...tasks.routes, ...ports],
     ledger,
     alarms: listAlarms(shop, since),

@@ -49,7 +49,7 @@ async function runBenchmark(options: Options<Round>, directory: string, lab: Lab
   await writeFile(spec, SPEC);
   const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
   lab.services.sns.topics.subscriptions.confirmAll();
-  const shop = { lab, stage, progress, folder: join(directory, 'shop') };
+  const shop = { lab, stage, progress, folder: join(directory, 'shop'), versions: { web: 'first', api: 'first' } };
   await openShop(shop);
 
   const results: RoundResult[] = [];

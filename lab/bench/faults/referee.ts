@@ -6,7 +6,7 @@ import { SERVERS, STACK } from './evidence.ts';
 import { findMachineWith, makeFollower, waitFor } from './faults.ts';
 import { look } from './look.ts';
 import type { Round } from './rounds.ts';
-import { everswarm, type Shop } from './shop.ts';
+import { deploy, everswarm, type Shop } from './shop.ts';
 import { isSteady, listProblems, type Problem } from './verdict.ts';
 import type { Visitors } from './visitors.ts';
 
@@ -38,6 +38,8 @@ export class Referee {
   /** Restarts the services that a round has left broken, so that the next round fails only for its own fault. */
   async restore(problems: readonly Problem[]): Promise<void> {
     const broken = problems.flatMap(({ service }) => service ?? []);
+    // A bad version may still run.
+    if (broken.length > 0) await deploy(this.#shop, {}, '--timeout', '2m');
     for (const service of broken) await everswarm(this.#shop, 'restart', `${STACK}_${service}`, '--yes');
     const remaining = (await this.#waitForRecovery(Date.now(), FIRST_LOOK)).filter(({ isFinal }) => !isFinal);
     if (remaining.length > 0)

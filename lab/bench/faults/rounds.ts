@@ -3,7 +3,7 @@ import { MINUTE, SECOND } from '../../../lib/base/time.ts';
 import { ClaimError } from '../../demo/progress.ts';
 import { machineOf } from '../addresses/machine-of.ts';
 import { makeRefreshDue } from '../due-refresh.ts';
-import type { Service } from './evidence.ts';
+import type { Service, Versions } from './evidence.ts';
 import {
   cut,
   findMachineWith,
@@ -65,7 +65,17 @@ export const ROUNDS: readonly Round[] = [
     play: async (shop) => cut(shop, await findMachineWith(shop, 'worker'), 6 * MINUTE),
   },
   { name: 'good-release', what: 'the leader dies during a good release', play: releaseGoodVersion },
-  { name: 'bad-release', what: 'the leader dies during a release that never gets healthy', play: releaseBadVersion },
+  {
+    name: 'bad-release',
+    what: 'the leader dies during a release of the site that never gets healthy',
+    play: (shop) => releaseBadVersion(shop, 'web'),
+  },
+  {
+    name: 'bad-server',
+    what: 'the leader dies during such a release of the internal server',
+    follower: 'api',
+    play: (shop) => releaseBadVersion(shop, 'api'),
+  },
   {
     name: 'repair',
     what: 'the machine with the disks dies, and the leader dies during that repair',
@@ -85,13 +95,17 @@ export const ROUNDS: readonly Round[] = [
 ];
 
 async function releaseGoodVersion(shop: Shop): Promise<void> {
-  const [code] = await Promise.all([deploy(shop, 'good'), killLeaderDuringStart(shop, 'web')]);
+  shop.versions = { ...shop.versions, web: 'good' };
+  const [code] = await Promise.all([deploy(shop, {}), killLeaderDuringStart(shop, 'web')]);
   if (code !== 0) throw new ClaimError('the good release succeeds', `exit code ${code}`);
 }
 
-async function releaseBadVersion(shop: Shop): Promise<void> {
+async function releaseBadVersion(shop: Shop, server: keyof Versions): Promise<void> {
   const [previous] = await readView(shop, 'releases', Releases);
-  const [code] = await Promise.all([deploy(shop, 'bad', '--rollback'), killLeaderDuringStart(shop, 'web')]);
+  const [code] = await Promise.all([
+    deploy(shop, { [server]: 'bad' }, '--rollback'),
+    killLeaderDuringStart(shop, server),
+  ]);
   const bad = (await readView(shop, 'releases', Releases)).find(({ number }) => number - 1 === previous?.number);
   if (code === 0 || bad === undefined || bad.state === 'succeeded' || bad.version === 'served')
     throw new ClaimError('the bad release counts as a failure', `exit code ${code}, ${JSON.stringify(bad)}`);

@@ -10,7 +10,7 @@ import { socketOf } from '../volumes/client.ts';
 import { Connection, DatabaseError } from '../volumes/connection.ts';
 import { supplyPostgres } from '../volumes/postgres-image.ts';
 import { processesNamed } from '../volumes/processes.ts';
-import { STACK } from './evidence.ts';
+import { STACK, type Versions } from './evidence.ts';
 
 /** The cluster of the benchmark, with the app's project. */
 export interface Shop {
@@ -18,6 +18,8 @@ export interface Shop {
   readonly stage: Stage;
   readonly progress: Progress;
   readonly folder: string;
+  /** The versions that must run at the end of a round. */
+  versions: Versions;
 }
 
 /** Makes a Git repository of the project, and deploys its first version. @throws ClaimError */
@@ -28,14 +30,15 @@ export async function openShop(shop: Shop): Promise<void> {
   const git = ['-C', shop.folder, '-c', 'user.name=dev', '-c', 'user.email=dev@example.com'];
   for (const command of ['init', 'add --all', 'commit --message=first'])
     await run('git', [...git, ...command.split(' ')]);
-  const code = await deploy(shop, 'first');
+  const code = await deploy(shop, {});
   if (code !== 0) throw new ClaimError('the first deployment succeeds', `exit code ${code}`);
   await query(shop, 'create table writes (number integer); create table work (who text, at timestamptz default now())');
 }
 
-/** Deploys a version of `web`. The version `bad` answers every request with 500. @returns the exit code */
-export async function deploy(shop: Shop, version: string, ...options: readonly string[]): Promise<number> {
-  await writeFile(join(shop.folder, '.env'), `VERSION=${version}\n`);
+/** Deploys the app, with other versions of some servers. @returns the exit code */
+export async function deploy(shop: Shop, changes: Partial<Versions>, ...options: readonly string[]): Promise<number> {
+  const { web, api } = { ...shop.versions, ...changes };
+  await writeFile(join(shop.folder, '.env'), `WEB_VERSION=${web}\nAPI_VERSION=${api}\n`);
   return await everswarm(shop, 'deploy', '--yes', ...options);
 }
 

@@ -42,6 +42,8 @@ function judgeService(evidence: Evidence, service: Service): readonly Problem[] 
 function findFault(evidence: Evidence, service: Service): string | undefined {
   const ids = new Set(evidence.replicas.filter((one) => one.service === service).map(({ id }) => id));
   if (ids.size !== REPLICAS[service]) return `has ${ids.size} of ${REPLICAS[service]} containers`;
+  const version = evidence.versions[service] ?? '';
+  if ([...ids].some((id) => !id.startsWith(version))) return `doesn't run the version "${version}"`;
 
   const wrong = evidence.routes.filter(
     ({ server, answers }) => server === service && !isDeepStrictEqual(new Set(answers), ids),
@@ -74,8 +76,9 @@ function judgeLedger({ ledger, at }: Evidence, faultEndedAt: Timestamp): readonl
 function listFalseAlarms(evidence: Evidence): readonly Problem[] {
   return evidence.alarms.flatMap(({ service: name, at }) => {
     const service = SERVICES.find((one) => one === name);
+    // The job is the only other service, and a job is never down.
     const isFalse =
-      service !== undefined && [0, 1, 2].every((step) => hasWorked(evidence, service, at - step * STEADY));
-    return isFalse ? [{ text: `a message has called ${service} down while it worked`, isFinal: true }] : [];
+      service === undefined || [0, 1, 2].every((step) => hasWorked(evidence, service, at - step * STEADY));
+    return isFalse ? [{ text: `a message has called ${name} down while it worked`, isFinal: true }] : [];
   });
 }

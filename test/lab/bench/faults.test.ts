@@ -15,6 +15,7 @@ const WORKING: Evidence = {
   visits: SERVERS.flatMap((server) => TIMES.map((at, index) => ({ server, at, answer: IDS[server].at(-(index % 2)) }))),
   replicas: SERVICES.flatMap((service) => IDS[service].map((id) => ({ service, id }))),
   routes: SERVERS.map((server) => ({ from: 'worker', server, answers: IDS[server] })),
+  versions: { web: 'web' },
   ledger: LEDGER,
   alarms: [],
   conditions: new Map(SERVICES.map((service) => [service, 'healthy'])),
@@ -55,6 +56,8 @@ describe("the verdict of the faults' benchmark", () => {
       /^db works, but status calls it down/,
     ],
     ['a false message', { alarms: [{ service: 'api', at: 3 * MINUTE }] }, /has called api down while it worked/],
+    ['a message about the job', { alarms: [{ service: 'job', at: 3 * MINUTE }] }, /has called job down/],
+    ['an old version', { versions: { web: 'good' } }, /^web doesn't run the version "good"/],
     ['a missing machine', { shortfalls: ['2 of 3 managers'] }, /2 of 3 managers/],
   ];
   for (const [what, change, expected] of broken) {

@@ -18,7 +18,7 @@ services:
   web:
     <<: *app
     command: serve 15
-    environment: { VERSION: "${VERSION}" }
+    environment: { VERSION: "${WEB_VERSION}" }
     ports: ["8001:8080"]
     healthcheck: *check
     deploy:
@@ -39,7 +39,8 @@ services:
   api:
     <<: *app
     command: serve 40
-    healthcheck: { <<: *check, start_period: 2m }
+    environment: { VERSION: "${API_VERSION}" }
+    healthcheck: *check
     deploy:
       restart_policy: { condition: on-failure }
 
