@@ -176,6 +176,8 @@ export const TASK = z.object({
    * Whether the task exited with 0 because its machine shut down. A cluster of an earlier version doesn't report this.
    */
   wasInterrupted: z.boolean().optional(),
+  /** When the Swarm last elected a leader during the task's life. A cluster of an earlier version doesn't report this. */
+  electionAt: z.string().optional(),
 });
 export type Task = z.output<typeof TASK>;
 

@@ -9,6 +9,7 @@ import type { StateWait } from '../swarm/requests.ts';
 import { isTransientSessionError, type ManagerSession } from '../swarm/session.ts';
 import type { ServicesRead } from '../swarm/stack-state.ts';
 import { readServices, type ServiceState } from '../swarm/stack-state.ts';
+import type { ElectionHealth } from './election-health.ts';
 import type { TroubledService } from './explain-tasks.ts';
 import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
 import type { WatchOutage } from './outage.ts';
@@ -69,6 +70,8 @@ export interface FollowOptions extends WaitLimit {
    * @default a healthy task is ready, and each failed task counts
    */
   readonly startChecks?: StartChecks;
+  /** Checks the tasks that start during an election. A command shares one checker. @default Swarm's word counts */
+  readonly electionHealth?: ElectionHealth;
   /** Warns about a service that is down. A command shares one watcher. @default the service only gets a progress line */
   readonly watchOutage?: WatchOutage;
   /** Ends the waiting. @default Ctrl-C */
@@ -222,7 +225,7 @@ async function readNextChange(session: ManagerSession, { stack, signal }: Follow
 
 /** Finds out the progress of each service that the command waits for. */
 async function judgeServices(read: ServicesRead, following: FollowState): Promise<StackReading> {
-  const { clock, stack, began, startChecks, earlierRollbacks, uptimes } = following;
+  const { clock, stack, began, startChecks, earlierRollbacks, uptimes, electionHealth } = following;
   const services = listAwaitedServices(read, following);
   const now = read.at;
   const since = now - (clock.monotonic() - began);
@@ -230,7 +233,8 @@ async function judgeServices(read: ServicesRead, following: FollowState): Promis
   const lookUpRoom = lacksRoom ? await following.findRoom(services) : undefined;
   const moment = { stack: read.services, since, now };
   const all: FollowedService[] = [];
-  for (const service of services) {
+  for (const listed of services) {
+    const service = (await electionHealth?.correct(listed, moment)) ?? listed;
     const name = shortName(service.name, stack);
     if (!isRolledBack(service)) earlierRollbacks?.delete(service.id);
     const doubt = await startChecks?.readiness.doubtOf(service, moment);
@@ -245,6 +249,7 @@ async function judgeServices(read: ServicesRead, following: FollowState): Promis
       newDisks: startChecks?.watches.get(name)?.newDisks,
       doubt,
       excuse,
+      ...(await electionHealth?.judgeEnds(service, moment)),
     });
     all.push({ service, progress, missing: uptimes.missing(service, now), doubt });
   }

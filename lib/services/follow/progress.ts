@@ -75,6 +75,8 @@ export interface ProgressContext {
    * @default each failure counts
    */
   readonly excuse?: FailureExcuse | undefined;
+  /** A task that Swarm called running because of an election, and that has ended without being healthy. @default none */
+  readonly neverHealthy?: TaskState | undefined;
 }
 
 const DOUBTS: Readonly<Record<ReadinessDoubt, string>> = {
@@ -119,7 +121,10 @@ export function judgeServiceProgress(service: ServiceState, context: ProgressCon
 function judgeByTaskCount(service: ServiceState, context: ProgressContext): ServiceProgress {
   const { running, desired, tasks } = service;
   const stopped =
-    explainKilledFirstTask(service, context) ?? explainFailedUpdate(service, context) ?? explainStoppedService(service);
+    explainKilledFirstTask(service, context) ??
+    explainFailedUpdate(service, context) ??
+    explainNeverHealthyTask(context) ??
+    explainStoppedService(service);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
   const stopping = judgeStoppingTasks(service, context);
   if (stopping !== undefined) return stopping;
@@ -218,6 +223,12 @@ function explainKilledFirstTask(service: ServiceState, { since, newDisks = [] }:
     `The data in ${newDisks.join(' and ')} may be incomplete. ` +
     `To begin again, remove the service, and run ${deleteCommands}`
   );
+}
+
+/** One such task fails the release, because it would have failed Swarm's update if there had been no election. */
+function explainNeverHealthyTask({ neverHealthy: task, excuse }: ProgressContext): string | undefined {
+  if (task === undefined || (excuse !== undefined && task.createdAt < excuse.until)) return undefined;
+  return `a task ended without passing its health check: ${describeTaskEnd(task)}`;
 }
 
 /** Explains why a service stays down if its restart policy lets Swarm start no further task. */

@@ -7,6 +7,7 @@ import { startPass } from '../../operate/reconcile-now.ts';
 import type { ServiceNeed } from '../compose/order/needs.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
+import { ElectionHealth } from '../follow/election-health.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome, type StartChecks } from '../follow/follow-stack.ts';
 import { createOutageWatcher, type WatchOutage } from '../follow/outage.ts';
@@ -209,6 +210,7 @@ function beginChange(deployment: DeployContext, { plan, ingress }: Planned, { wa
     began: clock.monotonic(),
     progressLines: new Map<string, string>(),
     findRoom: createRoomFinder(operator),
+    electionHealth: new ElectionHealth(deployment),
   };
   const time = { limit: waits ? timeout : 0, stopTime: isStrict ? undefined : new StopTime() };
   return { plan, ingress, stack, rolledBack, ...time, changed: changes.length > 0, watchOutage, outages, ...progress };

@@ -117,6 +117,8 @@ export interface TaskState extends Pick<Task, 'id'> {
   readonly isOutdated?: true;
   /** Set if the task exited with 0 because its machine shut down. */
   readonly wasInterrupted?: true;
+  /** When the Swarm last elected a leader during the task's life. Only a task on an overlay network shows that. */
+  readonly electionAt?: Timestamp;
   /** For a task that is stopping: about when its engine will kill it. */
   readonly stopsBy?: Timestamp;
 }
@@ -320,6 +322,7 @@ function toTaskState(task: Task): TaskState {
     ...(task.container && { container: task.container }),
     ...(task.isOutdated && { isOutdated: true }),
     ...(task.wasInterrupted && { wasInterrupted: true }),
+    ...(task.electionAt && { electionAt: Date.parse(task.electionAt) }),
   };
 }
 

@@ -3,6 +3,7 @@ import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
+import { ElectionHealth } from '../follow/election-health.ts';
 import { readStack } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
 import { judgeServiceProgress, listFailedTasks } from '../follow/progress.ts';
@@ -26,7 +27,9 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
   if (read === undefined) return 'unknown';
   const now = read.at;
   const names = specs.flatMap((spec) => (replicasOf(spec) === 0 ? [] : [spec.Name]));
-  const services = read.services.filter(({ name }) => names.includes(name));
+  const health = new ElectionHealth(deployment);
+  const listed = read.services.filter(({ name }) => names.includes(name));
+  const services = await Promise.all(listed.map((service) => health.correct(service, { since: now, now })));
   if (services.length < names.length || !services.every((one) => hasStayedUp(one, now))) return 'unknown';
   if (hasFailed && services.some((one) => hasCrashedLately(one, now))) return 'unknown';
 

@@ -5,7 +5,7 @@ import time
 from everswarm.engine import read_engine
 from everswarm.interrupted import interrupted_tasks
 from everswarm.session.scaled_services import with_its_rollback
-from everswarm.swarm import NAMESPACE
+from everswarm.swarm import NAMESPACE, Json
 
 MAX_FILTERED = 30
 
@@ -47,7 +47,16 @@ def task_of(task, service, nodes):
         "container": status.get("ContainerStatus", {}).get("ContainerID"),
         "isLost": node.get("Status", {}).get("State") != "ready",
         "isOutdated": version_of(task.get("Spec", {})) != version_of(service["Spec"].get("TaskTemplate", {})),
+        **find_election(task),
     }
+
+
+def find_election(task: Json) -> Json:
+    """Tells when the last election in a task's life was. A new leader saves each network again, also in live tasks."""
+    saved = [one.get("Network", {}).get("UpdatedAt", "") for one in task.get("NetworksAttachments") or []]
+    # Docker leaves out the trailing zeros of a time, so two times only compare as text without their "Z".
+    later = [stamp for stamp in saved if stamp.rstrip("Z") > task["CreatedAt"].rstrip("Z")]
+    return {"electionAt": max(later)} if later else {}
 
 
 def version_of(spec):

@@ -130,3 +130,18 @@ it('a manager of version 0.3.0 gets one request in each SSM command, and answers
   };
   await withSession(manager.operator, askAll, { reads: [stateRequest()] });
 });
+
+describe('the state of a stack', () => {
+  it('shows which tasks have lived through an election, so that no machine is asked about the others', async () => {
+    await using manager = await createManager();
+    const times = ['05Z', '05.09Z', '05.12Z', '06Z'].map((seconds) => `2026-01-02T03:04:${seconds}`);
+    const task = { ...taskIn('running'), CreatedAt: '2026-01-02T03:04:05.1Z' };
+    const attached = times.map((UpdatedAt) => ({ ...task, NetworksAttachments: [{ Network: { UpdatedAt } }] }));
+    manager.lists.set('/tasks', [task, ...attached]);
+    const { tasks } = await withSession(manager.operator, readState);
+    assert.deepEqual(
+      tasks.map(({ electionAt }) => electionAt),
+      [undefined, undefined, undefined, times[2], times[3]],
+    );
+  });
+});

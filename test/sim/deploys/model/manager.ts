@@ -52,6 +52,7 @@ function tasksOf(service: Service) {
     error: task.error,
     exitCode: task.phase === 'failed' ? 4 : 0,
     isOutdated: needsNewTasks(task.spec, service.spec),
+    ...(task.electionAt && { electionAt: timeOf(task.electionAt) }),
     createdAt: timeOf(task.createdAt),
     changedAt: timeOf(task.changedAt),
     machine: task.container?.machine,

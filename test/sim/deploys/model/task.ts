@@ -41,6 +41,8 @@ export interface Task {
   age: number;
   /** Docker's words for why the task can't start, or has failed. */
   error?: string | undefined;
+  /** When the Swarm elected a leader during the task's life. */
+  electionAt?: number;
   /** Only while it is stopping. */
   endsAt?: number;
   /** It has neither until a machine has all its disks. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Json } from '../../../../../lib/base/json-value.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { Manager } from '../../../../sim/deploys/model/manager.ts';
 import { Swarm, shortNameOf } from '../../../../sim/deploys/model/swarm.ts';
 import type { Program, TaskPhase } from '../../../../sim/deploys/model/task.ts';
@@ -16,21 +17,31 @@ function programWith(life: Life = { 1: 'running' }): Program {
 }
 
 /** The command line with the stack `shop` on the simulation's Swarm. The test says how the tasks of each write live. */
-export async function createShopWorld(compose: string, lives: Record<string, Life> = {}) {
+export async function createShopWorld(
+  compose: string,
+  lives: Record<string, Life> = {},
+  examine?: ContainerRunner['examine'],
+) {
   /** What Docker makes of the files, by name. A test changes it for the next deployment. */
   const wanted = new Map<string, ServiceSpec>();
   for (const [, name = ''] of compose.matchAll(/^ {2}(\w+):/gm)) wanted.set(name, serviceSpec(name));
   /** `onState` can change the manager's answers after the opening of a session. */
   const hooks: { onState?(second: number): object | undefined } = {};
-  const it = await createServicesWorld({
-    plan(request) {
-      const { facts, ...plan } = caughtUp().plan(request, [...wanted.values()]);
-      return { ...plan, facts: { tasks: facts.tasks } };
+  const it = await createServicesWorld(
+    {
+      plan(request) {
+        const { facts, ...plan } = caughtUp().plan(request, [...wanted.values()]);
+        return { ...plan, facts: { tasks: facts.tasks } };
+      },
+      apply: (request) => caughtUp().apply(request),
+      state: (second, request) => ({
+        ...caughtUp().state(request),
+        ...(!request.isOpening && hooks.onState?.(second)),
+      }),
+      docker: () => ({ exitCode: 0, stdout: '2026-01-02T03:04:07Z com.docker.swarm.task.id=a no such table\n' }),
     },
-    apply: (request) => caughtUp().apply(request),
-    state: (second, request) => ({ ...caughtUp().state(request), ...(!request.isOpening && hooks.onState?.(second)) }),
-    docker: () => ({ exitCode: 0, stdout: '2026-01-02T03:04:07Z com.docker.swarm.task.id=a no such table\n' }),
-  });
+    examine && { containers: { examine } },
+  );
   it.files.set(`${process.cwd()}/compose.yaml`, compose);
   it.files.set('compose.yaml', compose);
 

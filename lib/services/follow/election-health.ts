@@ -1,0 +1,114 @@
+/**
+ * If the Swarm elects a leader while a task waits for its first good health check, Docker calls that task running, and
+ * Swarm completes the update (decision 111). Only the task's machine then knows whether the new version works.
+ */
+
+import { MINUTE, SECOND, type Timestamp } from '../../base/time.ts';
+import { resultOrError } from '../model/side-work.ts';
+import type { DeployContext } from '../model/tools.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
+import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import { examineTask } from './explain-tasks.ts';
+import { listFailedTasks, type ProgressContext } from './progress.ts';
+
+type Moment = Pick<ProgressContext, 'since' | 'now'>;
+type Tools = Pick<DeployContext, 'clock' | 'person' | 'containers'>;
+
+/** The minimum pause between two questions about a task, because each takes a session of Systems Manager. */
+const PAUSE_MS = 4 * SECOND;
+const TASKS_AT_ONCE = 5;
+/** After a machine has been silent for this long, Swarm's word counts, so that a good release can end. */
+const SILENCE_MS = 20 * SECOND;
+/** For this long after an election, a repeated command also checks the tasks that an earlier command has started. */
+const RECENT_MS = 15 * MINUTE;
+
+interface HealthRecord {
+  askedAt: Timestamp;
+  silentSince?: Timestamp | undefined;
+  /** Since when the task counts as running. */
+  runningSince?: Timestamp;
+}
+
+/** Asks machines about the tasks whose start an election may have cut short. Other tasks cost no request. */
+export class ElectionHealth {
+  readonly #tools: Tools;
+  /** By the ID of a task that Swarm calls running. */
+  readonly #records = new Map<string, HealthRecord>();
+  /** By the ID of an ended task. The value is `undefined` if the task's machine has not answered. */
+  readonly #ends = new Map<string, ContainerFacts | undefined>();
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+  }
+
+  /** Returns the service as it would be without the election: a task is `starting` until it has been healthy. */
+  async correct(service: ServiceState, moment: Moment): Promise<ServiceState> {
+    const suspects = listSuspects(service, moment).filter(({ wanted, state }) => wanted && state === 'running');
+    const isUnproven = (task: TaskState) => this.#recordOf(task).runningSince === undefined;
+    const due = suspects
+      .filter((task) => isUnproven(task) && moment.now - this.#recordOf(task).askedAt >= PAUSE_MS)
+      .slice(0, TASKS_AT_ONCE);
+    await Promise.all(due.map((task) => this.#checkRunningTask(service, task, moment.now)));
+    const tasks = service.tasks.map((task) => {
+      if (!suspects.includes(task)) return task;
+      const { runningSince } = this.#recordOf(task);
+      return runningSince === undefined ? { ...task, state: 'starting' } : { ...task, changedAt: runningSince };
+    });
+    return { ...service, tasks, running: service.running - suspects.filter(isUnproven).length };
+  }
+
+  /** Finds out what the ends of such tasks say about the new version. */
+  async judgeEnds(service: ServiceState, moment: Moment): Promise<Pick<ProgressContext, 'neverHealthy'>> {
+    const failed = listFailedTasks(service, moment.since);
+    const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && task.state !== 'orphaned');
+    const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
+    await Promise.all(unasked.map(async (task) => this.#ends.set(task.id, await this.#examine(task))));
+    const wasNeverHealthy = ({ id }: TaskState) => {
+      const facts = this.#ends.get(id);
+      // Without a record, Swarm has not been seen to call the task running, and so judges the task's end itself.
+      return this.#records.has(id) && facts !== undefined && !hasPassedCheck(facts);
+    };
+    return { neverHealthy: ended.find(wasNeverHealthy) };
+  }
+
+  async #checkRunningTask({ name }: ServiceState, task: TaskState, now: Timestamp): Promise<void> {
+    const record = this.#recordOf(task);
+    const facts = await this.#examine(task);
+    if (facts !== undefined && hasPassedCheck(facts))
+      record.runningSince = Number.isFinite(record.askedAt) ? now : task.changedAt;
+    record.askedAt = now;
+    record.silentSince = facts === undefined ? (record.silentSince ?? now) : undefined;
+    if (now - (record.silentSince ?? now) < SILENCE_MS) return;
+    record.runningSince = task.changedAt;
+    const text =
+      `a task of ${name} counts as running, but may not be healthy: the Swarm has elected a leader since the task ` +
+      `was created, and the task's machine can't be asked. Check \`everswarm ps ${name}\` in a few minutes.`;
+    this.#tools.person.tell({ kind: 'text', lead: 'warning: ', text });
+  }
+
+  async #examine(task: TaskState): Promise<ContainerFacts | undefined> {
+    const { clock, containers } = this.#tools;
+    const answer = await resultOrError(clock, () => examineTask(containers, task), SILENCE_MS);
+    return answer instanceof Error ? undefined : answer.facts;
+  }
+
+  #recordOf({ id }: TaskState): HealthRecord {
+    const record = this.#records.get(id) ?? { askedAt: -Infinity };
+    this.#records.set(id, record);
+    return record;
+  }
+}
+
+/** Leaves out jobs and migrations, because their exit codes decide. */
+function listSuspects({ tasks, mode, runsOnce }: ServiceState, { since, now }: Moment): readonly TaskState[] {
+  if (mode === 'job' || runsOnce) return [];
+  return tasks.filter(({ electionAt, isOutdated, createdAt, changedAt }) => {
+    if (electionAt === undefined || isOutdated) return false;
+    return createdAt >= since || (changedAt >= electionAt && now - electionAt < RECENT_MS);
+  });
+}
+
+/** Also true without a health check. A service's spec can't tell that, because the check may come from the image. */
+function hasPassedCheck({ healthCommand: [kind = 'NONE'], healthChecks }: ContainerFacts): boolean {
+  return kind === 'NONE' || healthChecks.some(({ exitCode }) => exitCode === 0);
+}
