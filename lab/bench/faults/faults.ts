@@ -11,7 +11,7 @@ import { signal } from '../../machines/real/processes.ts';
 import { machineOf } from '../addresses/machine-of.ts';
 import { processesNamed } from '../volumes/processes.ts';
 import type { Service } from './evidence.ts';
-import { listContainers, type Shop } from './shop.ts';
+import { isReachable, listContainers, type Shop } from './shop.ts';
 
 /** Checks once a second, because quicker questions would slow the lab down. @returns whether the check has passed */
 export async function waitFor(check: () => Promise<boolean>, timeout: Milliseconds): Promise<boolean> {
@@ -64,13 +64,12 @@ export function isTerminated({ lab }: Shop, instanceId: string): boolean {
 
 /** Cuts a machine off from everything. The fault ends early if the controller has terminated the machine. */
 export async function cut(shop: Shop, instanceId: string, duration: Milliseconds): Promise<void> {
-  const { fleet, region } = shop.lab;
   const endsAt = Date.now() + duration;
   await waitFor(async () => {
     if (isTerminated(shop, instanceId)) return true;
     // A reboot gives a machine of the lab its network back, so the cut may have to be repeated.
-    if (fleet.isReachable(instanceId) && Date.now() < endsAt)
-      await region.ec2.cutNetwork(instanceId, endsAt - Date.now());
+    if (isReachable(shop.lab, instanceId) && Date.now() < endsAt)
+      await shop.lab.region.ec2.cutNetwork(instanceId, endsAt - Date.now());
     return false;
   }, duration);
 }

@@ -5,6 +5,7 @@ import { runEverswarm } from '../../cli/run-everswarm.ts';
 import { ClaimError, type Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
 import type { Lab } from '../../lab.ts';
+import { MachineStateError } from '../../machines/real/machine.ts';
 import { run } from '../../machines/real/run.ts';
 import { socketOf } from '../volumes/client.ts';
 import { Connection, DatabaseError } from '../volumes/connection.ts';
@@ -93,9 +94,19 @@ export async function onMachine(
   instanceId: string,
   command: readonly string[],
 ): Promise<string | undefined> {
-  if (!lab.fleet.isReachable(instanceId)) return undefined;
+  if (!isReachable(lab, instanceId)) return undefined;
   const { code, stdout } = await lab.fleet.exec(instanceId, ['timeout', '20', ...command]);
   return code === 0 ? stdout : undefined;
+}
+
+export function isReachable({ fleet }: Lab, instanceId: string): boolean {
+  try {
+    return fleet.isReachable(instanceId);
+  } catch (error) {
+    // EC2 lists an instance before its machine boots, and after that machine is gone.
+    if (error instanceof MachineStateError) return false;
+    throw error;
+  }
 }
 
 export function shortName(service: string): string {
