@@ -3,8 +3,9 @@
  * Swarm completes the update (decision 111). Only the task's machine then knows whether the new version works.
  */
 
-import { MINUTE, SECOND, type Timestamp } from '../../base/time.ts';
-import { resultOrError } from '../model/side-work.ts';
+import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
+import { loadSpecAndRecords } from '../../operate/situation.ts';
+import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
@@ -12,7 +13,7 @@ import { examineTask } from './explain-tasks.ts';
 import { listFailedTasks, type ProgressContext } from './progress.ts';
 
 type Moment = Pick<ProgressContext, 'since' | 'now'>;
-type Tools = Pick<DeployContext, 'clock' | 'person' | 'containers'>;
+type Tools = Pick<DeployContext, 'clock' | 'person' | 'containers' | 'operator'>;
 
 /** The minimum pause between two questions about a task, because each takes a session of Systems Manager. */
 const PAUSE_MS = 4 * SECOND;
@@ -21,6 +22,8 @@ const TASKS_AT_ONCE = 5;
 const SILENCE_MS = 20 * SECOND;
 /** For this long after an election, a repeated command also checks the tasks that an earlier command has started. */
 const RECENT_MS = 15 * MINUTE;
+/** The controller begins to restart an unregistered server within two minutes, and the server then has to stop. */
+const RESTART_MS = 3 * MINUTE;
 
 interface HealthRecord {
   askedAt: Timestamp;
@@ -36,6 +39,8 @@ export class ElectionHealth {
   readonly #records = new Map<string, HealthRecord>();
   /** By the ID of an ended task. The value is `undefined` if the task's machine has not answered. */
   readonly #ends = new Map<string, ContainerFacts | undefined>();
+  /** Whether the controller has restarted an ended task, by the task's ID. The controller soon forgets that. */
+  readonly #restarts = new Map<string, boolean>();
 
   constructor(tools: Tools) {
     this.#tools = tools;
@@ -58,7 +63,7 @@ export class ElectionHealth {
   }
 
   /** Finds out what the ends of such tasks say about the new version. */
-  async judgeEnds(service: ServiceState, moment: Moment): Promise<Pick<ProgressContext, 'neverHealthy'>> {
+  async judgeEnds(service: ServiceState, moment: Moment): Promise<Pick<ProgressContext, 'neverHealthy' | 'restarted'>> {
     const failed = listFailedTasks(service, moment.since);
     const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && task.state !== 'orphaned');
     const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
@@ -68,7 +73,22 @@ export class ElectionHealth {
       // Without a record, Swarm has not been seen to call the task running, and so judges the task's end itself.
       return this.#records.has(id) && facts !== undefined && !hasPassedCheck(facts);
     };
-    return { neverHealthy: ended.find(wasNeverHealthy) };
+    return { neverHealthy: ended.find(wasNeverHealthy), restarted: await this.#listRestarted(service, moment) };
+  }
+
+  async #listRestarted(service: ServiceState, { since }: Moment): Promise<readonly TaskState[]> {
+    const { clock, operator } = this.#tools;
+    const failed = listFailedTasks(service, since);
+    const ended = service.tasks
+      .filter(({ electionAt, createdAt }) => electionAt !== undefined && createdAt >= since)
+      .filter((task) => !task.wanted || failed.includes(task));
+    for (const { id } of ended.filter((task) => !this.#restarts.has(task.id))) {
+      const read = await resultOrError(clock, () => loadSpecAndRecords(operator), SIDE_WORK_MS);
+      const entries = read instanceof Error ? [] : (read.records.registration?.tasks ?? []);
+      const isRestarted = entries.some(({ restarted }) => restarted?.id === id);
+      this.#restarts.set(id, isRestarted);
+    }
+    return ended.filter(({ id }) => this.#restarts.get(id));
   }
 
   async #checkRunningTask({ name }: ServiceState, task: TaskState, now: Timestamp): Promise<void> {
@@ -97,6 +117,12 @@ export class ElectionHealth {
     this.#records.set(id, record);
     return record;
   }
+}
+
+/** For how much longer URLs may fail only because the controller has not yet restarted an unregistered server. */
+export function calculateRestartWait(services: readonly ServiceState[], moment: Moment): Milliseconds {
+  const suspects = services.flatMap((service) => listSuspects(service, moment)).filter(({ wanted }) => wanted);
+  return Math.max(0, ...suspects.map(({ changedAt }) => changedAt + RESTART_MS - moment.now));
 }
 
 /** Leaves out jobs and migrations, because their exit codes decide. */

@@ -77,6 +77,8 @@ export interface ProgressContext {
   readonly excuse?: FailureExcuse | undefined;
   /** A task that Swarm called running because of an election, and that has ended without being healthy. @default none */
   readonly neverHealthy?: TaskState | undefined;
+  /** The tasks that the controller has restarted. They were healthy, and had opened a port. @default none */
+  readonly restarted?: readonly TaskState[];
 }
 
 const DOUBTS: Readonly<Record<ReadinessDoubt, string>> = {
@@ -203,7 +205,8 @@ function explainWaiting(service: ServiceState, context: ProgressContext): string
  * Explains that a service's first task on a new disk was killed. A database imports only into an empty folder, so its
  * next task would be healthy with half of the data.
  */
-function explainKilledFirstTask(service: ServiceState, { since, newDisks = [] }: ProgressContext): string | undefined {
+function explainKilledFirstTask(service: ServiceState, context: ProgressContext): string | undefined {
+  const { since, newDisks = [], restarted = [] } = context;
   const first = service.tasks.findLast(
     ({ container, createdAt, error }) => container !== undefined && createdAt >= since && !lacksDisk({ error }),
   );
@@ -216,7 +219,7 @@ function explainKilledFirstTask(service: ServiceState, { since, newDisks = [] }:
     wasStopped || (first?.state === 'complete' && !service.endsByItself)
       ? service.hasCheck
       : first?.error?.includes('unhealthy') === true || readExitCode(first?.error) === 137;
-  if (first === undefined || !wasKilled || newDisks.length === 0) return undefined;
+  if (first === undefined || !wasKilled || newDisks.length === 0 || restarted.includes(first)) return undefined;
   const deleteCommands = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
   return (
     `its first task was ended with: ${describeTaskEnd(first)}. ` +

@@ -51,6 +51,8 @@ interface AddressOptions extends WaitLimit, Pick<FollowOptions, 'stack' | 'chang
    * @default 0
    */
   readonly upFor?: Milliseconds;
+  /** For how long no URL counts as broken, because the controller may still restart an unregistered server. @default 0 */
+  readonly restartWait?: Milliseconds;
   /** Checks the URLs in a cluster without a load balancer, and returns the results by the id of the service. */
   askSites?(): Promise<ReadonlyMap<string, FollowedAddress>>;
   /** Is called with the result for each URL after each check, as long as the command keeps waiting. */
@@ -138,6 +140,7 @@ function createDecider(tools: AddressTools, options: AddressOptions) {
   // counts from when the command began to change the stack.
   let lastHopefulAt = clock.monotonic() - began;
   const noticedAt = changed ? lastHopefulAt + NOTICE_MS : 0;
+  const mayFailAt = lastHopefulAt + (options.restartWait ?? 0);
   const tasksRun = createTaskChecker(options, lastHopefulAt);
   return async (checks: readonly AddressCheck[]): Promise<AddressOutcome['kind'] | undefined> => {
     const addresses = checks.map(({ address }) => address);
@@ -148,7 +151,7 @@ function createDecider(tools: AddressTools, options: AddressOptions) {
       tellAnswering(tools, addresses, { ...options, elapsed });
       return 'answering';
     }
-    if (checks.some(({ isBroken }) => isBroken)) return 'failed';
+    if (elapsed >= mayFailAt && checks.some(({ isBroken }) => isBroken)) return 'failed';
     for (const address of addresses) await options.onLook?.(address);
     if (awaited.some(({ isStuck }) => !isStuck)) lastHopefulAt = elapsed;
     if (elapsed - lastHopefulAt >= STUCK_MS) return 'stuck';

@@ -4,6 +4,7 @@ import { KILLED } from '../../cluster/services/symptoms.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { explainRefusedConnection } from '../follow/diagnosis.ts';
+import { calculateRestartWait } from '../follow/election-health.ts';
 import { examineTask, explainFailedServices, type TroubledService } from '../follow/explain-tasks.ts';
 import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
@@ -129,6 +130,7 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
       services: addressed,
       workingPages,
       since,
+      restartWait: calculateRestartWait(services, { since, now }),
       hasSeveralServices: services.length > 1,
       startTimeoutOf: (name) => (hasServed(options.plan.before, name) ? chooseStartTimeout(options.plan) : Infinity),
       async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer', symptom = reason }) {
@@ -177,9 +179,15 @@ function chooseStartTimeout(plan: StackPlan): Milliseconds {
   return Math.max(OUTAGE_MS, ...periods);
 }
 
-/** A fingerprint of the services that changes with each failed task, and with each rollback. */
+/** A fingerprint of the services that changes with each failed task, each rollback and each forced update. */
 function fingerprintFailures(services: readonly ServiceState[], since: Timestamp): string {
-  return JSON.stringify(services.map((service) => [isRolledBack(service), listFailedTasks(service, since)[0]?.id]));
+  return JSON.stringify(
+    services.map((service) => [
+      isRolledBack(service),
+      service.update?.startedAt,
+      listFailedTasks(service, since)[0]?.id,
+    ]),
+  );
 }
 
 function findRunningTask(service: ServiceState | undefined): TaskState | undefined {

@@ -15,8 +15,8 @@ read = functools.partial(read_engine, seconds=REQUEST_SECONDS)
 
 
 @functools.cache
-def is_being_released(stack: str) -> bool:
-    return Releases(stack, read, ask_engine).is_busy()
+def read_releases(stack: str) -> Releases:
+    return Releases(stack, read, ask_engine)
 
 
 def count_forced_updates(template: Json) -> int:
@@ -41,8 +41,15 @@ class Service:
             return "stop"
         if runs_only_once(self.listed) or not self.has_one_task() or self.has_survived_update(task):
             return "none"
+        return "wait" if self.awaits_release() else "force"
+
+    def awaits_release(self) -> bool:
+        """Whether a release may still write the service. Afterwards, that release itself waits for the cure."""
         stack = labels_of(self.listed).get(NAMESPACE)
-        return "wait" if stack and is_being_released(stack) else "force"
+        if not stack or not read_releases(stack).is_busy():
+            return False
+        written_at = (self.listed.get("UpdateStatus") or {}).get("StartedAt") or self.listed.get("CreatedAt", "")
+        return bool(written_at < read_releases(stack).newest["at"])
 
     def has_one_task(self) -> bool:
         """A forced update replaces all tasks, and a worker must not restart those of other machines (Safety 17)."""

@@ -171,7 +171,11 @@ const SPARED: Record<string, Record<string, Partial<Situation>>> = {
   },
   'wait unregistered': {
     'its service is being updated': { service: { UpdateStatus: { State: 'updating' } } },
-    'it needs a forced update while a release has the lock': { ...ON_FAILURE, lockedMinutesAgo: 0 },
+    'it needs a forced update while a release may still write its service': {
+      ...ON_FAILURE,
+      lockedMinutesAgo: 0,
+      service: { CreatedAt: minutesAgo(20), UpdateStatus: { State: 'completed', StartedAt: minutesAgo(10) } },
+    },
   },
   'none unregistered': {
     "its service's update is paused": { service: { UpdateStatus: { State: 'paused' } } },
@@ -194,6 +198,14 @@ describe('a task that Docker may have left out of its network', () => {
       assert.deepEqual((await checkAndRepair({ policy })).writes, ['/services/web/update?version=7']);
     });
   }
+
+  it('gets its forced update during the release that has created or updated its service', async () => {
+    const UpdateStatus = { State: 'completed', StartedAt: minutesAgo(8) };
+    for (const service of [{ CreatedAt: minutesAgo(8) }, { CreatedAt: minutesAgo(20), UpdateStatus }]) {
+      const { writes } = await checkAndRepair({ ...ON_FAILURE, lockedMinutesAgo: 0, service });
+      assert.deepEqual(writes, ['/services/web/update?version=7']);
+    }
+  });
 
   it('is found by a later check if it opens its port only after an import', async () => {
     assert.deepEqual((await checkAndRepair({ opensLate: true })).rounds, ['stop unneeded', 'stop unregistered']);

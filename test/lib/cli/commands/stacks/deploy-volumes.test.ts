@@ -172,6 +172,16 @@ describe('the first start on a new disk', () => {
       state: (at: number) => ({ services, tasks: tasks(at) }),
     };
     const it = await createServicesWorld(answers, { containers: { examine } });
+    const restarted = { id: 'unregistered', at: 0 };
+    const entry = {
+      id: restarted.id,
+      service: 'shop_db',
+      slot: '1',
+      state: 'replaced',
+      restarts: 1,
+      restarted,
+    } as const;
+    await it.store.putRevised('registration', { revision: 1, listedAt: 0, tasks: [entry], verified: [] }, []);
     for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) it.files.set(name, COMPOSE);
     const { exit, notes } = await it.runFor(3_600_000, 'deploy', 'shop', '--yes');
     return { exit, text: notes.join('\n') };
@@ -190,6 +200,15 @@ describe('the first start on a new disk', () => {
       2,
     );
     assert.equal(text.match(/not healthy after .*\n.*still importing/g)?.length, 1);
+  });
+
+  it('survives the end of its task after an election only if the controller has restarted that task', async () => {
+    const first = { container: 'c', createdAt: '2026-01-02T03:04:09Z', electionAt: '2026-01-02T03:04:10Z' };
+    for (const state of ['complete', 'shutdown']) {
+      const exitWith = async (id: string) =>
+        (await start(() => [task('db'), task('db', state, { ...first, id })])).exit;
+      assert.deepEqual([await exitWith('unregistered'), await exitWith('other')], [0, 1]);
+    }
   });
 
   it('fails if its task is killed, although the next one is healthy', async () => {

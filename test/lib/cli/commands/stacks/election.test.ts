@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { CONTAINER, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ContainerFacts } from '../../../../../lib/services/swarm/terminal/examine.ts';
-import { containerFacts } from '../../../services/samples.ts';
+import { CREATED_AT, containerFacts, planned, serviceSpec, write } from '../../../services/samples.ts';
+import { addressedService, createDeployWorld } from '../../deploy-world.ts';
+import { task } from '../../services-world.ts';
 import { createShopWorld, type Life } from './shop-world.ts';
 
 const COMPOSE = `services:
@@ -74,5 +77,47 @@ describe('a task that Swarm calls running because of an election', () => {
       assert.equal(exit, 0, text);
       assert.match(text, /warning: a task of shop_api counts as running, but may not be healthy/);
     }
+  });
+});
+
+describe('a site that needs 90 s to start, and that an election has left unregistered', () => {
+  const time = (seconds: number) => new Date(Date.parse(CREATED_AT) + seconds * 1000).toISOString();
+
+  /** The controller's cure comes after 205 s. */
+  async function release(cure: 'stop' | 'force' | 'none') {
+    const web = addressedService('web', { 'everswarm.host': 'shop.example.com' });
+    const first = { id: 'first', container: 'c', createdAt: time(1), electionAt: time(2), isOutdated: false };
+    const spec: ServiceSpec = serviceSpec('web');
+    const check = { Test: ['CMD', 'ready'], StartPeriod: 100e9 };
+    const writes = [write('w', withValue(spec, [...CONTAINER, 'Healthcheck'], check), serviceSpec('web'))];
+    const seconds = (): number => world.clock.monotonic() / 1000;
+    const world = await createDeployWorld({
+      containers: { examine: async () => checked(seconds() >= 90) },
+      plan: () =>
+        planned(writes, { services: [web], facts: { tasks: [task('web', 'running', { isOutdated: false })] } }),
+      state(at) {
+        if (at < 205 || cure === 'none') return { services: [web], tasks: [task('web', 'running', first)] };
+        const next = task('web', at < 300 ? 'starting' : 'running', { createdAt: time(205) });
+        if (cure === 'stop') return { services: [web], tasks: [next, task('web', 'complete', first)] };
+        const UpdateStatus = { State: at < 305 ? 'updating' : 'completed', StartedAt: time(205) };
+        const replaced = task('web', 'shutdown', { ...first, isOutdated: true });
+        return { services: [{ ...web, UpdateStatus }], tasks: [next, replaced] };
+      },
+      docker: () => ({ exitCode: 0 }),
+    });
+    world.web.answer = () => ({ status: seconds() < 300 || cure === 'none' ? 502 : 200, server: undefined });
+    const { exit, notes } = await world.deploy();
+    return { exit, text: notes.join('\n') };
+  }
+
+  for (const cure of ['stop', 'force'] as const) {
+    it(`is a good release after the controller's cure (${cure})`, async () => {
+      const { exit, text } = await release(cure);
+      assert.equal(exit, 0, text);
+    });
+  }
+
+  it('fails before the timeout if no restart comes', async () => {
+    assert.match((await release('none')).text, /shop does not work at/);
   });
 });
