@@ -30,6 +30,8 @@ interface HealthRecord {
   silentSince?: Timestamp | undefined;
   /** Since when the task counts as running. */
   runningSince?: Timestamp;
+  /** Docker keeps only the last five checks, so the log of an ended task may have lost its good check. */
+  wasHealthy?: boolean;
 }
 
 /** Asks machines about the tasks whose start an election may have cut short. Other tasks cost no request. */
@@ -50,10 +52,13 @@ export class ElectionHealth {
   async correct(service: ServiceState, moment: Moment): Promise<ServiceState> {
     const suspects = listSuspects(service, moment).filter(({ wanted, state }) => wanted && state === 'running');
     const isUnproven = (task: TaskState) => this.#recordOf(task).runningSince === undefined;
-    const due = suspects
-      .filter((task) => isUnproven(task) && moment.now - this.#recordOf(task).askedAt >= PAUSE_MS)
-      .slice(0, TASKS_AT_ONCE);
-    await Promise.all(due.map((task) => this.#checkRunningTask(service, task, moment.now)));
+    const due = suspects.filter((task) => isUnproven(task) && moment.now - this.#recordOf(task).askedAt >= PAUSE_MS);
+    while (due.length > 0) {
+      const batch = due.splice(0, TASKS_AT_ONCE);
+      await Promise.all(batch.map((task) => this.#checkRunningTask(service, task, moment.now)));
+      // One unproven task already makes the service wait, so the other tasks can be asked about later.
+      if (batch.some((task) => !this.#recordOf(task).wasHealthy)) break;
+    }
     const tasks = service.tasks.map((task) => {
       if (!suspects.includes(task)) return task;
       const { runningSince } = this.#recordOf(task);
@@ -64,14 +69,17 @@ export class ElectionHealth {
 
   /** Finds out what the ends of such tasks say about the new version. */
   async judgeEnds(service: ServiceState, moment: Moment): Promise<Pick<ProgressContext, 'neverHealthy' | 'restarted'>> {
-    const failed = listFailedTasks(service, moment.since);
+    // Only an update fails with its first task. The tasks of a new or scaled service get their usual retries.
+    const isUpdated = (service.update?.startedAt ?? -Infinity) >= moment.since;
+    const failed = isUpdated ? listFailedTasks(service, moment.since) : [];
     const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && task.state !== 'orphaned');
     const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
     await Promise.all(unasked.map(async (task) => this.#ends.set(task.id, await this.#examine(task))));
     const wasNeverHealthy = ({ id }: TaskState) => {
       const facts = this.#ends.get(id);
+      const record = this.#records.get(id);
       // Without a record, Swarm has not been seen to call the task running, and so judges the task's end itself.
-      return this.#records.has(id) && facts !== undefined && !hasPassedCheck(facts);
+      return record !== undefined && !record.wasHealthy && facts !== undefined && !hasPassedCheck(facts);
     };
     return { neverHealthy: ended.find(wasNeverHealthy), restarted: await this.#listRestarted(service, moment) };
   }
@@ -94,8 +102,8 @@ export class ElectionHealth {
   async #checkRunningTask({ name }: ServiceState, task: TaskState, now: Timestamp): Promise<void> {
     const record = this.#recordOf(task);
     const facts = await this.#examine(task);
-    if (facts !== undefined && hasPassedCheck(facts))
-      record.runningSince = Number.isFinite(record.askedAt) ? now : task.changedAt;
+    record.wasHealthy = facts !== undefined && hasPassedCheck(facts);
+    if (record.wasHealthy) record.runningSince = Number.isFinite(record.askedAt) ? now : task.changedAt;
     record.askedAt = now;
     record.silentSince = facts === undefined ? (record.silentSince ?? now) : undefined;
     if (now - (record.silentSince ?? now) < SILENCE_MS) return;

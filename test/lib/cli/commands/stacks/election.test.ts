@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CONTAINER, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
+import { FORCE_UPDATE } from '../../../../../lib/services/docker/spec-parts.ts';
 import type { ContainerFacts } from '../../../../../lib/services/swarm/terminal/examine.ts';
+import type { Task } from '../../../../sim/deploys/model/task.ts';
 import { CREATED_AT, containerFacts, planned, serviceSpec, write } from '../../../services/samples.ts';
 import { addressedService, createDeployWorld } from '../../deploy-world.ts';
 import { task } from '../../services-world.ts';
@@ -32,6 +34,11 @@ async function openShop(answer: (seconds: number) => ContainerFacts | Promise<Co
   if (life) shop.lives.api = life;
   shop.giveImage('api', 'nginx:2');
   return { ...shop, asked, seconds };
+}
+
+function crashAfterElection(started: Task): void {
+  started.electionAt = started.createdAt + 1;
+  started.program = { phaseAt: (age) => (age < 20 ? 'running' : 'failed') };
 }
 
 describe('a task that Swarm calls running because of an election', () => {
@@ -69,6 +76,90 @@ describe('a task that Swarm calls running because of an election', () => {
     const shop = await openShop(() => containerFacts());
     shop.giveImage('web', 'nginx:2');
     assert.deepEqual([(await shop.deploy()).exit, shop.asked.length], [0, 1]);
+  });
+
+  it('is healthy after one good check, and not before its first check', async () => {
+    const log = [1, 1, 0].map((exitCode) => ({ exitCode, output: '' }));
+    const shop = await openShop((seconds) => ({ ...checked(true), healthChecks: seconds < 60 ? [] : log }));
+    assert.deepEqual([(await shop.deploy()).exit, shop.seconds() >= 60], [0, true]);
+  });
+
+  it('is known to have been healthy after its good check has left the health log', async () => {
+    const shop = await openShop((seconds) => checked(seconds < 15));
+    shop.swarm.once('start', crashAfterElection);
+    shop.lives.web = { 1: 'starting', 60: 'running' };
+    shop.giveImage('web', 'nginx:2');
+    const { exit, text } = await shop.deploy();
+    assert.equal(exit, 0, text);
+  });
+
+  it('may crash once in a new service, as it may without an election', async () => {
+    const shop = await createShopWorld(COMPOSE, {}, async () => checked(false));
+    shop.swarm.once('start', crashAfterElection);
+    const { exit, text } = await shop.deploy();
+    assert.equal(exit, 0, text);
+  });
+
+  it('fails a new service whose tasks keep crashing', async () => {
+    const shop = await createShopWorld(COMPOSE, {}, async () => checked(false));
+    shop.swarm.on('start', crashAfterElection);
+    const { exit, after, text } = await shop.deploy();
+    assert.deepEqual([exit, after.web], [1, undefined], text);
+    assert.match(text, /3 tasks failed/);
+  });
+
+  it('may crash while a service that it needs is starting', async () => {
+    const compose = COMPOSE.replace('service_healthy', 'service_started');
+    const shop = await createShopWorld(compose, {}, async () => checked(false));
+    await shop.deploy();
+    shop.lives.api = { 1: 'starting', 60: 'running' };
+    for (const name of ['api', 'web']) shop.giveImage(name, 'nginx:2');
+    shop.swarm.once('start', () => shop.swarm.once('start', crashAfterElection));
+    const { exit, text } = await shop.deploy();
+    assert.equal(exit, 0, text);
+  });
+
+  it('costs no question long after the election, or if it was running before the election', async () => {
+    const shop = await openShop(() => checked(true));
+    await shop.deploy();
+    shop.asked.length = 0;
+    await shop.clock.advance(3_600_000);
+    assert.equal((await shop.deploy()).exit, 0);
+    for (const one of shop.swarm.working()) one.electionAt = shop.clock.now();
+    assert.deepEqual([(await shop.deploy()).exit, shop.asked], [0, []]);
+  });
+
+  for (const isHealthy of [true, false]) {
+    it(`makes an unwatched release the target of a rollback only if it is healthy (${isHealthy})`, async () => {
+      const shop = await openShop(() => checked(isHealthy));
+      const spec = withValue(serviceSpec('api', { image: 'nginx:2' }), ['Mode', 'Replicated', 'Replicas'], 6);
+      shop.wanted.set('api', spec);
+      await shop.deploy('--no-wait');
+      shop.swarm.on('start', (one) => {
+        if (one.spec.TaskTemplate?.ContainerSpec?.Image === 'nginx:2') one.electionAt = one.createdAt + 1;
+      });
+      await shop.clock.advance(60_000);
+      shop.giveImage('api', 'nginx:3');
+      await shop.deploy();
+      await shop.runFor(3_600_000, 'rollback', 'shop', '--yes', '--no-wait');
+      assert.equal(shop.service('api').spec.TaskTemplate?.ContainerSpec?.Image, isHealthy ? 'nginx:2' : 'nginx:1');
+    });
+  }
+
+  it('is undone by --rollback after the controller has forced its update', async () => {
+    const shop = await openShop(() => checked(true));
+    shop.lives.web = { 1: 'starting', 60: 'failed' };
+    shop.giveImage('web', 'nginx:2');
+    shop.hooks.onState = () => {
+      if (shop.seconds() < 20) return undefined;
+      delete shop.hooks.onState;
+      delete shop.lives.web;
+      shop.swarm.write(withValue(shop.service('api').spec, FORCE_UPDATE, 1));
+      return undefined;
+    };
+    const { exit, text } = await shop.deploy('--rollback');
+    const { ContainerSpec, ForceUpdate } = shop.service('api').spec.TaskTemplate ?? {};
+    assert.deepEqual([exit, ContainerSpec?.Image, ForceUpdate], [1, 'nginx:1', 1], text);
   });
 
   it('counts with a warning if its machine refuses or never answers', async () => {

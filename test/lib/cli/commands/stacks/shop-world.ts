@@ -69,6 +69,7 @@ export async function createShopWorld(
   const service = (name: string) => swarm.services.get(`shop_${name}`) ?? assert.fail(`no service ${name}`);
   return {
     ...it,
+    wanted,
     lives,
     hooks,
     swarm,
