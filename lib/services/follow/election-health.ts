@@ -73,7 +73,8 @@ export class ElectionHealth {
     const isUpdated = (service.update?.startedAt ?? -Infinity) >= moment.since;
     const failed = isUpdated ? listFailedTasks(service, moment.since) : [];
     const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && task.state !== 'orphaned');
-    const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
+    const finished = listFinishedSuspects(service, moment);
+    const unasked = [...ended, ...finished].filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
     await Promise.all(unasked.map(async (task) => this.#ends.set(task.id, await this.#examine(task))));
     const wasNeverHealthy = ({ id }: TaskState) => {
       const facts = this.#ends.get(id);
@@ -81,7 +82,8 @@ export class ElectionHealth {
       // Without a record, Swarm has not been seen to call the task running, and so judges the task's end itself.
       return record !== undefined && !record.wasHealthy && facts !== undefined && !hasPassedCheck(facts);
     };
-    return { neverHealthy: ended.find(wasNeverHealthy), restarted: await this.#listRestarted(service, moment) };
+    const neverHealthy = ended.find(wasNeverHealthy) ?? finished.find(({ id }) => this.#ends.get(id)?.wasUnhealthy);
+    return { neverHealthy, restarted: await this.#listRestarted(service, moment) };
   }
 
   async #listRestarted(service: ServiceState, { since }: Moment): Promise<readonly TaskState[]> {
@@ -140,6 +142,17 @@ function listSuspects({ tasks, mode, runsOnce }: ServiceState, { since, now }: M
     if (electionAt === undefined || isOutdated) return false;
     return createdAt >= since || (changedAt >= electionAt && now - electionAt < RECENT_MS);
   });
+}
+
+/**
+ * Lists the new tasks that have exited with 0, and that Swarm doesn't restart. They look like finished work, but a
+ * server also exits with 0 when Docker stops it for its health check.
+ */
+function listFinishedSuspects(service: ServiceState, moment: Moment): readonly TaskState[] {
+  if (!service.endsByItself) return [];
+  return listSuspects(service, moment).filter(
+    ({ state, createdAt }) => state === 'complete' && createdAt >= moment.since,
+  );
 }
 
 /** Also true without a health check. A service's spec can't tell that, because the check may come from the image. */

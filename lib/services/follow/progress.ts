@@ -75,7 +75,7 @@ export interface ProgressContext {
    * @default each failure counts
    */
   readonly excuse?: FailureExcuse | undefined;
-  /** A task that Swarm called running because of an election, and that has ended without being healthy. @default none */
+  /** A task that has ended without being healthy, but that Swarm took for running or for finished. @default none */
   readonly neverHealthy?: TaskState | undefined;
   /** The tasks that the controller has restarted. They were healthy, and had opened a port. @default none */
   readonly restarted?: readonly TaskState[];

@@ -4,6 +4,7 @@ import os
 import sys
 from typing import Any
 
+from everswarm.reports.health_checks import was_unhealthy
 from everswarm.resources.kill_summary import kills_like_those_of
 from everswarm.sockets import listening_sockets
 from everswarm.terminal.calls import NotFound, ask
@@ -20,6 +21,7 @@ def examine(operator: Operator, request: dict[str, Any]) -> None:
         "memoryLimit": container["HostConfig"].get("Memory") or None,
         "healthCommand": (container["Config"].get("Healthcheck") or {}).get("Test") or [],
         "healthChecks": [{"exitCode": check["ExitCode"], "output": check["Output"]} for check in checks],
+        "wasUnhealthy": was_unhealthy(container),
         "imageProcessor": processor_of(container["Image"]),
         "machineProcessor": os.uname().machine,
         "listens": list(listening_sockets(state["Pid"])) if state["Running"] else None,
