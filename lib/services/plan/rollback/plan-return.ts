@@ -16,6 +16,7 @@ import { findUnsafeMount } from '../../rules/updates/safe-updates.ts';
 import { type DockerWrite, networkNames } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
+import { hasCheck } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { classifyServices, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from '../plan-answer.ts';
@@ -73,9 +74,11 @@ export async function planReturn(
   const targetServices = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
   const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
   // A service that has finished by now also counts as a one-off service, which a rollback leaves alone, because a
-  // migration may still have been running when its spec was stored.
-  const hasEnded = (spec: ServiceSpec): boolean =>
-    conditions.get(short(spec)) === 'finished' && (neverRestarts(spec) || portsOf(spec).length === 0);
+  // migration may still have been running when its spec was stored. A port or a health check marks a server, which
+  // also exits with 0 when it is stopped.
+  const isServer = (spec: ServiceSpec): boolean =>
+    !neverRestarts(spec) && (portsOf(spec).length > 0 || hasCheck(spec) === true);
+  const hasEnded = (spec: ServiceSpec): boolean => conditions.get(short(spec)) === 'finished' && !isServer(spec);
   const oneOffServices = target.services.filter(
     ({ spec, isFinished }) =>
       copiedFolderOf(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),

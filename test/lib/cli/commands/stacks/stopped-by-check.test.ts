@@ -15,7 +15,7 @@ function apiWith(image: string) {
   return withAny(checked, ['TaskTemplate', 'RestartPolicy'], { Condition: 'on-failure' });
 }
 
-/** Releases a version whose task fails its checks, and exits with 0 after 90 s. */
+/** Releases a version whose task fails its checks, and exits with 0 after 90 s. Rolls back where Swarm doesn't. */
 async function release({ wasUnhealthy, hasElection }: { wasUnhealthy: boolean; hasElection: boolean }) {
   const facts = { healthCommand: ['CMD', 'ready'], healthChecks: [{ exitCode: 1, output: '' }], wasUnhealthy };
   const shop = await createShopWorld(COMPOSE, {}, async () => containerFacts(facts));
@@ -27,7 +27,9 @@ async function release({ wasUnhealthy, hasElection }: { wasUnhealthy: boolean; h
     const phase = hasElection ? 'running' : 'starting';
     task.program = { phaseAt: (age) => (age < 90 ? phase : 'complete') };
   });
-  const { exit, text } = await shop.deploy('--rollback');
+  const { exit, text } = await shop.deploy();
+  await shop.clock.advance(60_000);
+  if (exit !== 0 && hasElection) await shop.runFor(3_600_000, 'rollback', 'shop', '--yes');
   return { exit, text, image: shop.service('api').spec.TaskTemplate?.ContainerSpec?.Image };
 }
 
