@@ -156,10 +156,11 @@ export class Swarm extends EventEmitter<{
     for (const task of ending) this.stop(task);
     // With `stop-first`, a new task waits for the one that it replaces, but not for a replica that is removed.
     const unawaited = ending.filter(({ slot }) => slot > replicas || spec.UpdateConfig?.Order === 'start-first');
-    const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === 'none';
+    const condition = spec.TaskTemplate?.RestartPolicy?.Condition;
     for (let slot = 1; slot <= replicas; slot++) {
       const last = tasks.find((one) => one.slot === slot);
-      if (last !== undefined && (isLive(last) || (runsOnce && !needsNewTasks(last.spec, spec)))) continue;
+      const staysEnded = condition === 'none' || (condition === 'on-failure' && last?.phase === 'complete');
+      if (last !== undefined && (isLive(last) || (staysEnded && !needsNewTasks(last.spec, spec)))) continue;
       const times = { createdAt: this.now(), changedAt: this.now(), age: 0 };
       tasks.unshift({ id: `t${++this.#count}`, spec, slot, unawaited, phase: 'preparing', ...times });
       const [old] = tasks.filter((one) => one.slot === slot).slice(TASKS_OF_A_SLOT);
