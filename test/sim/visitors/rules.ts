@@ -109,7 +109,11 @@ export class VisitorRules {
     const limit = RETURN_LIMIT + (service.healthyAfter ?? 0);
     const mayLackPlace = truth.ordered.has(machine.id) || readConfirmed()?.services.includes(service.name) === true;
     let [hasStopped, wasAwsFaulty] = [false, false];
-    while (clock.now() - stoppedAt < limit || (hasStopped && timeline.since('fault') < SWARM_RECOVERS)) {
+    // The fault of a locked manager lasts until a person unlocks that manager, because only people have the key.
+    const isRecovering = () =>
+      timeline.since('fault') < SWARM_RECOVERS ||
+      timeline.listDeeds(SWARM_RECOVERS).some((deed) => deed.startsWith('unlocks the engine'));
+    while (clock.now() - stoppedAt < limit || (hasStopped && isRecovering())) {
       await clock.sleep(5_000);
       wasAwsFaulty ||= !isDeepStrictEqual(weather, CALM);
       const works = findMachines().length > 0;
@@ -157,8 +161,6 @@ export class VisitorRules {
     const { truth, clock } = this.#parts;
     const [state, disk] = [truth.state(), truth.engine(instanceId)?.disk];
     if (state === undefined || disk === undefined) return [];
-    const confirmed = this.#parts.readConfirmed();
-    const givenUp = confirmed?.instanceIds.includes(instanceId) ? confirmed.volumes : [];
     const { key, value } = VOLUME_LABELS.disposable;
     const arrivals = [...state.tasks.values()].filter(
       ({ nodeId, since }) => truth.holderOf(nodeId) === instanceId && clock.now() - since < DECISION_AGE,
@@ -168,7 +170,12 @@ export class VisitorRules {
       .flatMap((service) =>
         (service.mounts ?? []).flatMap(({ volume, hasDevice }) => (hasDevice ? [] : { service, volume })),
       )
-      .filter(({ volume }) => (localData(disk, volume) ?? 0) > 0 && !givenUp.includes(volume));
+      .filter(({ volume }) => (localData(disk, volume) ?? 0) > 0 && !this.#isGivenUp(instanceId, volume));
+  }
+
+  #isGivenUp(instanceId: string, volume: string): boolean {
+    const confirmed = this.#parts.readConfirmed();
+    return confirmed?.instanceIds.includes(instanceId) === true && confirmed.volumes.includes(volume);
   }
 
   /** Only a person's consent, a bad AMI or a fault of the machine itself lets a service lose a local volume. */
@@ -180,6 +187,8 @@ export class VisitorRules {
     if (inside.ec2.images.get(machine.imageId)?.flaw !== undefined) return;
     if (timeline.listDeeds(clock.now() - at + DECISION_AGE).some((deed) => deed.includes(machine.id))) return;
     for (const { service, volume } of copies.filter(isLost)) {
+      // The copies are from the machine's first drain, and a person may have consented since then.
+      if (this.#isGivenUp(machine.id, volume)) continue;
       report(
         'only-copy-stays',
         `the controller stops ${machine.id}, which has the volume ${volume} of ${service.name}`,
