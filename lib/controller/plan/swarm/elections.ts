@@ -29,7 +29,7 @@ const MAX_NAMED_SERVICES = 5;
 /** This long before EC2 stops a machine, the machine's replacement needs the remaining time for its drain. */
 const BEFORE_SCHEDULED_EVENT = 30 * MINUTE;
 /** These actions start tasks that the Swarm can't list yet. */
-const STARTS_TASKS: readonly ActionKind[] = ['activateNodes', 'drainNodes', 'moveServices', 'repairNetwork'];
+const STARTS_TASKS: readonly ActionKind[] = ['activateNodes', 'drainNodes', 'moveServices'];
 
 interface Leader {
   readonly node: SwarmNode;
