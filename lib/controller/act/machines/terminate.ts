@@ -77,7 +77,8 @@ async function terminateUnprotected(request: TerminateInstancesRequest, context:
 
 /**
  * Has EC2 force the end of an instance that is `shutting-down` for too long. EC2 User Guide, "Methods for terminating an
- * instance": `Force` is for instances that are stuck in this state.
+ * instance": `Force` is for instances that are stuck in this state. Without `SkipOsShutdown`, it would first wait for
+ * the clean shutdown, which has already had its time.
  */
 export async function forceTermination(
   { suspicion }: ActionOf<'forceTermination'>,
@@ -92,7 +93,9 @@ export async function forceTermination(
   if (foreign !== undefined) return foreign;
   if (present.length === 0) return succeededOutcome('already terminated');
   await context.store.put(context.lease, 'suspicions', suspicion);
-  await context.ec2.send(new TerminateInstancesCommand({ InstanceIds: [instanceId], Force: true }));
+  await context.ec2.send(
+    new TerminateInstancesCommand({ InstanceIds: [instanceId], Force: true, SkipOsShutdown: true }),
+  );
   return succeededOutcome(`forced the termination of ${instanceId}`);
 }
 

@@ -104,7 +104,7 @@ describe('terminating', () => {
   it('is forced only for a machine of the cluster that still shuts down, and is recorded first', async () => {
     const suspicion = { instanceId: 'i-1', symptom: 'hanging-shutdown', since: 5, restartedAt: undefined };
     for (const [instance, sent] of [
-      [{ State: { Name: 'shutting-down' }, ...ours }, [{ InstanceIds: ['i-1'], Force: true }]],
+      [{ State: { Name: 'shutting-down' }, ...ours }, [{ InstanceIds: ['i-1'], Force: true, SkipOsShutdown: true }]],
       [{ State: { Name: 'terminated' }, ...ours }, []],
       [{ State: { Name: 'shutting-down' } }, []],
       [{ State: { Name: 'shutting-down' }, IamInstanceProfile: profileOf('other') }, []],
