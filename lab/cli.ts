@@ -7,7 +7,7 @@ import { deploy } from './cli/deploy.ts';
 import { takeDown } from './cli/down.ts';
 import { exportLines } from './cli/environment.ts';
 import { HELP } from './cli/help.ts';
-import { cut, kill, ps, shell, shellHere, stop } from './cli/instances.ts';
+import { cut, freeze, kill, ps, shell, shellHere, stop } from './cli/instances.ts';
 import { chat, confirm, mail } from './cli/messages.ts';
 import { terminal } from './cli/output.ts';
 import { printUse, up } from './cli/up.ts';
@@ -59,6 +59,10 @@ async function main(args: readonly string[]): Promise<number> {
     case 'kill':
       expect(operands, 1, 100, 'kill takes one instance or more');
       await kill(name, operands, terminal);
+      return 0;
+    case 'freeze':
+      expect(operands, 1, 1, 'freeze takes one instance');
+      await freeze(name, operands[0] ?? '', terminal);
       return 0;
     case 'cut':
       expect(operands, 2, 2, 'cut takes one instance and a number of seconds');

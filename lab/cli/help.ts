@@ -10,6 +10,7 @@ Commands
                                          deploy a folder's swarm.yaml, or a synthesised stack [this project]
   ps                                     list instances, functions and queues
   kill <instance>...                     cut the power of machines
+  freeze <instance>                      freeze a machine until its next boot, as a crashed kernel does
   cut <instance> <seconds>               cut the network of a machine for some time
   stop <instance>                        stop an instance, as the EC2 console does
   shell <instance> [-- <command>...]     open a shell on a machine, or run one command

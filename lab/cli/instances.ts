@@ -65,6 +65,11 @@ export async function kill(name: string, references: readonly string[], output: 
   );
 }
 
+export async function freeze(name: string, reference: string, output: Output): Promise<void> {
+  const { instanceId, privateIp } = await (await connect(name)).post('freeze', { instance: reference }, Instance);
+  output.line(`${instanceId} (${privateIp}) is frozen.`);
+}
+
 export async function cut(name: string, reference: string, seconds: number, output: Output): Promise<void> {
   const { instanceId, privateIp } = await (await connect(name)).post('cut', { instance: reference, seconds }, Instance);
   output.line(`${instanceId} (${privateIp}) has no network for ${seconds} s.`);

@@ -48,6 +48,16 @@ export function createControl(options: ControlOptions): ControlHandler {
       await lab.region.ec2.failHost(instance.instanceId);
       return instance;
     },
+    'POST /_lab/switch-off': async (lab, request) => {
+      const instance = target(lab, request);
+      await lab.region.ec2.switchOff(instance.instanceId);
+      return instance;
+    },
+    'POST /_lab/freeze': async (lab, request) => {
+      const instance = target(lab, request);
+      await lab.fleet.freeze(instance.instanceId);
+      return instance;
+    },
     'POST /_lab/stop': (lab, request) => {
       const instance = target(lab, request);
       lab.region.ec2.stopByHand(instance.instanceId);

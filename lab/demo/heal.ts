@@ -32,7 +32,7 @@ export async function measureRepair(stage: Stage, fault: Fault, progress: Progre
   const victims = await victimsOf(stage, fault);
   for (const { machine } of victims) progress.say(`cutting the power of ${machine.id} at ${machine.address}`);
   const killedAt = Date.now();
-  await Promise.all(victims.map(({ machine }) => stage.kill(machine.id)));
+  await Promise.all(victims.map(({ machine }) => stage.kill(machine.id, 'switch-off')));
   if (fault === 'kill-leader') await watchElection(stage, victims, progress);
   await waitUntilWhole(stage, 'the Swarm is whole again', progress);
   const wholeAt = Date.now();

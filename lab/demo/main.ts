@@ -34,6 +34,8 @@ async function main(args: readonly string[]): Promise<number> {
   try {
     const { simulated, docker, pace } = options;
     await up({ name, port: '0', simulated, docker, pace }, terminal);
+    terminal.line("To save time, the demo's EC2 terminates a killed machine by itself.");
+    terminal.line('On AWS, a dead instance stays "running", so its repair takes minutes longer.');
     return await perform(options, progress);
   } finally {
     if (!options.keep) {

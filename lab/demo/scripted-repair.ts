@@ -29,7 +29,7 @@ export async function measureScriptedRepair(stage: Stage, fault: Fault, progress
     const [victims, { records }] = await Promise.all([victimsOf(stage, fault), stage.store.load()]);
     const all = [...records.launches.values()];
     const began = performance.now();
-    await Promise.all(victims.map(({ machine }) => stage.kill(machine.id)));
+    await Promise.all(victims.map(({ machine }) => stage.kill(machine.id, 'switch-off')));
     const replace = fault === 'kill-worker' ? replaceWorker : replaceManager;
     const repairs = victims.map((victim) => replace(stage, victim, requestOf(victim, all)));
     // The watch costs time, so it runs from the kill on, as it does for the controller.

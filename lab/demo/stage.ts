@@ -65,8 +65,11 @@ export class Stage {
     return whyNotWhole(nodes, alive, this.expected);
   }
 
-  /** @param how after `kill`, EC2 terminates the instance. After `fail-host`, it stays `running`. */
-  async kill(instanceId: string, how: 'kill' | 'fail-host' = 'kill'): Promise<void> {
+  /**
+   * @param how after `switch-off`, EC2 terminates the instance. After `fail-host` and `freeze`, it stays `running`.
+   * `kill` is `fail-host` at EC2's pace, and otherwise `switch-off`.
+   */
+  async kill(instanceId: string, how: 'kill' | 'switch-off' | 'fail-host' | 'freeze' = 'kill'): Promise<void> {
     this.#killed.add(instanceId);
     await this.lab.post(how, { instance: instanceId }, z.unknown());
   }

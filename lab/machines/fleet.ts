@@ -23,14 +23,16 @@ export interface Fleet {
   /** Resolves when nothing runs. The root disk stays. */
   stop(instanceId: string, how: StopMode): Promise<void>;
   reboot(instanceId: string): Promise<void>;
-  /** Whether the machine answers on its network interface. EC2's instance status check asks this. */
+  /** Whether the machine answers on its network interface. */
   isReachable(instanceId: string): boolean;
+  /** Since when the machine has been unreachable, in milliseconds since the epoch, for EC2's instance status check. */
+  silentSince(instanceId: string): number | undefined;
   /** What the machine has written to its serial console, in all its boots. */
   readConsole(instanceId: string): string;
   /** Cuts all connections of a running machine, or restores them. Its next boot restores them, too. */
   setNetwork(instanceId: string, state: 'up' | 'down'): Promise<void>;
-  /** Lets a real machine seem to have a crashed kernel: it answers nothing, and doesn't shut down. */
-  crash?(instanceId: string): Promise<void>;
+  /** Imitates a crashed kernel until the next boot: the machine runs nothing, answers nothing, and doesn't shut down. */
+  freeze(instanceId: string): Promise<void>;
   /** Removes a stopped machine and its root disk. */
   release(instanceId: string): Promise<void>;
   createVolume(volumeId: string, sizeGiB: number, source?: VolumeSource): Promise<void>;

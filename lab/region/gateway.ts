@@ -78,8 +78,8 @@ export async function serveGateway(region: Region, socketPath: string, sites: Si
       if (!poll.success) return json(400, { error: z.prettifyError(poll.error) });
       const tasks = await channel.poll(instanceId, poll.data.agent, gone);
       const key = tasks.map(({ script }) => SYSRQ.exec(script)?.[1]).find(Boolean);
-      if (key === 'o') await region.ec2.powerCut(instanceId);
-      if (key === 'c') await region.internals.ec2.fleet.crash?.(instanceId);
+      if (key === 'o') await region.ec2.switchOff(instanceId);
+      if (key === 'c') await region.internals.ec2.fleet.freeze(instanceId);
       return json(200, { tasks: key === undefined ? tasks : [] });
     }
     if (request.path === '/_lab/agent/refuse') {

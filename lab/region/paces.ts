@@ -19,6 +19,15 @@ export class PaceError extends Error {
   }
 }
 
+/**
+ * The instance status checks of two machines that turned their network off. Source: the recorded status checks in
+ * docs/dev/aws-facts.md. The lab assumes the same delays for the checks of a host and of volumes.
+ */
+export const RECORDED_STATUS_CHECKS = [
+  { statusCheckMilliseconds: 252_000, impairedSinceMilliseconds: 206_000 },
+  { statusCheckMilliseconds: 363_000, impairedSinceMilliseconds: 203_000 },
+] as const satisfies readonly Partial<RegionSettings>[];
+
 /** How long AWS needs, in milliseconds, as far as it is published. `npm run verify:aws` measures each of them. */
 export const EC2_DELAYS = {
   // 4.9 s from `pending` to `running`. Then 7 to 20 s until the system answers, of which the lab's own machines need
@@ -28,9 +37,7 @@ export const EC2_DELAYS = {
   // EC2 cuts the power if a system "does not cleanly shut down within a few minutes". Source: EC2 API Reference,
   // RebootInstances. For terminations AWS publishes no figure.
   cleanStopMilliseconds: 4 * 60_000,
-  // Status checks run every minute. Source: EC2 User Guide, "Status checks for Amazon EC2 instances".
-  powerCutNoticeMilliseconds: 60_000,
-  statusCheckMilliseconds: 60_000,
+  ...RECORDED_STATUS_CHECKS[0],
   // "Starting with a couple of seconds of wait time". Source: EC2 Developer Guide, "Eventual consistency".
   instanceVisibleMilliseconds: 2_000,
   // 0.5 to 1 s. Source: github.com/boto/boto3/issues/2701.
@@ -38,7 +45,9 @@ export const EC2_DELAYS = {
   // The agent reports its health every five minutes. Source: README of amazon-ssm-agent, `HealthFrequencyMinutes`.
   agentLostMilliseconds: 5 * 60_000,
   // Assumptions, because AWS publishes no figures. Logs of Terraform mostly show 20 to 30 s for a termination.
+  // The lab assumes the same on a dead host, where it may take far longer.
   shutdownMilliseconds: 30_000,
+  powerCutNoticeMilliseconds: 60_000,
   attachMilliseconds: 2_000,
   createVolumeMilliseconds: 2_000,
   eventDelayMilliseconds: 1_000,
@@ -57,6 +66,8 @@ export const PACES: Readonly<Record<Pace, Partial<RegionSettings>>> = {
   instant: {},
   ec2: {
     ...EC2_DELAYS,
+    // Only status checks show a dead host. Source: EC2 User Guide, "Status checks for Amazon EC2 instances".
+    terminatesDeadInstances: false,
     // A termination includes a clean shutdown. Source: EC2 API Reference, TerminateInstances.
     terminateHow: 'clean',
     // "Within 60 seconds", all name servers know a change. Source: Route 53 API Reference, ChangeResourceRecordSets.

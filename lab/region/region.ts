@@ -168,7 +168,7 @@ export function createRegion(options: RegionOptions): Region {
   const host: Host = {
     ...createSsmHost(ssm),
     metadata: (instanceId) => metadataOf(ec2, instanceId),
-    poweredOff: (instanceId) => background.run(`power off ${instanceId}`, controls.powerCut(instanceId)),
+    poweredOff: (instanceId) => background.run(`power off ${instanceId}`, controls.switchOff(instanceId)),
   };
   const handle = (request: ServiceRequest) => {
     const scope = credentialScope(request);

@@ -42,10 +42,14 @@ export interface RegionSettings {
   readonly optimizeVolumeMilliseconds: number;
   /** How long a snapshot is `pending`, in addition to the fleet's own time. */
   readonly snapshotMilliseconds: number;
-  /** The time from a power cut until EC2 reports `shutting-down`. */
+  /** Whether EC2 terminates a running instance whose host has lost power. That saves time, but the real EC2 doesn't. */
+  readonly terminatesDeadInstances: boolean;
+  /** The time until EC2 begins to terminate such an instance, or an instance whose machine has switched itself off. */
   readonly powerCutNoticeMilliseconds: number;
   /** The time from a failure until a status check reports it. */
   readonly statusCheckMilliseconds: number;
+  /** The time from a failure until the date that the status check gives as `ImpairedSince`. */
+  readonly impairedSinceMilliseconds: number | 'omitted';
   /** How long EC2 doesn't list or find a new instance. */
   readonly instanceVisibleMilliseconds: number;
   /** How long `GetCommandInvocation` answers `InvocationDoesNotExist` after a command was sent. */
@@ -129,8 +133,10 @@ export const DEFAULT_SETTINGS: RegionSettings = {
   modifyVolumeMilliseconds: 0,
   optimizeVolumeMilliseconds: 0,
   snapshotMilliseconds: 0,
+  terminatesDeadInstances: true,
   powerCutNoticeMilliseconds: 0,
   statusCheckMilliseconds: 0,
+  impairedSinceMilliseconds: 0,
   instanceVisibleMilliseconds: 0,
   invocationVisibleMilliseconds: 0,
   deliveryMilliseconds: 0,

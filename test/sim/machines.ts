@@ -2,6 +2,7 @@ import { createSimulatedTraffic, engineAnswers } from '../../lab/machines/balanc
 import type { AgentTask } from '../../lab/machines/host.ts';
 import { createSimulatedFleet, type SimulatedFleet } from '../../lab/machines/simulated/fleet.ts';
 import { createRegion, type Region } from '../../lab/region/region.ts';
+import { DEFAULT_SETTINGS } from '../../lab/region/settings.ts';
 import type { VirtualClock } from '../../lab/sim/clock.ts';
 import { Adversary } from './adversary/adversary.ts';
 import { withFaultyCommands } from './commands.ts';
@@ -34,7 +35,8 @@ export function createMachines(parts: MachineParts): {
   readonly adversary: Adversary;
 } {
   const { clock, weather, timeline, overrides, dice, report, began } = parts;
-  const fleet = createSimulatedFleet({ clock, random: dice(1).random });
+  const { cleanStopMilliseconds } = { ...DEFAULT_SETTINGS, ...overrides.settings };
+  const fleet = createSimulatedFleet({ clock, random: dice(1).random, timings: { cleanStop: cleanStopMilliseconds } });
   overrides.machines?.(fleet);
   const scriptRules = new ScriptRules(report);
   const lifeOf = (instanceId: string) => `${instanceId} in life ${fleet.machines.get(instanceId)?.life ?? 0}`;

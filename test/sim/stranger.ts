@@ -49,7 +49,6 @@ export function addStranger(region: Region, group: string): string {
     terminatedAt: undefined,
     machine: 'none',
     hostFailedAt: undefined,
-    unreachableSince: undefined,
     scheduled: [],
   });
   return id;

@@ -141,9 +141,10 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     stop: (instanceId, how) => machine(instanceId).stop(how),
     reboot: (instanceId) => machine(instanceId).reboot(),
     isReachable: (instanceId) => machine(instanceId).isReachable,
+    silentSince: (instanceId) => machine(instanceId).silentSince,
     readConsole: (instanceId) => machine(instanceId).console.text,
     setNetwork: (instanceId, state) => machine(instanceId).setNetwork(state),
-    crash: (instanceId) => machine(instanceId).crash(),
+    freeze: (instanceId) => machine(instanceId).freeze(),
 
     async release(instanceId) {
       await machine(instanceId).release();

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LaunchRequest, StopMode } from '../fleet.ts';
 import type { Image } from '../image/image.ts';
 import type { DockerRelease } from '../image/recipe.ts';
-import { type CgroupLayout, createCgroups, innerMounts, removeCgroups } from './cgroups.ts';
+import { type CgroupLayout, createCgroups, freezeProcesses, innerMounts, removeCgroups } from './cgroups.ts';
 import { enterCommand } from './enter-command.ts';
 import { launchMachine, type Running, writeRootDisk } from './launch.ts';
 import { limitMemory } from './memory.ts';
@@ -59,9 +59,10 @@ export class Machine {
   readonly #devices: () => readonly AttachedDevice[];
   #running: Running | undefined;
   #interruptShutdown: (() => void) | undefined;
-  #crashed: Running | undefined;
+  /** Set while the machine is frozen. Disposing of it lets the processes continue. */
+  #frozen: AsyncDisposable | undefined;
   #endMemoryUpdates: (() => void) | undefined;
-  #network: 'up' | 'down' = 'up';
+  #silentSince: number | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor(site: LabContext, order: LaunchRequest, devices: () => readonly AttachedDevice[]) {
@@ -75,7 +76,11 @@ export class Machine {
   }
 
   get isReachable(): boolean {
-    return this.isRunning && this.#network === 'up';
+    return this.isRunning && this.#silentSince === undefined;
+  }
+
+  get silentSince(): number | undefined {
+    return this.#silentSince;
   }
 
   /** Creates the root disk and boots the machine for the first time. If that fails, `release` removes the root disk. */
@@ -117,15 +122,20 @@ export class Machine {
   setNetwork(state: 'up' | 'down'): Promise<void> {
     return this.#inTurn(async () => {
       this.#mustRun();
+      if (this.#frozen) return;
       await setLink(this.#site.name, this.#order.instanceId, state);
-      this.#network = state;
+      this.#silentSince = state === 'up' ? undefined : (this.#silentSince ?? Date.now());
     });
   }
 
   /** @throws MachineStateError when it does not run */
-  async crash(): Promise<void> {
-    this.#crashed = this.#mustRun();
+  async freeze(): Promise<void> {
+    // The network goes too, because the host's kernel would still answer for the frozen processes.
     await this.setNetwork('down');
+    await this.#inTurn(async () => {
+      this.#mustRun();
+      this.#frozen = await freezeProcesses(this.#site.name, this.#order.instanceId);
+    });
     this.#site.hangUp(this.#order.privateIp);
   }
 
@@ -145,7 +155,7 @@ export class Machine {
 
   /** Where the machine has the device mounted. @throws MachineStateError when it does not run */
   async mountPointOf({ loop }: AttachedDevice): Promise<string | undefined> {
-    const { stdout } = await this.exec(['cat', '/proc/self/mountinfo']);
+    const { stdout } = await this.#enter(['cat', '/proc/self/mountinfo']);
     // Fields: id, parent, major:minor, root, mount point, …
     const mounts = stdout.split('\n').map((line) => line.split(' '));
     return mounts.find(([, , number]) => number === `${loop.major}:${loop.minor}`)?.[4];
@@ -176,8 +186,13 @@ fi
     await run('sh', ['-c', script, 'sh', `/proc/${this.#mustRun().init}/root${mountPoint}`, ...command]);
   }
 
-  /** @throws MachineStateError when it does not run */
+  /** @throws MachineStateError when it does not run, or is frozen */
   async exec(command: readonly string[]): Promise<CommandResult> {
+    if (this.#frozen) throw new MachineStateError(this.#order.instanceId, 'frozen', 'Reboot it first.');
+    return this.#enter(command);
+  }
+
+  async #enter(command: readonly string[]): Promise<CommandResult> {
     const entered = enterCommand(this.#mustRun().init, command);
     return attempt(entered.command, entered.args);
   }
@@ -209,7 +224,7 @@ fi
   }
 
   async #inside(script: string, args: readonly string[]): Promise<void> {
-    const { code, stderr } = await this.exec(['/bin/sh', '-c', script, 'sh', ...args]);
+    const { code, stderr } = await this.#enter(['/bin/sh', '-c', script, 'sh', ...args]);
     if (code !== 0) throw new CommandError('sh', ['-c', script, 'sh', ...args], code, stderr);
   }
 
@@ -218,7 +233,6 @@ fi
     const { name, image, cgroups, loadImage } = this.#site;
     const { lacks = [], flaw, docker } = this.#order;
     const { base } = docker === undefined ? image : await loadImage(docker);
-    this.#network = 'up';
     try {
       const [groups] = await Promise.all([
         createCgroups(cgroups, name, this.#order.instanceId),
@@ -235,6 +249,7 @@ fi
         devices: this.#devices(),
       });
       this.#running = running;
+      this.#silentSince = undefined;
       void running.ended.then((how) => this.#ended(running, how));
     } catch (error) {
       await this.#clear();
@@ -269,8 +284,8 @@ fi
 
   /** Ends the processes while the network is up, so that their connections close. Returns whether they have ended. */
   async #shutDown(running: Running, how: 'clean' | 'quick'): Promise<boolean> {
-    if (how === 'quick') signal(running.init, 'SIGKILL');
-    else if (running !== this.#crashed) signal(running.init, POWER_OFF_SIGNAL);
+    if (this.#frozen && how === 'quick') return false;
+    if (!this.#frozen) signal(running.init, how === 'quick' ? 'SIGKILL' : POWER_OFF_SIGNAL);
     const interrupted = new Promise<boolean>((resolve) => {
       this.#interruptShutdown = () => resolve(false);
     });
@@ -282,12 +297,16 @@ fi
     await disconnectMachine(this.#site.name, this.#order.instanceId);
     await dropUnflushedWrites(running.init);
     signal(running.init, 'SIGKILL');
+    // The parent of the machine's first process is frozen too, and must run to end.
+    await this.#frozen?.[Symbol.asyncDispose]();
     await endsWithin(running, KILL_LIMIT_MILLISECONDS);
   }
 
   /** Removes everything that a boot created. The root disk stays. */
   async #clear(): Promise<void> {
     const { name, cgroups } = this.#site;
+    this.#frozen = undefined;
+    this.#silentSince ??= Date.now();
     this.#endMemoryUpdates?.();
     this.#endMemoryUpdates = undefined;
     await disconnectMachine(name, this.#order.instanceId);

@@ -153,10 +153,12 @@ export function createFaults(
       if (machine.isCutOff === (state === 'down')) return;
       machine.isCutOff = state === 'down';
       if (machine.isCutOff) {
+        machine.silentSince ??= world.clock.now();
         lastSide -= 1;
         sides.set(id, lastSide);
         faults.agentOffline(id);
       } else {
+        if (machine.power === 'on' && !machine.isFrozen) machine.silentSince = undefined;
         sides.delete(id);
         faults.agentOnline(id);
       }

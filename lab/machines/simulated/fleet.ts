@@ -105,9 +105,10 @@ export function createSimulatedFleet(options: SimulatedFleetOptions): SimulatedF
       const one = machine(instanceId);
       if (await shutDown(world, one)) await switchOn(one);
     },
-    isReachable(instanceId) {
-      const { power, isFrozen, isCutOff } = machine(instanceId);
-      return power === 'on' && !isFrozen && !isCutOff;
+    isReachable: (instanceId) => machine(instanceId).silentSince === undefined,
+    silentSince: (instanceId) => machine(instanceId).silentSince,
+    async freeze(instanceId) {
+      faults.hangMachine(instanceId);
     },
     readConsole: (instanceId) => machine(instanceId).console,
     async setNetwork(instanceId, state) {

@@ -58,6 +58,8 @@ export interface Machine {
   isFrozen: boolean;
   /** Fault: it reaches neither the other machines nor Systems Manager. */
   isCutOff: boolean;
+  /** Since when it has been frozen, cut off or without power, in milliseconds since the epoch. */
+  silentSince: number | undefined;
   /** Fault: why the next run of the boot script will fail. */
   failNextBoot: string | undefined;
   /** Fault: the services of its flavors fail, until the next boot or forever. */
@@ -130,6 +132,7 @@ export function createMachine(order: LaunchRequest): Machine {
     workers: new AgentWorkers(),
     isFrozen: false,
     isCutOff: false,
+    silentSince: undefined,
     failNextBoot: undefined,
     brokenServices: undefined,
     clockSkew: 0,
@@ -148,6 +151,7 @@ export async function powerOn(world: World, host: Host, machine: Machine, link: 
   machine.life += 1;
   machine.power = 'on';
   machine.isFrozen = false;
+  machine.silentSince = undefined;
   machine.bootId = uuid(world);
   machine.poweredAt = world.clock.now();
   machine.bootConfig = readBootConfig(metadata.userData);
@@ -274,6 +278,7 @@ export async function runBootScript(world: World, machine: Machine): Promise<voi
 export function powerOff(world: World, machine: Machine): void {
   if (machine.power === 'off') return;
   machine.power = 'off';
+  machine.silentSince ??= world.clock.now();
   machine.disconnectAgent();
   machine.disconnectAgent = () => {};
   machine.agent = 'off';
@@ -289,6 +294,7 @@ export function hang(world: World, machine: Machine): void {
   if (machine.power === 'off') return;
   machine.life += 1;
   machine.isFrozen = true;
+  machine.silentSince ??= world.clock.now();
   machine.disconnectAgent();
   machine.disconnectAgent = () => {};
   machine.agent = 'cut';
@@ -301,13 +307,15 @@ export function hang(world: World, machine: Machine): void {
 
 /** Shuts the machine down cleanly. @returns false if it lost power before the end */
 export async function shutDown(world: World, machine: Machine): Promise<boolean> {
-  const alive = createAliveCheck(machine);
+  // `life` can't tell a power cut, because it also changes if the machine freezes during its shutdown.
+  const { bootId } = machine;
+  const hasPower = () => machine.power === 'on' && machine.bootId === bootId;
   machine.disconnectAgent();
   machine.disconnectAgent = () => {};
   machine.agent = 'cut';
-  if (machine.isFrozen) await world.until(() => !alive(), world.timings.cleanStop);
   if (machine.engine !== undefined) await stopEngine(world, machine.engine);
-  if (!alive()) return false;
+  if (machine.isFrozen) await world.until(() => !hasPower(), world.timings.cleanStop);
+  if (!hasPower()) return false;
   powerOff(world, machine);
   return true;
 }

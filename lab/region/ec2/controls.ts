@@ -1,15 +1,17 @@
 import { notFound } from './action.ts';
-import { failHost, powerCut, stop } from './lifecycle.ts';
+import { failHost, powerCut, stop, switchOff } from './lifecycle.ts';
 import type { Instance, InstanceState, ScheduledEvent } from './model.ts';
 import { type Ec2World, remembered } from './world.ts';
 
 /** What the lab can do without EC2's API: cause failures for a demo, and read instances without an API call. */
 export interface Ec2Controls {
   /**
-   * Stops a machine at once, like a hardware failure. Resolves when it is off. EC2 notices later.
-   * @throws ServiceError
+   * Stops a machine at once, like a hardware failure. Resolves when it is off. The instance stays `running`, unless
+   * the region has `terminatesDeadInstances`. @throws ServiceError
    */
   powerCut(instanceId: string): Promise<void>;
+  /** Stops a machine at once, as if it had switched itself off. EC2 later terminates the instance. @throws ServiceError */
+  switchOff(instanceId: string): Promise<void>;
   /**
    * Fails the instance's host. The instance stays `running`, with failed status checks, until EC2 moves it to another
    * host. @param recoversAfter milliseconds; `undefined`: never @throws ServiceError
@@ -57,6 +59,7 @@ export function ec2Controls(world: Ec2World): Ec2Controls {
   }
   return {
     powerCut: (instanceId) => powerCut(world, find(instanceId)),
+    switchOff: (instanceId) => switchOff(world, find(instanceId)),
     failHost: (instanceId, recoversAfter) => failHost(world, find(instanceId), recoversAfter),
     async cutNetwork(instanceId, milliseconds) {
       const { id } = find(instanceId);

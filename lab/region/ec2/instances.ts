@@ -130,7 +130,7 @@ const terminateNamed = change([], (world, instance, params) => {
   terminate(world, instance, { skipOsShutdown, force });
 });
 const stopInstances = change(['pending', 'shutting-down', 'terminated'], (world, instance, params) =>
-  stop(world, instance, params.flag('Force') || params.flag('SkipOsShutdown') ? 'kill' : undefined),
+  stop(world, instance, params.flag('SkipOsShutdown') ? 'kill' : undefined),
 );
 const startInstances = change(['stopping', 'shutting-down', 'terminated'], start);
 

@@ -126,13 +126,16 @@ export interface Termination {
   readonly reason?: StateReason;
   /** Cuts the power without a clean shutdown. @default false */
   readonly skipOsShutdown?: boolean;
-  /** Cuts the power of a machine that is still shutting down. @default false */
+  /**
+   * With `skipOsShutdown`, cuts the power of a machine that is still shutting down. Alone, it waits for the clean
+   * shutdown as usual. Source: EC2 API Reference, TerminateInstances. @default false
+   */
   readonly force?: boolean;
 }
 
 export function terminate(world: Ec2World, instance: Instance, how: Termination = {}): void {
   const { reason = CLIENT_SHUTDOWN, skipOsShutdown = false, force = false } = how;
-  if (instance.state === 'shutting-down' && force && instance.machine === 'on') {
+  if (instance.state === 'shutting-down' && force && skipOsShutdown && instance.machine === 'on') {
     world.background.run(`force the end of ${instance.id}`, world.fleet.stop(instance.id, 'kill'));
   }
   if (instance.state === 'shutting-down' || instance.state === 'terminated') return;
@@ -240,11 +243,14 @@ export function reboot(world: Ec2World, instance: Instance): void {
   });
 }
 
-/**
- * Stops the machine at once, like a hardware failure. EC2 notices later and then terminates the instance. Resolves when
- * the machine is off.
- */
-export async function powerCut(world: Ec2World, instance: Instance): Promise<void> {
+/** Stops the machine at once, like a hardware failure. Resolves when the machine is off. */
+export function powerCut(world: Ec2World, instance: Instance): Promise<void> {
+  const staysRunning = instance.state === 'running' && !world.settings.terminatesDeadInstances;
+  return staysRunning ? failHost(world, instance, undefined) : switchOff(world, instance);
+}
+
+/** Stops the machine at once, in a way that EC2 notices later. EC2 then terminates the instance. */
+export async function switchOff(world: Ec2World, instance: Instance): Promise<void> {
   instance.hostFailedAt = world.context.clock.now();
   if (instance.machine === 'on') {
     await world.fleet.stop(instance.id, 'kill');
@@ -259,7 +265,7 @@ export async function powerCut(world: Ec2World, instance: Instance): Promise<voi
  * @param recoversAfter milliseconds; `undefined`: never
  */
 export async function failHost(world: Ec2World, instance: Instance, recoversAfter: number | undefined): Promise<void> {
-  instance.hostFailedAt = world.context.clock.now();
+  instance.hostFailedAt ??= world.context.clock.now();
   await powerOff(world, instance, 'kill');
   if (recoversAfter !== undefined)
     world.background.run(`recover ${instance.id}`, recover(world, instance, recoversAfter));

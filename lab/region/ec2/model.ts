@@ -219,8 +219,6 @@ export interface Instance extends Resource {
   hostFailedAt: number | undefined;
   /** Since when one of its EBS volumes completes no I/O. Only the status check shows it. @default all work */
   ebsImpairedAt?: number | undefined;
-  /** Since when its machine has not answered EC2, as far as a status check has seen. */
-  unreachableSince: number | undefined;
   /** Events that EC2 has scheduled for it. */
   scheduled: readonly ScheduledEvent[];
 }

@@ -133,7 +133,6 @@ function launch(params: Params, world: Ec2World, token: string | undefined) {
       terminatedAt: undefined,
       machine: 'none',
       hostFailedAt: undefined,
-      unreachableSince: undefined,
       scheduled: [],
     });
   });

@@ -22,16 +22,17 @@ function describeInstanceStatus(params: Params, world: Ec2World): XmlElement {
 }
 
 function render(world: Ec2World, instance: Instance): XmlElement {
-  const host = reported(world, instance.hostFailedAt);
+  const { hostFailedAt } = instance;
+  const silentSince = instance.machine === 'on' ? world.fleet.silentSince(instance.id) : undefined;
   return {
     instanceId: instance.id,
     availabilityZone: instance.zone,
     availabilityZoneId: zoneId(world, instance.zone),
     instanceState: stateOf(instance),
-    systemStatus: summary(instance, host),
+    systemStatus: summary(world, instance, hostFailedAt),
     // A failed host fails both checks.
-    instanceStatus: summary(instance, host ?? reported(world, checkMachine(world, instance))),
-    attachedEbsStatus: summary(instance, reported(world, instance.ebsImpairedAt)),
+    instanceStatus: summary(world, instance, hostFailedAt ?? silentSince),
+    attachedEbsStatus: summary(world, instance, instance.ebsImpairedAt),
     eventsSet: instance.scheduled.map(({ id, code, notBefore }) => ({
       instanceEventId: id,
       code,
@@ -41,24 +42,14 @@ function render(world: Ec2World, instance: Instance): XmlElement {
   };
 }
 
-/** @returns since when the machine has not answered */
-function checkMachine(world: Ec2World, instance: Instance): number | undefined {
-  const isSilent = instance.machine === 'on' && !world.fleet.isReachable(instance.id);
-  instance.unreachableSince = isSilent ? (instance.unreachableSince ?? world.context.clock.now()) : undefined;
-  return instance.unreachableSince;
-}
-
-/** The checks run only from time to time. */
-function reported(world: Ec2World, since: number | undefined): number | undefined {
-  if (since === undefined) return undefined;
-  return world.context.clock.now() - since >= world.settings.statusCheckMilliseconds ? since : undefined;
-}
-
-function summary({ state }: Instance, failedSince: number | undefined): XmlElement {
+function summary({ settings, context }: Ec2World, { state }: Instance, failedAt: number | undefined): XmlElement {
   if (state !== 'running') return { status: 'not-applicable', details: [] };
-  if (failedSince === undefined) return { status: 'ok', details: [{ name: 'reachability', status: 'passed' }] };
-  const details = [{ name: 'reachability', status: 'failed', impairedSince: timestamp(failedSince) }];
-  return { status: 'impaired', details };
+  const { statusCheckMilliseconds: reportDelay, impairedSinceMilliseconds: dateDelay } = settings;
+  if (failedAt === undefined || context.clock.now() < failedAt + reportDelay) {
+    return { status: 'ok', details: [{ name: 'reachability', status: 'passed' }] };
+  }
+  const impairedSince = dateDelay === 'omitted' ? undefined : timestamp(failedAt + Math.min(dateDelay, reportDelay));
+  return { status: 'impaired', details: [{ name: 'reachability', status: 'failed', impairedSince }] };
 }
 
 export const statusCheckActions: Ec2Actions = {

@@ -10,10 +10,14 @@ import { launch, stateOf, type Trials, timeStep, untilDone } from './trial-machi
 export async function measureCrash(trials: Trials, findings: Findings): Promise<void> {
   const id = await launchCrashed(trials, 'second');
   const crashed = trials.clock.monotonic();
+  const crashDate = trials.clock.now();
   const noticed = async (): Promise<void> => {
     await findings.experiment('the status check of a crashed machine', async () => {
-      const failed = await untilDone(trials, `a status check of ${id} fails`, () => isImpaired(trials, id));
+      const isImpaired = async () => (await readInstanceCheck(trials, id))?.Status === 'impaired';
+      const failed = await untilDone(trials, `a status check of ${id} fails`, isImpaired);
       findings.delay('statusCheckMilliseconds', failed - crashed);
+      const since = (await readInstanceCheck(trials, id))?.Details?.[0]?.ImpairedSince;
+      if (since !== undefined) findings.delay('impairedSinceMilliseconds', since.getTime() - crashDate);
     });
     await findings.experiment('the agent of a crashed machine', async () => {
       const lost = await untilDone(trials, `the agent of ${id} is lost`, async () => !(await isOnline(trials, id)));
@@ -91,16 +95,16 @@ async function launchCrashed(trials: Trials, name: string): Promise<string> {
   return id;
 }
 
-async function isImpaired({ clients }: Trials, id: string): Promise<boolean> {
+async function readInstanceCheck({ clients }: Trials, id: string) {
   const { InstanceStatuses = [] } = await clients.ec2.send(new DescribeInstanceStatusCommand({ InstanceIds: [id] }));
-  return InstanceStatuses[0]?.InstanceStatus?.Status === 'impaired';
+  return InstanceStatuses[0]?.InstanceStatus;
 }
 
 /** @returns how many milliseconds EC2 needed until the instance was `terminated` */
 async function terminate(trials: Trials, id: string, { force }: { readonly force: boolean }) {
   const { ec2 } = trials.clients;
   await ec2.send(new TerminateInstancesCommand({ InstanceIds: [id] }));
-  if (force) await ec2.send(new TerminateInstancesCommand({ InstanceIds: [id], Force: true }));
+  if (force) await ec2.send(new TerminateInstancesCommand({ InstanceIds: [id], Force: true, SkipOsShutdown: true }));
   const from = trials.clock.monotonic();
   const isTerminated = async () => (await stateOf(trials, id)) === 'terminated';
   const { notBefore, at } = await timeStep(trials, `${id} is terminated`, isTerminated);

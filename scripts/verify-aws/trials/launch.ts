@@ -59,7 +59,7 @@ export async function measureCommand(
   findings.delay('firmwareMilliseconds', ended - uptime * 1000 - running);
 }
 
-/** Switches a machine off from inside, like a failing power supply. EC2 then terminates it. */
+/** Switches a machine off from inside. Unlike a dead host, EC2 notices that, and terminates the instance. */
 export async function measurePowerOff(trials: Trials, id: string, findings: Findings): Promise<void> {
   await send(trials, id, SCRIPT.powerOff(id));
   const from = trials.clock.monotonic();

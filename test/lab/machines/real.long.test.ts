@@ -202,6 +202,28 @@ describe('real machines', { skip: await unfitHost() }, () => {
     assert.deepEqual([await reached(), fleet.isReachable('i-0b')], [true, true]);
   });
 
+  it('run nothing while they are frozen, and shut down only when their power is cut', async () => {
+    const address = '10.42.2.77';
+    await launch(order('i-0f1', address, 'f1'), WORKER_DATA);
+    await succeed(address, WAIT_FOR_BOOT);
+    await succeed(address, "systemd-run sh -c 'while :; do date +%s%3N >>/var/tmp/ticks; sleep 0.1; done'; sleep 1");
+    await fleet.freeze('i-0f1');
+    assert.notEqual(fleet.silentSince('i-0f1'), undefined);
+    await assert.rejects(fleet.exec('i-0f1', ['true']), { code: 'MachineState' });
+    const stopping = fleet.stop('i-0f1', 'clean');
+    await sleep(1_000);
+    const from = Date.now();
+    assert.equal(await Promise.race([stopping, sleep(3_000, 'hangs')]), 'hangs');
+    const to = Date.now();
+    await fleet.stop('i-0f1', 'kill');
+    await fleet.start('i-0f1');
+    assert.equal(fleet.silentSince('i-0f1'), undefined);
+    const ticks = (await fleet.exec('i-0f1', ['cat', '/var/tmp/ticks'])).stdout.trim().split('\n').map(Number);
+    assert.ok(ticks.length > 1 && ticks.every((at) => at < from || at > to));
+    await fleet.stop('i-0f1', 'kill');
+    await fleet.release('i-0f1');
+  });
+
   it('keep their volume while they are stopped', async () => {
     await fleet.stop('i-0a2', 'clean');
     await assert.rejects(fleet.exec('i-0a2', ['true']), { code: 'MachineState' });

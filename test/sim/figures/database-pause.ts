@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mountsOf } from '../../../lab/machines/simulated/swarm/mounts.ts';
-import { failHost, powerCut } from '../../../lab/region/ec2/lifecycle.ts';
 import { PACES } from '../../../lab/region/paces.ts';
+import type { RegionSettings } from '../../../lab/region/settings.ts';
 import { TAG } from '../../../lib/base/names.ts';
 import { isWholeWithin } from '../planted/scenario.ts';
 import { HOME_IDS, specOf, withHomes } from '../spec.ts';
@@ -12,15 +12,17 @@ import { createWorld, type World } from '../world.ts';
 
 export interface Death {
   readonly home: 'worker' | 'leader' | 'follower';
-  /** After a power cut, EC2 terminates the instance. On a dead host, it stays `running`. */
-  readonly how: 'power cut' | 'dead host';
+  /** EC2 terminates only an instance that has switched itself off. The others stay `running`. */
+  readonly how: 'switched off' | 'dead host' | 'frozen';
+  /** What differs from EC2's pace. @default nothing */
+  readonly settings?: Partial<RegionSettings>;
   /** It also decides when the machine dies, between two scheduled runs of the controller. */
   readonly seed: number;
 }
 
 /** Seconds from the death of a volume's home until its task runs again, with the delays of EC2. */
-export async function databasePause({ home, how, seed }: Death): Promise<number> {
-  const overrides = { settings: PACES.ec2, checksServices: true };
+export async function databasePause({ home, how, seed, settings }: Death): Promise<number> {
+  const overrides = { settings: { ...PACES.ec2, ...settings }, checksServices: true };
   const world = await createWorld({ seed, spec: withHomes(specOf(3, 0)), overrides });
   const { clock, truth, region } = world;
   assert.ok(await isWholeWithin(world, 10 * MINUTE));
@@ -34,10 +36,13 @@ export async function databasePause({ home, how, seed }: Death): Promise<number>
 
   const victim = machine() ?? assert.fail();
   const died = world.now();
-  void (how === 'power cut'
-    ? powerCut(region.internals.ec2, victim)
-    : failHost(region.internals.ec2, victim, undefined));
-  assert.ok(await clock.run(() => machine()?.id !== victim.id && runs(), 15 * MINUTE));
+  const strikes = {
+    'switched off': region.ec2.switchOff,
+    'dead host': region.ec2.powerCut,
+    frozen: world.fleet.freeze,
+  };
+  void strikes[how](victim.id);
+  assert.ok(await clock.run(runs, 15 * MINUTE));
   assert.deepEqual(world.violations, []);
   return (world.now() - died) / 1000;
 }

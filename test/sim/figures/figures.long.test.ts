@@ -18,19 +18,33 @@ describe("a rollout of five machines, as in InfraKit's own test", () => {
   });
 });
 
-describe("the pause of a database whose machine dies, with EC2's delays of 106 s", () => {
+describe("the pause of a database whose machine switches itself off, with EC2's delays of 106 s", () => {
   for (const home of ['worker', 'follower', 'leader'] as const) {
     it(`is on average at most 9 s longer on a ${home}`, async () => {
       const pauses: number[] = [];
-      for (const seed of [1, 2, 3]) pauses.push(await databasePause({ home, how: 'power cut', seed }));
+      for (const seed of [1, 2, 3]) pauses.push(await databasePause({ home, how: 'switched off', seed }));
       const mean = pauses.reduce((sum, seconds) => sum + seconds) / pauses.length;
       assert.ok(mean > 106 && mean <= 115, `${pauses.join(', ')} s`);
     });
   }
+});
 
-  it('includes the five minutes that EC2 gets to move an instance from a dead host', async () => {
-    const seconds = await databasePause({ home: 'worker', how: 'dead host', seed: 1 });
+describe('the pause of a database whose dead machine stays running', () => {
+  it("doesn't wait for a late status check", async () => {
+    const seconds = await databasePause({ home: 'leader', how: 'dead host', seed: 1 });
+    assert.ok(seconds > 120 && seconds < 252, `${seconds} s`);
+  });
+
+  it('includes the five minutes that EC2 gets to move an instance, if it reports the dead host early', async () => {
+    const settings = { statusCheckMilliseconds: 60_000, impairedSinceMilliseconds: 0 };
+    const seconds = await databasePause({ home: 'worker', how: 'dead host', seed: 1, settings });
     assert.ok(seconds > 346 && seconds < 420, `${seconds} s`);
+  });
+
+  it("includes two minutes for the shutdown of a frozen machine, and not EC2's four", async () => {
+    const dead = await databasePause({ home: 'leader', how: 'dead host', seed: 1 });
+    const frozen = await databasePause({ home: 'leader', how: 'frozen', seed: 1 });
+    assert.ok(frozen - dead > 100 && frozen - dead < 200, `${frozen} s instead of ${dead} s`);
   });
 });
 

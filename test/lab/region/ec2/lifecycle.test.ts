@@ -218,19 +218,20 @@ describe("the pace of EC2's own work", () => {
     assert.deepEqual(lab.region.faults, []);
   });
 
-  it('ends a hanging machine when its termination is forced, and any machine when its shutdown is skipped', async () => {
+  it('skips a shutdown with SkipOsShutdown, and ends a hanging one only if Force comes with it', async () => {
     const lab = labRegion({ terminateHow: 'clean' });
     const { subnetA } = await network(lab);
     const [hanging, other] = [await launched(lab, subnetA), await launched(lab, subnetA)];
-    lab.fleet.hangs.add(hanging);
+    await lab.fleet.freeze(hanging);
     const end = (id: string, how = {}) => lab.ec2.terminateInstances({ InstanceIds: [id], ...how });
     await end(hanging);
+    await end(hanging, { Force: true });
     await end(hanging, { SkipOsShutdown: true });
     await lab.clock.advance(60_000);
     assert.equal(await stateOf(lab, hanging), 'shutting-down');
     const seen = (await lab.ec2.describeInstances({ InstanceIds: [hanging] })).Reservations?.[0]?.Instances?.[0];
     assert.equal(seen?.StateTransitionReason, 'User initiated (2026-01-01 00:00:00 GMT)');
-    await end(hanging, { Force: true });
+    await end(hanging, { Force: true, SkipOsShutdown: true });
     await end(other, { SkipOsShutdown: true });
     await lab.region.idle();
     assert.deepEqual([await stateOf(lab, hanging), await stateOf(lab, other)], ['terminated', 'terminated']);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { PACES } from '../../../../lab/region/paces.ts';
 import { codeOf, type Lab, labRegion, launched, network, stateOf } from '../support/lab-region.ts';
 
 /** The system check, the instance check and the time of failure of the only running instance. */
@@ -26,10 +27,35 @@ describe('status checks', () => {
     assert.deepEqual(lab.region.faults, []);
   });
 
+  for (const [what, systemCheck, strike] of [
+    ['a dead host', 'impaired', (lab: Lab, id: string) => lab.region.ec2.powerCut(id)],
+    ['a frozen machine', 'ok', (lab: Lab, id: string) => lab.fleet.freeze(id)],
+  ] as const) {
+    it(`report ${what} as late as recorded at EC2's pace, while the instance stays running`, async () => {
+      const lab = labRegion();
+      const id = await launched(lab, (await network(lab)).subnetA);
+      Object.assign(lab.region.settings, PACES.ec2);
+      const failedAt = lab.clock.now();
+      await strike(lab, id);
+      await lab.clock.advance(251_000);
+      assert.deepEqual(await checks(lab), ['ok', 'ok', undefined]);
+      await lab.clock.advance(1_000);
+      assert.deepEqual(await checks(lab), [systemCheck, 'impaired', failedAt + 206_000]);
+      await lab.clock.advance(3_600_000);
+      assert.equal(await stateOf(lab, id), 'running');
+    });
+  }
+
+  it('can fail without a date', async () => {
+    const lab = labRegion({ impairedSinceMilliseconds: 'omitted' });
+    await lab.region.ec2.failHost(await launched(lab, (await network(lab)).subnetA));
+    assert.deepEqual(await checks(lab), ['impaired', 'impaired', undefined]);
+  });
+
   it('tell a machine that hangs from a failed host', async () => {
     const lab = labRegion();
     const id = await launched(lab, (await network(lab)).subnetA);
-    lab.fleet.hangs.add(id);
+    await lab.fleet.freeze(id);
     assert.deepEqual(await checks(lab), ['ok', 'impaired', lab.clock.now()]);
     lab.fleet.hangs.delete(id);
     assert.deepEqual(await checks(lab), ['ok', 'ok', undefined]);

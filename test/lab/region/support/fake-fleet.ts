@@ -1,6 +1,7 @@
 import type { Fleet, LaunchRequest, StopMode } from '../../../../lab/machines/fleet.ts';
 import type { Host } from '../../../../lab/machines/host.ts';
 import { onTerminal, RealTerminal } from '../../../../lab/machines/real/terminal.ts';
+import type { Clock } from '../../../../lib/base/clock.ts';
 
 /** A fleet that only records its machines' state. It throws an error for calls that a real fleet could not perform. */
 export class FakeFleet implements Fleet {
@@ -16,10 +17,15 @@ export class FakeFleet implements Fleet {
   bootError: Error | undefined;
   /** Boots wait for this promise. */
   gate: Promise<void> = Promise.resolve();
-  /** Machines that shut down only when their power is cut. */
-  readonly hangs = new Set<string>();
+  /** Machines that shut down only when their power is cut, and since when they hang. */
+  readonly hangs = new Map<string, number>();
+  readonly #clock: Clock;
   readonly #killed = new Map<string, () => void>();
   host: Host | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   plug(host: Host): void {
     this.host = host;
@@ -68,8 +74,16 @@ export class FakeFleet implements Fleet {
 
   async setNetwork(instanceId: string, state: 'up' | 'down'): Promise<void> {
     if (!this.#find(instanceId).on) throw new Error(`${instanceId} is off`);
-    if (state === 'down') this.hangs.add(instanceId);
+    if (state === 'down') this.hangs.set(instanceId, this.#clock.now());
     else this.hangs.delete(instanceId);
+  }
+
+  freeze(instanceId: string): Promise<void> {
+    return this.setNetwork(instanceId, 'down');
+  }
+
+  silentSince(instanceId: string): number | undefined {
+    return this.hangs.get(instanceId);
   }
 
   isReachable(instanceId: string): boolean {

@@ -14,7 +14,7 @@ export const AMI = 'ami-0a120230000000641';
 /** Creates a region in virtual time, with real SDK clients. Beside another one, it is us-west-2. */
 export function labRegion(settings: Partial<RegionSettings> = {}, beside?: { region: Region; clock: VirtualClock }) {
   const clock = beside?.clock ?? createVirtualClock(START);
-  const fleet = new FakeFleet();
+  const fleet = new FakeFleet(clock);
   const name = beside ? 'us-west-2' : 'us-east-1';
   const zones = ['a', 'b', 'c'].map((letter) => name + letter);
   const context = { clock, random: seededRandom(beside ? 2 : 1), account: '123456789012', region: name, zones };
