@@ -6,6 +6,7 @@
  */
 import { findPause, findSilentController, findStoppedCluster } from './controller-findings.ts';
 import type { DiagnosisFacts, FindingSource, PossibleFinding } from './facts.ts';
+import { findFailedHost } from './failed-host-findings.ts';
 import type { ClusterFinding } from './finding.ts';
 import { findControllerHolds, findHeldMachines, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
 import { findDownMachines, findFailingLaunches, findFullManagerDisks, findStartFaults } from './machine-findings.ts';
@@ -29,6 +30,7 @@ const SOURCES: readonly FindingSource[] = [
   findFullManagerDisks,
   findSwarmHolds,
   findLostSwarmState,
+  findFailedHost,
   findFailingLaunches,
   findBadAmis,
   findLostQuorum,

@@ -21,7 +21,8 @@ export interface Group {
   readonly trial?: AmiTrial | undefined;
   /**
    * The version of the stored `swarm.yaml` from which new machines are launched. While the group's rollout is paused,
-   * can't be built or waits for the test of a new AMI, this is the last version that worked, unless its AMI is gone.
+   * can't be built or waits for the test of a new AMI or for the only manager's repair, this is the last version that
+   * worked, unless its AMI is gone.
    */
   readonly version: number;
 }
@@ -31,7 +32,7 @@ export function declaredGroups(
   input: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups' | 'unbuildable'>,
   instances: readonly InstanceSeen[] = [],
 ): readonly Group[] {
-  const { committed, records, lastGoodGroups: former, unbuildable } = input;
+  const { committed, records, unbuildable } = input;
   const live = instances.filter(isLive);
   return Object.entries(committed.spec.groups)
     .map(([name, spec]): Group => {
@@ -41,14 +42,31 @@ export function declaredGroups(
       const rollout = records.rollouts.get(name) ?? emptyRollout;
       const pause = rollout.pause?.hash === hash && !isFromEarlierRefresh(rollout, image) ? rollout.pause : undefined;
       const trial = findAmiTrial({ image, hash, rollout }, records, live);
-      const usesLastGoodVersion = pause !== undefined || unbuildable?.has(name) || awaitsTrial({ spec, trial });
-      const good = usesLastGoodVersion ? former.get(name) : undefined;
-      const isLastGoodAmiGone =
-        good !== undefined && (isWithdrawn(good.image, image) || wasImageRefused(records, name, good.image.imageId));
-      const version = good === undefined || isLastGoodAmiGone ? committed.version : good.version;
+      const usesLastGoodVersion =
+        pause !== undefined ||
+        isPostponedByRepair(records, spec, hash) ||
+        unbuildable?.has(name) ||
+        awaitsTrial({ spec, trial });
+      const version = (usesLastGoodVersion ? findUsableLastGoodVersion(input, name) : undefined) ?? committed.version;
       return { name, spec, hash, rollout, pause, trial, version };
     })
     .sort((a, b) => compareText(a.name, b.name));
+}
+
+/** The last version of the stored `swarm.yaml` with which the group worked, unless that version's AMI is gone. */
+export function findUsableLastGoodVersion(
+  { committed, records, lastGoodGroups }: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups'>,
+  name: string,
+): number | undefined {
+  const good = lastGoodGroups.get(name);
+  if (good === undefined || isWithdrawn(good.image, ownEntry(committed.images, name))) return undefined;
+  return wasImageRefused(records, name, good.image.imageId) ? undefined : good.version;
+}
+
+/** True if the configuration with this hash keeps waiting while an only manager on a failed host is replaced. */
+function isPostponedByRepair({ outage }: Records, spec: GroupSpec, hash: string | undefined): boolean {
+  if (spec.flavor !== 'swarm-manager' || outage?.postponedHash === undefined) return false;
+  return outage.postponedHash === hash && outage.problem === undefined;
 }
 
 function isWithdrawn({ imageId }: PinnedImage, pinned: PinnedImage | undefined): boolean {

@@ -14,7 +14,8 @@ import type { Group } from './groups.ts';
 
 /*
  * Replacing the only manager is an outage, so it needs consent: a person's request (`order`), or the setting
- * `update.outage` in the weekly maintenance window. These two are the only exceptions to Safety 2, besides a recovery.
+ * `update.outage` in the weekly maintenance window. These two are the only exceptions to Safety 2, besides a recovery
+ * and a failed host (`../health/failed-host.ts`).
  */
 
 export type OutageConsent = Stored<typeof CONSENT>;
@@ -31,7 +32,13 @@ export const OUTAGE = z.object({
    * this configuration only.
    */
   hash: z.string(),
-  consent: CONSENT,
+  /** With `host-failure`, the replacement is a repair, which allows no second outage and silences no alarm. */
+  consent: z.enum([...CONSENT.options, 'host-failure']),
+  /**
+   * The hash of a declared configuration that the successor of a machine on a failed host doesn't get. A configuration
+   * that a person declares later does count, because it may be the remedy for a failing launch.
+   */
+  postponedHash: z.string().optional(),
   /** When the controller ran the checks before the replacement. */
   at: time,
   /** Why the machine must not be replaced. `undefined` if the checks passed and the EBS volume has a snapshot. */
@@ -120,9 +127,9 @@ export function outageChecksExpiry({ at, problem }: Outage): Timestamp {
   return at + (problem === undefined ? LIMITS.outageChecks : LIMITS.failedOutageChecks);
 }
 
-/** Returns the replacement of the only manager if one is under way and has passed its checks. */
+/** Returns the planned replacement of the only manager if one is under way and has passed its checks. */
 export function findOngoingOutage({ records: { outage } }: Pick<Cluster, 'records'>): Outage | undefined {
-  return outage?.problem === undefined ? outage : undefined;
+  return outage?.problem === undefined && outage?.consent !== 'host-failure' ? outage : undefined;
 }
 
 /** True while the Swarm may lack its only manager because of a planned replacement that shows no sign of failure. */

@@ -88,7 +88,7 @@ export type InstanceState = 'pending' | 'running' | 'shutting-down' | 'terminate
 
 /** What EC2's status checks have found on one instance. Source: EC2 API Reference, DescribeInstanceStatus. */
 export interface StatusChecks {
-  /** Since when the system status check fails. */
+  /** Since when the system status check fails, or 0 if EC2 gives no date. */
   readonly hostFailedSince: Timestamp | undefined;
   /** Since when the instance status check fails: the machine doesn't answer on its network interface. */
   readonly unreachableSince: Timestamp | undefined;

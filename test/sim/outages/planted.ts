@@ -3,8 +3,9 @@ import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import { withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { changedInput, changedPlan, type PlantedBug } from '../planted/planted-bug.ts';
-import { runScenario } from '../planted/scenario.ts';
-import { scenarioOf } from '../stories/story.ts';
+import { run, runScenario } from '../planted/scenario.ts';
+import { MINUTE, scenarioOf } from '../stories/story.ts';
+import type { World } from '../world.ts';
 import { AFTER_SILENCE, BY_ORDER, bothFail, IN_WINDOW, noWayBack } from './stories.ts';
 
 function withSpec(change: (spec: ClusterSpec) => ClusterSpec): () => Overrides {
@@ -25,6 +26,13 @@ const skipsPreparation = (): Overrides => ({
     return { ...plan, actions };
   },
 });
+
+async function loseHost(world: World): Promise<void> {
+  Object.assign(world.region.settings, { statusCheckMilliseconds: 2 * MINUTE });
+  await run(world, 2 * MINUTE);
+  for (const { id } of world.truth.live()) void world.region.ec2.failHost(id);
+  await run(world, 10 * MINUTE);
+}
 
 /** Bugs in the replacement of the only manager. */
 export const outageBugs: readonly PlantedBug[] = [
@@ -51,6 +59,17 @@ export const outageBugs: readonly PlantedBug[] = [
     caughtBy: ['outage-has-a-snapshot'],
     scenario: scenarioOf(BY_ORDER),
     plant: skipsPreparation,
+  },
+  {
+    name: 'failed-host-without-wait',
+    breaks: 'the controller ends the only manager before EC2 has had five minutes to move it to another host',
+    caughtBy: ['outage-needs-consent'],
+    scenario: (seed, overrides) => runScenario(seed, overrides, loseHost, BY_ORDER.spec),
+    plant: changedPlan((plan, { records }) => {
+      if (!plan.held.some(({ rule }) => rule === 'host-failed')) return plan;
+      const instanceIds = [...records.suspicions.keys()];
+      return { ...plan, actions: [{ kind: 'terminate', instanceIds, reason: '' }] };
+    }),
   },
   {
     name: 'way-back-unchecked',

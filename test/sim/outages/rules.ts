@@ -15,7 +15,13 @@ const PREPARED_FOR = 32 * 60_000;
 /** A pass that began earlier may still act on a withdrawn consent. */
 const FORMER_CONSENT_COUNTS = 90_000;
 
-/** The controller ends an only manager that works only with consent, and only after a snapshot: Safety 2. */
+/** EC2 gets five minutes to move an instance. The controller's clock may be 5 s ahead. */
+const HOST_FAILED_FOR = 295_000;
+
+/**
+ * The controller ends an only manager only with consent or five minutes after its host has failed, and only after a
+ * snapshot: Safety 2.
+ */
 export class OutageRules {
   readonly #parts: RuleParts;
   /** By instance id: until when a person has accepted its outage, in milliseconds since the world was created. */
@@ -55,9 +61,14 @@ export class OutageRules {
     // Managers that are declared during the outage can't join before this one is back.
     if (!isDeclaredAlone && !(truth.memberAddresses()?.size === 1 && this.#hasFailed(machine))) return;
     if (this.#hasFailed(machine)) truth.ordered.add(machine.id);
+    else if (machine.hostFailedAt !== undefined && this.#hasWorked(machine)) this.#ends(machine);
     else if ((health.workedFor(machine.id) ?? 0) >= PROVEN_AFTER) this.#ends(machine);
     // The other rules must know that it is outdated, although nothing has changed for long.
     health.update();
+  }
+
+  #hasWorked({ id, state }: Instance): boolean {
+    return state === 'running' && this.#confirmed.has(id);
   }
 
   /** A consent also covers a new machine that never got healthy. Its engine may work, but its node is still drained. */
@@ -77,10 +88,12 @@ export class OutageRules {
   }
 
   #ends(machine: Instance): void {
-    const { id } = machine;
+    const { id, hostFailedAt = Number.POSITIVE_INFINITY } = machine;
     const { inside, now, report } = this.#parts;
     const time = inside.ec2.context.clock.now();
-    if (now() >= (this.#accepted.get(id) ?? 0) && !this.#isInWindow(time) && !this.#returnsFromNewAmi(machine, time)) {
+    const hasConsent =
+      now() < (this.#accepted.get(id) ?? 0) || this.#isInWindow(time) || this.#returnsFromNewAmi(machine, time);
+    if (!hasConsent && time - hostFailedAt < HOST_FAILED_FOR) {
       report('outage-needs-consent', `the controller ends ${id}, the only manager, at ${new Date(time).toUTCString()}`);
     }
     const volumes = [...inside.ec2.volumes].filter(

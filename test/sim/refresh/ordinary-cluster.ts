@@ -9,6 +9,7 @@ import { FLAVOR } from '../../../lib/cli/init/caddy.ts';
 import { specFile } from '../../../lib/cli/init/spec-file.ts';
 import { makeRefreshDue, WINDOW_OPENS } from '../amis/new-amis.ts';
 import { Team } from '../bad-days/team.ts';
+import type { Overrides } from '../overrides.ts';
 import { isWholeWithin } from '../planted/scenario.ts';
 import { viaLeader } from '../stories/story.ts';
 import { finish } from '../stories/volumes.ts';
@@ -29,6 +30,8 @@ interface Shape {
   /** @default the default window */
   readonly window?: string;
   readonly seed?: number;
+  /** Changes what AWS answers to the controller. @default nothing */
+  readonly carry?: Overrides['carry'];
 }
 
 /** A cluster as `everswarm init` declares it, at EC2's pace and without faults, and what its users see of it. */
@@ -54,6 +57,7 @@ export class OrdinaryCluster {
     hasCaddy,
     window,
     seed = 1,
+    carry = (real) => real,
     startsAt = WINDOW_OPENS - 10 * MINUTE,
   }: Shape): Promise<OrdinaryCluster> {
     const front = hasCaddy ? { flavor: FLAVOR } : { ingress: { apex: false } };
@@ -61,7 +65,11 @@ export class OrdinaryCluster {
     const added = `  workers: { flavor: swarm-worker, allocation: { size: ${workers} }, instanceType: t4g.small }\n`;
     const declared = await parseSpecWithCaddyFlavor(workers ? file + added : file);
     const spec = window === undefined ? declared : { ...declared, volumes: { ...declared.volumes, window } };
-    const world = await createWorld({ seed, spec, overrides: { checksServices: true, startsAt, settings: PACES.ec2 } });
+    const world = await createWorld({
+      seed,
+      spec,
+      overrides: { checksServices: true, startsAt, carry, settings: PACES.ec2 },
+    });
     assert.ok(await isWholeWithin(world, 10 * MINUTE));
     return new OrdinaryCluster(world);
   }

@@ -1,5 +1,6 @@
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import type { Manager } from '../../../cluster/groups/managers.ts';
+import { findOnlyManagerOnFailedHost } from '../../../cluster/health/failed-host.ts';
 import { findAnswer, judgeMachineSoftware } from '../../../cluster/health/health.ts';
 import { describeFullStateVolume } from '../../../cluster/health/manager-health.ts';
 import type { Machine } from '../../../cluster/machine.ts';
@@ -16,6 +17,7 @@ import {
 import type { Draft } from '../draft.ts';
 import { planNodeRemoval } from '../swarm/membership.ts';
 import { continuesReplacement } from './end-operations.ts';
+import { replaceManagerOnFailedHost } from './failed-host.ts';
 import { planRepair } from './repair.ts';
 
 /**
@@ -39,7 +41,9 @@ export function askManagers(cluster: Cluster, draft: Draft): void {
 }
 
 export function planManagerRepairs(cluster: Cluster, draft: Draft): void {
-  for (const manager of cluster.allManagers) planManagerRepair(cluster, draft, manager);
+  const failure = findOnlyManagerOnFailedHost(cluster);
+  if (failure !== undefined) replaceManagerOnFailedHost(cluster, draft, failure);
+  else for (const manager of cluster.allManagers) planManagerRepair(cluster, draft, manager);
 }
 
 export function planManagerRepair(cluster: Cluster, draft: Draft, manager: Manager): void {

@@ -1,6 +1,7 @@
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
 import { listNeededLogicalIds } from '../../../cluster/groups/logical-ids.ts';
+import { HOST_FAILED, isHostFailureOver } from '../../../cluster/health/failed-host.ts';
 import type { Health } from '../../../cluster/health/health.ts';
 import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -60,7 +61,7 @@ function clearSuspicion(
   if (kind === 'healthy' || kind === 'blank') {
     draft.act({ kind: 'absolve', instanceId: id, reason: `${subject} is healthy again` });
   } else if (isRefuted(cluster, id, suspicion)) {
-    const reason = `${subject} answers and no longer shows "${suspicion.symptom}"`;
+    const reason = `${subject} no longer shows "${suspicion.symptom}"`;
     draft.act({ kind: 'absolve', instanceId: id, reason });
   } else if (readLocalSwarmState(cluster, id) === 'locked' && suspicion.symptom !== LOCKED) {
     // Docker now waits for its unlock key (autolock), so record that as the machine's problem instead of deleting the
@@ -86,9 +87,10 @@ const SELF_REPORTED: ReadonlySet<string> = new Set<HeldSymptom>([
 ]);
 
 /**
- * True if the machine's own report disproves its recorded problem, even if the Swarm can't confirm that it is healthy.
+ * True if the machine or EC2 disproves its recorded problem, even if the Swarm can't confirm that it is healthy.
  */
 function isRefuted(cluster: Cluster, instanceId: string, { symptom }: Suspicion): boolean {
+  if (symptom === HOST_FAILED) return isHostFailureOver(cluster, instanceId);
   if (symptom === 'silent') return cluster.answerOf(instanceId)?.kind === 'answered';
   return SELF_REPORTED.has(symptom) && readLocalSwarmState(cluster, instanceId) === 'active';
 }

@@ -69,11 +69,9 @@ export function planOutagePreparation(cluster: Cluster, draft: Draft, machine: M
 
 function planOutageChecks(cluster: Cluster, draft: Draft, machine: Machine, consent: OutageConsent): void {
   const { group, instance, logicalId } = machine;
-  if (logicalId === undefined) return;
-  const attachment = findAttachment(cluster, logicalId);
+  const place = findSuccessorPlace(cluster, machine);
   const hash = nextConfigHash(cluster, group);
-  if (typeof attachment === 'string' || attachment.volume === undefined || hash === undefined) return;
-  const { networkInterface, volume } = attachment;
+  if (logicalId === undefined || place === undefined || hash === undefined) return;
   const { good } = group.rollout;
   draft.act({
     kind: 'prepareOutage',
@@ -83,9 +81,18 @@ function planOutageChecks(cluster: Cluster, draft: Draft, machine: Machine, cons
     ...(good !== undefined &&
       good.hash !== hash &&
       !isOutageForced(cluster, instance.id) && { goodVersion: good.version }),
-    place: { zone: networkInterface.zone, interfaceId: networkInterface.id, volumeId: volume.id },
+    place,
     reason: `replacing ${instance.id}, the only manager, ${consent === 'order' ? 'by an order' : 'in the window'}`,
   });
+}
+
+/** Finds the network interface and the EBS volume that the machine's successor gets. */
+export function findSuccessorPlace(cluster: Cluster, { logicalId }: Machine) {
+  if (logicalId === undefined) return undefined;
+  const attachment = findAttachment(cluster, logicalId);
+  if (typeof attachment === 'string' || attachment.volume === undefined) return undefined;
+  const { networkInterface, volume } = attachment;
+  return { zone: networkInterface.zone, interfaceId: networkInterface.id, volumeId: volume.id };
 }
 
 /**

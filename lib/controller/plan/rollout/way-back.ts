@@ -90,14 +90,22 @@ function planRollback(cluster: Cluster, draft: Draft, group: Group, { why, hash,
 function finishReplacement(cluster: Cluster, draft: Draft, machine: Machine): void {
   const { group, instance } = machine;
   const { name, pause, rollout } = group;
-  const { outage } = cluster.records;
   if (pause?.by === 'controller' && instance.configHash === rollout.good?.hash && rollout.good !== undefined) {
     const reason = `the rollout of ${name} to ${pause.hash} failed: ${pause.reason}`;
     const toVersion = rollout.good.version;
     if (returnsByItself(cluster, group))
       draft.act({ kind: 'rollBack', group: name, toVersion, record: rollout, reason });
   }
-  if (outage === undefined) return;
+  const { outage } = cluster.records;
+  if (outage !== undefined) finishOutage(cluster, draft, machine, outage);
+}
+
+function finishOutage(cluster: Cluster, draft: Draft, machine: Machine, outage: Outage): void {
+  const { group, instance } = machine;
+  if (outage.consent === 'host-failure') {
+    draft.act({ kind: 'closeOutage', reason: `${instance.id} is healthy and stays` });
+    return;
+  }
   const isOld = instance.id === outage.instanceId;
   // True if a person's consent to the only manager's outage still applies, so that the controller may cause a second
   // outage to go back from a failed AMI. The consent expires, so that this doesn't happen hours later (Safety 2).
