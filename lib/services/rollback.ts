@@ -276,7 +276,7 @@ const chooseCommand = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earl
 async function planAroundMigrations(...[deployment, target, given]: Parameters<typeof readSparedServices>) {
   const { spared, running, warnings } = await readSparedServices(deployment, target, given);
   const cluster = { ...given.input.cluster, unservedVolumes: await readUnservedVolumes(deployment, target) };
-  const plan = await planReturn(deployment.session, target, { ...given, input: { ...given.input, cluster }, spared });
+  const plan = await planReturn(deployment, target, { ...given, input: { ...given.input, cluster }, spared });
   for (const [name, { reason }] of plan.leftAlone) spared.set(name, reason);
   return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
 }
@@ -311,7 +311,7 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   }
   let plan: ReturnPlan = currentPlan;
   const planRest = () =>
-    planReturn(session, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
+    planReturn(deployment, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   const data = shown.data && { ...shown.data, ...listServicesToStop(plan, target, running) };
   await rememberPlan(deployment, plan);
   if (data !== undefined && isRestoreDue(data)) await restoreData(deployment, data, times.timeout);

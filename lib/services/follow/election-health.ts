@@ -145,14 +145,13 @@ function listSuspects({ tasks, mode, runsOnce }: ServiceState, { since, now }: M
 }
 
 /**
- * Lists the new tasks that have exited with 0, and that Swarm doesn't restart. They look like finished work, but a
+ * Lists the tasks that have exited with 0, and that Swarm doesn't restart. They look like finished work, but a
  * server also exits with 0 when Docker stops it for its health check.
  */
 function listFinishedSuspects(service: ServiceState, moment: Moment): readonly TaskState[] {
   if (!service.endsByItself) return [];
-  return listSuspects(service, moment).filter(
-    ({ state, createdAt }) => state === 'complete' && createdAt >= moment.since,
-  );
+  const isNewestOfReplica = (task: TaskState) => service.tasks.find(({ slot }) => slot === task.slot) === task;
+  return listSuspects(service, moment).filter((task) => task.state === 'complete' && isNewestOfReplica(task));
 }
 
 /** Also true without a health check. A service's spec can't tell that, because the check may come from the image. */

@@ -32,6 +32,8 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
   const services = await Promise.all(listed.map((service) => health.correct(service, { since: now, now })));
   if (services.length < names.length || !services.every((one) => hasStayedUp(one, now))) return 'unknown';
   if (hasFailed && services.some((one) => hasCrashedLately(one, now))) return 'unknown';
+  const ends = await Promise.all(services.map((service) => health.judgeEnds(service, { since: now, now })));
+  if (ends.some(({ neverHealthy }) => neverHealthy !== undefined)) return 'unknown';
 
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
   if (addressed.length === 0) return 'served';

@@ -1,24 +1,13 @@
 import { remark, splitNotes } from '../../../base/text/remarks.ts';
-import {
-  imageOf,
-  mountsOf,
-  nameOf,
-  portsOf,
-  type ServiceSpec,
-  shortName,
-  withValue,
-} from '../../docker/service-spec.ts';
+import { imageOf, mountsOf, nameOf, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
 import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { hasServed, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
-import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { findUnsafeMount } from '../../rules/updates/safe-updates.ts';
 import { type DockerWrite, networkNames } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
-import type { ManagerSession } from '../../swarm/session.ts';
-import { hasCheck } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
-import { classifyServices, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from '../plan-answer.ts';
 import { unpackAskedSpecs, withCurrentObjectIds } from '../record/content.ts';
 import {
@@ -28,6 +17,7 @@ import {
   planWhatCanReturn,
   serviceOfWrite,
 } from './left-alone.ts';
+import { listOneOffServices } from './one-off-services.ts';
 import type { RollbackTarget } from './target.ts';
 import type { ReplacedSpecs } from './undo-scope.ts';
 
@@ -60,7 +50,7 @@ export interface ReturnPlan extends StackPlan {
  * @throws OperateError `NoWayBack` if the rollback is sure to fail; SessionError
  */
 export async function planReturn(
-  session: ManagerSession,
+  deployment: DeployContext,
   target: RollbackTarget,
   options: ReturnOptions,
 ): Promise<ReturnPlan> {
@@ -69,20 +59,10 @@ export async function planReturn(
   const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
   const services = Object.fromEntries(target.services.map(({ spec }) => [short(spec), { image: imageOf(spec) }]));
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
-  const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: true });
+  const answer = await askForPlan(deployment.session, { stack, compose, cargo: new Map(), prune: true });
   if (answer.exitCode !== 0) throw createNoWayBackError(stack, [readDockerFailure(answer)]);
   const targetServices = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
-  const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
-  // A service that has finished by now also counts as a one-off service, which a rollback leaves alone, because a
-  // migration may still have been running when its spec was stored. A port or a health check marks a server, which
-  // also exits with 0 when it is stopped.
-  const isServer = (spec: ServiceSpec): boolean =>
-    !neverRestarts(spec) && (portsOf(spec).length > 0 || hasCheck(spec) === true);
-  const hasEnded = (spec: ServiceSpec): boolean => conditions.get(short(spec)) === 'finished' && !isServer(spec);
-  const oneOffServices = target.services.filter(
-    ({ spec, isFinished }) =>
-      copiedFolderOf(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
-  );
+  const oneOffServices = await listOneOffServices(deployment, target, answer);
   const wantedWrites = answer.writes.flatMap((write): readonly DockerWrite[] => {
     const service = targetServices.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
     if (!write.path.startsWith('/services')) return [];
