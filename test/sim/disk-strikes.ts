@@ -44,7 +44,8 @@ export const DISK_STRIKES = {
     if (robbed === undefined) return undefined;
     const { instance, volume } = robbed;
     world.lostStates.push(volume.tags.get(TAG.logicalId) ?? '');
-    cut(world, instance);
+    // An attached volume can't vanish, so EC2 must end this instance even where dead instances stay `running`.
+    void world.region.ec2.switchOff(instance.id);
     volume.tags.clear();
     void dropWhenFree(world, volume);
     return `${instance.id} dies and its volume ${volume.id} is lost`;

@@ -85,6 +85,7 @@ export function endFaults(world: World): void {
     shutdownMilliseconds: 2_000,
     attachMilliseconds: 700,
     instanceVisibleMilliseconds: 0,
+    terminatesDeadInstances: true,
     powerCutNoticeMilliseconds: 0,
     agentLostMilliseconds: 0,
   });

@@ -18,6 +18,7 @@ import { hasSlowManagers, slowManagersAtRest } from './slow/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
 import { hasSlowTerminations, slowDownTerminations } from './terminations/ordeal.ts';
+import { drawSilentDeaths } from './terminations/silent-deaths.ts';
 import { expectServersReachable } from './unregistered.ts';
 import { hasLatentFaults, rollOutAfterLatentFault } from './visitors/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
@@ -73,7 +74,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const { jobs = options.faults === undefined && hasJobs(seed) } = options;
   const crashes = options.overrides?.checksServices ?? (options.faults === undefined && hasCrashes(seed));
   const { isPlain = false, side = !isPlain && hasSideFaults(seed) } = options;
-  const overrides = { ...options.overrides, checksServices: !isPlain || crashes || jobs || replicas };
+  const mayDieSilently = !isPlain && options.faults === undefined && !without.includes('silent-deaths');
+  const silentDeaths = mayDieSilently ? drawSilentDeaths(seed) : undefined;
+  const settings = { ...silentDeaths, ...options.overrides?.settings };
+  const overrides = { ...options.overrides, settings, checksServices: !isPlain || crashes || jobs || replicas };
   const soldOut = !isPlain && options.faults === undefined && lacksCapacity(seed) && !without.includes('sold-out');
   const declared = volumes ? drawBackups(drawHomes(spec, seed), seed) : spec;
   const world = await createWorld({ ...options, overrides, spec: soldOut ? withFallbackTypes(declared) : declared });
@@ -88,6 +92,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   if (!isPlain && options.faults === undefined && hasSlowTerminations(seed) && !without.includes('slow-terminations')) {
     slowDownTerminations(world);
     deeds.push('slow-terminations');
+  }
+  if (silentDeaths !== undefined) {
+    world.timeline.add('fault', `machines die silently: ${JSON.stringify(silentDeaths)}`);
+    deeds.push('silent-deaths');
   }
   const starts =
     !isPlain && !side && options.faults === undefined && hasStartFaults(seed) && !without.includes('half-dead');
