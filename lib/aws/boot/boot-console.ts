@@ -8,6 +8,12 @@ import { errorCode } from '../errors.ts';
 /** A line of `announce` in `templates/boot.sh.hbs`. A login prompt may precede it. */
 const BOOT_LINE = /everswarm-boot: (?:step (?<step>.{1,60})|failed (?<reason>.{1,600})|done)/g;
 const KERNEL_START = '] Linux version ';
+/** EC2 inserts times such as `[2027-01-02T08:00:21.500000]` into the output, even in the middle of a word. */
+const INSERTED_TIME = /\[\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)?\]/g;
+const AGENT_ERROR_LINE = 'SSM Agent unable to acquire credentials';
+/** Says "at least once", because the boot script restarts such an agent, and a later attempt may have worked. */
+const AGENT_FINDING =
+  "The SSM agent got no credentials at least once, because it couldn't reach Systems Manager or was denied access";
 
 interface ConsoleTools {
   readonly ec2: EC2Client;
@@ -32,16 +38,23 @@ export async function explainBoot(
 }
 
 /**
- * Describes the latest boot in words that follow "the console". Only the boot script's own lines are used, because
+ * Describes the latest boot in words that follow "the console". Only the boot script's own lines are quoted, because
  * other programs may print secrets.
  */
 export function describeBootConsole(output: string): string {
   if (output.trim() === '') return 'is empty';
-  const bootStart = output.lastIndexOf(KERNEL_START);
-  const last = [...output.slice(Math.max(0, bootStart)).matchAll(BOOT_LINE)].at(-1);
+  const text = output.replace(INSERTED_TIME, '');
+  const latestBoot = text.slice(Math.max(0, text.lastIndexOf(KERNEL_START)));
+  const progress = describeBootScript(latestBoot);
+  return latestBoot.includes(AGENT_ERROR_LINE) ? `${progress.replace(/\.?$/, '.')} ${AGENT_FINDING}` : progress;
+}
+
+function describeBootScript(latestBoot: string): string {
+  const last = [...latestBoot.matchAll(BOOT_LINE)].at(-1);
   if (last === undefined) {
     // EC2 returns only the end of a long output, and the scripts of 0.4.0 and older write no lines.
-    return `has no line of the boot script${bootStart === -1 ? '' : ', so cloud-init has probably not started it'}`;
+    const isComplete = latestBoot.startsWith(KERNEL_START);
+    return `has no line of the boot script${isComplete ? ', so cloud-init has probably not started it' : ''}`;
   }
   const { step, reason } = last.groups ?? {};
   if (step !== undefined) return `shows that the boot script ${describeBootStep(printableLine(step))}`;

@@ -55,6 +55,33 @@ it('the lines of an earlier boot are ignored', () => {
   assert.match(describeBootConsole('everswarm-boot: done\r\n[ 0.0] Linux version 6.1\r\n'), /not started/);
 });
 
+describe("the SSM agent's error", () => {
+  const kernel = '[ 0.0] Linux version 6.1\r\n';
+  const error = 'login: 2027/01/02 08:04:30Z: SSM Agent unable to acquire credentials: <error>hunter2</error>\n';
+
+  it('is named in fixed words, however far the boot script has come', () => {
+    for (const line of ['', 'everswarm-boot: step starting', 'everswarm-boot: failed no', 'everswarm-boot: done']) {
+      assert.equal(
+        describeBootConsole(`${kernel}${error}${line}`),
+        `${describeBootConsole(kernel + line)}. The SSM agent got no credentials at least once, because it couldn't ` +
+          'reach Systems Manager or was denied access',
+      );
+    }
+  });
+
+  it('is ignored if it belongs to an earlier boot', () => {
+    assert.doesNotMatch(describeBootConsole(`${error}${kernel}everswarm-boot: done`), /agent/);
+  });
+
+  it("and the boot script's failure are found wherever EC2 inserts a time", () => {
+    const output = `${kernel}everswarm-boot: failed no bridge\r\n${error}`;
+    for (let at = 0; at < output.length; at++) {
+      const withTime = `${output.slice(0, at)}[2027-01-02T08:00:21.500000]${output.slice(at)}`;
+      assert.match(describeBootConsole(withTime), /failed: no bridge\. The SSM agent/);
+    }
+  });
+});
+
 it('the output of other programs on the console is never repeated', () => {
   const property = fc.property(fc.string(), fc.string(), (before, after) => {
     const output = `${before}everswarm-boot: step starting\r\n${after}`;
