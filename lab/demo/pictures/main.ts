@@ -31,7 +31,7 @@ const NAME = `picture-${process.pid}`;
 const TITLE = 'Recorded in the lab: real Docker Engines and PostgreSQL, emulated delays of EC2';
 const ENTRY = 'I was here';
 const COLUMNS = 110;
-const TIMEOUT_SECONDS = 300;
+const TIMEOUT_SECONDS = 600;
 const HEALING = { theme: 'dark', shows: ':has(h2.bad):has(.es-history .bad):has(.es-tile:is(.bad, .busy))' } as const;
 const WHOLE = { theme: 'light', shows: ':has(h2.good .good)' } as const;
 
@@ -130,4 +130,5 @@ async function readEntryAgain(guestbook: Guestbook): Promise<readonly string[]> 
 }
 
 // Without EC2's delays, the repair can end before the dashboard has loaded.
-await withLab({ name: NAME, docker: DEFAULT_DOCKER, settings: EC2_DELAYS }, progress, record);
+const settings = { ...EC2_DELAYS, terminatesDeadInstances: false };
+await withLab({ name: NAME, docker: DEFAULT_DOCKER, settings }, progress, record);

@@ -10,7 +10,7 @@ export interface Ec2Controls {
    * the region has `terminatesDeadInstances`. @throws ServiceError
    */
   powerCut(instanceId: string): Promise<void>;
-  /** Stops a machine at once, as if it had switched itself off. EC2 later terminates the instance. @throws ServiceError */
+  /** Stops a machine at once, as if it had switched itself off. EC2 terminates it later. @throws ServiceError */
   switchOff(instanceId: string): Promise<void>;
   /**
    * Fails the instance's host. The instance stays `running`, with failed status checks, until EC2 moves it to another
