@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { stop } from '../../../lab/region/ec2/lifecycle.ts';
 import { MINUTE } from '../../../lib/base/time.ts';
+import type { Action } from '../../../lib/controller/plan/action.ts';
+import { Team } from '../bad-days/team.ts';
 import { SPARE, takeCapacity, withFallbackTypes } from '../capacity/ordeal.ts';
+import type { Overrides } from '../overrides.ts';
+import { run, runScenario } from '../planted/scenario.ts';
+import { specOf } from '../spec.ts';
+import type { World } from '../world.ts';
 import { startOnlyManager } from './failed-host.ts';
 import { acceptOutage, declareType, onlyManagerOf } from './people.ts';
 
@@ -141,4 +147,24 @@ it('an only manager is not replaced if only its instance status check fails', as
   answers.set('DescribeInstanceStatus', async () => ({ InstanceStatuses }));
   failHost();
   await expectKept(20);
+});
+
+it('status asks for a person if an older controller only records the machine as silent', async () => {
+  const plan: Overrides['plan'] = (real) => (input) => {
+    const planned = real(input);
+    const actions = planned.actions.flatMap((action): readonly Action[] => {
+      if (action.kind !== 'suspect') return [action];
+      const suspicion = { ...action.suspicion, symptom: 'silent' };
+      return input.records.suspicions.size > 0 ? [] : [{ ...action, suspicion }];
+    });
+    return { ...planned, actions };
+  };
+  const story = async (world: World) => {
+    await run(world, 2 * MINUTE);
+    void world.region.ec2.failHost(onlyManagerOf(world)?.id ?? assert.fail());
+    await run(world, 8 * MINUTE);
+    const { text } = await new Team(world).type('everswarm status');
+    assert.match(text, /too old for this repair.*everswarm machine replace 10.42.0.10/);
+  };
+  assert.deepEqual(await runScenario(1, { plan }, story, specOf(1, 0)), []);
 });
