@@ -10,6 +10,7 @@ import { findFailedHost } from './failed-host-findings.ts';
 import type { ClusterFinding } from './finding.ts';
 import { findControllerHolds, findHeldMachines, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
 import { findDownMachines, findFailingLaunches, findFullManagerDisks, findStartFaults } from './machine-findings.ts';
+import { findStepForPerson } from './obstacles.ts';
 import { findFailedReleases } from './release-findings.ts';
 import { findAmisOnTrial, findBadAmis, findFailedRollouts } from './rollout-findings.ts';
 import { findDownServices, findServiceWarnings } from './service-findings.ts';
@@ -60,12 +61,11 @@ export function diagnoseCluster(facts: DiagnosisFacts): readonly ClusterFinding[
   const stop = findings.find(({ kind }) => kind === 'cluster-stopped');
   const stoppages = [...findSilentController(facts), ...(stop === undefined ? findPause(facts) : [])];
   const [stoppage = stop] = stoppages;
-  if (stoppage === undefined) return findings;
-  // While the controller is paused or doesn't run, it repairs nothing. So each problem with the advice "You need not do
-  // anything" gets the advice on how to start the controller instead. A running rollback needs no controller.
+  // "You need not do anything" is true only if the controller runs and has a next step. A running rollback of a release
+  // needs no controller.
   const withCorrectedAdvice = findings.map((finding) =>
     finding.nextStep.by === 'controller' && finding.kind !== 'release-failed'
-      ? { ...finding, nextStep: stoppage.nextStep }
+      ? { ...finding, nextStep: stoppage?.nextStep ?? findStepForPerson(facts, finding) ?? finding.nextStep }
       : finding,
   );
   return [...withCorrectedAdvice, ...stoppages];

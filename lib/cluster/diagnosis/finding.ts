@@ -73,7 +73,7 @@ export const SYMPTOM = {
 } as const;
 
 /**
- * The advice for a problem that the controller repairs by itself.
+ * The advice for a problem that the controller repairs by itself. `obstacles.ts` replaces it while the controller can't.
  * @param work follows "the controller", e.g. `is replacing it`
  */
 export function leaveToController(work: string): FindingStep {

@@ -77,17 +77,7 @@ function isDown({ cluster, lost }: DiagnosisFacts, { instance, logicalId, health
   return (health === undefined && hasWorked) || lost.some((machine) => machine.logicalId === logicalId);
 }
 
-/** The reasons for postponing a repair that end by themselves within a few minutes, so that people needn't act. */
-const TRANSIENT_RULES: readonly string[] = ['suspicion', 'one-at-a-time', 'backoff'];
-
-function chooseRepairStep({ held }: DiagnosisFacts, { name, health }: DeclaredMachine): FindingStep {
-  const postponedRepair = held.find(({ subject, rule }) => subject === name && !TRANSIENT_RULES.includes(rule));
-  if (postponedRepair !== undefined) {
-    return askToRun(
-      `everswarm docs held-${postponedRepair.rule}`,
-      (command) => `The repair is on hold. Follow ${command}.`,
-    );
-  }
+function chooseRepairStep({ health }: DeclaredMachine): FindingStep {
   if (health?.kind === 'broken') return leaveToController('restarts Docker there, or else replaces the machine');
   return leaveToController('is starting a new machine with the same IP address and disks');
 }
@@ -101,7 +91,7 @@ export const findDownMachines: FindingSource = (facts) =>
       subject: machine.name,
       severity: 'warning',
       cause: `A machine of the group ${machine.group.name} is down: ${describeMachineState(machine)}.`,
-      nextStep: chooseRepairStep(facts, machine),
+      nextStep: chooseRepairStep(machine),
       ...describeOutage(facts, machine.name),
     }));
 

@@ -152,6 +152,16 @@ export const findLostSwarmState: FindingSource = (facts) => {
   return [{ ...common, kind: 'swarm-state-lost', subject: cluster.name, cause, nextStep, symptoms }];
 };
 
+/** A recovery stops all other repairs, so its advice also replaces the advice to leave a silent manager alone. */
+function adviseOnHeldRecovery({ cluster, held }: DiagnosisFacts): FindingStep | undefined {
+  const isHeld = held.some(({ rule }) => rule === 'recovery' || rule === 'action-fails');
+  if (cluster.records.recovery === undefined || !isHeld) return undefined;
+  return askToRun(
+    'everswarm docs held-recovery',
+    (manual) => `The recovery is on hold, and \`everswarm status\` shows why. If this lasts, follow ${manual}.`,
+  );
+}
+
 /** Reports a lost quorum that the controller is restoring. Checks for more specific causes run before this one. */
 export const findLostQuorum: FindingSource = (facts) => {
   const { cluster } = facts;
@@ -161,11 +171,8 @@ export const findLostQuorum: FindingSource = (facts) => {
   const { recovery } = cluster.records;
   if (recovery !== undefined) {
     const cause = `${recovery.by} has started a recovery of the Swarm from the manager ${recovery.survivor}.`;
-    const isHeld = facts.held.some(({ rule }) => rule === 'recovery' || rule === 'action-fails');
-    const follow = askToRun('everswarm status --watch', (command) => `The recovery is on hold. ${command} shows why.`);
-    return [
-      { ...common, kind: 'quorum-lost', cause, nextStep: isHeld ? follow : leaveToController('is carrying it out') },
-    ];
+    const nextStep = adviseOnHeldRecovery(facts) ?? leaveToController('is carrying it out');
+    return [{ ...common, kind: 'quorum-lost', cause, nextStep }];
   }
   if (isOutageExpected(cluster)) {
     const cause = `The only manager, ${joinNames(managers)}, is being replaced as planned.`;
@@ -223,7 +230,7 @@ export const findSilentManagers: FindingSource = (facts) => {
       severity: 'error',
       cause: `${who} answered${duration}, so the state of the Swarm is unknown.`,
       effect: 'Your services may well be running, but the controller cannot check or repair them.',
-      nextStep: adviseOnSilence(managers),
+      nextStep: adviseOnHeldRecovery(facts) ?? adviseOnSilence(managers),
       symptoms: [
         SYMPTOM.quorum,
         SYMPTOM.alarm('managers-silent'),

@@ -46,7 +46,7 @@ function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
 /** Says which new AMI has failed its test, why, and what to do. */
 export function describeFailedAmi({ imageId, why, awaitsConsentAt }: FailedAmi): string {
   const cause = `the new AMI ${imageId} has failed its trial, because ${why}`;
-  if (awaitsConsentAt === undefined) return `${cause}; the previous AMI is coming back, and you need not do anything`;
+  if (awaitsConsentAt === undefined) return `${cause}; the previous AMI is coming back`;
   return `${cause}; to bring the previous AMI back now, run "everswarm machine replace ${awaitsConsentAt}"`;
 }
 

@@ -246,8 +246,8 @@ function createAlarmMessage(
   const common = { id: `alarm/${key}/${state.timestamp}`, kind: 'alarm', more: 0 } as const;
   if (!begins) {
     const duration = formatAge(state.timestamp - previousState.timestamp);
-    const needsPerson = findings.some(({ nextStep }) => nextStep.by === 'person');
-    const step = needsPerson ? '`everswarm status` shows what is left to do.' : 'You need not do anything.';
+    // An alarm also ends when a dead controller sends no metrics, and then no diagnosis is stored. So promise nothing.
+    const step = '`everswarm status` shows whether anything is left to do.';
     const lines = [
       `The alarm began at ${momentInWords(previousState.timestamp)} and lasted ${duration}. ${step}`,
       `This is no longer the case: ${what}`,
@@ -272,7 +272,7 @@ function createTestMessage(
   { cluster }: ClusterInRegion,
 ): NotifyMessage {
   const lines = [
-    `Sent by ${by} at ${momentInWords(time)}. You need not do anything.`,
+    `Sent by ${by} at ${momentInWords(time)}. This is only a test.`,
     'You get a message here when a service goes down, a job fails or an alarm goes off.',
   ];
   return { id, kind: 'test', title: `${cluster}: test message`, lines, more: 0, next: undefined };

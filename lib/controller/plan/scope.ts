@@ -1,7 +1,5 @@
 import { printableLine } from '../../base/text/printable.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { volumeSubject } from '../../cluster/disks/disks.ts';
-import { slotOfZone, sortedLogicalIdsOf } from '../../cluster/groups/groups.ts';
 import {
   ALL_BUT_WORKERS,
   describeUnreadable,
@@ -11,6 +9,7 @@ import {
   type SkippableWork,
   type UnreadableRecord,
 } from '../../cluster/unreadable.ts';
+import { listHeldSubjects } from '../../cluster/unreadable-subjects.ts';
 import { until } from '../../cluster/waits/wait-kinds.ts';
 import type { Held, Plan } from './action.ts';
 import { withoutNames } from './without-names.ts';
@@ -72,30 +71,6 @@ export function withinScope({ isStopped, untouched, held }: PlanScope, plan: Pla
     };
   const rest = untouched.size === 0 ? plan : withoutNames(plan, untouched);
   return held.length === 0 ? rest : { ...rest, held: [...held, ...rest.held] };
-}
-
-function listHeldSubjects(
-  { groups, formerIds, committed }: Cluster,
-  { subject }: HeldWork,
-  id = '',
-): readonly string[] {
-  switch (subject) {
-    case undefined:
-      return [];
-    case 'its slot':
-      return [id];
-    case 'its volume':
-      return [volumeSubject(id)];
-    case 'all logical IDs':
-      return [...groups.flatMap(({ spec }) => sortedLogicalIdsOf(spec)), ...formerIds];
-    case 'its paused group': {
-      // The unreadable DynamoDB record holds a group's last working configuration. A group needs it for launches only
-      // while its rollout is paused. In that case, leave out all of the group's fixed IP addresses or zones.
-      const spec = groups.find(({ name, pause }) => name === id && pause !== undefined)?.spec;
-      if (spec?.allocation.kind !== 'size') return spec === undefined ? [] : sortedLogicalIdsOf(spec);
-      return committed.deployment.subnets.map(({ zone }) => slotOfZone(id, zone));
-    }
-  }
 }
 
 /** Adds the ids of the instances and nodes at those of the given names that are fixed IP addresses (logical IDs). */

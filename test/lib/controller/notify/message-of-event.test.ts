@@ -72,7 +72,7 @@ describe('the message about an alarm', () => {
   it('says how long it lasted', () => {
     const ended = alarmEvent('everswarm-demo-strangers', 'ALARM → OK', 'Swarm "demo": it has a stranger. Ask.');
     assert.deepEqual(messageFor(ended).lines, [
-      'The alarm began at 2026-12-22 21:00 UTC and lasted 26 min. You need not do anything.',
+      'The alarm began at 2026-12-22 21:00 UTC and lasted 26 min. `everswarm status` shows whether anything is left to do.',
       'This is no longer the case: A node has joined the Swarm, although it runs on no machine of this cluster.',
     ]);
   });

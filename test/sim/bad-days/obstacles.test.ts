@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { stop } from '../../../lab/region/ec2/lifecycle.ts';
+import { endFaults } from '../fault-plan.ts';
+import { specOf } from '../spec.ts';
+import { MINUTE } from '../stories/story.ts';
+import { isManager } from '../victims.ts';
+import type { World } from '../world.ts';
+import type { BadDay } from './days.ts';
+import { playBadDay } from './play.ts';
+
+const [ONE, THREE] = [specOf(1, 0), specOf(3, 0)];
+const NOTHING = /need not do anything/;
+
+const managersOf = (world: World) => world.truth.live().filter(isManager);
+const firstManager = (world: World) => managersOf(world)[0] ?? assert.fail('no manager runs');
+
+const DAYS: readonly BadDay[] = [
+  ...[3, 5].map(
+    (managers): BadDay => ({
+      name: `the hosts of two of ${managers} managers fail for good`,
+      spec: specOf(managers, 0),
+      spoil(world) {
+        for (const { id } of managersOf(world).slice(-2)) void world.region.ec2.failHost(id);
+      },
+      alarm: 'not-whole',
+      cause: /10\.42\.\d\.\d+ doesn't answer/,
+      nextStep: /aws ec2 stop-instances --force --region us-east-1 --instance-ids i-/,
+      misleading: NOTHING,
+      follow(world) {
+        const dead = managersOf(world).filter(({ hostFailedAt }) => hostFailedAt !== undefined);
+        for (const manager of dead) stop(world.region.internals.ec2, manager, 'kill');
+      },
+    }),
+  ),
+  {
+    name: "two of three managers freeze, and EC2's status check notices it",
+    spec: THREE,
+    async spoil(world) {
+      for (const { id } of managersOf(world).slice(1)) world.fleet.faults.hangMachine(id);
+      const suspects = () => world.sideRules.lastHeld.filter(({ rule }) => rule === 'suspicion');
+      assert.ok(await world.clock.run(() => suspects().length > 0, 10 * MINUTE));
+    },
+    alarm: 'quorum-lost',
+    cause: /The Swarm has lost its quorum/,
+    nextStep: NOTHING,
+  },
+  {
+    name: "Docker stops on two managers, and the third manager's SSM agent stops too",
+    spec: THREE,
+    spoil(world) {
+      world.fleet.faults.agentOffline(firstManager(world).id);
+      for (const { id } of managersOf(world).slice(1)) world.fleet.faults.killEngine(id);
+    },
+    alarm: 'not-whole',
+    cause: /The Swarm has lost its quorum/,
+    nextStep: /everswarm docs held-silent/,
+    misleading: NOTHING,
+    follow: (world) => world.fleet.faults.agentOnline(firstManager(world).id),
+  },
+  {
+    name: 'Docker stops on the only manager, and no restart helps',
+    spec: ONE,
+    spoil(world) {
+      const { id } = firstManager(world);
+      void (async () => {
+        for (; !world.haveFaultsEnded; await world.clock.sleep(200)) world.fleet.faults.killEngine(id);
+      })();
+    },
+    alarm: 'not-whole',
+    cause: /Docker doesn't run on 10\.42\.0\.10/,
+    nextStep: /everswarm docs held-(engine-down|action-fails)/,
+    misleading: NOTHING,
+    follow: endFaults,
+  },
+];
+
+describe('people are told that they need not do anything only while the controller has a next step', () => {
+  for (const day of DAYS) it(day.name, () => playBadDay(day));
+});
