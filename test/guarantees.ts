@@ -25,7 +25,7 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   12: { tests: ['replaces a lost worker and removes its node'] },
   13: { rules: ['one-acts-at-a-time', 'no-wake-up-is-lost'] },
   14: { rules: ['acknowledged-is-kept'] },
-  15: { rules: ['whole-again'] },
+  15: { rules: ['whole-again', 'reassurance-is-true'] },
   16: { rules: ['idle-changes-nothing'] },
   17: { rules: ['the-healthy-are-spared'], tests: ['touches no other machine, although a second worker lies'] },
   18: { rules: ['services-start-first'] },

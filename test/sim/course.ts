@@ -1,13 +1,14 @@
 import type { ServiceOptions } from '../../lab/machines/simulated/swarm/services.ts';
 import { terminate } from '../../lab/region/ec2/lifecycle.ts';
 import { LIMITS } from '../../lib/cluster/limits.ts';
+import { checkReassurance } from './advice-rules.ts';
 import { endDrainsByHand } from './docker-strikes.ts';
 import { changeDomain } from './domain.ts';
 import { endFaults, type FaultPlan, startFaults } from './fault-plan.ts';
 import { unrepairedFlaws } from './flaws.ts';
 import { useAddresses } from './ingress.ts';
 import { changeLoad, checkSpareWorkers, declareRangeAgain, hasRange } from './load.ts';
-import { resumeHaltedRollouts, unlockLockedEngines } from './person.ts';
+import { followAdvice, resumeHaltedRollouts, unlockLockedEngines } from './person.ts';
 import { restoreSometimes } from './restore.ts';
 import { expectRepairs } from './side/ordeal.ts';
 import { watchTakenTokens } from './token-rules.ts';
@@ -60,6 +61,8 @@ export async function live(world: World, plan: FaultPlan, course: Course): Promi
   void use(world, reserved);
   void useAddresses(world);
   void changeDomain(world);
+  void checkReassurance(world);
+  void followAdvice(world);
   void unlockLockedEngines(world);
   void resumeHaltedRollouts(world);
   void releaseHeldMachines(world);
@@ -138,7 +141,8 @@ async function repairsDespiteLiar(world: World): Promise<boolean> {
     // The faults have ended only for a while, so rules that measure the time since calm must not start yet.
     world.calmSince = undefined;
     const healed = () => truth.withCache(() => unrepairedFlaws(truth)).length === 0;
-    if (!(await clock.run(() => violations.length > 0 || healed(), RECOVERY))) {
+    const isOver = () => violations.length > 0 || healed();
+    if (!(await clock.run(isOver, RECOVERY)) && !(await clock.run(isOver, world.awaitedPerson))) {
       world.report(
         'others-are-healed',
         `with a lying machine, after ${RECOVERY / MINUTE} min: ${unrepairedFlaws(truth).join('; ')}`,

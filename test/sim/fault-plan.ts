@@ -1,7 +1,7 @@
 import { keysOf } from '../support/keys-of.ts';
 import { CLIMATES, type ClimateKind } from './climate.ts';
 import type { Dice } from './dice.ts';
-import { repairByHand } from './person.ts';
+import { endOwnPauses } from './person.ts';
 import { STRIKES, type StrikeKind } from './strikes.ts';
 import { calmWeather } from './weather.ts';
 import type { World } from './world.ts';
@@ -75,7 +75,7 @@ async function strikeRepeatedly(world: World, kind: StrikeKind, every: number, e
   }
 }
 
-/** Ends the faults and repairs what a person or AWS would repair. The controller must do the rest. */
+/** Ends the faults, but repairs no damage. The controller must do that, or ask a person. */
 export function endFaults(world: World): void {
   world.timeline.add('fault', 'all faults end');
   world.calmSince = world.now();
@@ -90,7 +90,7 @@ export function endFaults(world: World): void {
     agentLostMilliseconds: 0,
   });
   world.region.internals.ec2.outages.clear();
-  repairByHand(world);
+  void endOwnPauses(world);
   world.fleet.world.startFaults.machines.clear();
   world.fleet.faults.restoreNetwork();
   world.lambda.thawAll();

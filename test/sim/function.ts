@@ -174,7 +174,7 @@ export class ReconcileFunction {
 
   #passed(invocation: Invocation, { fence, pass, performed, status, cluster }: PassReport): void {
     const { coverage, timeline, sideRules } = this.#parts;
-    sideRules.passed(status.held);
+    sideRules.passed(status);
     for (const [id, probe] of cluster.observation.probes ?? [])
       if (probe.kind === 'silent') sideRules.failed(id, probe.reason);
     const holds = status.held.map(({ rule, subject }) => `${rule}: ${subject}`);

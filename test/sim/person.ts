@@ -1,37 +1,89 @@
+/**
+ * The person who runs the cluster. This person repairs only what docs/reliability.md lists under "When a person is
+ * needed", and only after `status` has asked for it, because any other help would hide a fault of the controller.
+ */
 import { stop, terminate } from '../../lab/region/ec2/lifecycle.ts';
+import type { Instance } from '../../lab/region/ec2/model.ts';
 import { TAG } from '../../lib/base/names.ts';
-import { isManager, isWorker } from './victims.ts';
+import { isManager } from './victims.ts';
 import type { World } from './world.ts';
 
-/** Repairs what only a person can repair, as listed in docs/reliability.md. */
-export function repairByHand(world: World): void {
-  const { timeline, region } = world;
-  if (world.lostStates.length > 0 || world.restores.isUnderWay) restartHungEngines(world);
-  // In a recovery, the controller asks a person to end a manager that hangs.
-  for (const machine of world.restores.isUnderWay ? world.truth.live() : []) {
-    if (!isManager(machine) || world.truth.answers(machine.id)) continue;
-    terminate(region.internals.ec2, machine);
-    timeline.add('user', `terminates ${machine.id}, which does not answer`);
-  }
-  // Only EC2 ends a machine that the Swarm may need.
-  for (const machine of world.truth.live()) {
-    if (machine.hostFailedAt === undefined || isWorker(machine)) continue;
-    stop(region.internals.ec2, machine);
-    timeline.add('state', `EC2 retires ${machine.id}, whose host failed`);
-  }
-  // A person may also end an outdated only manager without the controller.
-  const [only, ...more] = world.truth.live().filter(isManager);
-  if (only !== undefined && more.length === 0 && world.truth.isOutdated(only)) {
-    terminate(region.internals.ec2, only);
-    timeline.add('user', `terminates ${only.id}, the only manager, so that the controller replaces it`);
-  }
-  // Paused rollouts wait for a person. The faults that made them fail are over now.
-  for (const group of Object.keys(world.truth.spec.groups)) void world.store.setRolloutPause(group, undefined);
+interface ManualRepair {
+  /** True if the manual has this case. The person judges that by the truth, so that wrong advice gets no help. */
+  isDocumented(world: World, manager: Instance): boolean;
+  isRequested(advice: string, manager: Instance, world: World): boolean;
+  carryOut(world: World, manager: Instance): void;
 }
 
-export function restartHungEngines(world: World): void {
-  for (const { instanceId, hung } of [...world.fleet.world.engines.values()])
-    if (hung) restartEngine(world, instanceId);
+const MANUAL_REPAIRS: readonly ManualRepair[] = [
+  {
+    isDocumented: ({ truth, lostStates }, { id }) => truth.engine(id)?.hung === true && lostStates.length > 0,
+    isRequested: (advice, { tags }) =>
+      advice.includes(`machine shell ${tags.get(TAG.logicalId)}\``) && advice.includes('systemctl restart docker'),
+    carryOut: (world, { id }) => restartEngine(world, id),
+  },
+  {
+    isDocumented: (world, manager) => manager.hostFailedAt !== undefined && isAnotherManagerDown(world, manager),
+    isRequested: (advice, { id }) => advice.includes('aws ec2 stop-instances --force') && advice.includes(id),
+    carryOut({ region, timeline }, manager) {
+      stop(region.internals.ec2, manager, 'kill');
+      timeline.add('user', `stops ${manager.id}, whose host has failed`);
+    },
+  },
+  {
+    isDocumented: ({ restores, truth }, { id }) => restores.isUnderWay && !truth.answers(id),
+    isRequested: (advice, { id }, { sideRules }) =>
+      advice.includes('docs held-recovery') && sideRules.lastHeld.some(({ reason }) => reason.includes(id)),
+    carryOut({ region, timeline }, manager) {
+      terminate(region.internals.ec2, manager);
+      timeline.add('user', `terminates ${manager.id}, for which the recovery waits`);
+    },
+  },
+];
+
+function isAnotherManagerDown({ truth }: World, { tags }: Instance): boolean {
+  const working = truth.live().filter((one) => truth.works(one));
+  const addresses = [...truth.managerIds(), ...(truth.memberAddresses() ?? [])];
+  const others = addresses.filter((address) => address !== tags.get(TAG.logicalId));
+  return others.some((address) => !working.some((one) => one.tags.get(TAG.logicalId) === address));
+}
+
+/** The steps that `status` asks a person to take. */
+function readAdvice({ sideRules }: World): readonly string[] {
+  return sideRules.lastFindings.flatMap(({ nextStep }) => (nextStep.by === 'person' ? [nextStep.text] : []));
+}
+
+function listDueRepairs(world: World) {
+  const advice = world.haveFaultsEnded ? readAdvice(world) : [];
+  if (advice.length === 0) return [];
+  const managers = world.truth.live().filter(isManager);
+  return MANUAL_REPAIRS.flatMap((repair) =>
+    managers
+      .filter((manager) => advice.some((text) => repair.isRequested(text, manager, world)))
+      .filter((manager) => repair.isDocumented(world, manager))
+      .map((manager) => ({ repair, manager })),
+  );
+}
+
+/** After the faults have ended, repairs the managers that `status` still names when the person has had time to react. */
+export async function followAdvice(world: World): Promise<void> {
+  const dice = world.dice(301);
+  for (;;) {
+    await world.clock.sleep(CHECK_INTERVAL);
+    if (listDueRepairs(world).length === 0) continue;
+    const reaction = dice.within(REACTION_TIME);
+    await world.clock.sleep(reaction);
+    const due = listDueRepairs(world);
+    if (due.length > 0) world.awaitedPerson += reaction;
+    for (const { repair, manager } of due) repair.carryOut(world, manager);
+  }
+}
+
+/** A pause that a person has begun is one of the faults, so it ends with them. */
+export async function endOwnPauses({ store }: World): Promise<void> {
+  for (const { group, pause } of (await store.load()).records.rollouts.values()) {
+    if (pause !== undefined && pause.by !== 'controller') await store.setRolloutPause(group, undefined);
+  }
 }
 
 export function restartEngine({ fleet, timeline }: World, instanceId: string): void {
@@ -53,8 +105,7 @@ const ANNOUNCED_WITHIN = 150_000;
 const MAX_RESUMES = 2;
 
 /**
- * Resumes rollouts that the controller pauses after the faults have ended, because of their effects: failed launches or
- * a lost quorum.
+ * After the faults have ended, resumes the rollouts that the controller has paused, if `status` names that command.
  */
 export async function resumeHaltedRollouts(world: World): Promise<void> {
   const { clock, store, timeline, truth } = world;
@@ -63,10 +114,12 @@ export async function resumeHaltedRollouts(world: World): Promise<void> {
   for (;;) {
     await clock.sleep(dice.within(REACTION_TIME));
     if (world.calmSince === undefined) continue;
+    const shown = [...readAdvice(world), ...world.sideRules.lastHeld.map(({ reason }) => reason)].join();
     for (const { group, pause } of (await store.load()).records.rollouts.values()) {
       const times = resumed.get(group) ?? 0;
-      if (pause === undefined || times === MAX_RESUMES) continue;
-      if (!truth.isMachineMissing()) resumed.set(group, times + 1);
+      if (pause === undefined || times === MAX_RESUMES || !shown.includes(`rollout resume ${group}`)) continue;
+      const beganInCalm = clock.now() - pause.at < world.now() - world.calmSince;
+      if (beganInCalm && !truth.isMachineMissing()) resumed.set(group, times + 1);
       world.awaitedPerson += Math.min(clock.now() - pause.at, world.now() - world.calmSince);
       timeline.add('user', `resumes the rollout of ${group}`);
       await store.setRolloutPause(group, undefined);
@@ -85,8 +138,8 @@ interface Locked {
 }
 
 /**
- * Unlocks engines that wait for their key, some minutes after each was locked. After the faults have ended, the
- * controller must report such an engine before a person unlocks it.
+ * Unlocks the engines that the controller reports as locked, some minutes after each was locked. After the faults have
+ * ended, the controller must report each locked manager.
  */
 export async function unlockLockedEngines(world: World): Promise<void> {
   const { clock, fleet, truth, store, timeline } = world;
@@ -95,9 +148,10 @@ export async function unlockLockedEngines(world: World): Promise<void> {
   for (;;) {
     await clock.sleep(CHECK_INTERVAL);
     const locked = [...fleet.world.engines.values()].filter(
-      ({ process, local }) => process === 'up' && local === 'locked',
+      ({ process, local, hung }) => process === 'up' && !hung && local === 'locked',
     );
-    if (locked.length > 0 && world.calmSince !== undefined) world.awaitedPerson += CHECK_INTERVAL;
+    const isAwaited = locked.some(({ instanceId }) => since.get(instanceId)?.isReported);
+    if (isAwaited && world.calmSince !== undefined) world.awaitedPerson += CHECK_INTERVAL;
     for (const engine of locked) {
       const { instanceId, run } = engine;
       const known = since.get(instanceId);
@@ -109,13 +163,11 @@ export async function unlockLockedEngines(world: World): Promise<void> {
       const own = truth.instance(instanceId)?.tags.get(TAG.logicalId);
       const held = (await store.status())?.held ?? world.sideRules.lastHeld;
       // One report is enough, because a pass that probes no machine can't report it again.
-      known.isReported ||= held.some(({ rule, subject }) => rule === 'autolock' && subject === own);
+      known.isReported ||= held.some(({ rule, subject }) => rule === 'autolock' && subject === (own ?? instanceId));
+      // Without a quorum, the controller asks no promoted worker, but the runbook's section names the unlock key.
+      known.isReported ||= own === undefined && readAdvice(world).some((text) => text.includes('docs quorum-lost'));
       const lockedFor = world.now() - Math.max(known.at, world.calmSince ?? Number.POSITIVE_INFINITY);
       if (world.now() < known.unlockedAt || (world.calmSince !== undefined && lockedFor < ANNOUNCED_WITHIN)) continue;
-      if (engine.hung) {
-        restartEngine(world, instanceId);
-        continue;
-      }
       const isDeclared = own !== undefined && truth.managerIds().includes(own);
       if (world.calmSince !== undefined && isDeclared && !known.isReported) {
         world.report(
@@ -123,6 +175,7 @@ export async function unlockLockedEngines(world: World): Promise<void> {
           `the engine of ${instanceId} at ${own} has waited for its key for ${lockedFor} ms`,
         );
       }
+      if (!known.isReported) continue;
       timeline.add('user', `unlocks the engine of ${instanceId}`);
       fleet.faults.unlockEngine(instanceId, engine.disk.swarm?.lockKey ?? '');
     }

@@ -177,6 +177,7 @@ export async function restoreSometimes(world: World): Promise<void> {
     if (recovery === undefined && truth.withCache(() => truth.flaws()).length === 0) break;
     if (recovery === undefined || recovery.begunAt !== undefined || isDeclared() || world.calmSince === undefined)
       continue;
+    if (!world.sideRules.lastHeld.some(({ rule }) => rule === 'recovery')) continue;
     timeline.add('user', 'withdraws the restore, because a manager is no longer declared');
     await store.setRecovery(undefined);
     await store.wake();

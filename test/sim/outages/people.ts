@@ -1,4 +1,3 @@
-import { terminate } from '../../../lab/region/ec2/lifecycle.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
 import { declaredGroups } from '../../../lib/cluster/groups/groups.ts';
 import { nextConfigHash } from '../../../lib/cluster/groups/only-manager.ts';
@@ -29,7 +28,7 @@ export function allowOutage(world: World, window: string): Promise<void> {
 }
 
 /** Does what `everswarm machine replace` does after the answer yes. */
-export async function acceptOutage(world: World): Promise<void> {
+export async function acceptOutage(world: World, flags: { readonly isForced?: true } = {}): Promise<void> {
   const { store, truth, outages, timeline, clock } = world;
   const { committed, records } = await store.load();
   const machine = onlyManagerOf(world);
@@ -48,6 +47,7 @@ export async function acceptOutage(world: World): Promise<void> {
     reason: 'now',
     at: clock.now(),
     outageFor,
+    ...flags,
   });
 }
 
@@ -89,19 +89,18 @@ export async function changeOnlyManager(world: World): Promise<void> {
 
 /** After the faults, does what the holds about the only manager ask for. */
 export async function answerHolds(world: World): Promise<void> {
-  const { clock, store, region, timeline } = world;
+  const { clock, store } = world;
   const dice = world.dice(64);
   for (;;) {
     const reaction = dice.within([60_000, 240_000]);
     await clock.sleep(reaction);
     const machine = onlyManagerOf(world);
     if (world.calmSince === undefined || machine === undefined) continue;
-    const rules = ((await store.status())?.held ?? world.sideRules.lastHeld).map(({ rule }) => rule);
-    if (rules.some((rule) => AWAITS_CONSENT.includes(rule))) await acceptOutage(world);
-    else if (rules.includes('outage-checks')) {
-      terminate(region.internals.ec2, machine);
-      timeline.add('user', `terminates ${machine.id}, although there is no way back`);
-    } else continue;
+    const held = (await store.status())?.held ?? world.sideRules.lastHeld;
+    const needsForce = held.some(({ rule, reason }) => rule === 'outage-checks' && reason.includes('--force'));
+    if (needsForce) await acceptOutage(world, { isForced: true });
+    else if (held.some(({ rule }) => AWAITS_CONSENT.includes(rule))) await acceptOutage(world);
+    else continue;
     world.awaitedPerson += reaction;
   }
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { HeldNoted } from '../../../lib/aws/store/status.ts';
+import type { ClusterStatus, HeldNoted } from '../../../lib/aws/store/status.ts';
 import type { Store } from '../../../lib/aws/store/store.ts';
 import type { Timeline } from '../timeline.ts';
 import type { Truth } from '../truth.ts';
@@ -34,6 +34,7 @@ export class SideRules {
   knowsAllFaults = false;
   /** What the last pass has reported. A fault may garble the stored status before a person looks. */
   lastHeld: readonly HeldNoted[] = [];
+  lastFindings: NonNullable<ClusterStatus['findings']> = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -55,7 +56,8 @@ export class SideRules {
     };
   }
 
-  passed(held: readonly HeldNoted[]): void {
+  passed({ held, findings = [] }: ClusterStatus): void {
+    this.lastFindings = findings;
     this.lastHeld = held;
     if (!this.knowsAllFaults) return;
     for (const hold of held) {

@@ -1,6 +1,6 @@
 import { terminate } from '../../../lab/region/ec2/lifecycle.ts';
 import { TAG } from '../../../lib/base/names.ts';
-import { restartHungEngines } from '../person.ts';
+import { restartEngine } from '../person.ts';
 import { type Deed, deploy, type Scene } from './deeds.ts';
 
 /** What a person does about a volume, by the words that its hold must contain. The first match counts. */
@@ -15,8 +15,14 @@ export const REMEDIES: readonly (readonly [RegExp, Deed])[] = [
   [/everswarm (machine )?replace/, replace],
 ];
 
-function restartEngines({ world }: Scene): boolean {
-  restartHungEngines(world);
+/** Restarts Docker only on the machine that the hold is about. */
+function restartEngines({ world, record, hold = '' }: Scene): boolean {
+  const named = world.truth
+    .live()
+    .filter(
+      ({ id, tags }) => hold.includes(id) || (record?.home !== undefined && tags.get(TAG.logicalId) === record.home),
+    );
+  for (const { id } of named) if (world.truth.engine(id)?.hung) restartEngine(world, id);
   return true;
 }
 
