@@ -23,7 +23,9 @@ const MANUAL_REPAIRS: readonly ManualRepair[] = [
     carryOut: (world, { id }) => restartEngine(world, id),
   },
   {
-    isDocumented: (world, manager) => manager.hostFailedAt !== undefined && isAnotherManagerDown(world, manager),
+    isDocumented: (world, manager) =>
+      manager.hostFailedAt !== undefined &&
+      (isAnotherManagerDown(world, manager) || world.sideRules.lastHeld.some(({ rule }) => rule === 'outage-checks')),
     isRequested: (advice, { id }) => advice.includes('aws ec2 stop-instances --force') && advice.includes(id),
     carryOut({ region, timeline }, manager) {
       stop(region.internals.ec2, manager, 'kill');

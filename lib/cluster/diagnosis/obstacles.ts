@@ -95,7 +95,7 @@ function findObstacleWithoutQuorum(
   if (instance === undefined || health === undefined) return heldBy;
   if (listRules(facts, [group.name]).includes('outage-checks')) return 'outage-checks';
   if (findOngoingOutage(cluster)?.instanceId === instance.id) return undefined;
-  if (hasFailedHost(cluster, machine)) return 'host-failed';
+  if (hasFailedHost(cluster, machine)) return cluster.managerIds.declared.size === 1 ? heldBy : 'host-failed';
   if (health.kind === 'blank') return heldBy ?? 'no-quorum';
   const suspicion = cluster.records.suspicions.get(instance.id);
   if (health.kind !== 'broken' || suspicion?.restartedAt === undefined || heldBy === 'others-unhealthy') return heldBy;

@@ -1,5 +1,6 @@
 import type { EventRecord } from '../../aws/store/events.ts';
 import type { ClusterStatus } from '../../aws/store/status.ts';
+import { awaitsManagerAnswers } from '../../cluster/disks/absent-homes.ts';
 import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
 import { findForeignNodes } from '../../cluster/swarm/strangers.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';
@@ -65,6 +66,7 @@ function buildStatusAfterPass(
   const { cluster, asked } = result;
   const failedBoots = noteFailedBoots(result, recorder.status?.failedBoots);
   const plan = withBootCauses(result.plan, failedBoots);
+  const hasNobodyToAsk = !asked && cluster.observation.isPartial !== true && !awaitsManagerAnswers(cluster);
   return buildClusterStatus(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
     specVersion: cluster.committed.version,
     fence: keeper.lease.fence,
@@ -73,6 +75,7 @@ function buildStatusAfterPass(
     machines: noteMachines(cluster, recorder.status?.machines),
     known: noteKnown(cluster),
     quorum: cluster.quorum.kind,
+    unreachableManagers: hasNobodyToAsk ? cluster.managerIds.all : undefined,
     knowsNetwork: isNetworkKnown(cluster),
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
     failing: [

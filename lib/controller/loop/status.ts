@@ -4,7 +4,7 @@ import { MINUTE, type Milliseconds, type Timestamp } from '../../base/time.ts';
 import { EVERSWARM_VERSION } from '../../base/version.ts';
 import { isVolumeSubject } from '../../cluster/disks/disks.ts';
 import { ALMOST_FULL_PERCENT } from '../../cluster/disks/fullness.ts';
-import { HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
+import { type HeldRule, HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { MachinesNoted } from '../../cluster/machine.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
@@ -29,6 +29,8 @@ interface PassFacts
   readonly machines: MachinesNoted;
   /** False if the controller did not check in this round whether tasks reach each other over the overlay networks. */
   readonly knowsNetwork: boolean;
+  /** The managers' IP addresses, if this round had no manager that it could ask. @default none */
+  readonly unreachableManagers?: ReadonlySet<string> | undefined;
   /** True if a group of machines grows and shrinks with the load. */
   readonly choosesSizes: boolean;
   /** True if only planned maintenance keeps the cluster from being whole (`isMaintenanceOnTrack`). @default false */
@@ -66,11 +68,15 @@ export function buildClusterStatus(
     fence,
     specVersion,
     version: EVERSWARM_VERSION,
-    held: noteHeld(before?.held ?? [], [...plan.held.filter(({ rule }) => rule !== 'side-work'), ...failing], {
-      asked,
-      knowsNetwork,
-      at,
-    }),
+    held: noteHeld(
+      withoutEndedHolds(before?.held ?? [], plan, facts),
+      [...plan.held.filter(({ rule }) => rule !== 'side-work'), ...failing],
+      {
+        asked,
+        knowsNetwork,
+        at,
+      },
+    ),
     waiting: plan.waiting,
     ...(foreignNodes && { strangers: foreignNodes }),
     machines,
@@ -98,6 +104,30 @@ function noteSilence(
   const isSilent = quorum === 'notJudged' ? wasSilent : quorum === 'unknown';
   const silentFor = (before?.silentFor ?? 0) + (wasSilent ? Math.round(at - before.at) : 0);
   return { ...(isSilent && { silentSince: before?.silentSince ?? at }), ...(silentFor > 0 && { silentFor }) };
+}
+
+/** The holds of a manager's repair or launch, which a plan has even if no manager can answer. */
+const REPAIR_RULES: readonly string[] = [
+  'silent',
+  'suspicion',
+  'host-failed',
+  'no-quorum',
+  'others-unhealthy',
+  'outage-checks',
+  'zone-outage',
+  'attachment',
+  'stuck',
+  'backoff',
+  'refused',
+  'parked',
+] satisfies HeldRule[];
+
+/** Drops the holds that the repair of unreachable managers has passed, because mails would name them as obstacles. */
+function withoutEndedHolds(before: readonly HeldNoted[], plan: Plan, facts: PassFacts): readonly HeldNoted[] {
+  const currentKeys = new Set(plan.held.map(heldKey));
+  const isAboutRepair = ({ rule, subject }: HeldNoted) =>
+    facts.unreachableManagers?.has(subject) && REPAIR_RULES.includes(rule);
+  return before.filter((entry) => !isAboutRepair(entry) || currentKeys.has(heldKey(entry)));
 }
 
 /**

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { stop } from '../../../lab/region/ec2/lifecycle.ts';
+import { PACES } from '../../../lab/region/paces.ts';
 import { endFaults } from '../fault-plan.ts';
 import { specOf } from '../spec.ts';
 import { MINUTE } from '../stories/story.ts';
 import { isManager } from '../victims.ts';
 import type { World } from '../world.ts';
 import type { BadDay } from './days.ts';
-import { playBadDay } from './play.ts';
+import { playBadDay, startTeam } from './play.ts';
 
 const [ONE, THREE] = [specOf(1, 0), specOf(3, 0)];
 const NOTHING = /need not do anything/;
@@ -16,7 +17,7 @@ const managersOf = (world: World) => world.truth.live().filter(isManager);
 const firstManager = (world: World) => managersOf(world)[0] ?? assert.fail('no manager runs');
 
 const DAYS: readonly BadDay[] = [
-  ...[3, 5].map(
+  ...([3, 5] as const).map(
     (managers): BadDay => ({
       name: `the hosts of two of ${managers} managers fail for good`,
       spec: specOf(managers, 0),
@@ -78,3 +79,22 @@ const DAYS: readonly BadDay[] = [
 describe('people are told that they need not do anything only while the controller has a next step', () => {
   for (const day of DAYS) it(day.name, () => playBadDay(day));
 });
+
+for (const fate of ['freezes', 'loses its host']) {
+  it(`no mail would call for a person while the controller repairs an only manager that ${fate}`, async () => {
+    const { world } = await startTeam(ONE);
+    Object.assign(world.region.settings, PACES.ec2);
+    const { id } = firstManager(world);
+    if (fate === 'freezes') world.fleet.faults.hangMachine(id);
+    else await world.region.ec2.failHost(id);
+
+    const steps = new Set<string>();
+    const isRepaired = () => {
+      for (const { kind, nextStep } of world.sideRules.lastFindings)
+        if (kind === 'quorum-lost') steps.add(nextStep.text);
+      return steps.size > 0 && world.truth.flaws().length === 0;
+    };
+    assert.ok(await world.clock.run(isRepaired, 30 * MINUTE));
+    for (const step of steps) assert.match(step, /need not do anything|An election takes/);
+  });
+}
