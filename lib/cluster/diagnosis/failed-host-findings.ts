@@ -57,13 +57,9 @@ function hasOlderController({ cluster, lastPassAt = 0 }: DiagnosisFacts, { machi
 }
 
 function chooseStep(facts: DiagnosisFacts, failure: ManagerOnFailedHost): FindingStep {
-  const { cluster, held } = facts;
+  const { cluster } = facts;
   const { machine, hasProbeFailed, replaceAt } = failure;
   const name = machineNameOf(machine);
-  const isOwn = ({ subject }: HeldAction) => subject === name || subject === machine.instance.id;
-  if (held.some((hold) => hold.rule === 'action-fails' && isOwn(hold))) {
-    return askToRun('everswarm docs held-action-fails', (manual) => `The replacement keeps failing. Follow ${manual}.`);
-  }
   const replaces = 'replaces the machine with one that has the same IP address and disks';
   if (findOutageConsent(cluster, machine) === 'order') return leaveToController(replaces);
   if (hasProbeFailed || hasOlderController(facts, failure)) {

@@ -99,7 +99,7 @@ function findObstacleWithoutQuorum(
   if (health.kind === 'blank') return heldBy ?? 'no-quorum';
   const suspicion = cluster.records.suspicions.get(instance.id);
   if (health.kind !== 'broken' || suspicion?.restartedAt === undefined || heldBy === 'others-unhealthy') return heldBy;
-  // The controller repeats a restart for ever, but repeating what has not helped is no next step.
+  // The controller repeats a restart forever, but repeating what has not helped is no next step.
   return cluster.now - suspicion.since < FIRST_RESTART_ENDS ? undefined : health.symptom;
 }
 
@@ -133,10 +133,11 @@ function adviseOnFailedHosts(cluster: Cluster, obstacles: readonly Obstacle[]): 
   const instances = machines.flatMap(({ instance }) => instance ?? []);
   const [first] = instances;
   if (first === undefined) return undefined;
+  const stop = formatInstanceCommand('stop-instances --force', first.zone, instances);
   const text =
     `The AWS hardware under ${shortList(machines.map(({ name }) => name))} has failed. ` +
-    'If a machine is not back five minutes after the failure, stop its instance, so that the controller launches a new ' +
-    `machine with the same disks: \`${formatInstanceCommand('stop-instances --force', first.zone, instances)}\`.`;
+    'If a machine is not back five minutes after the failure, stop its instance, so that the controller launches ' +
+    `a new machine with the same disks: \`${stop}\`.`;
   return { by: 'person', text, command: 'everswarm docs held-host-failed' };
 }
 

@@ -110,7 +110,7 @@ describe('an only manager whose host has failed', () => {
     deny('TerminateInstances');
     failHost();
     await expectKept(10);
-    assert.match(await read('status'), /The replacement keeps failing/);
+    assert.match(await read('status'), /can't continue with .* Follow .everswarm docs held-action-fails/);
   });
 
   for (const remedy of ['fallbackTypes', 'instanceType']) {
