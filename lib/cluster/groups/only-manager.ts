@@ -32,8 +32,12 @@ export const OUTAGE = z.object({
    * this configuration only.
    */
   hash: z.string(),
-  /** With `host-failure`, the replacement is a repair, which allows no second outage and silences no alarm. */
-  consent: z.enum([...CONSENT.options, 'host-failure']),
+  consent: CONSENT,
+  /**
+   * True if the machine's host has failed. Such a repair allows no second outage and silences no alarm, and its
+   * `consent` and `failing` are only there for older commands. @default false
+   */
+  isRepair: z.boolean().optional(),
   /**
    * The hash of a declared configuration that the successor of a machine on a failed host doesn't get. A configuration
    * that a person declares later does count, because it may be the remedy for a failing launch.
@@ -129,7 +133,7 @@ export function outageChecksExpiry({ at, problem }: Outage): Timestamp {
 
 /** Returns the planned replacement of the only manager if one is under way and has passed its checks. */
 export function findOngoingOutage({ records: { outage } }: Pick<Cluster, 'records'>): Outage | undefined {
-  return outage?.problem === undefined && outage?.consent !== 'host-failure' ? outage : undefined;
+  return outage?.problem === undefined && outage?.isRepair !== true ? outage : undefined;
 }
 
 /** True while the Swarm may lack its only manager because of a planned replacement that shows no sign of failure. */

@@ -50,6 +50,17 @@ describe('an only manager whose host has failed', () => {
     assert.ok(await cluster.pass(8, () => onlyManagerOf(world)?.type === 't4g.large'));
   });
 
+  it('is no planned outage, also for a command of 0.5.0', async () => {
+    const { cluster, world, old, failHost, read } = await startOnlyManager();
+    failHost();
+    assert.ok(await cluster.pass(8, () => old.state !== 'running'));
+    assert.match(await read('status'), /The only manager is down/);
+    // 0.5.0 reads only these two consents, and calls every outage planned that is not `failing`.
+    const { consent, failing } = (await world.store.load()).records.outage ?? assert.fail();
+    assert.match(consent, /^(order|window)$/);
+    assert.ok(failing);
+  });
+
   it("is replaced on a person's order without the five minutes", async () => {
     const { world, failHost, reportHost, expectKept, expectBack } = await startOnlyManager();
     failHost();
@@ -64,6 +75,15 @@ describe('an only manager whose host has failed', () => {
     reportHost();
     deny('SendCommand');
     await expectKept(12);
+  });
+
+  it('is observed again after the first report, however old the failure is (Safety 8)', async () => {
+    const { cluster, world, failHost, expectKept, expectBack } = await startOnlyManager();
+    Object.assign(world.region.settings, { statusCheckMilliseconds: 6 * MINUTE });
+    failHost();
+    assert.ok(await cluster.pass(8, () => world.sideRules.lastHeld.some(({ rule }) => rule === 'host-failed')));
+    await expectKept(0.25);
+    await expectBack(4);
   });
 
   it('stays while the controller is paused', async () => {
@@ -137,6 +157,7 @@ describe('an only manager whose host has failed', () => {
     assert.deepEqual([old.state, world.truth.instances().length], ['shutting-down', 1]);
     const status = await read('status');
     assert.match(status, /held-stuck|terminate-instances --force/);
+    assert.doesNotMatch(status, REASSURES);
     await expectBack(8);
   });
 });
@@ -147,6 +168,23 @@ it('an only manager is not replaced if only its instance status check fails', as
   answers.set('DescribeInstanceStatus', async () => ({ InstanceStatuses }));
   failHost();
   await expectKept(20);
+});
+
+it('none of three managers is terminated if all their hosts fail, and status asks for a person', async () => {
+  const story = async (world: World) => {
+    await run(world, 2 * MINUTE);
+    const managers = world.truth.live();
+    for (const { id } of managers) void world.region.ec2.failHost(id);
+    await run(world, 10 * MINUTE);
+    assert.deepEqual(
+      managers.map(({ state }) => state),
+      ['running', 'running', 'running'],
+    );
+    const { text } = await new Team(world).type('everswarm status');
+    assert.match(text, /aws ec2 stop-instances --force/);
+    assert.doesNotMatch(text, REASSURES);
+  };
+  assert.deepEqual(await runScenario(1, {}, story, specOf(3, 0)), []);
 });
 
 it('status asks for a person if an older controller only records the machine as silent', async () => {

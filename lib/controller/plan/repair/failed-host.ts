@@ -43,7 +43,7 @@ function planChecks(cluster: Cluster, draft: Draft, { machine, reason }: Replace
   if (logicalId === undefined || hash === undefined || place === undefined) return false;
 
   const { outage } = cluster.records;
-  if (outage?.consent === 'host-failure' && outage.instanceId === instance.id) {
+  if (outage?.isRepair === true && outage.instanceId === instance.id) {
     const expiry = outageChecksExpiry(outage);
     const isCurrent = outage.hash === hash && outage.postponedHash === postponedHash && cluster.now < expiry;
     // The hold stays while the checks are repeated, because people would otherwise read that they need not act.
@@ -53,9 +53,11 @@ function planChecks(cluster: Cluster, draft: Draft, { machine, reason }: Replace
     }
     if (isCurrent) return outage.problem === undefined;
   }
+  // Commands up to 0.5.0 can't read a record with another consent, and would call the outage planned without `failing`.
+  const legacy = { consent: 'order', failing: { instanceId: instance.id, since: cluster.now } } as const;
   draft.act({
     kind: 'prepareOutage',
-    outage: { logicalId, instanceId: instance.id, hash, postponedHash, consent: 'host-failure', at: cluster.now },
+    outage: { logicalId, instanceId: instance.id, hash, postponedHash, isRepair: true, at: cluster.now, ...legacy },
     group: group.name,
     version,
     place,

@@ -102,7 +102,7 @@ function finishReplacement(cluster: Cluster, draft: Draft, machine: Machine): vo
 
 function finishOutage(cluster: Cluster, draft: Draft, machine: Machine, outage: Outage): void {
   const { group, instance } = machine;
-  if (outage.consent === 'host-failure') {
+  if (outage.isRepair === true) {
     draft.act({ kind: 'closeOutage', reason: `${instance.id} is healthy and stays` });
     return;
   }
