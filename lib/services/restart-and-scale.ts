@@ -19,6 +19,7 @@ import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from './plan/plan-answer.
 import { planFromWrites } from './plan/plan-stack.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
+import { wasStoppedAsUnhealthy } from './plan/rollback/one-off-services.ts';
 import { findUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { holdRelease } from './release/ending/end-command.ts';
 import { adviseAfterRestartOrScale } from './release/ending/next-steps.ts';
@@ -30,12 +31,13 @@ import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { type DockerWrite, networkNames } from './swarm/answers.ts';
 import { askForPlan, readStoredReleases } from './swarm/manager.ts';
-import { type ManagerSession, withAnyManager } from './swarm/session.ts';
+import { withAnyManager } from './swarm/session.ts';
 import { staysUp } from './swarm/specs/check-settings.ts';
 import {
   classifyServices,
   findInterruptedServices,
   isJob,
+  neverRestarts,
   type PriorCondition,
   runsOnce,
 } from './swarm/specs/condition.ts';
@@ -83,8 +85,7 @@ async function carryOut(
   deployment: DeployContext,
   { plan: approved, input, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
 ): Promise<DeployOutcome> {
-  const planRest = () =>
-    planRestartsAndScalings(deployment.session, { ...change, specs }, withIntent(input, { approved }));
+  const planRest = () => planRestartsAndScalings(deployment, { ...change, specs }, withIntent(input, { approved }));
   const reason = release?.about.changes.join('; ') ?? '';
   const steps = {
     command: chooseCommand(change),
@@ -128,7 +129,7 @@ async function plan(deployment: DeployContext, request: RunningChange) {
   const addresses = specs.some(hasAddress);
   const intent = createPlanIntent(chooseCommand(request), { prune: false, skip: change.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
-  const plan = await planRestartsAndScalings(session, { ...change, specs }, input);
+  const plan = await planRestartsAndScalings(deployment, { ...change, specs }, input);
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
   // A restart or a scaling doesn't change the stack's code, so it is recorded with the Git commit of the previous
   // release.
@@ -175,18 +176,23 @@ function addDependents({ stack, wishes }: RunningChange, specs: readonly Service
  * one, changed as the user asked.
  */
 async function planRestartsAndScalings(
-  session: ManagerSession,
+  deployment: DeployContext,
   { stack, wishes, isWholeStack, specs }: RunningChange & { readonly specs: readonly ServiceSpec[] },
   input: StackPlanInput,
 ): Promise<StackPlan> {
   const nameInStack = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
   const services = Object.fromEntries(specs.map((spec) => [nameInStack(spec), { image: imageOf(spec) }]));
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
-  const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: false });
+  const answer = await askForPlan(deployment.session, { stack, compose, cargo: new Map(), prune: false });
   if (answer.exitCode !== 0) throw createRefusal(`the Swarm refused: ${readDockerFailure(answer)}`, '');
   const networks = networkNames(answer.known);
   const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
-  const interrupted = findInterruptedServices(answer.services, answer.facts.tasks);
+  const interrupted = new Set(findInterruptedServices(answer.services, answer.facts.tasks));
+  for (const spec of specs.filter((one) => staysUp(one) && !neverRestarts(one))) {
+    const name = nameOf({ Spec: spec });
+    const seemsFinished = conditions.get(nameInStack(spec)) === 'finished' && !interrupted.has(name);
+    if (seemsFinished && (await wasStoppedAsUnhealthy(deployment, name, answer))) interrupted.add(name);
+  }
   const notes: Note[] = [];
   const writes = [...wishes].flatMap(([name, requestedChange]): readonly DockerWrite[] => {
     const write = answer.writes.find(
@@ -194,8 +200,8 @@ async function planRestartsAndScalings(
     );
     if (write?.current === undefined) throw createRefusal(`another person has removed ${name} meanwhile`, '');
     const spec = withNamedNetworks(write.current.Spec, networks);
-    // A service whose task exited because its machine shut down looks finished, but its work is not done. So it counts
-    // as stopped, which lets the command start it.
+    // A service whose task exited because its machine shut down or its health check failed looks finished, but its work
+    // is not done. So it counts as stopped, which lets the command start it.
     const condition = interrupted.has(name) ? 'stopped' : conditions.get(nameInStack(spec));
     const obstacle = findObstacle(spec, requestedChange, condition);
     if (obstacle !== undefined && !isWholeStack) throw createRefusal(`${name} ${obstacle.found}`, obstacle.remedy);

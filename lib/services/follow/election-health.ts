@@ -9,6 +9,7 @@ import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import { seemsLost } from './ends/lost-tasks.ts';
 import { examineTask } from './explain-tasks.ts';
 import { listFailedTasks, type ProgressContext } from './progress.ts';
 
@@ -72,9 +73,8 @@ export class ElectionHealth {
     // Only an update fails with its first task. The tasks of a new or scaled service get their usual retries.
     const isUpdated = (service.update?.startedAt ?? -Infinity) >= moment.since;
     const failed = isUpdated ? listFailedTasks(service, moment.since) : [];
-    const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && task.state !== 'orphaned');
-    const finished = listFinishedSuspects(service, moment);
-    const unasked = [...ended, ...finished].filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
+    const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && !seemsLost(task));
+    const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
     await Promise.all(unasked.map(async (task) => this.#ends.set(task.id, await this.#examine(task))));
     const wasNeverHealthy = ({ id }: TaskState) => {
       const facts = this.#ends.get(id);
@@ -82,8 +82,7 @@ export class ElectionHealth {
       // Without a record, Swarm has not been seen to call the task running, and so judges the task's end itself.
       return record !== undefined && !record.wasHealthy && facts !== undefined && !hasPassedCheck(facts);
     };
-    const neverHealthy = ended.find(wasNeverHealthy) ?? finished.find(({ id }) => this.#ends.get(id)?.wasUnhealthy);
-    return { neverHealthy, restarted: await this.#listRestarted(service, moment) };
+    return { neverHealthy: ended.find(wasNeverHealthy), restarted: await this.#listRestarted(service, moment) };
   }
 
   async #listRestarted(service: ServiceState, { since }: Moment): Promise<readonly TaskState[]> {
@@ -142,16 +141,6 @@ function listSuspects({ tasks, mode, runsOnce }: ServiceState, { since, now }: M
     if (electionAt === undefined || isOutdated) return false;
     return createdAt >= since || (changedAt >= electionAt && now - electionAt < RECENT_MS);
   });
-}
-
-/**
- * Lists the tasks that have exited with 0, and that Swarm doesn't restart. They look like finished work, but a
- * server also exits with 0 when Docker stops it for its health check.
- */
-function listFinishedSuspects(service: ServiceState, moment: Moment): readonly TaskState[] {
-  if (!service.endsByItself) return [];
-  const isNewestOfReplica = (task: TaskState) => service.tasks.find(({ slot }) => slot === task.slot) === task;
-  return listSuspects(service, moment).filter((task) => task.state === 'complete' && isNewestOfReplica(task));
 }
 
 /** Also true without a health check. A service's spec can't tell that, because the check may come from the image. */

@@ -10,6 +10,7 @@ import { isTransientSessionError, type ManagerSession } from '../swarm/session.t
 import type { ServicesRead } from '../swarm/stack-state.ts';
 import { readServices, type ServiceState } from '../swarm/stack-state.ts';
 import type { ElectionHealth } from './election-health.ts';
+import type { UnhealthyEnds } from './ends/unhealthy-ends.ts';
 import type { TroubledService } from './explain-tasks.ts';
 import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
 import type { WatchOutage } from './outage.ts';
@@ -72,6 +73,8 @@ export interface FollowOptions extends WaitLimit {
   readonly startChecks?: StartChecks;
   /** Checks the tasks that start during an election. A command shares one checker. @default Swarm's word counts */
   readonly electionHealth?: ElectionHealth;
+  /** Finds the tasks that Docker has stopped as unhealthy. A command shares one finder. @default Swarm's word counts */
+  readonly unhealthyEnds?: UnhealthyEnds;
   /** Warns about a service that is down. A command shares one watcher. @default the service only gets a progress line */
   readonly watchOutage?: WatchOutage;
   /** Ends the waiting. @default Ctrl-C */
@@ -225,7 +228,7 @@ async function readNextChange(session: ManagerSession, { stack, signal }: Follow
 
 /** Finds out the progress of each service that the command waits for. */
 async function judgeServices(read: ServicesRead, following: FollowState): Promise<StackReading> {
-  const { clock, stack, began, startChecks, earlierRollbacks, uptimes, electionHealth } = following;
+  const { clock, stack, began, startChecks, earlierRollbacks, uptimes, electionHealth, unhealthyEnds } = following;
   const services = listAwaitedServices(read, following);
   const now = read.at;
   const since = now - (clock.monotonic() - began);
@@ -249,6 +252,7 @@ async function judgeServices(read: ServicesRead, following: FollowState): Promis
       newDisks: startChecks?.watches.get(name)?.newDisks,
       doubt,
       excuse,
+      stoppedByCheck: await unhealthyEnds?.find(service, moment),
       ...(await electionHealth?.judgeEnds(service, moment)),
     });
     all.push({ service, progress, missing: uptimes.missing(service, now), doubt });
@@ -358,6 +362,7 @@ export function findServiceTrouble(
   since: number,
 ): TroubledService | undefined {
   if (progress.kind === 'running' && missing === 0) return undefined;
+  if (progress.kind === 'failed' && progress.task) return { service, reason: progress.reason, task: progress.task };
   const { tasks, running, desired } = service;
   const reason = progress.kind === 'running' ? 'its tasks have not stayed up long enough yet' : progress.reason;
   const failuresSinceUpdate =

@@ -3,6 +3,7 @@ import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/ti
 import { describeStop } from '../swarm/specs/stopped-service.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { describeExit, readExitCode } from '../swarm/task-exit.ts';
+import { wasLost } from './ends/lost-tasks.ts';
 import type { RoomOutlook } from './room.ts';
 import { calculateStopTimeLeft, describeStoppingTask, findLastStopTime } from './stopping.ts';
 
@@ -12,8 +13,8 @@ export type ServiceProgress =
   | { readonly kind: 'running' }
   /** Swarm still starts or replaces tasks. `isStopping`: a new task waits for an old one. */
   | { readonly kind: 'waiting'; readonly reason: string | undefined; readonly isStopping?: true }
-  /** The service doesn't get to run the deployed version, and waiting longer would not help. */
-  | { readonly kind: 'failed'; readonly reason: string };
+  /** The service doesn't get to run the deployed version, and waiting longer would not help. `task` shows why. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly task?: TaskState };
 
 /** A deployment has failed once this many tasks of a service have failed. Swarm starts the next task after 5 s. */
 const MAX_FAILURES = 3;
@@ -75,8 +76,10 @@ export interface ProgressContext {
    * @default each failure counts
    */
   readonly excuse?: FailureExcuse | undefined;
-  /** A task that has ended without being healthy, but that Swarm took for running or for finished. @default none */
+  /** A task that has ended without being healthy, but that Swarm took for running. @default none */
   readonly neverHealthy?: TaskState | undefined;
+  /** A task that Docker has stopped for its health check, without Swarm failing the update. @default none */
+  readonly stoppedByCheck?: TaskState | undefined;
   /** The tasks that the controller has restarted. They were healthy, and had opened a port. @default none */
   readonly restarted?: readonly TaskState[];
 }
@@ -122,12 +125,11 @@ export function judgeServiceProgress(service: ServiceState, context: ProgressCon
 
 function judgeByTaskCount(service: ServiceState, context: ProgressContext): ServiceProgress {
   const { running, desired, tasks } = service;
-  const stopped =
-    explainKilledFirstTask(service, context) ??
-    explainFailedUpdate(service, context) ??
-    explainNeverHealthyTask(context) ??
-    explainStoppedService(service);
-  if (stopped !== undefined) return { kind: 'failed', reason: stopped };
+  const aborted = explainKilledFirstTask(service, context) ?? explainFailedUpdate(service, context);
+  if (aborted !== undefined) return { kind: 'failed', reason: aborted };
+  const unhealthy = judgeUnhealthyEnd(service, context);
+  if (unhealthy !== undefined) return unhealthy;
+  if (service.stopped !== undefined) return { kind: 'failed', reason: describeStop(service.name, service.stopped) };
   const stopping = judgeStoppingTasks(service, context);
   if (stopping !== undefined) return stopping;
   const hasAllTasks = running >= desired && !tasks.some(isLeftOver);
@@ -138,7 +140,7 @@ function judgeByTaskCount(service: ServiceState, context: ProgressContext): Serv
 }
 
 function listFailuresOfCurrentSpec(service: ServiceState, { since }: ProgressContext): readonly TaskState[] {
-  return listFailedTasks(service, since).filter(({ isOutdated }) => !isOutdated);
+  return listFailedTasks(service, since).filter((task) => !task.isOutdated && !wasLost(service, task));
 }
 
 /**
@@ -228,15 +230,14 @@ function explainKilledFirstTask(service: ServiceState, context: ProgressContext)
   );
 }
 
-/** One such task fails the release, because it would have failed Swarm's update if there had been no election. */
-function explainNeverHealthyTask({ neverHealthy: task, excuse }: ProgressContext): string | undefined {
-  if (task === undefined || (excuse !== undefined && task.createdAt < excuse.until)) return undefined;
-  return `a task ended without passing its health check: ${describeTaskEnd(task)}`;
-}
-
-/** Explains why a service stays down if its restart policy lets Swarm start no further task. */
-function explainStoppedService({ name, stopped }: ServiceState): string | undefined {
-  return stopped && describeStop(name, stopped);
+/** One such task fails the release, because no other task follows, or because it should have failed Swarm's update. */
+function judgeUnhealthyEnd({ endsByItself }: ServiceState, context: ProgressContext): ServiceProgress | undefined {
+  const { excuse } = context;
+  const task = context.stoppedByCheck ?? context.neverHealthy;
+  if (task === undefined) return undefined;
+  const isRetried = !(endsByItself && task.state === 'complete');
+  if (isRetried && excuse !== undefined && task.createdAt < excuse.until) return undefined;
+  return { kind: 'failed', reason: `a task ended without passing its health check: ${describeTaskEnd(task)}`, task };
 }
 
 /** Whether Swarm has rolled the service back from the version that this deployment gave it. */
@@ -249,13 +250,14 @@ function explainFailedUpdate(service: ServiceState, context: ProgressContext): s
   const { since } = context;
   const { update, changedAt, tasks } = service;
   if (update === undefined) return undefined;
-  const last = listFailedTasks(service, since).find(({ error }) => !error?.startsWith(NETWORK_NOT_ATTACHED));
+  const isOwnFailure = (task: TaskState) => !task.error?.startsWith(NETWORK_NOT_ATTACHED) && !wasLost(service, task);
+  const last = listFailedTasks(service, since).find(isOwnFailure);
   const shown = last ?? listFailedTasks(service, update.startedAt ?? since)[0];
   const reason = shown === undefined ? update.message : describeTaskEnd(shown);
   if (hasSwarmUndoneDeployment(service, context)) return `Swarm rolled it back: ${reason}`;
   if (!update.state.endsWith('paused')) return undefined;
   // A paused update is a failure only if a task of this deployment has failed, or if old tasks are left. Swarm may
-  // pause merely because a task reached its node before the node had joined the task's network.
+  // pause merely because a task lost its machine, or reached its node before the node had joined the task's network.
   const hasFailed = changedAt >= since && last !== undefined;
   return hasFailed || tasks.some(isLeftOver) ? `Swarm paused its update: ${reason}` : undefined;
 }

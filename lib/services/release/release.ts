@@ -8,6 +8,7 @@ import type { ServiceNeed } from '../compose/order/needs.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
 import { ElectionHealth } from '../follow/election-health.ts';
+import { UnhealthyEnds } from '../follow/ends/unhealthy-ends.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome, type StartChecks } from '../follow/follow-stack.ts';
 import { createOutageWatcher, type WatchOutage } from '../follow/outage.ts';
@@ -211,6 +212,7 @@ function beginChange(deployment: DeployContext, { plan, ingress }: Planned, { wa
     progressLines: new Map<string, string>(),
     findRoom: createRoomFinder(operator),
     electionHealth: new ElectionHealth(deployment),
+    unhealthyEnds: new UnhealthyEnds(deployment),
   };
   const time = { limit: waits ? timeout : 0, stopTime: isStrict ? undefined : new StopTime() };
   return { plan, ingress, stack, rolledBack, ...time, changed: changes.length > 0, watchOutage, outages, ...progress };

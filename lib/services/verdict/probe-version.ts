@@ -4,6 +4,7 @@ import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
 import { ElectionHealth } from '../follow/election-health.ts';
+import { UnhealthyEnds } from '../follow/ends/unhealthy-ends.ts';
 import { readStack } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
 import { judgeServiceProgress, listFailedTasks } from '../follow/progress.ts';
@@ -32,8 +33,9 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
   const services = await Promise.all(listed.map((service) => health.correct(service, { since: now, now })));
   if (services.length < names.length || !services.every((one) => hasStayedUp(one, now))) return 'unknown';
   if (hasFailed && services.some((one) => hasCrashedLately(one, now))) return 'unknown';
-  const ends = await Promise.all(services.map((service) => health.judgeEnds(service, { since: now, now })));
-  if (ends.some(({ neverHealthy }) => neverHealthy !== undefined)) return 'unknown';
+  const ends = new UnhealthyEnds(deployment);
+  const stopped = await Promise.all(services.map((service) => ends.find(service, { since: now, now })));
+  if (stopped.some((task) => task !== undefined)) return 'unknown';
 
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
   if (addressed.length === 0) return 'served';

@@ -39,7 +39,11 @@ export async function listOneOffServices(
  * Asks a machine whether a service only seems finished, as a server does that Docker has stopped for its health check.
  * The spec can't tell, because a migration often copies its app's check, and a server's check may be in its image.
  */
-async function wasStoppedAsUnhealthy(tools: Tools, name: string, { services, facts }: CurrentStack): Promise<boolean> {
+export async function wasStoppedAsUnhealthy(
+  tools: Tools,
+  name: string,
+  { services, facts }: CurrentStack,
+): Promise<boolean> {
   const id = services.find((service) => nameOf(service) === name)?.ID;
   const { machine, container } = facts.tasks.find(({ service, state }) => service === id && state === 'complete') ?? {};
   if (!machine || !container) return false;

@@ -94,3 +94,62 @@ describe("a migration that has its app's health check", () => {
     assert.deepEqual(await run('rollback'), [0, 'nginx:2']);
   });
 });
+
+describe('a new service with on-failure whose task exits with 0, without an election', () => {
+  async function openNewShop(answer: () => Promise<boolean>, compose = COMPOSE) {
+    const asked: string[] = [];
+    const shop = await createShopWorld(compose, { api: { 1: 'starting', 30: 'complete' } }, async ({ container }) => {
+      asked.push(container);
+      return containerFacts({ wasUnhealthy: await answer() });
+    });
+    shop.wanted.set('api', apiWith('nginx:1', { wasUnhealthy: undefined }));
+    return { ...shop, asked };
+  }
+
+  it('fails each command if Docker has stopped the task, until a restart works', async () => {
+    const shop = await openNewShop(async () => true);
+    const restart = async () => (await shop.runFor(3_600_000, 'restart', 'shop_api', '--yes')).exit;
+    assert.deepEqual([(await shop.deploy()).exit, (await shop.deploy()).exit, await restart()], [1, 1, 1]);
+    delete shop.lives.api;
+    assert.equal(await restart(), 0);
+    shop.asked.length = 0;
+    assert.deepEqual([(await shop.deploy()).exit, shop.asked], [0, []]);
+  });
+
+  it('can be scaled to 0 after Docker has stopped the task', async () => {
+    const shop = await openNewShop(async () => true);
+    await shop.deploy();
+    const { exit, notes } = await shop.runFor(3_600_000, 'scale', 'shop_api=0', '--yes');
+    assert.equal(exit, 0, notes.join('\n'));
+  });
+
+  it('fails even while a service that it needs is starting, because no other task follows', async () => {
+    const compose = `${COMPOSE.replace('nginx,', 'nginx, depends_on: [db],')}  db: { image: nginx }\n`;
+    const shop = await openNewShop(async () => true, compose);
+    shop.lives.db = { 1: 'starting', 100: 'running' };
+    const { exit, text } = await shop.deploy();
+    assert.equal(exit, 1, text);
+  });
+
+  it('costs one question if its work is done, and none an hour later', async () => {
+    const shop = await openNewShop(async () => false);
+    assert.deepEqual([(await shop.deploy()).exit, shop.asked.length], [0, 1]);
+    await shop.clock.advance(3_600_000);
+    assert.deepEqual([(await shop.deploy()).exit, shop.asked.length], [0, 1]);
+  });
+
+  it('is not restarted if its work is done', async () => {
+    const shop = await openNewShop(async () => false);
+    await shop.deploy();
+    const { notes } = await shop.runFor(3_600_000, 'restart', 'shop_api', '--yes');
+    assert.match(notes.join('\n'), /runs only once/);
+  });
+
+  it('succeeds with a warning if its machine refuses or never answers', async () => {
+    for (const answer of [() => Promise.reject(new Error('denied')), () => new Promise<never>(() => undefined)]) {
+      const { exit, text } = await (await openNewShop(answer)).deploy();
+      assert.equal(exit, 0, text);
+      assert.match(text, /warning: a task of shop_api has exited with 0/);
+    }
+  });
+});
