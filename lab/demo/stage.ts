@@ -13,6 +13,8 @@ import { Engines } from './engines.ts';
 import { Machines } from './machines.ts';
 import { type Expected, whyNotWhole } from './why-not-whole.ts';
 
+export type Death = 'kill' | 'switch-off' | 'fail-host' | 'freeze';
+
 /** The stack's outputs that the demo uses. */
 export interface Deployed {
   readonly cluster: string;
@@ -69,7 +71,7 @@ export class Stage {
    * @param how after `switch-off`, EC2 terminates the instance. After `fail-host` and `freeze`, it stays `running`.
    * `kill` is `fail-host` at EC2's pace, and otherwise `switch-off`.
    */
-  async kill(instanceId: string, how: 'kill' | 'switch-off' | 'fail-host' | 'freeze' = 'kill'): Promise<void> {
+  async kill(instanceId: string, how: Death = 'kill'): Promise<void> {
     this.#killed.add(instanceId);
     await this.lab.post(how, { instance: instanceId }, z.unknown());
   }

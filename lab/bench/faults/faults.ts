@@ -1,7 +1,7 @@
 /** The steps that the rounds are made of. Each fault returns when it has ended. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../lib/base/system-clock.ts';
-import { type Milliseconds, SECOND } from '../../../lib/base/time.ts';
+import { MINUTE, type Milliseconds, SECOND } from '../../../lib/base/time.ts';
 import { pollUntil } from '../../../lib/base/waiting.ts';
 import { waitUntilWhole } from '../../demo/heal.ts';
 import { ClaimError } from '../../demo/progress.ts';
@@ -35,7 +35,10 @@ export async function listMachinesWithoutDisks(shop: Shop): Promise<readonly str
 }
 
 /** Docker has no command to hand over, so this pauses the leader's engine until another manager leads. Its tasks stay. */
-export async function makeFollower({ lab, stage, progress }: Shop, instanceId: string): Promise<void> {
+export async function makeFollower(
+  { lab, stage, progress }: Pick<Shop, 'lab' | 'stage' | 'progress'>,
+  instanceId: string,
+): Promise<void> {
   if ((await machineOf(stage, 'leader')) !== instanceId) return;
   // A follower passes the question on to the paused leader, and would wait for that answer forever.
   const list = ['timeout', '2', 'docker', 'node', 'ls', '--format', '{{.ManagerStatus}} {{.Hostname}}'];
@@ -96,5 +99,12 @@ export async function killLeaderDuringStart(shop: Shop, service: Service): Promi
   await waitUntilStarting(shop, service);
   const leader = await machineOf(shop.stage, 'leader');
   shop.progress.say(`${service} is starting, and the leader ${leader} loses power`);
-  await shop.stage.kill(leader);
+  await kill(shop, leader);
+}
+
+/** EC2 leaves a dead instance `running`, so this fault ends when the controller has terminated the instance. */
+export async function kill(shop: Shop, instanceId: string): Promise<void> {
+  await shop.stage.kill(instanceId);
+  if (!(await waitFor(async () => isTerminated(shop, instanceId), 10 * MINUTE)))
+    throw new ClaimError(`the dead ${instanceId} is terminated`, 'not after 10 minutes');
 }

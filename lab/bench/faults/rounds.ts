@@ -9,6 +9,7 @@ import {
   findMachineWith,
   freeze,
   isTerminated,
+  kill,
   killLeaderDuringStart,
   listMachinesWithoutDisks,
   losePeers,
@@ -81,7 +82,7 @@ export const ROUNDS: readonly Round[] = [
     what: 'the machine with the disks dies, and the leader dies during that repair',
     follower: 'db',
     async play(shop) {
-      await shop.stage.kill(await findMachineWith(shop, 'db'));
+      await kill(shop, await findMachineWith(shop, 'db'));
       await killLeaderDuringStart(shop, 'slow');
     },
   },

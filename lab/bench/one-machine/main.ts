@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { Progress } from '../../demo/progress.ts';
+import { waitUntilControllerReportsWhole } from '../../demo/run-demo.ts';
 import type { Stage } from '../../demo/stage.ts';
 import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
 import { paceNamed } from '../../region/paces.ts';
@@ -20,10 +21,13 @@ const EXAMPLE = join(import.meta.dirname, '../../../examples/one-machine');
 const CADDYFILE = 'caddy/Caddyfile';
 /** The only change to the example. With it, Caddy knows no other authority. */
 const LAB_AUTHORITY = `{\n\tacme_ca ${ACME_URL}\n\tacme_ca_root /etc/caddy/acme.crt\n}\n`;
+/** EC2 reports a dead host after four minutes, and the controller then gives EC2 five minutes to move the instance. */
+const REPAIR_SECONDS = 900;
 const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant] [--releases 10] [--only-kill]
 
-Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Makes good and broken releases, and
-kills the machine. --only-kill leaves out the releases. Needs root on Linux, and micromamba for Caddy.
+Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Makes good and broken releases,
+kills the machine's host, and freezes the next machine. --only-kill leaves out the releases.
+Needs root on Linux, and micromamba for Caddy.
 
 Exit codes: 0 the first certificate served all the time, 1 a check failed.`;
 
@@ -147,13 +151,16 @@ async function play(stage: Stage, project: Project, outside: Outside): Promise<v
   if (!values['only-kill']) await makeReleases(project, outside);
   const { page } = await outside.visit();
 
-  progress.heading('Killing the machine');
-  for (const { id } of await stage.machines.running('managers')) await stage.kill(id);
-  const killedAt = progress.seconds;
-  const after = await answer(outside, page, 400);
-  progress.say(`the site paused for ${Math.round(progress.seconds - killedAt)} s`);
-  assert.deepEqual({ ...after, orders: outside.orders }, { page, serial, orders: 1 });
-  progress.say(`the certificate still has the serial ${after.serial}, after ${outside.orders} order`);
+  for (const how of ['fail-host', 'freeze'] as const) {
+    await waitUntilControllerReportsWhole(stage, progress);
+    progress.heading(how === 'freeze' ? 'Freezing the machine' : "Killing the machine's host");
+    for (const { id } of await stage.machines.running('managers')) await stage.kill(id, how);
+    const killedAt = progress.seconds;
+    const after = await answer(outside, page, REPAIR_SECONDS);
+    progress.say(`the site paused for ${Math.round(progress.seconds - killedAt)} s`);
+    assert.deepEqual({ ...after, orders: outside.orders }, { page, serial, orders: 1 });
+    progress.say(`the certificate still has the serial ${after.serial}, after ${outside.orders} order`);
+  }
 }
 
 async function benchmark(directory: string): Promise<void> {

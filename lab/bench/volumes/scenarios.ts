@@ -1,6 +1,7 @@
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { waitUntilWhole } from '../../demo/heal.ts';
+import type { Death } from '../../demo/stage.ts';
 import type { Lab } from '../../lab.ts';
 import { commit } from '../roll/commit.ts';
 import { FALLBACK_TYPES, withoutCapacity } from './capacity.ts';
@@ -38,14 +39,15 @@ export interface Scenario {
 /** In an order that needs no further moves. */
 export const SCENARIOS: readonly Scenario[] = [
   { name: 'redeploy', what: 'a redeploy', run: (database) => database.deploy(2) },
-  { name: 'kill-worker', what: 'a killed home (worker)', home: WORKER, run: killHome },
+  { name: 'kill-worker', what: 'a home that EC2 ends (worker)', home: WORKER, run: killHome },
   { name: 'sold-out-worker', what: 'a sold-out type (worker)', home: WORKER, run: withoutCapacity(killHome) },
-  { name: 'dead-host', what: 'a dead host (worker)', home: WORKER, run: failHost },
   { name: 'roll-worker', what: 'a rollout (worker)', home: WORKER, run: (database) => roll(database, 'workers') },
   { name: 'move', what: 'a move in the zone', home: WORKER, run: (database) => move(database, MANAGER) },
-  { name: 'kill-manager', what: 'a killed home (manager)', home: MANAGER, run: killHome },
+  { name: 'kill-manager', what: 'a home that EC2 ends (manager)', home: MANAGER, run: killHome },
+  { name: 'dead-host', what: 'a dead host (manager)', home: MANAGER, run: strikeHome('fail-host') },
+  { name: 'frozen', what: 'a frozen home (manager)', home: MANAGER, run: strikeHome('freeze') },
   { name: 'sold-out-manager', what: 'a sold-out type (manager)', home: MANAGER, run: withoutCapacity(killHome) },
-  { name: 'kill-managers', what: 'all managers killed', home: MANAGER, run: killManagers },
+  { name: 'kill-managers', what: 'EC2 ends all managers', home: MANAGER, run: killManagers },
   { name: 'roll-managers', what: 'a rollout (managers)', home: MANAGER, run: (database) => roll(database, 'managers') },
   { name: 'restore', what: 'everswarm restore', home: MANAGER, backup: 'swarm', run: restoreSwarm },
   { name: 'recover', what: 'everswarm recover', home: MANAGER, run: recoverSwarm },
@@ -78,20 +80,20 @@ export async function backUp({ stage, progress }: Database): Promise<number> {
   return began;
 }
 
-export async function killHome(database: Database): Promise<void> {
-  await kill(database, [(await database.untilItWrites()).server.instanceId]);
+export function killHome(database: Database): Promise<void> {
+  return strikeHome('switch-off')(database);
 }
 
-/** The instance stays `running`, so the controller must find out by itself that the machine is dead. */
-async function failHost(database: Database): Promise<void> {
-  await kill(database, [(await database.untilItWrites()).server.instanceId], 'fail-host');
+function strikeHome(how: Death): (database: Database) => Promise<void> {
+  return async (database) => kill(database, [(await database.untilItWrites()).server.instanceId], how);
 }
 
+/** EC2 must end these instances, because a person is needed if most managers are dead and stay `running`. */
 async function killManagers(database: Database): Promise<void> {
-  await kill(database, await machinesOf(database, 'managers'));
+  await kill(database, await machinesOf(database, 'managers'), 'switch-off');
 }
 
-async function kill(database: Database, instanceIds: readonly string[], how?: 'fail-host'): Promise<void> {
+async function kill(database: Database, instanceIds: readonly string[], how: Death): Promise<void> {
   const { stage, progress } = database;
   await Promise.all(instanceIds.map((id) => stage.kill(id, how)));
   await database.untilItWrites(instanceIds);
@@ -126,7 +128,7 @@ async function recoverSwarm(database: Database): Promise<void> {
   const lost = (await stage.machines.running('managers')).flatMap(({ id, address }) =>
     address === THIRD_MANAGER ? [] : [id],
   );
-  await Promise.all(lost.map((id) => stage.kill(id)));
+  await Promise.all(lost.map((id) => stage.kill(id, 'switch-off')));
   await progress.until('the quorum is lost', WAIT_SECONDS, async () => !(await stage.engines.nodes()) || undefined);
   const clusterId = (await stage.store.load()).records.genesis?.clusterId ?? '';
   await database.everswarm('recover', '--survivor', THIRD_MANAGER, '--confirm', clusterId);

@@ -33,7 +33,7 @@ async function withoutCapacity(database: Database, { region }: Lab): Promise<voi
   const { server } = await database.untilItWrites();
   // With 0, the end of the old machine would make room for its successor.
   region.ec2.setRoom(LOST_ZONE, Number.NEGATIVE_INFINITY);
-  await database.stage.kill(server.instanceId);
+  await database.stage.kill(server.instanceId, 'switch-off');
   await pasteMove(database, /loses nothing/);
   region.ec2.setRoom(LOST_ZONE, undefined);
   await database.everswarm('cluster', 'reconcile');
