@@ -8,7 +8,10 @@ const PATTERNS = {
     /^test\/(lab\/machines|lib\/aws|templates)\//,
     /^test\/e2e\/(installed-software|connections|mesh|monitor|network|simulated-reports|unregistered-tasks|usage)\./,
   ],
-  repairs: [/^test\/e2e\/(bad-day|by-hand|false-alarms|full|half-dead|heal|refused-launch|slow-manager|throttled)\./],
+  repairs: [
+    /^test\/e2e\/(bad-day|by-hand|false-alarms|full|half-dead|heal|refused-launch|throttled)\./,
+    /^test\/e2e\/(silent-leader|slow-manager)\./,
+  ],
   rollouts: [/^test\/e2e\/(ami-.*|docker-releases|ebs-key|ensembles|impact|refresh.*|workers)\./],
   data: [
     /^test\/(lab\/volumes|sim\/deploys)\//,

@@ -1,7 +1,8 @@
 """Runs on each machine with tasks, as the unit everswarm-monitor. The document `monitor` installs it.
 
 It ranks the processes for the kernel's OOM killer, asks for a kill when the machine stalls, records the kills, measures
-the logs, starts the cleanup when the disk fills up, and turns on TCP keepalive for the tasks' connections.
+the logs, starts the cleanup when the disk fills up, turns on TCP keepalive for the tasks' connections, and closes
+Docker's connections to dead managers.
 
 Usage: monitor.py <socket of the engine> <run directory> <state directory> <the engine's data>
 """
@@ -18,6 +19,7 @@ import threading
 import time
 from typing import Optional
 
+from everswarm.connections.dead_managers import watch_managers
 from everswarm.connections.keepalive import watch_connections
 from everswarm.engine import connect_engine, read_engine, with_query
 from everswarm.resources.containers import ENGINE_TIMEOUT, read_text
@@ -134,6 +136,7 @@ def main() -> None:
         lambda: watch_pressure(kernel),
         lambda: watch_commands(kernel),
         lambda: watch_connections(kernel.proc, run_directory, lambda: reader.containers.values()),
+        watch_managers,
     ]
     threads = [threading.Thread(target=watch, daemon=True) for watch in watches]
     for thread in threads:
