@@ -49,7 +49,10 @@ describe("a manager's task that ends just after the leader has died silently", {
     await Promise.all(followers.map((id) => run(id, `docker kill $(docker ps -qf name=^${id})`)));
   });
 
-  it('is replaced while the leader is still dead', () => untilStates(withMonitor, 'Running Failed'));
+  it('is replaced while the leader is still dead', async () => {
+    await untilStates(withMonitor, 'Running Failed');
+    assert.notEqual(await run(withMonitor, `docker ps -qf name=^${withMonitor}`), '');
+  });
 
   it('counts as running for as long as its machine has no monitor', async () => {
     assert.equal(await listStates(withoutMonitor), 'Running');
