@@ -27,7 +27,9 @@ pairs = {
     "dead": connect("10.1.0.1", 2377), "otherPort": connect("10.1.0.1", 5432),
     "working": connect("10.1.0.1", 2377), "hiccup": connect("127.0.0.1", 2377),
 }
-for name, resends in {"dead": 7, "otherPort": 7, "hiccup": 1}.items():
+# Linux shows ten resends as "0A". TCP_THIN_LINEAR_TIMEOUTS gets there sooner, because the first pauses don't double.
+pairs["otherPort"][0].setsockopt(socket.SOL_TCP, 16, 1)
+for name, resends in {"otherPort": 10, "dead": 7, "hiccup": 1}.items():
     lose_packets(*pairs[name])
     while count_resends(pairs[name][0]) < resends:
         time.sleep(0.01)
