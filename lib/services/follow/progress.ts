@@ -231,13 +231,20 @@ function explainKilledFirstTask(service: ServiceState, context: ProgressContext)
 }
 
 /** One such task fails the release, because no other task follows, or because it should have failed Swarm's update. */
-function judgeUnhealthyEnd({ endsByItself }: ServiceState, context: ProgressContext): ServiceProgress | undefined {
-  const { excuse } = context;
+function judgeUnhealthyEnd(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
+  const { name, endsByItself } = service;
+  const { excuse, since } = context;
   const task = context.stoppedByCheck ?? context.neverHealthy;
   if (task === undefined) return undefined;
   const isRetried = !(endsByItself && task.state === 'complete');
   if (isRetried && excuse !== undefined && task.createdAt < excuse.until) return undefined;
-  return { kind: 'failed', reason: `a task ended without passing its health check: ${describeTaskEnd(task)}`, task };
+  const end = describeTaskEnd(task);
+  // If the task is older than the command, the service is unchanged, so repeating the command would not start it.
+  const reason =
+    !isRetried && task.createdAt < since
+      ? `it stays down until you change it or run \`everswarm restart ${name}\`. Docker stopped its task: ${end}`
+      : `a task ended without passing its health check: ${end}`;
+  return { kind: 'failed', reason, task };
 }
 
 /** Whether Swarm has rolled the service back from the version that this deployment gave it. */

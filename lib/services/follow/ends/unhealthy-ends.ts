@@ -47,9 +47,10 @@ export class UnhealthyEnds {
     this.#verdicts.set(task.id, facts?.wasUnhealthy === true);
     const countsAsFinished = endsByItself && task.state === 'complete';
     if (facts !== undefined || check === undefined || !countsAsFinished) return;
+    // `restart` would refuse, because it needs the same answer to tell a server from finished work.
     const text =
       `a task of ${name} has exited with 0, but its machine can't be asked whether Docker has stopped the task for ` +
-      `its health check. If ${name} is a server, start it with \`everswarm restart ${name}\`.`;
+      `its health check. If ${name} is a server, set its deploy.restart_policy.condition to any, and deploy.`;
     person.tell({ kind: 'text', lead: 'warning: ', text });
   }
 }

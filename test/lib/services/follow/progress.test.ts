@@ -62,6 +62,18 @@ describe('the progress of a service', () => {
     assert.deepEqual(progress({ tasks: before }), { kind: 'waiting', reason: undefined });
   });
 
+  it('excuses only the exit code 255 of tasks that Swarm had replaced well before their end', () => {
+    const judge = (error: string, lateBy: number) => {
+      const ended = [3_000, 2_000, 1_000].map((createdAt) =>
+        failed({ error, createdAt, changedAt: createdAt + 1_000 + lateBy }),
+      );
+      return progress({ tasks: [task({ state: 'starting', createdAt: 4_000 }), ...ended] }).kind;
+    };
+    assert.equal(judge('exit code 255', 10_000), 'waiting');
+    assert.equal(judge('exit code 255', 1_000), 'failed');
+    assert.equal(judge('exit code 1', 10_000), 'failed');
+  });
+
   it('fails after one failed task if Swarm starts no other', () => {
     const reason = 'a task failed with: exit code 1 (on 10.42.0.10)';
     assert.deepEqual(progress({ tasks: [failed()] }), { kind: 'failed', reason });

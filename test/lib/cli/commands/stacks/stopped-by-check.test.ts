@@ -116,6 +116,37 @@ describe('a new service with on-failure whose task exits with 0, without an elec
     assert.deepEqual([(await shop.deploy()).exit, shop.asked], [0, []]);
   });
 
+  it('names the command that starts the service if the file is unchanged', async () => {
+    const shop = await openNewShop(async () => true);
+    await shop.deploy();
+    assert.match((await shop.deploy()).text, /stays down until you change it or run `everswarm restart shop_api`/);
+  });
+
+  it('succeeds once a corrected version has done its work', async () => {
+    const shop = await openNewShop(async (): Promise<boolean> => shop.asked.at(-1) === shop.asked[0]);
+    assert.equal((await shop.deploy()).exit, 1);
+    const corrected = apiWith('nginx:2', { wasUnhealthy: false });
+    shop.wanted.set('api', withAny(corrected, ['UpdateConfig'], { FailureAction: 'continue' }));
+    const { exit, text } = await shop.deploy();
+    assert.equal(exit, 0, text);
+  });
+
+  it('is not run twice by a restart if its condition is none, even if Docker has stopped the task', async () => {
+    const shop = await openNewShop(async () => true);
+    shop.wanted.set('api', apiWith('nginx:1', { wasUnhealthy: true, condition: 'none' }));
+    await shop.deploy();
+    const { notes } = await shop.runFor(3_600_000, 'restart', 'shop_api', '--yes');
+    assert.match(notes.join('\n'), /runs only once/);
+  });
+
+  it("starts by the warning's advice if its machine can't be asked", async () => {
+    const shop = await openNewShop(() => Promise.reject(new Error('denied')));
+    assert.match((await shop.deploy()).text, /restart_policy.condition to any, and deploy/);
+    delete shop.lives.api;
+    shop.wanted.set('api', apiWith('nginx:1', { wasUnhealthy: undefined, condition: 'any' }));
+    assert.deepEqual([(await shop.deploy()).exit, shop.swarm.serving('shop_api')], [0, ['nginx:1']]);
+  });
+
   it('can be scaled to 0 after Docker has stopped the task', async () => {
     const shop = await openNewShop(async () => true);
     await shop.deploy();
