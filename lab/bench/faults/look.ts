@@ -17,6 +17,9 @@ const REQUESTS = 8;
 const Calls = z.object({ id: z.string(), reached: z.record(z.enum(SERVERS), z.array(z.string())) });
 const Status = z.object({
   whole: z.boolean(),
+  held: z.array(z.unknown()),
+  doing: z.array(z.unknown()),
+  waiting: z.array(z.unknown()),
   services: z.object({ list: z.array(z.object({ name: z.string(), condition: z.string() })) }),
 });
 const ServiceEvent = z.object({ services: z.array(z.object({ name: z.string() })) });
@@ -42,8 +45,12 @@ export async function look(shop: Shop, visitors: Visitors, since: Timestamp): Pr
     ledger,
     alarms: listAlarms(shop, since),
     conditions: new Map(status.services.list.map(({ name, condition }) => [shortName(name), condition])),
-    shortfalls: [shortfall ?? [], status.whole ? [] : "status says that the cluster isn't whole", targets].flat(),
+    shortfalls: [shortfall ?? [], listUnfinishedWork(status), targets].flat(),
   };
+}
+
+function listUnfinishedWork({ whole, held, doing, waiting }: z.output<typeof Status>): readonly string[] {
+  return whole ? [] : [`status says that the cluster isn't whole: ${JSON.stringify({ held, doing, waiting })}`];
 }
 
 async function callFromTasks(shop: Shop): Promise<Pick<Evidence, 'replicas' | 'routes'>> {
