@@ -20,6 +20,7 @@ import {
   hasLostQuorum,
   listDeclaredMachines,
   listManagers,
+  mayElectLeader,
 } from './machine-states.ts';
 
 /** Why the controller has no next step for a machine. `rule` is that of a hold, so the runbook has a section for it. */
@@ -115,6 +116,8 @@ function listQuorumObstacles(facts: DiagnosisFacts): readonly Obstacle[] {
   const managers = listManagers(facts.cluster);
   const absent = managers.filter((manager) => !canVote(manager));
   const obstacles = listObstacles(facts, absent);
+  // A majority of the declared managers is not enough if the Swarm has other voters, such as a promoted worker.
+  if (mayElectLeader(facts.cluster)) return obstacles;
   // A manager that only waits for the other managers gets its turn, as long as one of them is being repaired.
   const lasting =
     obstacles.length < absent.length ? obstacles.filter(({ rule }) => rule !== 'others-unhealthy') : obstacles;
@@ -139,6 +142,11 @@ function adviseOnFailedHosts(cluster: Cluster, obstacles: readonly Obstacle[]): 
     'If a machine is not back five minutes after the failure, stop its instance, so that the controller launches ' +
     `a new machine with the same disks: \`${stop}\`.`;
   return { by: 'person', text, command: 'everswarm docs held-host-failed' };
+}
+
+/** Says how to get the managers on failed hosts back, if the quorum waits for any. */
+export function adviseOnFailedVoters(facts: DiagnosisFacts): FindingStep | undefined {
+  return adviseOnFailedHosts(facts.cluster, listQuorumObstacles(facts));
 }
 
 function adviseOnObstacle({ rule, machine: { name, health } }: Obstacle): FindingStep {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { promote } from '../../../lab/machines/simulated/swarm/membership.ts';
 import { stop } from '../../../lab/region/ec2/lifecycle.ts';
 import { PACES } from '../../../lab/region/paces.ts';
 import { endFaults } from '../fault-plan.ts';
@@ -16,6 +17,11 @@ const NOTHING = /need not do anything/;
 const managersOf = (world: World) => world.truth.live().filter(isManager);
 const firstManager = (world: World) => managersOf(world)[0] ?? assert.fail('no manager runs');
 
+function stopFailedHosts(world: World): void {
+  const dead = managersOf(world).filter(({ hostFailedAt }) => hostFailedAt !== undefined);
+  for (const manager of dead) stop(world.region.internals.ec2, manager, 'kill');
+}
+
 const DAYS: readonly BadDay[] = [
   ...([3, 5] as const).map(
     (managers): BadDay => ({
@@ -28,12 +34,26 @@ const DAYS: readonly BadDay[] = [
       cause: /10\.42\.\d\.\d+ doesn't answer/,
       nextStep: /aws ec2 stop-instances --force --region us-east-1 --instance-ids i-/,
       misleading: NOTHING,
-      follow(world) {
-        const dead = managersOf(world).filter(({ hostFailedAt }) => hostFailedAt !== undefined);
-        for (const manager of dead) stop(world.region.internals.ec2, manager, 'kill');
-      },
+      follow: stopFailedHosts,
     }),
   ),
+  {
+    name: 'the host of one of three managers fails, and a promoted worker takes the fourth vote with it',
+    spec: specOf(3, 1),
+    async spoil(world) {
+      const { truth, fleet, region, clock } = world;
+      const node = [...(truth.state()?.nodes.values() ?? [])].find(({ role }) => role === 'worker');
+      void promote(fleet.world, truth.leader()?.engine ?? assert.fail('no leader'), node?.id ?? '');
+      assert.ok(await clock.run(() => truth.memberAddresses()?.size === 4, MINUTE));
+      const workers = truth.live().filter((one) => !isManager(one));
+      for (const { id } of [...workers, firstManager(world)]) void region.ec2.failHost(id);
+    },
+    alarm: 'not-whole',
+    cause: /The Swarm has no leader/,
+    nextStep: /aws ec2 stop-instances --force/,
+    misleading: /An election takes/,
+    follow: stopFailedHosts,
+  },
   {
     name: "two of three managers freeze, and EC2's status check notices it",
     spec: THREE,
