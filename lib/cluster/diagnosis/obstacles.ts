@@ -174,7 +174,7 @@ function adviseOnObstacles(cluster: Cluster, obstacles: readonly Obstacle[]): Fi
   return adviseOnFailedHosts(cluster, obstacles) ?? (first && adviseOnObstacle(first));
 }
 
-/** Checks work that is no repair of a machine, such as mounting a disk or bringing the previous AMI back. */
+/** Says what a person must do if work such as mounting a disk or bringing the previous AMI back is blocked. */
 function adviseOnBlockedWork(facts: DiagnosisFacts, { subject, symptoms }: ClusterFinding): FindingStep | undefined {
   const { cluster } = facts;
   const groups = cluster.groups.filter(({ name }) => symptoms.includes(SYMPTOM.rollout(name)));

@@ -20,7 +20,7 @@ export interface ManagerOnFailedHost {
   readonly isRecorded: boolean;
   /** True if the health probe has ended with an error, which doesn't show that the machine is silent (Safety 7). */
   readonly hasProbeFailed: boolean;
-  /** Until then, EC2 may move the instance to another host. */
+  /** When the controller may replace the machine. Until then, EC2 may move the instance to another host. */
   readonly replaceAt: Timestamp;
 }
 

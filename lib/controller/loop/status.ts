@@ -106,7 +106,7 @@ function noteSilence(
   return { ...(isSilent && { silentSince: before?.silentSince ?? at }), ...(silentFor > 0 && { silentFor }) };
 }
 
-/** The holds of a manager's repair or launch, which a plan has even if no manager can answer. */
+/** The reasons to postpone a manager's repair or launch that the planner can judge without any manager's answer. */
 const REPAIR_RULES: readonly string[] = [
   'silent',
   'suspicion',
@@ -122,7 +122,7 @@ const REPAIR_RULES: readonly string[] = [
   'parked',
 ] satisfies HeldRule[];
 
-/** Drops the holds that the repair of unreachable managers has passed, because mails would name them as obstacles. */
+/** Drops an unreachable manager's old holds if the new plan lacks them, so that mails name no outdated obstacle. */
 function withoutEndedHolds(before: readonly HeldNoted[], plan: Plan, facts: PassFacts): readonly HeldNoted[] {
   const currentKeys = new Set(plan.held.map(heldKey));
   const isAboutRepair = ({ rule, subject }: HeldNoted) =>

@@ -230,7 +230,7 @@ function explainKilledFirstTask(service: ServiceState, context: ProgressContext)
   );
 }
 
-/** One such task fails the release, because no other task follows, or because it should have failed Swarm's update. */
+/** Fails a service if one of its tasks has ended as unhealthy, in the cases where Swarm doesn't fail the update. */
 function judgeUnhealthyEnd(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
   const { name, endsByItself } = service;
   const { excuse, since } = context;
