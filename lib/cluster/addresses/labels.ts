@@ -102,7 +102,9 @@ function readCheckPaths(
   const healthPath = page || '/';
   if (chosen !== '') return { healthPath, balancerCheckPath: chosen };
   // Nobody has written the derived label, so a wrong value is ignored, and doesn't cost the service its URL.
-  return page === '' && isHealthPath(derivedCheck) ? { healthPath, balancerCheckPath: derivedCheck } : { healthPath };
+  // Everswarm 0.5.0 also derived paths with a query, whose token must stay out of the target group.
+  const isUsable = isHealthPath(derivedCheck) && !derivedCheck.includes('?');
+  return page === '' && isUsable ? { healthPath, balancerCheckPath: derivedCheck } : { healthPath };
 }
 
 function readHosts({ host, privateHost }: AddressedService['labels'], report: ReportLabel): readonly string[] {

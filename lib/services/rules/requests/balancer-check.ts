@@ -27,8 +27,7 @@ export const derivedBalancerCheck: ServiceDefault = {
     const path = derivePath(service, context);
     const spec = withValue(service.spec, LABEL, path);
     if (path === undefined || path === derivedPathOf(service.current)) return { spec };
-    // The query string is left out, because it may contain a token.
-    const line = `the load balancer checks ${path.split('?')[0]}, as its health check does`;
+    const line = `the load balancer checks ${path}, as its health check does`;
     return { spec, findings: [asLine(remark('derivedBalancerCheck', line))] };
   },
 };
@@ -43,6 +42,8 @@ function derivePath({ name, spec, current }: PlannedService, { cluster, evidence
   }
   // Only the image could tell, and no machine has inspected it. A path from an earlier inspection stays.
   if (current === undefined || healthTestOf(current, undefined) !== undefined) return undefined;
+  // Everswarm 0.5.0 also derived paths with a query, which may have a token.
+  if (derivedPathOf(current)?.includes('?')) return undefined;
   const before = findServedPort(current);
   return before?.port === served.port && before.protocol === served.protocol ? derivedPathOf(current) : undefined;
 }

@@ -17,7 +17,8 @@ export interface ServedPort {
 type Requests = readonly string[] | undefined;
 
 const LOCAL_HOSTS = ['localhost', '127.0.0.1', '[::1]', '0.0.0.0'];
-const PLAIN_URL = /^(?:(https?):\/\/)?([\w.-]+|\[::1\])(?::(\d{1,5}))?(\/[\w.~/%?=&:@+,-]{0,255})?$/;
+/** A URL with a query doesn't match, because a query may have a token, and viewers can read the load balancer's path. */
+const PLAIN_URL = /^(?:(https?):\/\/)?([\w.-]+|\[::1\])(?::(\d{1,5}))?(\/[\w.~/%=&:@+,-]{0,255})?$/;
 
 /**
  * Finds the path that a health check plainly requests at this port of its own container.

@@ -217,6 +217,7 @@ describe("the path of the load balancer's check", () => {
     assert.deepEqual(pathsOf({ balancerCheck: '', health: '/b', derivedCheck: '/c' }), ['/b', '/b']);
     assert.deepEqual(pathsOf({ health: '/', derivedCheck: '/c' }), ['/', '/']);
     assert.deepEqual(pathsOf({ derivedCheck: '/c' }), ['/c', '/']);
+    assert.deepEqual(pathsOf({ derivedCheck: '/c?token=abc' }), ['/', '/']);
     assert.deepEqual(pathsOf({ derivedCheck: 'c' }), ['/', '/']);
   });
 

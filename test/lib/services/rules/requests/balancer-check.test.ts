@@ -65,6 +65,15 @@ describe("the load balancer's path from a health check", () => {
     assert.equal(await derived({ [`${CONTAINER}.Image`]: 'web:2' }, { running }), undefined);
   });
 
+  it('loses a query that 0.5.0 has derived with the next change, also if no machine answers', async () => {
+    const running = (await deployed([web()], BALANCED)).map((spec) => ({
+      ...spec,
+      Labels: { ...spec.Labels, 'everswarm.derived-check': '/up?token=abc' },
+    }));
+    assert.deepEqual((await plan([web()], { ...BALANCED, running })).changes, []);
+    assert.equal(await derived({ 'Labels.team': 'a' }, { running, image: null, container: null }), undefined);
+  });
+
   it('returns to what the earlier release had in a rollback', async () => {
     const running = await deployed([web(checking('http://localhost:3000/ready'))], BALANCED);
     const rollBackTo = async (earlier: readonly ServiceSpec[]) =>

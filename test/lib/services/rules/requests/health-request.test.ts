@@ -52,8 +52,13 @@ describe('the path that a health check requests', () => {
   ])
     it(`is unknown for ${script}`, () => assert.equal(inShell(script), undefined));
 
+  it('is unknown for a URL with a query, which may have a token', () => {
+    assert.equal(findRequestedPath(['CMD', 'curl', '-f', `${UP}?token=abc`], SERVED), undefined);
+    assert.equal(inShell(`node -e "fetch('${UP}?abc')"`), undefined);
+  });
+
   it('is found without a shell, and at the default port of each protocol', () => {
-    assert.equal(findRequestedPath(['CMD', 'curl', '-f', `${UP}?a=1&b=2`], SERVED), '/up?a=1&b=2');
+    assert.equal(findRequestedPath(['CMD', 'curl', '-f', UP], SERVED), '/up');
     assert.equal(findRequestedPath(['NONE', 'curl', UP], SERVED), undefined);
     assert.equal(inShell('curl http://localhost/up', { ...SERVED, port: 80 }), '/up');
     assert.equal(inShell('curl -k https://localhost/up', { ...SERVED, port: 443, protocol: 'https' }), '/up');
