@@ -77,18 +77,21 @@ const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBui
  * Lists hashes of the names of the possible secrets (leaks) that each service gets, to store with the release. The
  * service's definition can't show what its image contains, and adding a label would change each service.
  */
-export function recordSentLeaks({ tree, results }: Bundle): Pick<ReleaseMetadata, 'sent' | 'hasSearchedSubfolders'> {
+export function recordSentLeaks({
+  tree,
+  results,
+}: Bundle): Pick<ReleaseMetadata, 'sent' | 'hasSearchedSubfolders' | 'hasSearchedStandalone'> {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
   const listLeakHashes = (name: string) => [
     ...new Set(sent.filter(({ service }) => service === name).map(hashLeakName)),
   ];
   const hashes = Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, listLeakHashes(name)]));
-  return { sent: hashes, hasSearchedSubfolders: true };
+  return { sent: hashes, hasSearchedSubfolders: true, hasSearchedStandalone: true };
 }
 
 /**
  * Whether an earlier release may already have sent this secret (leak) to the service. Earlier versions of Everswarm did
- * not record that, or not for files in subfolders, so their releases may have sent anything.
+ * not record that, or not for each kind of file, so their releases may have sent anything.
  */
 function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
@@ -113,6 +116,10 @@ function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolea
 }
 
 /** Returns what a release has sent, or `undefined` if the release didn't look for this kind of secret. */
-function findRecordAbout({ isNested }: Leak, metadata: ReleaseMetadata | undefined): ReleaseMetadata['sent'] {
+function findRecordAbout(
+  { isNested, isStandalone }: Leak,
+  metadata: ReleaseMetadata | undefined,
+): ReleaseMetadata['sent'] {
+  if (isStandalone && !metadata?.hasSearchedStandalone) return undefined;
   return isNested && !metadata?.hasSearchedSubfolders ? undefined : metadata?.sent;
 }

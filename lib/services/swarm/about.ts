@@ -149,6 +149,8 @@ export const RELEASE_METADATA = z.object({
   sent: z.record(z.string(), z.array(z.string())).optional(),
   /** True if `sent` also covers the `.env` files in the subfolders of build contexts, which Everswarm 0.4.0 left out. */
   hasSearchedSubfolders: z.boolean().optional(),
+  /** True if `sent` also covers the files in the `standalone` output of Next.js, which Everswarm 0.5.0 left out. */
+  hasSearchedStandalone: z.boolean().optional(),
 });
 export type ReleaseMetadata = z.output<typeof RELEASE_METADATA>;
 

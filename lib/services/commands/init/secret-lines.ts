@@ -1,13 +1,12 @@
 import { posix } from 'node:path';
 import { readBuilds } from '../../compose/build/read-builds.ts';
 import { type ContextFolder, isGivenToBuild, isNamedByDockerfile, reachesImage } from '../../compose/leaks/contexts.ts';
-import { type CopiedSecret, isInStandaloneOutput } from '../../compose/leaks/copied-secrets.ts';
+import type { CopiedSecret } from '../../compose/leaks/copied-secrets.ts';
 import { findPathsAllowedToSend, readBuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { findProjectTree } from '../../compose/leaks/project-tree.ts';
 import {
   findSecretFiles,
   hasOnlyBrowserVariables,
-  hasSecretsWithoutBrowserVariables,
   listEnvAndSecretFiles,
   readTextAt,
   secretValuesIn,
@@ -17,6 +16,7 @@ import { formatDockerignoreLine } from '../../compose/mounts/evidence/ignore-fil
 import { findPathOrigin } from '../../compose/mounts/gather.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import type { TreeFields } from '../../compose/values/tree.ts';
+import { announceStandaloneRefusal, findNeededStandaloneFiles } from './standalone-files.ts';
 
 /** The lines to add to each ignore file, by the file's path from the project's folder. */
 export type IgnoreLines = ReadonlyMap<string, readonly string[]>;
@@ -29,8 +29,13 @@ const ASKS_GIT = /\bgit\s+(describe|rev-parse|rev-list|log|show|submodule)\b/;
  * line if Git tracks it, if a Dockerfile names it, or if the Compose file sends it to the cluster. Nor does it get one
  * in `.dockerignore` if only an earlier stage gets it, because that stage may read its settings.
  * @param root the folder in which `init` writes
+ * @returns the lines, and a note for each file that gets no line although Next.js copies it into an image
  */
-export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, root: string): Promise<IgnoreLines> {
+export async function chooseIgnoreLines(
+  tree: TreeFields,
+  files: LocalFiles,
+  root: string,
+): Promise<{ readonly lines: IgnoreLines; readonly notes: readonly string[] }> {
   const origin = await findPathOrigin(files);
   const { results } = readBuilds.translate(tree, { ...files, stack: '', results: {} }, undefined);
   const project = await findProjectTree(origin, files, [root]);
@@ -55,27 +60,18 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
       add(dockerignore, formatDockerignoreLine(relativePath));
   }
   if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`)) add(dockerignore, '.git');
-  const copied = copies.flatMap(({ secrets, dockerfile }) => secrets.map((secret) => ({ secret, dockerfile })));
-  for (const { secret, dockerfile } of copied) {
-    const { path, ignoreFile, line } = secret;
-    const mayBeRead = posix.basename(path) === '.git' ? asksGit : await isLeftToStage(secret, dockerfile, files);
-    if (!isNeeded(path) && !mayBeRead) add(ignoreFile, line);
+  const kept = (await findNeededStandaloneFiles(copies, files)).filter(({ path }) => !sent.has(path));
+  const mayBeRead = ({ path, staysInStage, isStandalone }: CopiedSecret): boolean => {
+    if (posix.basename(path) === '.git') return asksGit;
+    return isStandalone ? kept.some((one) => one.path === path) : staysInStage;
+  };
+  for (const secret of copies.flatMap(({ secrets }) => secrets)) {
+    if (!isNeeded(secret.path) && !mayBeRead(secret)) add(secret.ignoreFile, secret.line);
   }
-  return lines;
-}
-
-/**
- * Whether an earlier stage keeps a file with secrets. A file that Next.js passes on to the image is kept only if the
- * pages need its variables, because no line can then cure both faults. `deploy` warns of such a file.
- */
-async function isLeftToStage(
-  { path, staysInStage }: CopiedSecret,
-  dockerfile: string,
-  files: LocalFiles,
-): Promise<boolean> {
-  if (!staysInStage) return false;
-  const isInImage = await isInStandaloneOutput(path, dockerfile, files);
-  return !(isInImage && hasSecretsWithoutBrowserVariables(await readTextAt(path, files)));
+  const refused = kept.filter(
+    ({ ignoreFile, line }) => !lines.get(pathBelow(normalizeMountPath(root), ignoreFile) ?? '')?.includes(line),
+  );
+  return { lines, notes: refused.map((file) => announceStandaloneRefusal(file, files)) };
 }
 
 /**

@@ -97,10 +97,11 @@ export async function surveyProject({
   const path = relative(root, paths[0]);
   const what = namedFilesTree === undefined ? path : `all that ${path} refers to`;
   const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
+  const ignored = await chooseIgnoreLines(allProfilesTree ?? namedFilesTree ?? NO_TREE, { ...files, variables }, root);
   return {
     services,
     deployed,
-    secretLines: await chooseIgnoreLines(allProfilesTree ?? namedFilesTree ?? NO_TREE, { ...files, variables }, root),
+    secretLines: ignored.lines,
     envReading:
       allProfilesTree &&
       (await chooseReadingOfNewProject(allProfilesTree, { ...files, variables }).catch(unlessMistake)),
@@ -111,7 +112,7 @@ export async function surveyProject({
     notes:
       allProfilesTree === undefined
         ? [unread]
-        : externalNetworkNotes(active ?? allProfilesTree).map((note) => `${note}.`),
+        : [...externalNetworkNotes(active ?? allProfilesTree).map((note) => `${note}.`), ...ignored.notes],
     servicesWith: async (texts) =>
       readFacts(allProfilesTree === undefined ? await readNamedFilesOnly(texts) : await readTree(texts, ['*'])),
   };

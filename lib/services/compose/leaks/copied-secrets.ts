@@ -5,6 +5,7 @@ import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
 import { type ContextFolder, isCopied, isNamedByDockerfile, reachesImage } from './contexts.ts';
 import type { ContextSearch } from './env-files.ts';
 import type { SecretFile } from './secret-files.ts';
+import { isInStandaloneOutput } from './standalone-output.ts';
 
 /** A file that is not in Git, and that a build gets. */
 export interface FileInBuild {
@@ -26,12 +27,19 @@ export interface FileInBuild {
 }
 
 /** A file with secrets that is not in Git, and that a build copies. */
-export interface CopiedSecret extends FileInBuild, Omit<SecretFile, 'path'> {}
+export interface CopiedSecret extends FileInBuild, Omit<SecretFile, 'path'> {
+  /** Whether no `COPY` brings the file itself into the image, but Next.js does so with its `standalone` output. */
+  readonly isStandalone: boolean;
+}
 
 export async function findCopiedSecrets(
   context: ContextFolder,
   secrets: readonly SecretFile[],
-  { files, search }: { readonly files: LocalFiles; readonly search: ContextSearch },
+  {
+    files,
+    search,
+    dockerfile,
+  }: { readonly dockerfile: string; readonly files: LocalFiles; readonly search: ContextSearch },
 ): Promise<readonly CopiedSecret[]> {
   const copied = new Map<string, CopiedSecret>();
   for (const { path, kind, isNested } of secrets) {
@@ -40,6 +48,7 @@ export async function findCopiedSecrets(
     if (!file || !isCopied(context, file) || (await search.isTracked(context, file))) continue;
     const reportedPath = kind === 'token' || kind === 'history' ? posix.dirname(file) : file;
     if (copied.has(reportedPath)) continue;
+    const staysInStage = !reachesImage(context, file);
     copied.set(reportedPath, {
       kind,
       isNested,
@@ -47,18 +56,9 @@ export async function findCopiedSecrets(
       ignoreFile: context.ignoreFile.path,
       line: formatDockerignoreLine(reportedPath),
       isNamed: isNamedByDockerfile(context, file),
-      staysInStage: !reachesImage(context, file),
+      staysInStage,
+      isStandalone: staysInStage && (await isInStandaloneOutput(posix.join(context.path, file), dockerfile, files)),
     });
   }
   return [...copied.values()];
-}
-
-/**
- * Whether Next.js puts a file of an earlier stage into its `standalone` output, and so into the image.
- * Source: github.com/vercel/next.js, `writeStandaloneDirectory` in packages/next/src/build/index.ts
- */
-export async function isInStandaloneOutput(path: string, dockerfile: string, files: LocalFiles): Promise<boolean> {
-  if (!dockerfile.includes('.next/standalone') || !/\/\.env(\.production)?$/.test(path)) return false;
-  const siblings = (await files.inspect(posix.dirname(path)))?.names ?? [];
-  return siblings.some((name) => name.startsWith('next.config.'));
 }

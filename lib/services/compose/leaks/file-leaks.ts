@@ -10,7 +10,7 @@ import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
 import { type BuildSettingsFile, findBuildSettings } from './build-settings.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
-import { type CopiedSecret, type FileInBuild, findCopiedSecrets, isInStandaloneOutput } from './copied-secrets.ts';
+import { type CopiedSecret, type FileInBuild, findCopiedSecrets } from './copied-secrets.ts';
 import { ContextSearch, isEnvFileName } from './env-files.ts';
 import type { Leak, ReportedBuildSettings } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
@@ -142,7 +142,7 @@ export async function readBuildCopies(
         const envFiles = await search.listEnvFiles(context);
         const paths = envFiles.map((file) => posix.join(context.path, file));
         const found = await findSecretFiles(all, { folders, envFiles: paths }, files);
-        secrets.push(...(await findCopiedSecrets(context, found, { files, search })));
+        secrets.push(...(await findCopiedSecrets(context, found, { files, search, dockerfile })));
         settings.push(...(await findBuildSettings({ build, dockerfile, context, envFiles }, search, files)));
       }
       return { build, dockerfile, contexts, secrets, settings };
@@ -166,13 +166,13 @@ const IN_STANDALONE_OUTPUT =
   'machine can read';
 
 /** Says why a build should not copy a file, as the words that follow the file's name. */
-async function describeCopiedSecret(
-  { kind, path, staysInStage }: CopiedSecret,
-  dockerfile: string,
-  files: LocalFiles,
-): Promise<string> {
+function describeCopiedSecret({ kind, staysInStage, isStandalone }: CopiedSecret): string {
   if (!staysInStage) return `${WHY_SENSITIVE[kind]}, but the build copies it, and every machine can read the image`;
-  return (await isInStandaloneOutput(path, dockerfile, files)) ? IN_STANDALONE_OUTPUT : IN_STAGE;
+  return isStandalone ? IN_STANDALONE_OUTPUT : IN_STAGE;
+}
+
+function isDoubtful({ kind, staysInStage, isStandalone }: CopiedSecret): boolean {
+  return !isStandalone && (staysInStage || kind === 'other' || kind === 'history');
 }
 
 /** Says how to keep a file out of a build without losing its variables. The first sentence completes "Use …". */
@@ -215,7 +215,7 @@ function reportBuildSettings(
 }
 
 async function findLeaksOfBuild(
-  { build, dockerfile, contexts, secrets }: BuildCopies,
+  { build, contexts, secrets }: BuildCopies,
   tree: TreeFields,
   search: LeakSearch,
 ): Promise<Leak[]> {
@@ -235,10 +235,14 @@ async function findLeaksOfBuild(
   });
   const leaks: Leak[] = [];
   for (const secret of secrets) {
-    const { kind, isNested, staysInStage } = secret;
-    const found = await describeCopiedSecret(secret, dockerfile, files);
-    const leak = createLeak(nameOf(secret.path), found, adviseOnFile(secret, service, { ...search, tree }).join('. '));
-    leaks.push({ ...leak, isNested, isDoubtful: staysInStage || kind === 'other' || kind === 'history' });
+    const { isNested, staysInStage, isStandalone } = secret;
+    // The server in a standalone output reads the file while it runs, so the advice must cover that as well.
+    const advice = adviseOnFile({ ...secret, staysInStage: staysInStage && !isStandalone }, service, {
+      ...search,
+      tree,
+    });
+    const leak = createLeak(nameOf(secret.path), describeCopiedSecret(secret), advice.join('. '));
+    leaks.push({ ...leak, isNested, isStandalone, isDoubtful: isDoubtful(secret) });
   }
   for (const { name, path: folder, realPath, taken } of contexts) {
     const found = describeOutsidePath(project, folder, realPath);

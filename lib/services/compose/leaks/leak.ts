@@ -49,6 +49,11 @@ export interface Leak extends ComposeProblem {
    */
   readonly isNested?: boolean | undefined;
   /**
+   * Whether the secret is a file in the `standalone` output of Next.js, which a release has recorded only if it has
+   * `hasSearchedStandalone`. @default false
+   */
+  readonly isStandalone?: boolean;
+  /**
    * The value that the error suggests for the line `x-everswarm NAME: …`, with which the user can allow the upload.
    * @default send
    */

@@ -121,9 +121,10 @@ export function hasOnlyBrowserVariables(text: string): boolean {
   return names.length > 0 && names.every(isBrowserVariable) && secretValuesIn(text).length === 0;
 }
 
-/** Whether a file has secrets, and no variable that a build puts into web pages. */
-export function hasSecretsWithoutBrowserVariables(text: string): boolean {
-  return secretValuesIn(text).length > 0 && !listVariableNames(text).some(isBrowserVariable);
+/** Lists the variables of a file that a build puts into web pages, without those that have a password. */
+export function listPublicVariables(text: string): readonly string[] {
+  const lines = text.split(/[\r\n]+/).filter(hasOnlyBrowserVariables);
+  return [...new Set(lines.flatMap(listVariableNames))];
 }
 
 /** Lists the variables that a `.env` file sets. A line that is neither a comment nor `NAME=value` gives an empty name. */

@@ -101,6 +101,25 @@ describe('a secret that a build copies', () => {
     assert.deepEqual({ warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length }, WARNED);
   });
 
+  it('stays a warning in the standalone output of a stack that 0.5.0 has deployed, and is refused in others', async () => {
+    using folder = folderWith({
+      'compose.yaml': 'services: { web: { build: . } }',
+      Dockerfile: 'FROM node AS build\nCOPY . /src\nFROM node\nCOPY --from=build /src/.next/standalone /app',
+      'next.config.js': '',
+      '.env': 'TOKEN=abc',
+    });
+    const services = [service('web', { image: BUILT })];
+    const judgeAfter = async (...releases: readonly Release[]) => {
+      const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), { services, kept: keptOf(releases) });
+      const counts = { warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length };
+      return { counts, record: recordSentLeaks(bundle) };
+    };
+    const first = await judgeAfter({ sent: { web: [] }, hasSearchedSubfolders: true });
+    assert.deepEqual(first.counts, WARNED);
+    assert.deepEqual((await judgeAfter(first.record)).counts, WARNED);
+    assert.deepEqual((await judgeAfter(first.record, CLEAN)).counts, REFUSED);
+  });
+
   it('is refused once for all builds if the stack is known not to have it', async () => {
     assert.deepEqual((await judge('apps/api/.env', [], [])).counts, REFUSED);
     assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, CLEAN])).counts, REFUSED);

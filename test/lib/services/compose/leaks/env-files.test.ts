@@ -132,6 +132,31 @@ describe('a file of variables in a subfolder', () => {
     assert.match(text, /web\/\.env\.production may have secrets, and Next\.js copies it/);
   });
 
+  it('is refused only if the image takes a standalone output that still has the file', async () => {
+    const take = (app: string) => `FROM node\nCOPY --from=build /repo/apps/${app}/.next/standalone /app`;
+    const remove = (name: string) => `RUN next build && rm -f \\\n apps/web/.next/standalone/${name}`;
+    for (const [last, names] of [
+      [take('web'), ['.env', '.env.production']],
+      [take('$APP'), ['.env', '.env.production']],
+      [`${take('web')}\n${remove('.env*')}`, ['.env', '.env.production']],
+      [`${remove('.env')}\n${take('web')}`, ['.env.production']],
+      [`${remove('.env*')}\n${take('web')}`, []],
+      [take('admin'), []],
+      ['FROM nginx\n# not .next/standalone\nCOPY --from=build /repo/apps/web/out /www', []],
+    ] as const) {
+      const { refused } = await find({
+        ...inStage('COPY . .', last),
+        ...{ 'apps/web/.env': SECRET, 'apps/web/.env.production': SECRET, 'apps/web/.env.local': SECRET },
+        ...{ 'apps/web/next.config.ts': '', 'apps/admin/next.config.js': '', 'apps/admin/.env': PUBLIC },
+      });
+      assert.deepEqual(
+        refused.toSorted(),
+        names.map((name) => `./apps/web/${name}`),
+        last,
+      );
+    }
+  });
+
   it('gets no word if its own repository tracks it, which is asked once for all builds', async () => {
     const tracked = ['a', 'b', 'c'].map((app) => `apps/${app}/.env`);
     const files = [...tracked, 'module/a/.env', 'module/b/.env'].map((name) => [name, SECRET]);
