@@ -54,6 +54,7 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
       'keeps its present disk while it is healthy',
       'stays on its disk, which no second stack',
       'gives no way around a moved mount',
+      'holds up no return',
     ],
   },
   29: { tests: ['gets no second writer', 'refuses another project, unless the command names the stack'] },
@@ -61,6 +62,8 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   31: {
     tests: [
       'is not replaced or pruned',
+      'stops no command, and gets no disk',
+      'is refused until the files are saved',
       'is searched for files of any name, which stop the deployment',
       'stops a deployment anywhere if it is a database',
       'stops deploy, --prune, restart and scale, under any name',

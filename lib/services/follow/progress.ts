@@ -1,5 +1,6 @@
 import { DISK_LINKS } from '../../base/names.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
+import { adviseOnIncompleteDisks } from '../model/incomplete-disks.ts';
 import { describeStop } from '../swarm/specs/stopped-service.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { describeExit, readExitCode } from '../swarm/task-exit.ts';
@@ -222,11 +223,10 @@ function explainKilledFirstTask(service: ServiceState, context: ProgressContext)
       ? service.hasCheck
       : first?.error?.includes('unhealthy') === true || readExitCode(first?.error) === 137;
   if (first === undefined || !wasKilled || newDisks.length === 0 || restarted.includes(first)) return undefined;
-  const deleteCommands = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
   return (
     `its first task was ended with: ${describeTaskEnd(first)}. ` +
     `The data in ${newDisks.join(' and ')} may be incomplete. ` +
-    `To begin again, remove the service, and run ${deleteCommands}`
+    adviseOnIncompleteDisks(newDisks)
   );
 }
 

@@ -41,6 +41,8 @@ export interface PlanIntent {
   readonly skip: readonly string[];
   /** The volumes whose data returns to a snapshot, as `rollback --restore` names them. */
   readonly restored: readonly string[];
+  /** The person has chosen a rollback's release with `--to`. @default false */
+  readonly namesRelease?: boolean;
   /**
    * The services whose migration or `everswarm.release` command runs again although the service doesn't change, each
    * with the reason.
@@ -141,15 +143,17 @@ interface IntentOptions extends AccessOptions {
   readonly prune: boolean;
   readonly skip?: readonly string[] | undefined;
   readonly restore?: readonly string[] | undefined;
+  readonly to?: number | undefined;
 }
 
 /** Collects a command's options, such as `--prune` and `--skip`, as the input for its first plan. */
 export function createPlanIntent(
   command: PlanCommand,
-  { prune, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
+  { prune, to, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
 ): PlanIntent {
   const consent = { canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
-  return { command, ...consent, prune, restored, reruns: new Map(), isBeforeBuild: false, approved: undefined };
+  const request = { command, prune, restored, namesRelease: to !== undefined };
+  return { ...request, ...consent, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 
 /** Returns the input for planning the same command again, with some of its options (`intent`) changed. */

@@ -43,6 +43,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   newerCodeSwapsDisk: ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
   cannotOpenData:     ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
   losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  coversTaskData:     ['refuse', 'refuse', 'warn',   'refuse', 'refuse', 'refuse'],
   secondWriter:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
   sharedDatabase:     ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   ambiguousName:      ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],

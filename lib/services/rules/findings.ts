@@ -49,6 +49,8 @@ export type ObjectionKind =
   | 'cannotOpenData'
   /** Data without a disk would end with its task. */
   | 'losesTaskData'
+  /** As `losesTaskData`, at a path where the release that `rollback --to` names mounts a disk. */
+  | 'coversTaskData'
   | 'secondWriter'
   | 'sharedDatabase'
   | 'ambiguousName'

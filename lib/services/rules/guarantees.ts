@@ -16,11 +16,13 @@ import type { PlanCommand } from '../model/plan-input.ts';
 import { checkAccessSpelling, checkVisitors } from './access/check-access.ts';
 import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
+import { checkFilesBelowReturningDisks } from './data/covered-files.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { pathLabels } from './data/path-labels.ts';
 import { keepHostNameAfterRename } from './data/renamed.ts';
 import { checkSameProject } from './data/same-project.ts';
+import { warnOfToolState } from './data/tool-state.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
 import { checkDatabase } from './database/check-database.ts';
 import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
@@ -139,6 +141,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   ...TASK_DEFAULTS.map(({ setting, ...schedule }) => ({ adjust: addWhenDue(setting), ...schedule })),
   { adjust: (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }) }, // Safety 30
   { check: checkDataOfTasks, stages: UNTIL_APPROVED }, // Safety 31: no task ends with data that has no disk
+  { check: warnOfToolState, stages: ['shown'] },
   { check: checkSharedVolumes },
   { adjust: limitDatabaseToOneTask, commands: RETURNS },
   { check: explainSharing },
@@ -162,6 +165,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
  */
 export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
+  { checkAll: checkFilesBelowReturningDisks, commands: ['rollback'], stages: UNTIL_APPROVED }, // Safety 31
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
   { check: checkFormerMounts, commands: RETURNS, stages: UNTIL_APPROVED },

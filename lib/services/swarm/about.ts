@@ -30,6 +30,8 @@ const FIRST_START = z.object({
    * no longer exists, then this service must have been removed during its first start, and its data may be incomplete.
    */
   isAlone: z.boolean(),
+  /** True if the service's first task could begin at any moment when a later release took this entry over. */
+  wasWaiting: z.boolean().optional(),
   /** When the release that started the service began. @default the start of the release that stores this entry */
   since: z.number().optional(),
 });

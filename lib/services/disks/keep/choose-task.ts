@@ -47,21 +47,28 @@ export async function chooseTaskWithData(
     throw new OperateError('NeedsDeploy', problem, 'Update it with `npx cdk deploy`.');
   }
   const isSkipped = createDisposablePathTest(service.Spec);
-  const withData = containers.filter((_, at) =>
-    risksOf(service.Spec, inspected.slice(at, at + 1), isSkipped).some(
+  const risksByTask = containers.map((_, at) =>
+    risksOf(service.Spec, inspected.slice(at, at + 1), isSkipped).filter(
       ({ parts, file }) => file && [file, ...parts].some(isKept),
     ),
   );
+  const withData = containers.filter((_, at) => risksByTask[at]?.length);
   if (withData.length < 2 || [...volumes.values()].every((one) => skip.includes(one)))
     return withData[0] ?? containers[0];
   const [first, ...others] = withData.map(({ id }) => tasks.find(({ container }) => container === id)?.slot);
   const exec = (slot: unknown): string => `everswarm exec --task ${slot} ${name} tar`;
   const merges = others.map((slot) => `\`${exec(slot)} c ${paths.map(shellWord).join(' ')} | ${exec(first)} x -C /\``);
+  const saves = others.map(
+    (slot) =>
+      `\`everswarm exec --task ${slot} --stdout task-${slot}.tar ${name} tar c ${paths.map(shellWord).join(' ')}\``,
+  );
+  // Each replica's database has the same file name, so a copy would replace the database that is to be kept.
+  const advice = risksByTask.flat().some(({ isDatabase }) => isDatabase)
+    ? `Save the data of the others with ${saves.join(' and ')}, to import it later with the database's own tools`
+    : `Copy the data of the others to task ${first} with ${merges.join(' and ')}, which replaces files of the same name`;
   throw new OperateError(
     'UnfitDisk',
     `${withData.length} replicas of ${name} have data of their own, and the disk gets only that of task ${first}`,
-    `Copy the data of the others to task ${first} with ${merges.join(' and ')}, ` +
-      `which replaces files of the same name. ` +
-      `Then add \`${[...volumes.values()].map((volume) => `--skip ${volume}`).join(' ')}\`.`,
+    `${advice}. Then add \`${[...volumes.values()].map((volume) => `--skip ${volume}`).join(' ')}\`.`,
   );
 }

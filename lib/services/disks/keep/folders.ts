@@ -5,6 +5,7 @@ import { pollUntil } from '../../../base/waiting.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { nameAnonymousVolume, withVolumes } from '../../rules/unnamed/mounts.ts';
@@ -124,7 +125,11 @@ export async function planCopyOut(
   );
   if (uncopied.length === 0) return undefined;
   for (const [path, volume] of uncopied.filter(([, one]) => findRecordedDisk(facts, one) !== undefined)) {
-    const remedy = `If you don't need its data, run \`everswarm volumes delete ${volume}\` first.`;
+    const name = shortName(folders.service, user?.service.Spec.Labels?.[STACK_LABEL] ?? '');
+    const remedy =
+      `To use that disk again, deploy with ${formatContainerPathLine(name, path, 'volume')} at the top level of the ` +
+      "Compose file. `deploy` then says how to add the task's files to the disk. " +
+      `If you don't need the disk's data, run \`everswarm volumes delete ${volume}\` first.`;
     throw new OperateError(
       'UnfitDisk',
       `the disk of ${volume} was mounted at ${path} before, and a new copy would replace its data`,

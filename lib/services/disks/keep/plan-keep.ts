@@ -175,8 +175,8 @@ function chooseSource(volume: string, request: KeepRequest, users: readonly Volu
   const earlier = facts.disks.find((one) => one.volume === volume && one.isCurrent);
   if (earlier !== undefined) {
     const remedy =
-      `Delete it with \`everswarm volumes delete ${volume}\`, ` +
-      `or use it with \`everswarm volumes restore ${volume}\`.`;
+      `To use that disk, run \`everswarm volumes restore ${volume}\`. ` +
+      `If you no longer need its data, run \`everswarm volumes delete ${volume}\`, and repeat this command.`;
     throw new OperateError('UnfitDisk', `${volume} has the disk ${earlier.id} of an earlier deployment`, remedy);
   }
   const copies = findLocalCopies(volume, users, facts);
@@ -223,7 +223,7 @@ function chooseMachineForDisks(
   }
   const taken = [...facts.records.values()].filter((one) => one.state !== 'wanted').map((one) => one.home);
   if (taken.length + need.disks > DISK_LIMITS.inCluster) {
-    const remedy = 'Delete one with `everswarm volumes delete`.';
+    const remedy = 'Delete one that you no longer need with `everswarm volumes delete`.';
     throw new OperateError('UnfitHome', `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy);
   }
   // The services' placement constraints don't limit the choice of the machine if the user has chosen it with `--home`,

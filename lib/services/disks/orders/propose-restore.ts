@@ -146,7 +146,7 @@ export function refuseUnfitRestore(cluster: Cluster, volume: string): void {
   }
   if (record === undefined && listDisks(cluster).length >= DISK_LIMITS.inCluster) {
     const problem = `the cluster has ${DISK_LIMITS.inCluster} volumes with disks, which is the limit`;
-    throw new OperateError('UnfitHome', problem, 'Delete one with `everswarm volumes delete`.');
+    throw new OperateError('UnfitHome', problem, 'Delete one that you no longer need with `everswarm volumes delete`.');
   }
 }
 

@@ -5,20 +5,24 @@
  */
 
 import { DISK_LINKS } from '../../../base/names.ts';
-import { SECOND } from '../../../base/time.ts';
+import { MINUTE, SECOND } from '../../../base/time.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
-import { nameOf, shortName } from '../../docker/service-spec.ts';
+import { isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
+import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { pickTaskReplacingFields, replicasOf } from '../../docker/spec-parts.ts';
+import { adviseOnIncompleteDisks } from '../../model/incomplete-disks.ts';
 import type { DiskRecords } from '../../model/plan-input.ts';
 import { findUsedDiskId } from '../../model/plan-input.ts';
 import { listWrittenServiceChanges, type StackNow, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { FirstStart } from '../../swarm/about.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
 import { readStoredReleases, runDocker } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { LONG_START_PERIOD, staysUp } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { readServices, type ServiceState, type TaskState } from '../../swarm/stack-state.ts';
 import { readExitCode } from '../../swarm/task-exit.ts';
 import { hasOpenPort } from '../../swarm/terminal/examine.ts';
@@ -45,59 +49,101 @@ type Stack = Pick<StackNow, 'stack' | 'kept'> & Partial<Pick<StackNow, 'services
 export async function readFirstStarts(reader: Reader, now: Stack, records: DiskRecords): Promise<readonly SeenStart[]> {
   const { stack, kept } = now;
   const holder = kept.find(({ about }) => about?.firstStarts !== undefined);
+  if (holder === undefined) return [];
   const unfinishedStarts =
-    holder?.about?.firstStarts?.filter(({ since }) => since !== undefined || holder.end !== 'good') ?? [];
+    holder.about?.firstStarts?.filter(({ since }) => since !== undefined || holder.end !== 'good') ?? [];
   const mayExist = unfinishedStarts.some(
     ({ service }) => now.services?.some((one) => nameOf(one) === service) !== false,
   );
   const { services = [], at = 0 } = mayExist ? await readServices(reader.session, stack) : {};
   const seen: SeenStart[] = [];
-  for (const { since = holder?.beganAt ?? 0, ...start } of unfinishedStarts) {
+  for (const start of unfinishedStarts) {
     const { volumes, isAlone } = start;
-    const service = services.find(
-      ({ name, disks }) => name === start.service && disks?.some((one) => volumes.includes(one)),
-    );
-    const isUsed = volumes.some((volume) => findUsedDiskId(records, volume) !== undefined);
-    if (service === undefined && !isUsed) continue;
-    const stageWithoutService = isAlone ? 'cut' : 'idle';
-    const stage = service ? await readStage(reader, service, { since, now: at }) : stageWithoutService;
-    if (stage !== 'done') seen.push({ ...start, since, stage });
+    const service = services.find(({ name }) => name === start.service);
+    const since = findBeginning(start, holder, service);
+    if (service?.disks?.some((one) => volumes.includes(one))) {
+      const stage = await readStage(reader, service, { since, now: at });
+      if (stage !== 'done') seen.push({ ...start, since, stage });
+    } else if (volumes.some((volume) => findUsedDiskId(records, volume) !== undefined)) {
+      seen.push({ ...start, since, stage: isAlone && !hasLeftDiskAfterCrash(service, since) ? 'cut' : 'idle' });
+    }
   }
   return seen;
 }
 
 const MAX_START_MS = LONG_START_PERIOD / 1e6;
-/**
- * How long a task must have existed before it counts as setting up a new disk, if an earlier task of the same spec has
- * crashed. A younger task may be about to crash as well.
- */
-const CRASH_MS = 30 * SECOND;
+const MIN_CRASH_MS = 30 * SECOND;
+const MAX_CRASH_MS = 5 * MINUTE;
 
-async function readStage(
-  { containers }: Reader,
-  { tasks, check }: ServiceState,
-  { since, now }: { readonly since: number; readonly now: number },
-): Promise<SeenStart['stage'] | 'done'> {
-  // Whether a task has failed by itself, as opposed to being stopped. An exit code above 127 means that a signal ended
-  // the task. `complete` counts only without a health check, because Swarm also reports that state for an unhealthy
-  // task that exits with 0 when it is stopped.
-  const hasCrashed = ({ state, error = '' }: TaskState): boolean =>
+const lifetimeOf = ({ createdAt, changedAt }: TaskState): number => changedAt - createdAt;
+
+/**
+ * Finds the time from which a service's tasks count for its first start. If the last release found the service crashing
+ * or without its disk, the tasks that this release has replaced were setting up nothing, so the start begins after them.
+ */
+function findBeginning(start: FirstStart, release: ReleaseRecord, service: ServiceState | undefined): number {
+  const { since, isAlone, wasWaiting } = start;
+  if (since === undefined) return release.beganAt;
+  if (isAlone || wasWaiting) return since;
+  // Swarm keeps restarting a crashing service between the beginning of a release and its write.
+  const precedesWrite = (task: TaskState): boolean =>
+    release.end === 'good' || task.createdAt < release.beganAt || lifetimeOf(task) < MIN_CRASH_MS;
+  const replaced = service?.tasks.find((task) => task.isOutdated && precedesWrite(task));
+  return replaced === undefined ? since : Math.max(since, replaced.createdAt + 1);
+}
+
+/**
+ * Whether a task has failed by itself, as opposed to being stopped. An exit code above 127 means that a signal ended
+ * the task. `complete` counts only without a health check, because Swarm also reports that state for an unhealthy task
+ * that exits with 0 when it is stopped.
+ */
+function hasCrashed({ state, error = '' }: TaskState, { check }: ServiceState): boolean {
+  return (
     state === 'rejected' ||
     error.startsWith('starting container failed') ||
     (state === 'complete' && check === undefined) ||
-    (state === 'failed' && (readExitCode(error) ?? Infinity) < 128);
-  // Tasks that failed only because their machine had not mounted the disk yet are left out.
-  const recentTasks = tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
-  const first = recentTasks.findLast((task) => !hasCrashed(task) && (task.wanted || task.container));
+    (state === 'failed' && (readExitCode(error) ?? Infinity) < 128)
+  );
+}
+
+/** Tasks that failed only because their machine had not mounted the disk yet are left out. */
+function listTasksSince({ tasks }: ServiceState, since: number): readonly TaskState[] {
+  return tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
+}
+
+/** Estimates until what age a task may be about to crash as these tasks did, instead of setting up its disk. */
+function estimateTimeToCrash(crashed: readonly TaskState[]): number {
+  if (crashed.length === 0) return 0;
+  const shortest = Math.min(...crashed.map(lifetimeOf));
+  return Math.min(Math.max(1.5 * shortest, MIN_CRASH_MS), MAX_CRASH_MS);
+}
+
+/** Whether a service has only crashed on its new disk, before Swarm or a person returned it to a spec without that disk. */
+function hasLeftDiskAfterCrash(service: ServiceState | undefined, since: number): boolean {
+  if (service === undefined) return false;
+  const onDisk = listTasksSince(service, since).filter(({ isOutdated }) => isOutdated);
+  const crashed = onDisk.filter((task) => hasCrashed(task, service));
+  const stopped = onDisk.filter((task) => task.container !== undefined && !crashed.includes(task));
+  return crashed.length > 0 && stopped.every((task) => lifetimeOf(task) < estimateTimeToCrash(crashed));
+}
+
+async function readStage(
+  { containers }: Reader,
+  service: ServiceState,
+  { since, now }: { readonly since: number; readonly now: number },
+): Promise<SeenStart['stage'] | 'done'> {
+  const recentTasks = listTasksSince(service, since);
+  const crashed = recentTasks.filter((task) => hasCrashed(task, service));
+  const first = recentTasks.findLast((task) => !crashed.includes(task) && (task.wanted || task.container));
   if (first === undefined) return 'idle';
-  const { wanted, state, error, createdAt, changedAt, instanceId: machine = '', container = '' } = first;
+  const { wanted, state, error, createdAt, instanceId: machine = '', container = '' } = first;
   if (!wanted) {
     const wasUnhealthy = state === 'complete' || error?.includes('unhealthy');
-    return wasUnhealthy || changedAt - createdAt < MAX_START_MS ? 'cut' : 'done';
+    return wasUnhealthy || lifetimeOf(first) < MAX_START_MS ? 'cut' : 'done';
   }
-  if (recentTasks.some((task) => hasCrashed(task) && !task.isOutdated) && now - createdAt < CRASH_MS) return 'idle';
+  if (now - createdAt < estimateTimeToCrash(crashed.filter(({ isOutdated }) => !isOutdated))) return 'idle';
   if (state !== 'running') return state === 'starting' ? 'starting' : 'waiting';
-  if (check?.asksDatabase === false || now - createdAt > MAX_START_MS) return 'done';
+  if (service.check?.asksDatabase === false || now - createdAt > MAX_START_MS) return 'done';
   // The temporary server with which a database imports its first data passes the health check too, but opens no port.
   // If the machine doesn't answer, that counts as no open port.
   const listens = await containers.examine({ machine, container }).then(hasOpenPort, () => false);
@@ -111,22 +157,30 @@ async function readStage(
 export function listNextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): FirstStart[] {
   const written = listWrittenServiceChanges(plan);
   const fresh = written.flatMap((change) => {
-    const { spec = {}, watch: { newDisks = [] } = {} } = change;
+    const { spec = {}, watch } = change;
+    const newDisks = watch?.newDisks?.filter((volume) => !isOnlyForRebuiltFiles(volume, spec)) ?? [];
     if (newDisks.length === 0 || !staysUp(spec)) return [];
     const users = written.filter(({ watch }) => watch?.newDisks?.some((volume) => newDisks.includes(volume)));
     const isAlone = users.length === 1 && releaseStepOf(change) === undefined;
-    return { service: nameOf({ Spec: spec }), volumes: [...newDisks], isAlone };
+    return { service: nameOf({ Spec: spec }), volumes: newDisks, isAlone };
   });
   const unfinishedStarts = seen.filter(
     ({ service, stage }) => stage !== 'cut' && !fresh.some((one) => one.service === service),
   );
   return [
     ...fresh,
-    ...unfinishedStarts.map(({ stage, ...start }) => ({
+    ...unfinishedStarts.map(({ stage, wasWaiting, ...start }) => ({
       ...start,
       isAlone: stage === 'waiting' ? start.isAlone : stage === 'starting',
+      ...(stage === 'waiting' && { wasWaiting: true }),
     })),
   ];
+}
+
+/** A start on a disk for packages imports no data, so it must not hold up a rollback (an exception of Safety 28). */
+function isOnlyForRebuiltFiles(volume: string, spec: ServiceSpec): boolean {
+  const mounts = outlineOf(spec).mounts.filter((mount) => mount.volume === volume);
+  return mounts.length > 0 && mounts.every(({ target }) => isRebuiltFolder(target));
 }
 
 /**
@@ -185,14 +239,10 @@ export function nameIncompleteMark(records: DiskRecords, volume: string): string
   return disk && `everswarm-incomplete-${disk}`;
 }
 
-/** @param isReturn whether the warning is for a rollback, which never offers to delete a disk */
-export function describeIncompleteDisk(volume: string, isReturn: boolean): string {
-  const deletion = isReturn
-    ? ''
-    : `To begin again, remove that service, and run \`everswarm volumes delete ${volume}\`. `;
+export function describeIncompleteDisk(volume: string): string {
   return (
-    `the data in ${volume} may be incomplete, because its service was interrupted while it set up the new disk. ` +
-    `${deletion}If nothing is missing, deploy once with \`--skip ${volume}\``
+    `the data in ${volume} may be incomplete, because its service was stopped before its first start was seen to end. ` +
+    adviseOnIncompleteDisks([volume])
   );
 }
 

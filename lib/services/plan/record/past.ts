@@ -79,7 +79,7 @@ function planIncompleteMarks(
     const isMarked = configs?.includes(mark) === true;
     const isIncomplete = (isMarked || cut.includes(volume)) && !intent.skip.includes(volume);
     if (isIncomplete !== isMarked) marks.set(mark, isIncomplete);
-    if (isIncomplete) warnings.push(describeIncompleteDisk(volume, isReturnCommand(intent.command)));
+    if (isIncomplete) warnings.push(describeIncompleteDisk(volume));
   }
   return { marks, warnings };
 }

@@ -96,7 +96,9 @@ function describeRefusal(ruling: Ruling): readonly string[] {
   if (ruling.effect !== 'refuse') return [];
   const { path, value, found, remedy } = ruling.problem;
   // The other remedies are edits of the Compose files, which a rollback doesn't read.
-  const advice = ['opensPath', 'newerCodeSwapsDisk'].includes(ruling.finding.kind) ? `. Use ${remedy}` : '';
+  const advice = ['opensPath', 'newerCodeSwapsDisk', 'coversTaskData'].includes(ruling.finding.kind)
+    ? `. Use ${remedy}`
+    : '';
   return [`${path[1]}${value === undefined ? '' : `: ${value}`} ${found}${advice}`];
 }
 

@@ -15,6 +15,7 @@ import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answer
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import type { DataAdvice } from '../findings.ts';
+import { withoutToolState } from './tool-state.ts';
 
 /** Data that is lost when its task ends, because no named volume holds it. */
 export interface DataRisk {
@@ -64,6 +65,7 @@ export function risksOf(
   isDisposablePath: DisposablePathTest = () => false,
 ): readonly DataRisk[] {
   const risks = tasks
+    .map(withoutToolState)
     .flatMap(({ container, roots = [], arriving = [] }) =>
       container === undefined
         ? []

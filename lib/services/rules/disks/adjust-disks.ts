@@ -218,10 +218,10 @@ function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
 /** Notes the disks whose last mount the deployment removes. */
 function noteUnusedDisks({ services, facts }: VolumeDecisions, { tree }: RuleContext): readonly string[] {
   const before = services.running.filter((one) => isOfStack(one, services.stack));
+  // A new service with a volume may be the disk's service under a new name.
   const isReplaced = (volume: string): boolean =>
-    services.written.some(
-      ({ before: was, mounts }) =>
-        was && volumeMountOf(was, volume) && mounts.some((one) => !volumeMountOf(was, one.volume)),
+    services.written.some(({ before: was, mounts }) =>
+      was ? volumeMountOf(was, volume) && mounts.some((one) => !volumeMountOf(was, one.volume)) : mounts.length > 0,
     );
   const isEmpty = (volume: string): boolean =>
     findServicesMounting(before, volume).every((user) => {

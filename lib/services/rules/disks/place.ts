@@ -196,7 +196,7 @@ function chooseDiskMachine(
     'home' in one ? one.home : (findRecordedDisk(facts, name)?.home ?? []),
   );
   if (diskAddresses.length + disks > DISK_LIMITS.inCluster) {
-    const remedy = 'delete a disk with `everswarm volumes delete`';
+    const remedy = 'delete a disk that you no longer need with `everswarm volumes delete`';
     return { found: `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy };
   }
   const isUser = (service: ServiceOutline): boolean => listTiedVolumes(service).some((volume) => group.has(volume));

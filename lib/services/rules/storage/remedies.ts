@@ -76,7 +76,8 @@ export function describeUnusedKeptFolder(
   { tree }: RuleContext,
 ): string {
   const line = `the line ${formatContainerPathLine(service, path || '/PATH', 'volume')} at the top level`;
-  const deletion = tree === undefined ? '' : `. Or else run \`everswarm volumes delete ${volume}\``;
+  const deletion =
+    tree === undefined ? '' : `. If you no longer need that data, run \`everswarm volumes delete ${volume}\``;
   const remedy = `To use that data, add ${line}${deletion}`;
   return `${service} runs without ${volume}, which has its data of ${path || 'a folder'}. ${remedy}`;
 }

@@ -1,8 +1,10 @@
 /**
  * Safety 28 in a rollback: no service swaps a disk that may have served for its former disk, because new writes would
- * then split the data between the two. It doesn't matter whether the service runs, crashes or is stopped.
+ * then split the data between the two. It doesn't matter whether the service runs, crashes or is stopped. Disks for
+ * packages and `staticfiles` are an exception, because people rename those volumes to renew their content.
  */
 
+import { isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
@@ -47,9 +49,13 @@ export function checkReturnedDisks(state: PlannedState): PlanFindings {
 /** Objects to creating a pruned service on a disk that the service had left for another one before it was pruned. */
 function objectToOutdatedDisk({ name, spec }: PlannedService, { owned, intent }: PlannedState): readonly Objection[] {
   const lastUsed = [...owned.remembered.values()]
-    .filter(({ volume, uses }) => owned.withData.has(volume) && uses.some(({ service }) => service === name))
+    .filter(
+      ({ volume, uses }) =>
+        owned.withData.has(volume) && uses.some(({ service, path }) => service === name && !isRebuiltFolder(path)),
+    )
     .map(({ volume }) => volume);
-  const isOutdated = ({ volume }: VolumeMount) => !lastUsed.includes(volume) && !intent.restored.includes(volume);
+  const isOutdated = ({ volume, target }: VolumeMount) =>
+    !isRebuiltFolder(target) && !lastUsed.includes(volume) && !intent.restored.includes(volume);
   const volumes = lastUsed.filter((volume) => !mountsVolume(spec, volume) && !intent.skip.includes(volume));
   if (volumes.length === 0 || !listDataDiskMounts(spec).some(isOutdated)) return [];
   const found = `would start on an older disk, without its data in ${volumes.join(' and ')}`;
@@ -141,17 +147,20 @@ function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: 
   const lost = listMountsMissingIn(former, present.spec);
   // An older disk also counts if the service still mounts it elsewhere, for example to import from it.
   const regained = listDataMounts(former).filter(
-    (one) => !outlineOf(present.spec).mounts.some((other) => other.volume === one.volume && hasSamePath(one, other)),
+    (one) =>
+      !isRebuiltFolder(one.target) &&
+      !outlineOf(present.spec).mounts.some((other) => other.volume === one.volume && hasSamePath(one, other)),
   );
   // A release can change the path together with the disk, as PostgreSQL 18 demands.
   const regainedElsewhere = regained.filter((one) => !lost.some((other) => sharePath(one, other)));
   const mustKeep = (mount: VolumeMount): boolean => {
-    const { volume, kind } = mount;
+    const { volume, kind, target } = mount;
     if (!hasData(mount, state) || state.cluster.unservedVolumes?.has(volume) || skip.includes(volume)) return false;
     const atPath = regained.filter((one) => sharePath(one, mount));
     const replacements = atPath.length > 0 ? atPath : regainedElsewhere;
     if ([mount, ...replacements].some((one) => restored.includes(one.volume))) return false;
-    return (kind === 'disk' && replacements.length > 0) || present.databaseVolumes.includes(volume);
+    const swapsData = kind === 'disk' && replacements.length > 0 && !isRebuiltFolder(target);
+    return swapsData || present.databaseVolumes.includes(volume);
   };
   return [...new Set(lost.filter(mustKeep).map(({ volume }) => volume))];
 }

@@ -74,7 +74,8 @@ function whyOnlyWarned({ file, path, container }: Write, now: Service | undefine
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
   if (store.kind === 'local') return 'the volume has no disk';
   if (!isRollingBack(command)) return undefined;
-  if (store.kind !== 'disk') return 'a rollback';
+  const isCovered = command.words.includes('--to') && next !== undefined && mountFor(next, path).store.kind === 'disk';
+  if (store.kind !== 'disk') return isCovered ? undefined : 'a rollback';
   const isSwapped = next !== undefined && isOnOtherDisk(file, container, next);
   return isDatabaseServer(container.image) || isSwapped ? undefined : 'a rollback takes a mount from an app';
 }

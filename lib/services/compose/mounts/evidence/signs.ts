@@ -168,6 +168,16 @@ export function isForPackages(folder: string): boolean {
   return matchesPattern('packages', folder);
 }
 
+/**
+ * Whether a path ends in a folder that a build or a start fills again: one for packages, or Django's `staticfiles`.
+ * Inside a folder for data, a name such as `vendor` may be a user's choice, so only unmistakable names count there.
+ */
+export function isRebuiltFolder(path: string): boolean {
+  const folder = path.replace(/\/+$/, '');
+  if (/\/(staticfiles|node_modules|bower_components|site-packages|\.?venv)$/.test(folder)) return true;
+  return isForPackages(folder) && !new RegExp(SYSTEM_FOLDER).test(folder);
+}
+
 /** Whether a folder is named for what an application's users send to it. */
 export function isForUploads(folder: string): boolean {
   return new RegExp(`^(${UPLOADS})$`).test(posix.basename(folder));
