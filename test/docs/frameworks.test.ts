@@ -8,6 +8,7 @@ const PAGE = 'docs/apps/frameworks.md';
 const PROJECTS = {
   'A Next.js or Vite frontend': 'vite',
   'Laravel behind nginx': 'laravel',
+  'Rails with PostgreSQL': 'rails',
   'socket.io with replicas': 'socket-io',
 };
 /** A whole file begins with a comment that has only its path. */

@@ -123,6 +123,15 @@ export const APPS: readonly App[] = [
     read: async (visitor) => `${await visitor.curl('/')}${await visitor.chat()}`,
   },
   {
+    name: 'rails',
+    what: "the manual's Rails with PostgreSQL, whose migration is a release step",
+    port: 3000,
+    web: 'web',
+    isSeamless: true,
+    singletons: ['db'],
+    ...NOTES,
+  },
+  {
     name: 'django',
     what: 'Django from a Dockerfile, with nginx, a Celery worker, PostgreSQL and Redis',
     port: 8103,

@@ -66,6 +66,8 @@ export const EVERYDAY_WORDS: Names = {
   'top#run-a-monitoring-agent': 'monitoring monitoring-agent datadog prometheus',
   'frameworks#a-nextjs-or-vite-frontend': 'nextjs vite frontend',
   'frameworks#laravel-behind-nginx': 'laravel php php-fpm',
+  'frameworks#rails-with-postgresql': 'rails ruby puma',
+  'frameworks#fastapi-or-uvicorn-redirects-to-http': 'fastapi uvicorn',
   'frameworks#socketio-with-replicas': 'socketio',
   'example-app': 'redis sidekiq celery background-worker',
   'memory-and-disk': 'oom out-of-memory memory-limit disk-space',

@@ -85,6 +85,12 @@ export const IMAGES: readonly data.Image[] = [
     settings: ['CMD ["python3"]'],
   },
   {
+    name: 'ruby:3.1-slim',
+    program: 'Rails',
+    recipe: recipe('ruby', ['ruby', 'ruby-railties', 'ruby-activerecord', 'ruby-pg', 'puma', 'curl', 'tzdata']),
+    settings: ['ENV LANG=C.UTF-8'],
+  },
+  {
     name: 'node:18',
     program: 'Node.js',
     recipe: NODE,
