@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClaimError } from '../../demo/progress.ts';
 import { run } from '../../machines/real/run.ts';
-import { SteadyClient } from '../addresses/steady-client.ts';
+import { type Requests, SteadyClient } from '../addresses/steady-client.ts';
 import type { Bench } from '../data/play.ts';
 import { type Ended, outcomeOf, Project } from '../data/project.ts';
 import { Score } from '../data/score.ts';
@@ -24,6 +24,9 @@ const AFTER_DEPLOY_SECONDS = 90;
  * each waiting request, until its machine has no memory left.
  */
 const PACE = { seamless: { interval: 50 }, other: { interval: 400, maxOpen: 1 } };
+
+/** `deploy` warns after 50 s without a healthy task. A visitor sees less, because its last request may hang. */
+const MIN_OUTAGE_MS = 30_000;
 
 /** A user copies this file of a project to `.env`, which Git ignores. */
 const ENV_EXAMPLE = '.env.example';
@@ -54,6 +57,7 @@ export class Trial {
   readonly #host: string;
   readonly #balancer: string | undefined;
   readonly #files = ['compose.yaml'];
+  readonly #trueWarnings = new Set<string>();
   #hasStored = false;
   #disks = 0;
   /** The output of all commands so far, because a note appears only in the first plan that it applies to. */
@@ -89,7 +93,7 @@ export class Trial {
 
   /** The different refusals and warnings of its deployments. The project is correct, so a person must explain each. */
   get alarms(): readonly string[] {
-    return [...new Set(this.#score.falseAlarms)];
+    return [...new Set(this.#score.falseAlarms)].filter((alarm) => !this.#trueWarnings.has(alarm));
   }
 
   /** @param folder has `docker-compose`, its plugins and the projects, on the first manager */
@@ -188,6 +192,7 @@ export class Trial {
     if (client === undefined) return;
 
     const { sent, failures } = await client.stop();
+    for (const warning of listTrueOutages(transcript, failures)) this.#trueWarnings.add(warning);
     const isAnnounced = announcesPause({ stdout, transcript: this.#transcript }, server ?? '');
     this.failedRequests.set(column, `${failures.length} of ${sent}${isAnnounced ? ', announced' : ''}`);
     if (isSeamless && isAnnounced) this.#score.falseAlarms.push(`the plan announces a pause of ${server}`);
@@ -307,6 +312,13 @@ function succeeded(ended: Ended): Ended {
 function announcesPause({ stdout, transcript }: Pick<Ended, 'stdout' | 'transcript'>, service: string): boolean {
   const [entry = ''] = new RegExp(`^ +~ ${service} .*(\n {4,}.*)*`, 'm').exec(stdout) ?? [];
   return entry.includes('pauses until') || transcript.includes(`${service} has no healthcheck`);
+}
+
+/** Lists a command's warnings that a service is down, if visitors' requests have indeed failed for a long time. */
+function listTrueOutages(transcript: string, failures: Requests['failures']): readonly string[] {
+  const duration = (failures.at(-1)?.at ?? 0) - (failures[0]?.at ?? 0);
+  if (duration < MIN_OUTAGE_MS) return [];
+  return transcript.match(/^warning: \S+ has been down for .*/gm) ?? [];
 }
 
 function linesOfWarning({ transcript }: Ended): string {
