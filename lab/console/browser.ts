@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { ensureHostPackages } from '../../scripts/setup/host-packages.mjs';
 import { mayFallBack } from '../../scripts/setup/privileges.mjs';
 
 /** The paths that Debian and other distributions use. */
 const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 
+// Chromium takes 350 MB, so only the few programs that import this file install it.
+if (!PLACES.some((place) => existsSync(place))) ensureHostPackages(['browser']);
 const found = PLACES.find((place) => existsSync(place));
 
 /** Why the tests in a browser are skipped, or `false` if they run. */

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hasJava, hasPrograms } from './programs.mjs';
 
 /**
- * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'guests' | 'windows'} Purpose
+ * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'browser' | 'guests' | 'windows'} Purpose
  * `machines` are the lab's real machines, `checks` the linter and the type check, and `guests` the tests in QEMU.
  *
  * @typedef {object} HostPackage
@@ -50,8 +50,8 @@ const PACKAGES = {
     withPrograms('python3', "the machines' scripts run on it"),
     withPrograms('procps', 'lists the processes of a lab', ['ps']),
     withPrograms('shellcheck', "checks the machines' scripts"),
-    withPrograms('chromium', 'tests the dashboard in a browser'),
   ],
+  browser: [withPrograms('chromium', 'tests the dashboard in a browser')],
   checks: [withPrograms('flake8', 'lints Python'), withPrograms('mypy', 'checks the types of Python')],
   windows: [withPrograms('wine', 'runs Node.js for Windows')],
   guests: [
