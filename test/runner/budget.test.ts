@@ -18,6 +18,16 @@ describe('a run', () => {
     ]);
   });
 
+  it('gets no warning on a computer of half the speed', () => {
+    const run = { seconds: 200, cpuSeconds: 400, batches: { sim: 200, cli: 120, spec: 80 } };
+    assert.doesNotMatch(compare(run, BUDGET).join(), /above/);
+  });
+
+  it('names a batch that has doubled on a computer of twice the speed', () => {
+    const run = { seconds: 75, cpuSeconds: 150, batches: { sim: 100, cli: 30, spec: 20 } };
+    assert.match(compare(run, BUDGET).join(), /50 % above .* sim: 50 → 100 CPU s/);
+  });
+
   it('blames no batch on a busy computer', () => {
     assert.match(compare({ ...BUDGET, seconds: 300 }, BUDGET).at(-1) ?? '', /time is 200 % above .* computer is busy/);
   });

@@ -16,6 +16,8 @@ export const LAST_RUNS = 'node_modules/.cache/everswarm-tests/last-runs.json';
 
 const TOLERANCE = 1.2;
 const MOST_NAMED = 5;
+/** A batch with fewer CPU seconds says little about the computer, because costs are rounded. */
+const MIN_TELLING_SECONDS = 5;
 
 export function readTable(file: string): Table {
   return existsSync(file) ? Table.parse(JSON.parse(readFileSync(file, 'utf8'))) : {};
@@ -26,9 +28,32 @@ export function updateTable(file: string, tiers: Table): void {
   writeFileSync(file, `${JSON.stringify({ ...readTable(file), ...tiers }, undefined, 2)}\n`);
 }
 
-/** Compares a run with its budget. If it is a fifth above, names the batches that grew most. */
-export function compare(run: Spending, budget: Spending): readonly string[] {
-  const head = `ℹ budget: ${budget.seconds} s, ${budget.cpuSeconds} CPU s (${BUDGET})`;
+/** Returns how much slower this computer is than the budget's. It takes the median, because few batches grow at once. */
+function estimateSlowness(run: Spending, budget: Spending): number {
+  const ratios = Object.entries(budget.batches)
+    .flatMap(([name, before]) => {
+      const now = run.batches[name];
+      return now === undefined || before < MIN_TELLING_SECONDS ? [] : [now / before];
+    })
+    .toSorted((one, other) => one - other);
+  return ratios[Math.floor((ratios.length - 1) / 2)] ?? 1;
+}
+
+function scaleSpending({ seconds, cpuSeconds, batches }: Spending, factor: number): Spending {
+  const scale = (cost: number) => Math.round(cost * factor);
+  return {
+    // A quicker processor doesn't shorten the tests' waits for machines.
+    seconds: Math.max(seconds, scale(seconds)),
+    cpuSeconds: scale(cpuSeconds),
+    batches: Object.fromEntries(Object.entries(batches).map(([name, cost]) => [name, scale(cost)])),
+  };
+}
+
+/** Compares a run with its budget at this computer's speed. If it is a fifth above, names the batches that grew most. */
+export function compare(run: Spending, stored: Spending): readonly string[] {
+  const slowness = estimateSlowness(run, stored);
+  const budget = scaleSpending(stored, slowness);
+  const head = `ℹ budget: ${budget.seconds} s, ${budget.cpuSeconds} CPU s (${BUDGET} × ${slowness.toFixed(2)} for this computer)`;
   const above = (key: 'seconds' | 'cpuSeconds') =>
     `${Math.round(100 * (run[key] / budget[key] - 1))} % above the budget`;
   if (run.cpuSeconds < budget.cpuSeconds * TOLERANCE) {
