@@ -4,6 +4,7 @@ import { systemClock } from '../../../lib/base/system-clock.ts';
 import { commitProposal, proposeSpec } from '../../../lib/operate/change/proposal.ts';
 import { createOperator, type Operator } from '../../../lib/operate/operator.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
+import { SPEC_FORMAT } from '../../../lib/spec/stored/formats.ts';
 import type { Stage } from '../../demo/stage.ts';
 
 /** Commits a changed spec, as an operator's `apply` does. @throws OperateError */
@@ -18,7 +19,8 @@ export function operatorOf({ clients, deployed }: Stage): Operator {
   const { credentials, endpoint, requestHandler } = aws.ec2.config;
   const ec2In = (region: string) => new EC2Client({ region, credentials, endpoint, requestHandler });
   return createOperator({
-    entry: deployed,
+    // The stage has deployed this version's controller.
+    entry: { ...deployed, specFormat: SPEC_FORMAT },
     by: 'the bench',
     aws: { ...aws, ec2In, dynamo: DynamoDBDocumentClient.from(dynamodb) },
     clock: systemClock,
