@@ -23,6 +23,9 @@ export const CI: readonly string[] = [
   'test/sim/isolation/isolation.long.test.ts',
   'test/sim/spending.long.test.ts',
 
+  // Each command, with each of its calls to AWS denied.
+  'test/lib/cli/bad-day/all-commands.long.test.ts',
+
   // The runner, which must notice a failure.
   'test/runner/runner.long.test.ts',
 

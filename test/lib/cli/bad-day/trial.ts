@@ -95,7 +95,7 @@ export async function createShop({ isDeployed = true, compose = composeAt } = {}
 const DENIED = 'error: permission denied:|warning: the list lacks';
 const POLICY = "You need the IAM policy everswarm-demo-eu-west-1-|.*Use an administrator's credentials";
 /** A failed release ends by saying what it has changed. */
-const NOTHING_CHANGED = '\n\nNo service was changed\\. .*(\n.+)*';
+const NOTHING_CHANGED = '\n\nNo service was changed\\..*(\n.+)*';
 const TWO_LINES = new RegExp(`(^|\n)(${DENIED}) .*\n  (${POLICY}).*(${NOTHING_CHANGED})?$`);
 const BLAME = /everswarm (machine )?replace|does not answer|no longer answers|no answer|SSM agent/;
 /** Longer than a command first waits for the delivery, and for the answer. */
