@@ -249,7 +249,12 @@ export function isBusyResource(error: unknown): boolean {
  * Source: https://repost.aws/knowledge-center/ebs-snapshot-stuck
  */
 export function isSnapshotTooSoon(error: unknown): boolean {
-  return ['SnapshotCreationPerVolumeRateExceeded', 'ConcurrentSnapshotLimitExceeded'].includes(errorCode(error));
+  return isSnapshotRateExceeded(error) || errorCode(error) === 'ConcurrentSnapshotLimitExceeded';
+}
+
+/** The disk's last snapshot began less than 15 seconds ago, so a short wait helps. */
+export function isSnapshotRateExceeded(error: unknown): boolean {
+  return errorCode(error) === 'SnapshotCreationPerVolumeRateExceeded';
 }
 
 /** The SSM document or its version does not exist, or its content has another hash than requested. */

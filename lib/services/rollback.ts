@@ -33,9 +33,11 @@ import {
   adviseAfterRollback,
   adviseAfterUndo,
   type CommandFailure,
+  type JudgedFailure,
   type UndoResult,
   withSkipFlags,
 } from './release/ending/next-steps.ts';
+import type { StartedCode } from './release/ending/started-code.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
@@ -76,7 +78,7 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
   const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), { ...options, question });
-  const advise = (failure: CommandFailure) => adviseAfterRollback(failure, planned.commands);
+  const advise = (failure: JudgedFailure) => adviseAfterRollback(failure, planned.commands);
   return await returnAndUnlock(connected, planned, { ...options, advise });
 }
 
@@ -89,11 +91,12 @@ export function prepareUndo(
   connected: DeployContext,
   { release, plan: { before } }: PlannedDeployment,
   { skip, timeout, isStrict }: DeployOptions,
-): (() => Promise<UndoResult>) | undefined {
+): FailureResponse['undo'] {
   if (release === undefined || release.isTooLarge) return undefined;
   if (release.about.isSame && release.about.continues === undefined) return undefined;
   const options = { stack: release.stack, skip, timeout, isStrict, waits: true };
-  return () => undo(connected, { release, before, changes: listServiceChanges(connected.writes.entries) }, options);
+  return (started) =>
+    undo(connected, { release, before, started, changes: listServiceChanges(connected.writes.entries) }, options);
 }
 
 /**
@@ -102,7 +105,7 @@ export function prepareUndo(
  */
 async function undo(
   connected: DeployContext,
-  failed: FailedWrites & { readonly release: NextRelease },
+  failed: FailedWrites & { readonly release: NextRelease; readonly started: StartedCode },
   options: RollbackOptions,
 ): Promise<UndoResult> {
   const { person, session } = connected;
@@ -126,7 +129,8 @@ async function undo(
       timeout,
     });
     nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };
-    const advise = (failure: CommandFailure) => adviseAfterUndo({ ...failure, ...nextStepFacts }, stack, false);
+    const advise = (failure: CommandFailure) =>
+      adviseAfterUndo({ ...failure, ...nextStepFacts }, stack, failed.started);
     const outcome = await returnAndUnlock(connected, planned, { ...options, advise });
     return { outcome, error: outcome.kind === 'stopped' ? outcome.error : undefined, ...nextStepFacts };
   } catch (error) {
@@ -224,8 +228,8 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     until: holder.beganAt,
     data: volumes.length === 0 ? undefined : { stack, volumes, ...listServicesToStop(plan, target, plan.running) },
     // An automatic rollback doesn't offer to restore data in its plan, because `deploy` prints those suggestions at its
-    // end.
-    offers: isUndo ? [] : offers,
+    // end. A routine snapshot is offered only if the rollback fails.
+    offers: isUndo ? [] : offers.filter(({ isRoutine }) => !isRoutine),
     earlierUntil: changesNothing ? target.earlier?.beganAt : undefined,
     stops: stopsOtherRelease ? describeLockHolder(stack, newest) : undefined,
   };

@@ -121,6 +121,12 @@ export async function readDiskSnapshots(ec2: EC2Client, cluster: string, volume?
   return toDiskSnapshots(described, cluster);
 }
 
+/** Lists the unfinished snapshots of these disks, also those of other tools, because all count for EBS's limit. */
+export async function listPendingSnapshots(ec2: EC2Client, diskIds: string[], signal: AbortSignal) {
+  const all = await describeSnapshots(ec2, [{ Name: 'volume-id', Values: diskIds }], signal);
+  return all.filter(({ State }) => State === 'pending');
+}
+
 /**
  * Reads the snapshots of the machines' own EBS volumes and of services' disks with one request, the newest first.
  * @throws AWS's errors

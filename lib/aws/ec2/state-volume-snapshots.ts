@@ -45,10 +45,15 @@ export async function readUntaggedAfter(
     .sort((a, b) => timeOf(b) - timeOf(a))[0]?.SnapshotId;
 }
 
-export async function describeSnapshots(client: EC2Client, Filters: Filter[]): Promise<readonly Snapshot[]> {
+export async function describeSnapshots(
+  client: EC2Client,
+  Filters: Filter[],
+  abortSignal?: AbortSignal,
+): Promise<readonly Snapshot[]> {
   const snapshots: Snapshot[] = [];
   // Ask only for our own snapshots, because those that others share with this account can have the same tags.
-  for await (const page of paginateDescribeSnapshots({ client, pageSize: 1000 }, { OwnerIds: ['self'], Filters })) {
+  const input = { OwnerIds: ['self'], Filters };
+  for await (const page of paginateDescribeSnapshots({ client, pageSize: 1000 }, input, { abortSignal })) {
     snapshots.push(...(page.Snapshots ?? []));
   }
   return snapshots;

@@ -33,7 +33,7 @@ export async function takeDiskSnapshot(
   ec2: EC2Client,
   source: SnapshotSource,
   purpose: SnapshotPurpose,
-  dryRun: DryRunOption = {},
+  { abortSignal, ...dryRun }: DryRunOption & { readonly abortSignal?: AbortSignal } = {},
 ): Promise<string | undefined> {
   const { cluster, volume, id } = source;
   const { Description, tags } = describePurpose(source, purpose);
@@ -41,7 +41,7 @@ export async function takeDiskSnapshot(
   const Tags = Object.entries(allTags).map(([Key, Value]) => ({ Key, Value }));
   const TagSpecifications = [{ ResourceType: 'snapshot' as const, Tags }];
   const input = { VolumeId: id, Description, TagSpecifications, ...dryRun };
-  return (await ec2.send(new CreateSnapshotCommand(input))).SnapshotId;
+  return (await ec2.send(new CreateSnapshotCommand(input), { abortSignal })).SnapshotId;
 }
 
 function describePurpose(source: SnapshotSource, purpose: SnapshotPurpose) {

@@ -1,8 +1,11 @@
 import { errorMessage } from '../../aws/errors.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { liveMachineAt } from '../../cluster/disks/disks.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { readMachines } from '../../operate/situation.ts';
 import { resultOrError } from '../model/side-work.ts';
+import type { MachineSessions } from '../swarm/machine-sessions.ts';
 import { flushVolumes } from '../swarm/manager.ts';
 import { onMachine } from '../swarm/session.ts';
 
@@ -12,22 +15,32 @@ import { onMachine } from '../swarm/session.ts';
  * @returns a warning for each volume that was not flushed
  */
 export async function flushDisks(operator: Operator, volumes: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const { clock } = operator;
+  const cluster = await resultOrError(clock, () => readMachines(operator));
+  if (cluster instanceof Error)
+    return new Map(volumes.map((volume) => [volume, describeUnflushed(volumes, errorMessage(cluster))]));
+  return await flushOnMachines(cluster, volumes, { clock, ask: (machine, use) => onMachine(operator, machine, use) });
+}
+
+function describeUnflushed(volumes: readonly string[], why: string): string {
+  return `${volumes.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
+}
+
+/** Like `flushDisks`, for a caller that has read the cluster, and has its own sessions to the machines. */
+export async function flushOnMachines(
+  cluster: Cluster,
+  volumes: readonly string[],
+  { clock, ask }: { readonly clock: Clock; readonly ask: MachineSessions['on'] },
+): Promise<ReadonlyMap<string, string>> {
   const warnings = new Map<string, string>();
   const warn = (unflushed: readonly string[], why: string): void => {
-    const warning = `${unflushed.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
-    for (const volume of unflushed) warnings.set(volume, warning);
+    for (const volume of unflushed) warnings.set(volume, describeUnflushed(unflushed, why));
   };
-  const cluster = await resultOrError(operator.clock, () => readMachines(operator));
-  if (cluster instanceof Error) {
-    warn(volumes, errorMessage(cluster));
-    return warnings;
-  }
-
   const flushAt = async (logicalId: string, volumesThere: readonly string[]): Promise<void> => {
     const machine = liveMachineAt(cluster, logicalId);
     if (machine === undefined) return warn(volumesThere, `${logicalId} has no running machine`);
-    const flush = () => onMachine(operator, machine.id, (session) => flushVolumes(session, volumesThere));
-    const failed = await resultOrError(operator.clock, flush);
+    const flush = () => ask(machine.id, (session) => flushVolumes(session, volumesThere));
+    const failed = await resultOrError(clock, flush);
     if (failed instanceof Error) return warn(volumesThere, errorMessage(failed));
     if (failed === undefined)
       return warn(volumesThere, `${logicalId} did not answer, or the cluster needs \`npx cdk deploy\``);

@@ -61,6 +61,8 @@ export interface DataOffer {
    * a service with another volume, but to no service with this volume.
    */
   readonly isUnlikely: boolean;
+  /** True if no migration is known, so that only a failure is a reason to mention the snapshot. */
+  readonly isRoutine: boolean;
   /** When the snapshot that would be restored was taken. */
   readonly takenAt: Timestamp;
 }

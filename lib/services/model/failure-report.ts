@@ -71,4 +71,5 @@ export type NextStep =
   | { readonly kind: 'inspect' | 'rollBack' | 'rollBackFurther' | 'scaleBack' | 'start'; readonly command: string }
   /** The rollback that also returns the services which have kept these volumes. */
   | { readonly kind: 'leaveData'; readonly command: string; readonly volumes: readonly string[] }
-  | { readonly kind: 'restore'; readonly offers: readonly DataOffer[] };
+  /** With `suspectsStart`, the release has run no migration, but its app may have migrated while it started. */
+  | { readonly kind: 'restore'; readonly offers: readonly DataOffer[]; readonly suspectsStart: boolean };

@@ -118,6 +118,12 @@ export interface StackPlan {
   readonly snapshots?: PlannedSnapshots | undefined;
 }
 
+/**
+ * How a service's start can change data. A `migration` is meant to, and that includes a deletion of files. A new image
+ * may convert its own disk (`imageWithDisk`), or migrate the database of another service (`image`).
+ */
+export type StartRisk = 'migration' | 'imageWithDisk' | 'image';
+
 /** The snapshots that a release takes before it changes anything. */
 export interface PlannedSnapshots {
   /** The names of the volumes in Docker. */
@@ -129,6 +135,10 @@ export interface PlannedSnapshots {
   readonly required?: readonly string[];
   /** What the snapshots precede, as a clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
+  /** True if the only reason is a new image for a service without a disk, which most releases have. */
+  readonly isRoutine: boolean;
+  /** The services whose start can change data, by their names without the stack's prefix. */
+  readonly risks: ReadonlyMap<string, StartRisk>;
   /** For how many days the snapshots stay. */
   readonly days: number;
 }

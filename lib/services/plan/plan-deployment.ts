@@ -71,6 +71,7 @@ async function planRelease(
 
   const id = deployment.newId();
   const ending = findAwaitedRunOnceServices(order);
+  const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
   const keptOrder = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
   // The stack may have been planned twice above. The new release uses the list of earlier releases (`kept`) from the
   // first planning, so that it is refused as outdated if another release has begun since then.
@@ -89,6 +90,7 @@ async function planRelease(
     migrations: listWrittenServiceChanges(plan).flatMap(({ name }) =>
       ending.has(name) ? [`${plan.stack}_${name}`] : [],
     ),
+    ...(snapshots?.isRoutine && { routineSnapshotsFor: [...snapshots.risks.keys()] }),
     runs: [...past.forRelease.runs, ...runs.accepted, ...listComingRuns(plan, id, runOptions)],
     text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
     ...hashLastingNotes(plan, deployment.mask),
@@ -106,7 +108,6 @@ async function planRelease(
     ...(plan.changes.length > 0 ? await warnOfOlderCommit(before, { commit, countCommitsBehind }) : []),
   ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
-  const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
   return {
     input,
     ingress: cluster.ingress,

@@ -7,6 +7,7 @@ import {
   type PlannedSnapshots,
   type StackChange,
   type StackPlan,
+  type StartRisk,
 } from '../model/stack-plan.ts';
 import { isCopyStep, listDeletedFiles } from '../rules/disks/copy-steps.ts';
 import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
@@ -14,7 +15,7 @@ import { releaseStepOf } from './release-steps.ts';
 
 /**
  * Plans snapshots of all the stack's disks if a migration, a release step, a deletion of files or a new image may
- * change the data on any disk.
+ * change the data on any disk. Every new image counts, because many apps migrate their database while they start.
  * @param migrations the names of the services whose completion other services wait for
  */
 export function planSnapshots(
@@ -28,17 +29,39 @@ export function planSnapshots(
     volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
       (volume) => findUsedDiskId(diskRecords, volume) !== undefined,
     );
-  const describeReason = (change: StackChange): readonly string[] => {
+  const findRisk = (change: StackChange): StartRisk | undefined => {
     const { name, verb, spec, differences } = change;
-    if (isCopyStep(change)) return listDeletedFiles(spec).length > 0 ? [`${name} deletes files`] : [];
-    if (migrations.has(name)) return [`${name} runs`];
-    if (releaseStepOf(change) !== undefined) return [`${name} runs its release step`];
-    const isNew = verb === 'add' || differences.some(({ kind }) => kind === 'image');
-    return isNew && listUsedDisks([spec]).length > 0 ? [`${name} starts its new image`] : [];
+    if (isCopyStep(change)) return listDeletedFiles(spec).length > 0 ? 'migration' : undefined;
+    if (migrations.has(name)) return 'migration';
+    if (verb !== 'add' && !differences.some(({ kind }) => kind === 'image')) return undefined;
+    return listUsedDisks([spec]).length > 0 ? 'imageWithDisk' : 'image';
   };
-  const [before] = written.flatMap(describeReason);
+  const risks = new Map<string, StartRisk>();
+  for (const change of written) {
+    const risk = findRisk(change);
+    if (risk !== undefined) risks.set(change.name, risk);
+  }
+  const causes = written.filter((change) => risks.has(change.name) || runsStep(change));
+  const knownCause = causes.find((change) => risks.get(change.name) !== 'image' || runsStep(change));
+  const cause = knownCause ?? causes[0];
   const volumes = listUsedDisks([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
-  if (days === undefined || before === undefined || volumes.length === 0) return undefined;
+  if (days === undefined || cause === undefined || volumes.length === 0) return undefined;
   const required = listUsedDisks(written.map(({ spec }) => spec).filter((spec) => listDeletedFiles(spec).length > 0));
-  return { volumes: volumes.toSorted(), before, days, ...(required.length > 0 && { required }) };
+  return {
+    volumes: volumes.toSorted(),
+    before: describeCause(cause, migrations),
+    isRoutine: knownCause === undefined,
+    risks,
+    days,
+    ...(required.length > 0 && { required }),
+  };
+}
+
+const runsStep = (change: StackChange): boolean => !isCopyStep(change) && releaseStepOf(change) !== undefined;
+
+function describeCause(change: StackChange, migrations: ReadonlySet<string>): string {
+  const { name } = change;
+  if (isCopyStep(change)) return `${name} deletes files`;
+  if (migrations.has(name)) return `${name} runs`;
+  return runsStep(change) ? `${name} runs its release step` : `${name} starts its new image`;
 }

@@ -33,7 +33,8 @@ import { warnOfKeptFiles } from './kept-files.ts';
 import { createLockKeepingWatcher } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
 import { listMountsAfterPlan } from './setback.ts';
-import { takeSnapshots } from './snapshots.ts';
+import { takeNeededSnapshots } from './snapshots/needed.ts';
+import { takeRoutineSnapshots } from './snapshots/routine.ts';
 import { StackWriter, type WriterOptions } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
 import type { ApprovedPlan } from './write-plan.ts';
@@ -57,11 +58,7 @@ export async function releaseFiles(
   const { plan } = planned;
   await noteDiskOwners(deployment, planned);
   if (waits) await growDisksBeforeRelease(deployment, planned, timeout);
-  const about = planned.release?.about;
-  const snapshotIds =
-    about &&
-    plan.snapshots &&
-    (await takeSnapshots(deployment, plan.snapshots, { stack: plan.stack, id: about.id, number: about.number }));
+  const snapshotIds = await takeSnapshots(deployment, planned);
   const begun = {
     ...beginChange(deployment, planned, waitOptions),
     startChecks: createStartChecks(deployment, planned),
@@ -69,6 +66,14 @@ export async function releaseFiles(
   const written = begun.changed ? await writeInOrder(deployment, planned, { ...begun, timeout, isStrict }) : undefined;
   person.tell({ kind: 'warnings', warnings: await warnOfKeptFiles(session, plan) });
   return { ...begun, ...written, snapshotIds };
+}
+
+async function takeSnapshots(deployment: DeployContext, { plan: { stack, snapshots }, release }: PlannedDeployment) {
+  if (release === undefined || snapshots === undefined) return undefined;
+  const before = { stack, id: release.about.id, number: release.about.number };
+  if (snapshots.isRoutine) return await takeRoutineSnapshots(deployment, snapshots.volumes, before);
+  const interruption = () => deployment.person.interruption(ANSWER_MS);
+  return await takeNeededSnapshots({ ...deployment, interruption }, snapshots, before);
 }
 
 function createStartChecks({ containers }: DeployContext, { plan, bundle }: PlannedDeployment): StartChecks {

@@ -16,6 +16,7 @@ import {
 import { readStoredReleases } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
+import { INTERRUPTED_EXIT_CODE } from '../swarm/task-exit.ts';
 import { sendLogged } from '../swarm/write-log.ts';
 import { watchFirstDisks } from './await-disks.ts';
 import { createNotedStreams } from './noted-streams.ts';
@@ -135,6 +136,8 @@ async function runStep(
         error instanceof RequestNotSentError ? `the release step ${line} did not start` : `can't run ${line}`;
       throw new OperateError('StackFailed', `${service}: ${what}: ${error.message}`, error.remedy, error.cause);
     });
+    // A step that was ended while it still waited for a machine or a disk has changed nothing.
+    if (exitCode === INTERRUPTED_EXIT_CODE && waitedAt === Infinity) entry.state = 'refused';
     streams.hasSucceeded = exitCode === 0;
   } finally {
     ended.abort();

@@ -145,6 +145,11 @@ export const RELEASE_METADATA = z.object({
   /** The full names of the services that this release starts, and whose completion other services wait for. */
   migrations: z.array(z.string()),
   /**
+   * Set if the release's snapshots are routine ones: the services with a new image, without the stack's prefix. The
+   * snapshots can't say so themselves, because older clusters accept no other tag or description.
+   */
+  routineSnapshotsFor: z.array(z.string()).optional(),
+  /**
    * For a deployment: what it has uploaded for each service that might be a secret, such as a file from outside the
    * project. Each entry is a hash of the item's name. Earlier versions of Everswarm don't record this field.
    */

@@ -161,6 +161,9 @@ export class EngineInspector {
     return { images, containers, failedPulls: [...new Set(answers)].flatMap(({ failedPulls = [] }) => failedPulls) };
   };
 
+  /** Lends the open sessions to another request that is safe to repeat, which saves an SSM command. */
+  readonly onMachine: MachineSessions['on'] = (machine, use) => this.#sessions.on(machine, use);
+
   close(): Promise<void> {
     return this.#sessions.close();
   }

@@ -20,6 +20,9 @@ export type CommandEnd = z.output<typeof END>;
 const VERDICT = z.enum(['served', 'failed', 'unknown']);
 export type VersionVerdict = z.output<typeof VERDICT>;
 
+/** The third part of the label of a release's end, which earlier versions of Everswarm ignore. */
+const UNSTARTED = 'unstarted';
+
 export interface ReleaseEnd {
   readonly end: CommandEnd;
   /**
@@ -27,6 +30,8 @@ export interface ReleaseEnd {
    * @default what `end` implies, such as `served` for `good`
    */
   readonly verdict?: VersionVerdict | undefined;
+  /** Set if the release has taken snapshots, and has then started nothing that could change the data. */
+  readonly hasStartedNothing?: true | undefined;
 }
 
 /**
@@ -50,11 +55,16 @@ export function hasResult({ end, verdict = verdictImpliedBy(end) }: ReleaseEnd):
  * Formats how a release's command ended and whether its version works as one label, such as `good` or `timeout:failed`,
  * because the managers of earlier versions of Everswarm can write only this one label at the end.
  */
-export function formatEndLabel({ end, verdict = verdictImpliedBy(end) }: ReleaseEnd): string {
+export function formatEndLabel({ end, verdict = verdictImpliedBy(end), hasStartedNothing }: ReleaseEnd): string {
+  if (hasStartedNothing) return `${end}:${verdict}:${UNSTARTED}`;
   return verdict === verdictImpliedBy(end) ? end : `${end}:${verdict}`;
 }
 
 export function parseEndLabel(label: string): ReleaseEnd {
-  const [end, verdict] = label.split(':');
-  return { end: END.catch('unfinished').parse(end), verdict: VERDICT.safeParse(verdict).data };
+  const [end, verdict, progress] = label.split(':');
+  return {
+    end: END.catch('unfinished').parse(end),
+    verdict: VERDICT.safeParse(verdict).data,
+    ...(progress === UNSTARTED && { hasStartedNothing: true }),
+  };
 }

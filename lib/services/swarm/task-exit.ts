@@ -11,3 +11,6 @@ export function readExitCode(error: string | undefined): number | undefined {
   const code = Number(/\d+/.exec(error ?? '')?.[0]);
   return error === describeExit(code) ? code : undefined;
 }
+
+/** The exit code of a command that Ctrl-C ended, as shells report it. */
+export const INTERRUPTED_EXIT_CODE = 130;

@@ -20,7 +20,8 @@ describe('the round trips that stand in a row, with four services', () => {
   });
 
   for (const { what, line, shows, commands, calls } of [
-    { what: 'a changed deploy', line: 'deploy shop', shows: /nginx:3/, commands: 8, calls: 5 },
+    // The routine snapshot takes one of the commands for its flush, and three of the calls.
+    { what: 'a changed deploy', line: 'deploy shop', shows: /nginx:3/, commands: 9, calls: 8 },
     { what: 'an unchanged deploy', line: 'deploy shop', shows: /nothing to change/, commands: 3, calls: 4 },
     { what: 'ps', line: 'ps', shows: /shop_worker/, commands: 1, calls: 3 },
     { what: 'logs', line: 'logs shop', shows: /^$/, commands: 2, calls: 2 },

@@ -11,6 +11,7 @@ import { DataRules } from './rules/data-rules.ts';
 import type { Ledger } from './rules/ledger.ts';
 import { PatienceRules } from './rules/patience-rules.ts';
 import { ReleaseRules } from './rules/release-rules.ts';
+import { SnapshotRules } from './rules/snapshot-rules.ts';
 import { TargetRules } from './rules/target-rules.ts';
 import { type Variation, World } from './world.ts';
 
@@ -28,6 +29,7 @@ export async function simulate(story: Story, variation: Variation = {}): Promise
   if (!story.isAboutAccess) {
     new ReleaseRules(world, new TargetRules(world));
     new PatienceRules(world);
+    new SnapshotRules(world);
   }
   await story(world, ledger).catch((error: unknown) => world.findings.crashed(error));
   return world;

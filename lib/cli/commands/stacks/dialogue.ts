@@ -188,7 +188,7 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
       ? [`the specs of ${plan.stack} are too large to keep, so \`everswarm rollback\` can't return to them`]
       : []),
   ]);
-  const offers = offerLines(shown.offers ?? [], now, terminal.noteColumns);
+  const offers = offerLines(shown, now, terminal.noteColumns);
   for (const line of offers.length === 0 ? [] : [...offers, '']) terminal.note(line);
   if (earlierUntil === undefined) return;
   const command = `everswarm rollback ${plan.stack} --earlier`;

@@ -104,7 +104,7 @@ function formatNextStep(step: NextStep, { columns, now }: ReportLook): readonly 
       return [...wrapAfterLead('', lead, columns), `  ${step.command}`];
     }
     case 'restore':
-      return offerLines(step.offers, now, columns);
+      return offerLines(step, now, columns);
     default:
       return [...wrapAfterLead('', STEP_LEADS[step.kind], columns), `  ${step.command}`];
   }

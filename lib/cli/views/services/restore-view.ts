@@ -68,14 +68,23 @@ function volumeLines(restore: VolumeReturn, { paint, columns, now }: ViewOptions
   return [`${paint('strong', volume)} returns to ${snapshotLabel}`, ...wrapList(items, columns), ...choice];
 }
 
+const IF_DAMAGED = 'If a release has damaged data, return code and data together';
+const IF_MIGRATED_AT_START =
+  'If the newer version has migrated the data while it started, the older version may not start again. ' +
+  'A corrected release keeps all data. As a last resort, return code and data together';
+
 /** Suggests the `rollback --restore` commands that roll back a stack's code together with the data of its volumes. */
-export function offerLines(offers: readonly DataOffer[], now: number, columns: number | undefined): readonly string[] {
+export function offerLines(
+  { offers = [], suspectsStart = false }: { readonly offers?: readonly DataOffer[]; readonly suspectsStart?: boolean },
+  now: number,
+  columns: number | undefined,
+): readonly string[] {
   if (offers.length === 0) return [];
   const likely = offers.filter(({ isUnlikely }) => !isUnlikely);
   const others = offers.filter(({ isUnlikely }) => isUnlikely).map(({ volume }) => volume);
   const since = clockTime(Math.min(...likely.map(({ takenAt }) => takenAt)), now);
   const sentences = [
-    'If a release has damaged data, return code and data together',
+    suspectsStart ? IF_MIGRATED_AT_START : IF_DAMAGED,
     ...(others.length === 0 ? [] : [`To restore ${others.join(' or ')} as well, repeat --restore`]),
     `That loses the writes since ${since}`,
     ...(likely.length === 1 ? [] : ['Choose the volumes, and repeat --restore for several']),

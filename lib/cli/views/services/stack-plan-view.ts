@@ -62,14 +62,15 @@ export function stackPlanLines(
     ];
     return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, viewOptions.columns));
   });
-  if (viewOptions.isBrief) return ['', title, ...lines, ...snapshotLines(plan, viewOptions), ''];
-  const snapshots = plan.snapshots === undefined ? [] : ['', ...snapshotLines(plan, viewOptions)];
+  const aboutSnapshots = snapshotLines(plan, viewOptions);
+  if (viewOptions.isBrief) return ['', title, ...lines, ...aboutSnapshots, ''];
+  const snapshots = aboutSnapshots.length === 0 ? [] : ['', ...aboutSnapshots];
   const rest = unchanged.length === 0 ? [] : ['', `  unchanged: ${unchanged.join(', ')}`];
   return [title, '', ...lines, ...rest, ...snapshots, ''];
 }
 
 function snapshotLines({ snapshots }: StackPlan, { columns }: PreviewLook): readonly string[] {
-  if (snapshots === undefined) return [];
+  if (snapshots === undefined || snapshots.isRoutine) return [];
   const { volumes, before, days } = snapshots;
   const text = `of ${volumes.join(', ')}, before ${before}; kept for ${counted(days, 'day')}`;
   return wrapAfterLead(`  ${volumes.length === 1 ? 'a snapshot' : 'snapshots'} `, text, columns);

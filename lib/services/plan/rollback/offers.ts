@@ -36,15 +36,29 @@ export function listUndoneSnapshots(
   return taken.toSorted((a, b) => compareText(a.volume, b.volume) || b.takenAt - a.takenAt);
 }
 
-/** Chooses for each volume the snapshot that is nearest to the time when the rollback's target stopped serving. */
+type KnownReleases = Partial<Pick<RollbackTarget, 'history'>>;
+
+function findReleaseOf({ history = [] }: KnownReleases, { release }: DiskSnapshot) {
+  return history.find(({ about }) => about?.id === release?.id);
+}
+
+function isRoutineSnapshot(target: KnownReleases, snapshot: DiskSnapshot): boolean {
+  return findReleaseOf(target, snapshot)?.about?.routineSnapshotsFor !== undefined;
+}
+
+/**
+ * Chooses for each volume the snapshot that is nearest to the time when the rollback's target stopped serving. A routine
+ * snapshot counts only if the volume has no other, because it may be days older than the migration that did the damage.
+ */
 export function chooseRestoreSnapshots(
-  target: Pick<RollbackTarget, 'undone' | 'harmless'>,
+  target: Pick<RollbackTarget, 'undone' | 'harmless'> & KnownReleases,
   all: readonly DiskSnapshot[],
 ): ReadonlyMap<string, DiskSnapshot> {
   const taken = listUndoneSnapshots(target, all);
   const early = taken.filter(({ release }) => target.harmless.includes(release?.id ?? ''));
-  const bestLast = [...early.toReversed(), ...taken.filter((one) => !early.includes(one))];
-  return new Map(bestLast.map((one) => [one.volume, one]));
+  const nearestLast = [...early.toReversed(), ...taken.filter((one) => !early.includes(one))];
+  const needed = nearestLast.filter((one) => !isRoutineSnapshot(target, one));
+  return new Map([...nearestLast, ...needed].map((one) => [one.volume, one]));
 }
 
 /** Finds the snapshots that `--restore` could add to a rollback. This needs only the rights of `grantDeploy`. */
@@ -60,29 +74,34 @@ export async function readRestoreOffers(
   const { history, holder } = target;
   const returns = history[0]?.verdict === 'served' ? history.filter(({ about }) => about?.from === holder.number) : [];
   const restored = returns.flatMap(({ about }) => Object.keys(about?.replacedDisks ?? {}));
-  const snapshots = [...chooseRestoreSnapshots(target, all).values()].filter(
+  const defaults = chooseRestoreSnapshots(target, all);
+  const useful = all.filter((snapshot) => !findReleaseOf(target, snapshot)?.hasStartedNothing);
+  const snapshots = [...chooseRestoreSnapshots(target, useful).values()].filter(
     ({ volume }) => !restored.includes(volume),
   );
   const exact = findSkippedRelease(target) === undefined ? choice : { ...choice, to: targetNumberOf(target) };
   const migrated = listMigratedVolumes(target);
   const hasMigratedVolume = snapshots.some(({ volume }) => migrated.includes(volume));
-  const offers = snapshots.map(({ volume, takenAt }) => {
+  const offers = snapshots.map((snapshot) => {
+    const { id, volume, takenAt } = snapshot;
     const isUnlikely = hasMigratedVolume && !migrated.includes(volume);
-    return { volume, command: formatRollbackCommand(exact, [volume]), takenAt, isUnlikely };
+    const backupOption = snapshot === defaults.get(volume) ? '' : ` --backup ${id}`;
+    const command = formatRollbackCommand(exact, [volume]) + backupOption;
+    return { volume, command, takenAt, isUnlikely, isRoutine: isRoutineSnapshot(target, snapshot) };
   });
   return offers.toSorted((a, b) => Number(a.isUnlikely) - Number(b.isUnlikely));
 }
 
 /**
- * Lists the volumes that a rollback's undone migrations and release steps may have changed: those of the services that
- * they reach by `depends_on`.
+ * Lists the volumes that a rollback's undone migrations, release steps and new images may have changed: those of the
+ * services that they reach by `depends_on`.
  */
 function listMigratedVolumes({ stack, history, undone, services }: RollbackTarget): readonly string[] {
   return history.flatMap((release) => {
-    const { id = '', migrations = [], order } = release.about ?? {};
+    const { id = '', migrations = [], routineSnapshotsFor, order } = release.about ?? {};
     if (!undone.includes(id)) return [];
     const steps = unpackAskedSpecs(release).flatMap((spec) => (hasReleaseStep(spec) ? (spec.Name ?? []) : []));
-    const starts = [...migrations, ...steps].map((name) => shortName(name, stack));
+    const starts = routineSnapshotsFor ?? [...migrations, ...steps].map((name) => shortName(name, stack));
     const reached = findTransitiveDependencies(serviceNeedsOf(order), starts);
     // If the migrations have no `depends_on`, any service with a disk may be their database, so no volume is singled
     // out.

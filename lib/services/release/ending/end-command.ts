@@ -19,7 +19,15 @@ import { isTransientSessionError, withAnyManager } from '../../swarm/session.ts'
 import type { WriteLog } from '../../swarm/write-log.ts';
 import { type Lockable, withReleaseLock } from '../lock.ts';
 import { logFailure, logSuccess, reportOutage } from './log-end.ts';
-import { adviseAfterUndo, type CommandFailure, inspectStack, isOvertaken, type UndoResult } from './next-steps.ts';
+import {
+  adviseAfterUndo,
+  type CommandFailure,
+  inspectStack,
+  isOvertaken,
+  type JudgedFailure,
+  type UndoResult,
+} from './next-steps.ts';
+import { findStartedCode, type StartedCode } from './started-code.ts';
 import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
 
 /** What a command does after a failure. */
@@ -28,12 +36,12 @@ export interface FailureResponse {
    * Chooses the commands that the report suggests after a failure. It isn't called if `deploy --rollback` rolls the
    * stack back by itself.
    */
-  advise(failure: CommandFailure, writes: WriteSummary): Promise<readonly NextStep[]> | readonly NextStep[];
+  advise(failure: JudgedFailure, writes: WriteSummary): Promise<readonly NextStep[]> | readonly NextStep[];
   /**
    * Rolls the deployment back after a failure, while the command still has the stack's lock.
    * @default the command has no `--rollback`
    */
-  readonly undo?: (() => Promise<UndoResult>) | undefined;
+  readonly undo?: ((started: StartedCode) => Promise<UndoResult>) | undefined;
 }
 
 const WITHOUT_MANAGER = 'Swarm finishes by itself the updates that have begun. The other services stay as they were.';
@@ -106,6 +114,7 @@ async function endWithFailure(
   const ending = classifyFailure(failure);
   const entries = log.entries;
   const writes = summarizeWrites(entries, stack, release?.about.migrations);
+  const started = findStartedCode(plan, entries, failure.outcome);
   const down = failure.outcome?.down ?? [];
   const undoes = undo !== undefined && ending.isFailure && !isOvertaken(failure);
   let nextSteps: readonly NextStep[] = [inspectStack(stack)];
@@ -114,13 +123,13 @@ async function endWithFailure(
   const record = (steps?: readonly NextStep[]) =>
     release && logFailure(deployment, { ...facts, release, nextSteps: steps });
   try {
-    if (!undoes && !isOvertaken(failure)) nextSteps = await advise(failure, writes);
+    if (!undoes && !isOvertaken(failure)) nextSteps = await advise({ ...failure, started }, writes);
     // The failure comes first, because the report of the outage wakes the controller, whose mail describes the failure.
     await record(undoes ? undefined : nextSteps);
     await reportOutage(deployment, stack, down);
     if (!undoes) return undefined;
-    undone = await undo();
-    nextSteps = adviseAfterUndo(undone, stack, writes.migrations.length > 0);
+    undone = await undo(started);
+    nextSteps = adviseAfterUndo(undone, stack, started);
     // A rollback that was refused has logged nothing, so the views would keep saying that it is running.
     if (undone.outcome === undefined && !isOvertaken(undone)) await record(nextSteps);
     return undone;
@@ -141,8 +150,13 @@ async function endWithFailure(
     // The automatic rollback of `deploy --rollback` (`undo`) prints no report, because the report of the failed
     // deployment covers it.
     if (release?.about.command !== 'undo') person.tell({ kind: 'failureReport', report });
-    await unlock(deployment, planned, ending);
+    await unlock(deployment, planned, withProgress(ending, planned, started));
   }
+}
+
+/** Records that a release's snapshots were needless, so that a later rollback doesn't offer them either. */
+function withProgress(end: ReleaseEnd, { plan }: Lockable, started: StartedCode): ReleaseEnd {
+  return plan.snapshots !== undefined && started === 'nothing' ? { ...end, hasStartedNothing: true } : end;
 }
 
 function listDownServices(outcome: DeployOutcome): readonly string[] {

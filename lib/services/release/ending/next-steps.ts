@@ -5,6 +5,7 @@ import type { DataOffer } from '../../model/data-return.ts';
 import type { NextStep, WriteSummary } from '../../model/failure-report.ts';
 import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
 import type { ServiceChange } from '../../swarm/write-log.ts';
+import { mayHaveChangedData, type StartedCode } from './started-code.ts';
 import { listWrittenServices } from './summarize-writes.ts';
 
 /**
@@ -14,6 +15,11 @@ import { listWrittenServices } from './summarize-writes.ts';
 export interface CommandFailure {
   readonly error: unknown;
   readonly outcome?: StoppedOutcome | undefined;
+}
+
+/** A failure with the evidence on whether the data may have changed. */
+export interface JudgedFailure extends CommandFailure {
+  readonly started: StartedCode;
 }
 
 /** What a person can roll back to after a failed deployment: the code, and the data of some volumes. */
@@ -60,12 +66,15 @@ export function inspectStack(stack: string): NextStep {
   return { kind: 'inspect', command: `everswarm ps ${stack}` };
 }
 
-function offerRestore(offers: readonly DataOffer[]): readonly NextStep[] {
-  return offers.length === 0 ? [] : [{ kind: 'restore', offers }];
+/** A restore discards writes, so it needs evidence that the data may have changed, and it is always the last step. */
+function offerRestore(offers: readonly DataOffer[], started: StartedCode): readonly NextStep[] {
+  if (offers.length === 0 || !mayHaveChangedData(started)) return [];
+  const hasOnlyRoutine = offers.every(({ isRoutine }) => isRoutine);
+  return [{ kind: 'restore', offers, suspectsStart: started === 'image' || (started === 'earlier' && hasOnlyRoutine) }];
 }
 
 export function adviseAfterDeploy(
-  failure: CommandFailure,
+  failure: JudgedFailure,
   { stack, writes }: { readonly stack: string; readonly writes: WriteSummary },
   { canRollBack, offers }: WayBack,
 ): readonly NextStep[] {
@@ -83,31 +92,29 @@ export function adviseAfterDeploy(
   return [
     isUnfinished(failure) ? { kind: 'repeat', command: undefined } : { kind: 'fix' },
     ...(canRollBack && mayRunBadVersion ? [{ kind: 'rollBack', command: `everswarm rollback ${stack}` } as const] : []),
-    ...offerRestore(offers),
+    ...offerRestore(offers, failure.started),
   ];
 }
 
 /**
  * Chooses the next steps after the automatic rollback of `deploy --rollback`.
- * @param hasMigrated whether the failed release has started a migration, whose work the undo can't reverse
+ * @param started what the failed release has started, whose work the undo can't reverse
  */
-export function adviseAfterUndo(undo: UndoResult, stack: string, hasMigrated: boolean): readonly NextStep[] {
-  // The suggestions to restore volumes from their backups. They are made only if a migration may have changed the data.
-  // They are also left out if the backups belong to an older version than the one that the automatic rollback has
-  // brought back, because a restore would then throw away data that a working version has written.
-  const offers = hasMigrated && !undo.hasBetterTarget ? undo.offers : [];
-  if (undo.error === undefined) return [{ kind: 'fix' }, ...offerRestore(offers)];
+export function adviseAfterUndo(undo: UndoResult, stack: string, started: StartedCode): readonly NextStep[] {
+  const restore = offerRestore(undo.offers, started);
+  // The restore is left out if its snapshots belong to an older version than the one that the automatic rollback has
+  // brought back, because it would then throw away data that a working version has written.
+  const restoreOfThisRelease = undo.hasBetterTarget ? [] : restore;
+  if (undo.error === undefined) return [{ kind: 'fix' }, ...restoreOfThisRelease];
   if (isOvertaken(undo)) return [inspectStack(stack)];
   if (errorCodeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
   const withoutRepeat = adviseIfRepeatIsFutile(undo.outcome, `everswarm rollback ${stack}`);
-  if (withoutRepeat !== undefined) return [...withoutRepeat, ...offerRestore(offers)];
+  if (withoutRepeat !== undefined) return [...withoutRepeat, ...restoreOfThisRelease];
   if (isUnfinished(undo) || undo.hasBetterTarget)
-    return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...offerRestore(undo.offers)];
+    return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...restore];
   // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
   // cause, but a corrected deployment comes before a restore, because it loses no writes.
-  return undo.offers.length > 0
-    ? [{ kind: 'fix' }, ...offerRestore(undo.offers)]
-    : [inspectStack(stack), { kind: 'fix' }];
+  return restore.length > 0 ? [{ kind: 'fix' }, ...restore] : [inspectStack(stack), { kind: 'fix' }];
 }
 
 /** Chooses the next steps after an incomplete rollback, unless the same command can get further later on. */
@@ -133,17 +140,22 @@ export interface RollbackCommands extends Pick<WayBack, 'offers'> {
 }
 
 export function adviseAfterRollback(
-  failure: CommandFailure,
+  failure: JudgedFailure,
   { command, further, offers }: RollbackCommands,
 ): readonly NextStep[] {
   const withoutRepeat = adviseIfRepeatIsFutile(failure.outcome, command);
-  if (withoutRepeat !== undefined) return withoutRepeat.length > 0 ? withoutRepeat : offerRestore(offers);
+  if (withoutRepeat !== undefined) {
+    const afterKnownRisk = offers.filter(({ isRoutine }) => !isRoutine);
+    return withoutRepeat.length > 0 ? withoutRepeat : offerRestore(afterKnownRisk, 'earlier');
+  }
   // Suggests running the rollback again if it has no clear result, or if it has ended before it could start the earlier
   // version, in which case there is no `outcome`.
   if (isUnfinished(failure) || failure.outcome === undefined) return [{ kind: 'repeat', command }];
-  const otherVersion: NextStep =
-    further === undefined ? { kind: 'fix' } : { kind: 'rollBackFurther', command: further };
-  return [otherVersion, ...offerRestore(offers)];
+  const restore = offerRestore(offers, failure.started);
+  if (further === undefined) return [{ kind: 'fix' }, ...restore];
+  const olderVersion = { kind: 'rollBackFurther', command: further } as const;
+  // If a migration keeps this version from working, an even older one is unlikely to work.
+  return restore.length > 0 ? [{ kind: 'fix' }, olderVersion, ...restore] : [olderVersion];
 }
 
 export function adviseAfterRestartOrScale(

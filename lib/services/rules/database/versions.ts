@@ -1,6 +1,8 @@
+import { releaseSnapshotDays } from '../../../spec/settings/disks.ts';
 import { describeUnversionedDatabaseImage, findUnversionedDatabaseImage } from '../../compose/moving-tags.ts';
 import type { DataFormat } from '../../docker/data-formats.ts';
-import { imageOf } from '../../docker/service-spec.ts';
+import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { asNote, asWarning, type PlanFindings } from '../findings.ts';
 import { readTaggedVersion } from '../inventory/disk-tags.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
@@ -10,7 +12,6 @@ import { getsImage } from '../updates/check-processor.ts';
 import { type DatabaseChange, findDatabaseChange } from './database-change.ts';
 
 const MANUAL = '"Upgrade a database" in `everswarm docs volumes`';
-const RESTORE_COMMAND = '`everswarm rollback --restore`';
 
 /** Checks that the version of a database's image can open the database's data. */
 export function checkDatabaseVersions(service: PlannedService, state: PlannedState): PlanFindings {
@@ -18,7 +19,7 @@ export function checkDatabaseVersions(service: PlannedService, state: PlannedSta
   const change = findDatabaseChange(service, state);
   if (change === undefined) return aboutTag;
   const tagNotes = aboutTag.filter(({ kind }) => kind === 'note');
-  if (hasKnownVersions(change)) return [...tagNotes, ...checkKnownVersionChange(service.name, change, state)];
+  if (hasKnownVersions(change)) return [...tagNotes, ...checkKnownVersionChange(service, change, state)];
   const keepsVersion =
     change.to !== undefined && change.to === (change.from ?? findCopiedVersion(service, change, state));
   // A warning about a tag such as `latest` already says that the version is unknown.
@@ -42,22 +43,25 @@ function hasKnownVersions(change: DatabaseChange): change is KnownChange {
 
 type KnownChange = DatabaseChange & { readonly format: DataFormat; readonly data: string; readonly to: string };
 
-function checkKnownVersionChange(name: string, change: KnownChange, context: RuleContext): PlanFindings {
+function checkKnownVersionChange(
+  { name, spec }: PlannedService,
+  change: KnownChange,
+  context: RuleContext,
+): PlanFindings {
   const { format, volume, data, from, to, isServer } = change;
   if (to === data) return [];
   const server = `${format.program} ${to}`;
   const files = `the data of version ${data} in ${volume}`;
+  const wayBack = describeWayBack(volume, spec, context);
   const isNewer = to.localeCompare(data, 'en', { numeric: true }) > 0;
   if (format.converts && to === from) return [];
   if (format.converts && isNewer) {
-    return [
-      asWarning(`${name} gets ${server}, which converts or refuses ${files}. The way back is ${RESTORE_COMMAND}`),
-    ];
+    return [asWarning(`${name} gets ${server}, which converts or refuses ${files}. ${wayBack}`)];
   }
   const found = `${server}, which can't open ${files}`;
 
   if (!isServer) return [asWarning(`${name} gets ${found}. If it runs the server, see ${MANUAL}`)];
-  const warning = `${name} gets ${server}, so its image must convert ${files}. The way back is ${RESTORE_COMMAND}`;
+  const warning = `${name} gets ${server}, so its image must convert ${files}. ${wayBack}`;
   const problem = {
     path: [context.results.builds?.has(name) ? 'build' : 'image'],
     found: `has ${found}`,
@@ -73,6 +77,14 @@ function checkKnownVersionChange(name: string, change: KnownChange, context: Rul
       consent: { volume, when: 'If the image upgrades the data by itself', warning },
     },
   ];
+}
+
+function describeWayBack(volume: string, spec: ServiceSpec, { cluster }: RuleContext): string {
+  const hasDisk = outlineOf(spec).mounts.some((mount) => mount.volume === volume && mount.kind === 'disk');
+  if (!hasDisk) return 'A volume without a disk gets no snapshot, so first make a dump';
+  if (releaseSnapshotDays(cluster.spec) === undefined)
+    return `This cluster takes no snapshot before a release, so first run \`everswarm volumes backup ${volume}\``;
+  return `The only way back is \`everswarm rollback --restore ${volume}\`, which loses the writes since this release`;
 }
 
 function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChange): string {

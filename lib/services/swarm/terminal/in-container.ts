@@ -3,6 +3,7 @@ import { pollUntil } from '../../../base/waiting.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
+import { INTERRUPTED_EXIT_CODE } from '../task-exit.ts';
 import { type ContainerFacts, type ContainerPlace, examineContainer } from './examine.ts';
 import { openTerminal } from './open-terminal.ts';
 import { askManager, awaitAcceptance } from './requests.ts';
@@ -51,8 +52,6 @@ export function createContainerRunner(operator: Operator): ContainerRunner {
   };
 }
 
-/** The exit code of a command that Ctrl-C ended, as shells report it. */
-const INTERRUPTED = 130;
 /** How long to retry removing a command's service. The machine of a lost manager is replaced within two minutes. */
 const REMOVAL_MS = 3 * MINUTE;
 const REMOVAL_RETRY_MS = 5 * SECOND;
@@ -111,7 +110,7 @@ export async function runInNewTask(
       throw error;
     })
     .finally(stopListening);
-  if (asked === undefined) return INTERRUPTED;
+  if (asked === undefined) return INTERRUPTED_EXIT_CODE;
   const { manager, place } = asked;
   try {
     const { machine = manager.instanceId, container, service } = place;

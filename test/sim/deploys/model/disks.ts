@@ -7,6 +7,7 @@ import type { EbsVolumeSeen } from '../../../../lib/cluster/seen/observation.ts'
 import { changeDisk, diskSeen } from '../../../lib/controller/plan/disks/with-disk.ts';
 import type { OperateWorld } from '../../../lib/operate/world.ts';
 import { zoneOfIp } from '../../../support/cluster.ts';
+import { awsError } from '../../aws-error.ts';
 import { type Database, newStore, type Store } from './container.ts';
 import { HOMES } from './engines.ts';
 import type { Swarm } from './swarm.ts';
@@ -18,6 +19,8 @@ const ORDER_MS = 8_000;
 export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder] }> {
   readonly snapshots: Snapshot[] = [];
   readonly orders = new Map<string, DiskOrder>();
+  /** How long a snapshot stays pending. With 0, EBS has no limits, as in `lab/region/ec2/snapshots.ts`. */
+  snapshotDuration = 0;
   readonly #swarm: Swarm;
   readonly #aws: OperateWorld;
   /** By the id of a disk or a snapshot. */
@@ -43,9 +46,14 @@ export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder
   }
 
   snapshot({ VolumeId = '', Description, TagSpecifications }: CreateSnapshotCommandInput): string {
+    const pending = this.snapshots.filter((one) => one.VolumeId === VolumeId && one.State === 'pending');
+    if (pending.some(({ StartTime }) => this.#swarm.now() - Number(StartTime) < 15_000))
+      throw awsError('SnapshotCreationPerVolumeRateExceeded', 400);
+    if (pending.length >= 5) throw awsError('ConcurrentSnapshotLimitExceeded', 400);
+    const State = this.snapshotDuration === 0 ? 'completed' : 'pending';
     const SnapshotId = `snap-${`${this.snapshots.length + 1}`.padStart(8, '0')}`;
     const facts = { VolumeId, Description, Tags: TagSpecifications?.[0]?.Tags, VolumeSize: 10 };
-    this.snapshots.push({ ...facts, SnapshotId, State: 'completed', StartTime: new Date(this.#swarm.now()) });
+    this.snapshots.push({ ...facts, SnapshotId, State, StartTime: new Date(this.#swarm.now()) });
     this.#stores.set(SnapshotId, structuredClone(this.#stores.get(VolumeId) ?? assert.fail(VolumeId)));
     return SnapshotId;
   }
@@ -64,8 +72,11 @@ export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder
     this.#aws.cluster.volumes.push(seen);
   }
 
-  /** Makes the wanted disks, and carries out the orders. */
+  /** Completes snapshots, makes the wanted disks, and carries out the orders. */
   async tick(): Promise<void> {
+    for (const snapshot of this.snapshotDuration === 0 ? [] : this.snapshots) {
+      if (this.#swarm.now() - Number(snapshot.StartTime) >= this.snapshotDuration) snapshot.State = 'completed';
+    }
     for (const wish of this.#wishes.values()) {
       const order = this.orders.get(wish.volume);
       if (order === undefined) {

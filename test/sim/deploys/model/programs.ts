@@ -1,4 +1,4 @@
-import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { containerOf, imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { type Container, type Database, mountFor } from './container.ts';
 import { withoutDigest } from './stack-deploy.ts';
 import type { Swarm } from './swarm.ts';
@@ -7,6 +7,8 @@ import type { Program } from './task.ts';
 /** The tag of an image `app` can end with one of these words. */
 export type Flaw =
   | 'crashes'
+  | 'drops-column'
+  | 'drops-column-and-crashes'
   | 'slow'
   | 'migration-fails'
   | 'migration-is-long'
@@ -28,9 +30,22 @@ export function startProgram(swarm: Swarm, spec: ServiceSpec, container: Contain
     });
   }
   const seconds = name === 'web' && has('slow') ? 70 : 2;
-  const end = name === 'web' && has('crashes') ? 'failed' : 'running';
+  const fitsData =
+    !migratesAtStart(spec) || migrateAtStart(swarm.engines.disks.get(`${stack}_data`)?.store.database, image);
+  const end = name === 'web' && (has('crashes') || !fitsData) ? 'failed' : 'running';
   const stopSeconds = name === 'worker' && has('stops-slowly') ? 120 : 0;
   return { stopSeconds, phaseAt: (age) => (age < seconds ? 'starting' : end) };
+}
+
+export const MIGRATE_AND_SERVE = 'migrate-and-serve';
+
+export const migratesAtStart = (spec: ServiceSpec | undefined) => containerOf(spec).Args?.[0] === MIGRATE_AND_SERVE;
+
+/** @returns false if a later version has dropped a column that this image needs */
+function migrateAtStart(data: Database | undefined, image: string): boolean {
+  const { work = [] } = data ?? {};
+  if (!work.includes(image)) work.push(image);
+  return !work.slice(work.indexOf(image) + 1).some((later) => later.includes('-drops-column'));
 }
 
 /** It imports only if it has nothing. */

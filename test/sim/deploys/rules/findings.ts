@@ -20,6 +20,9 @@ export const RULES = {
   'deploy-serves': 'after exit code 0, `deploy` serves its own version',
   order: '`restart` starts no service before its database',
   ends: 'each command ends, and never with a bug',
+  // `snapshot-rules.ts`
+  'snapshot-first': 'a new image follows a snapshot, or a line that says why AWS allows no routine one',
+  'needless-restore': 'a deployment offers its snapshot only if a task has started since then',
   // `undo-rules.ts`
   'undoes-its-own': '`deploy --rollback` gives each service that it wrote the replaced spec, and touches no other',
   'undo-serves': 'a site that worked before a release works after its undo, unless a migration has done damage',

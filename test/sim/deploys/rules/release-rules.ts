@@ -1,5 +1,6 @@
 import { imageOf } from '../../../../lib/services/docker/service-spec.ts';
 import { type Command, isRollingBack, outputOf, skipsIn } from '../command.ts';
+import { migratesAtStart } from '../model/programs.ts';
 import { withoutDigest } from '../model/stack-deploy.ts';
 import type { Task } from '../model/task.ts';
 import type { Project } from '../people/project.ts';
@@ -133,7 +134,9 @@ export class ReleaseRules {
     const { work = [] } = disks.dataOf(`${stack}_data`) ?? {};
     const seeds = work.filter((one) => one === 'seed').length;
     const isInDoubt = text.includes('it is unknown whether') || this.#skipped.has(`${stack}_data`);
-    this.#check('migrated', (work.includes(image) && seeds > 0) || isInDoubt, `${image} runs on ${work}`);
+    // No command can know that an app must restart to migrate a restored disk.
+    const isMigrated = work.includes(image) || migratesAtStart(swarm.services.get(`${stack}_web`)?.spec);
+    this.#check('migrated', (isMigrated && seeds > 0) || isInDoubt, `${image} runs on ${work}`);
     this.#check('migrated', seeds <= 1 || this.#reseeded.has(stack), `${image} runs on ${work}`);
   }
 

@@ -101,7 +101,7 @@ export class UndoRules {
   /** A migration that damages the data is beyond an undo, and so is a Swarm in which no task makes progress. */
   #checkSite(command: Command): void {
     const { findings, swarm } = this.#world;
-    const isDamaging = appOf(command.checkout?.project)?.endsWith('-migration-damages');
+    const isDamaging = /-migration-damages|-drops-column/.test(appOf(command.checkout?.project) ?? '');
     const isStalled = swarm.now() < swarm.stalledUntil + START_MS;
     if (!this.#foundWorking.has(command) || isDamaging || isStalled) return;
     const isStarting = this.#world.swarm.services

@@ -24,10 +24,14 @@ export interface Script {
   readonly hasStep: boolean;
   /** After the first step, other teams nearly fill the ingress network. @default false */
   readonly isCrowded?: boolean;
+  /** How long a snapshot stays pending. @default 0 */
+  readonly snapshotDuration?: number;
   readonly steps: readonly Step[];
 }
 
 export const RESTORE = 'rollback shop --restore shop_data';
+/** Stands for the `rollback --restore` that the previous command has printed. */
+export const ADVISED_RESTORE = 'rollback shop AS-ADVISED';
 export const FROM_BACKUP = 'volumes restore shop_data --backup SNAPSHOT';
 export const COPY = 'volumes restore staging_data --from shop_data';
 
@@ -111,5 +115,15 @@ export function scriptOf(seed: number): Script {
   // Only a rollback shows what the history has made of it all.
   add(dice.pick(['rollback shop', 'rollback shop', 'rollback shop --earlier', RESTORE]) ?? '');
   const traits = { hasStep: seed % 2 === 0, isCrowded: seed % 5 === 0 };
-  return { ...traits, steps: seed % 3 === 0 ? withNotes(createDice(seed, 2), steps) : steps };
+  const script = { ...traits, steps: seed % 3 === 0 ? withNotes(createDice(seed, 2), steps) : steps };
+  return seed % 7 === 4 ? withMigrationsAtStart(script) : script;
+}
+
+/** The releases of such an app get routine snapshots, which also meet the limits of EBS. */
+function withMigrationsAtStart(script: Script): Script {
+  const steps = script.steps.map((step) => ({
+    ...step,
+    version: step.version && { ...step.version, migratesAtStart: true },
+  }));
+  return { ...script, steps, snapshotDuration: 20_000 };
 }

@@ -1,4 +1,4 @@
-import type { Flaw } from '../model/programs.ts';
+import { type Flaw, MIGRATE_AND_SERVE } from '../model/programs.ts';
 import type { Entry, Mount, Project } from '../people/project.ts';
 
 /** One commit of the app. */
@@ -6,6 +6,8 @@ export interface Version {
   readonly number: number;
   /** @default it works */
   readonly flaw?: Flaw | undefined;
+  /** `web` migrates while it starts, so the files show no migration. @default false */
+  readonly migratesAtStart?: boolean;
   /** A second database, whose import takes minutes. @default false */
   readonly hasSearch?: boolean;
   /** A service without data, which `--prune` removes in a later version. @default false */
@@ -20,7 +22,7 @@ function entry(name: string, image: string, more: Partial<Entry>): Entry {
 
 /** @param hasStep whether a release step migrates, instead of a service */
 export function shopAt(
-  { number, flaw, hasSearch, hasMailer, notes }: Version,
+  { number, flaw, hasSearch, hasMailer, notes, migratesAtStart }: Version,
   hasStep: boolean,
   stack = 'shop',
 ): Project {
@@ -31,13 +33,21 @@ export function shopAt(
   const afterSeed = { depends_on: { db, seed: done } };
   const labels = { 'everswarm.host': `${stack}.example.com`, ...(hasStep && { 'everswarm.release': './migrate' }) };
   const server = { healthcheck, ports: ['80'], deploy: { labels, update_config: { order: 'stop-first' } } };
+  const migratingServer = {
+    ...afterSeed,
+    deploy: { ...server.deploy, labels: { 'everswarm.host': labels['everswarm.host'] } },
+  };
+  const afterMigration = hasStep ? afterSeed : { depends_on: { migrate: done } };
   const store = (name: string, source: string) =>
     entry(name, 'store:1', { mounts: [{ source, target: '/data' }], fields: { healthcheck } });
   const services = [
     store('db', 'data'),
     entry('seed', 'seed:1', { ends: true, fields: { depends_on: { db } } }),
-    ...(hasStep ? [] : [entry('migrate', image, { ends: true, fields: afterSeed })]),
-    entry('web', image, { fields: { ...server, ...(hasStep ? afterSeed : { depends_on: { migrate: done } }) } }),
+    ...(hasStep || migratesAtStart ? [] : [entry('migrate', image, { ends: true, fields: afterSeed })]),
+    entry('web', image, {
+      ...(migratesAtStart && { command: [MIGRATE_AND_SERVE] }),
+      fields: { ...server, ...(migratesAtStart ? migratingServer : afterMigration) },
+    }),
     entry('worker', image, { fields: { stop_grace_period: '10m', depends_on: { db: { ...db, restart: true } } } }),
     ...(hasMailer ? [entry('mailer', image, {})] : []),
     ...(hasSearch ? [store('search', 'index')] : []),

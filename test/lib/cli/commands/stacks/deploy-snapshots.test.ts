@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, mock } from 'node:test';
+import type { DiskRecord } from '../../../../../lib/cluster/disks/records.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { DiskSettings } from '../../../../../lib/spec/spec.ts';
 import { wholeCluster } from '../../../../support/cluster.ts';
@@ -21,11 +22,18 @@ const withImage = (spec: ServiceSpec, Image: string): ServiceSpec => ({
   TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate?.ContainerSpec, Image } },
 });
 const NEW_DB = write('db', withImage(DB, 'postgres:99'), RUNNING);
+const NEW_CACHE = write('cache', withImage(specOf('cache', []), 'redis:99'), specOf('cache', []));
 
 /** Deploys one change to a stack whose `db` has a disk. */
 async function deployed(
   change: ReturnType<typeof write>,
-  options: { volumes?: DiskSettings; refusal?: string; flush?: object } = {},
+  options: {
+    volumes?: DiskSettings;
+    refusal?: string;
+    flush?: object;
+    disk?: Partial<DiskRecord>;
+    silentCall?: string;
+  } = {},
 ) {
   const cluster = wholeCluster();
   cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes: options.volumes } };
@@ -45,9 +53,16 @@ async function deployed(
     { cluster, containers: { runOnce: async () => begin() ?? 0 } },
   );
   for (const record of recordsOf({ shop_data: FIRST, blog_data: FIRST }).values()) {
-    await world.write((lease) => world.store.put(lease, 'disks', { ...record, state: 'used', diskId: 'vol-a' }));
+    await world.write((lease) =>
+      world.store.put(lease, 'disks', { ...record, state: 'used', diskId: 'vol-a', ...options.disk }),
+    );
   }
   if (options.refusal !== undefined) world.failures.set('CreateSnapshotCommand', awsError(options.refusal));
+  const { ec2 } = world.operator.aws;
+  const send = ec2.send.bind(ec2);
+  mock.method(ec2, 'send', (command: Parameters<typeof send>[0]) =>
+    command.constructor.name === options.silentCall ? new Promise(() => {}) : send(command),
+  );
   for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(name, COMPOSE);
   const run = async (...words: string[]) => {
     const { exit, out, notes } = await world.runFor(3_600_000, 'deploy', 'shop', '--yes', '--no-wait', ...words);
@@ -92,10 +107,10 @@ describe('the snapshots before a release', () => {
     assert.deepEqual(JSON.parse(out).snapshots, [{ volume: 'shop_data', id: 'snap-new' }]);
   });
 
-  it('are not taken for a new image without a disk, nor if the spec declines', async () => {
-    const cache = write('cache', withImage(specOf('cache', []), 'redis:99'), specOf('cache', []));
+  it('are not taken without a new image, nor if the spec declines', async () => {
     const runs = [
-      await deployed(cache),
+      await deployed(write('cache', specOf('cache', [], { 'Labels.team': 'shop' }), specOf('cache', []))),
+      await deployed(NEW_CACHE, { volumes: { beforeRelease: 'none' } }),
       await deployed(NEW_DB, { volumes: { beforeRelease: 'none' } }),
       await deployed(NEW_DB, { volumes: { backup: 'none' } }),
     ];
@@ -115,6 +130,34 @@ describe('the snapshots before a release', () => {
       assert.match(notes, /warning: the deployment continues without a snapshot of shop_data/);
       assert.match(notes, why);
       assert.deepEqual([exit, JSON.parse(out).snapshots], [0, [{ volume: 'shop_data', id: null }]]);
+    });
+  }
+});
+
+describe('the routine snapshot before the new image of a service without a disk', () => {
+  it('follows a flush, and only the JSON names it', async () => {
+    const { asked, flushes, out, notes } = await (await deployed(NEW_CACHE))('-o', 'json');
+    assert.deepEqual([asked, flushes], [1, [{ volumes: ['shop_data'], isLate: false }]]);
+    assert.deepEqual(JSON.parse(out).snapshots, [{ volume: 'shop_data', id: 'snap-new' }]);
+    assert.doesNotMatch(notes, /snapshot/);
+  });
+
+  it('is taken with a note if the flush fails', async () => {
+    const { asked, notes } = await (await deployed(NEW_CACHE, { flush: { failed: ['shop_data'] } }))();
+    assert.equal(asked, 1);
+    assert.match(notes, /note: shop_data could not be flushed/);
+  });
+
+  for (const [options, why] of [
+    [{ refusal: 'UnauthorizedOperation' }, "your role doesn't allow"],
+    [{ refusal: 'SnapshotCreationPerVolumeRateExceeded' }, 'EC2 allows a disk one snapshot in 15 s'],
+    [{ silentCall: 'CreateSnapshotCommand' }, 'no answer within 5 s'],
+    [{ disk: { suspectPeriods: [{ diskId: 'vol-a', from: 1 }] } }, 'its disk has a fault'],
+  ] as const) {
+    it(`is skipped with a note: ${why}`, async () => {
+      const { exit, notes } = await (await deployed(NEW_CACHE, options))();
+      assert.match(notes, new RegExp(`note: this release skips its routine snapshot of shop_data: ${why}`));
+      assert.equal(exit, 0);
     });
   }
 });

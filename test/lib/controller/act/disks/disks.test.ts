@@ -123,3 +123,14 @@ describe('a detach', () => {
     );
   });
 });
+
+describe('the snapshot of a failed disk', () => {
+  it('is retried soon if a release has just taken a snapshot', async () => {
+    const action: Action = { kind: 'snapshotFailedDisk', attempt: attemptOf(), diskId: 'vol-a', reason: '' };
+    const ec2 = () => {
+      throw awsError('SnapshotCreationPerVolumeRateExceeded');
+    };
+    const { outcome, record } = await performed(action, { ec2 });
+    assert.deepEqual([outcome.retry, record?.obstacle], ['soon', undefined]);
+  });
+});

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
 import { checkDatabaseVersions } from '../../../../../lib/services/rules/database/versions.ts';
 import { listOwnedDisks } from '../../../../../lib/services/rules/inventory/owned-disks.ts';
-import { contextWith, messagesOf } from '../../plan-input.ts';
+import { contextWith, inputWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
 import { diskOf, factsWith, mount, specOf } from '../disks/samples.ts';
@@ -118,6 +118,13 @@ describe('another image for a database', () => {
     };
     assert.equal(await warningsFor('17'), '');
     assert.match(await warningsFor('16'), /Another major version/);
+  });
+
+  it('advises a backup instead of a restore if the cluster takes no snapshots', async () => {
+    const spec = { ...inputWith().cluster.spec, volumes: { beforeRelease: 'none' } } as const;
+    const running = await deployed([db('mariadb:10.11')]);
+    const { warnings } = await plan([db('mariadb:11.4')], { ...MARIA, running, spec });
+    assert.match(warnings, /first run `everswarm volumes backup shop_data`$/);
   });
 
   for (const [what, from, to, scene, expected, more] of cases) {

@@ -1,0 +1,59 @@
+/** Finds the evidence for advising a restore: only code that has started can have changed the data. */
+import { shortName } from '../../docker/service-spec.ts';
+import { isRolledBack } from '../../follow/progress.ts';
+import type { StoppedOutcome } from '../../model/outcome.ts';
+import type { StackPlan } from '../../model/stack-plan.ts';
+import type { ServiceState, TaskState } from '../../swarm/stack-state.ts';
+import { type LoggedWrite, listServiceChanges } from '../../swarm/write-log.ts';
+
+/**
+ * Which code that can change data has started in a failed release:
+ * - `migration`: a migration, a release step or a deletion of files.
+ * - `image`: a service's new image, which may migrate while it starts.
+ * - `earlier`: the release has no such code, but a service from an earlier release has started and fails.
+ * - `unknown`: nothing was seen to start, but the Swarm may still start it.
+ */
+export type StartedCode = 'migration' | 'image' | 'earlier' | 'unknown' | 'nothing';
+
+export const mayHaveChangedData = (started: StartedCode): boolean => started !== 'unknown' && started !== 'nothing';
+
+export function findStartedCode(
+  { stack, snapshots }: Pick<StackPlan, 'stack' | 'snapshots'>,
+  entries: readonly LoggedWrite[],
+  outcome: StoppedOutcome | undefined,
+): StartedCode {
+  if (entries.some(({ write }) => write.kind === 'step')) return 'migration';
+  if (snapshots === undefined) return hasFailedAfterStart(outcome) ? 'earlier' : 'nothing';
+
+  const results = listServiceChanges(entries).map(({ name }): StartedCode => {
+    const risk = snapshots.risks.get(shortName(name, stack));
+    if (risk === undefined) return 'nothing';
+    const code = risk === 'migration' ? 'migration' : 'image';
+    const service = outcome?.services.find((one) => one.name === name);
+    // Without a look at the tasks, only the services that are known to work on the data count as started.
+    if (service === undefined) return risk === 'image' ? 'unknown' : code;
+    if (hasStartedNewTask(service)) return code;
+    return isRolledBack(service) ? 'nothing' : 'unknown';
+  });
+  return (['migration', 'image', 'unknown'] as const).find((code) => results.includes(code)) ?? 'nothing';
+}
+
+/** The data can't be the cause if no failed service has started, as with an image that no machine can pull. */
+function hasFailedAfterStart(outcome: StoppedOutcome | undefined): boolean {
+  const { failures = [], down = [], services = [] } = outcome ?? {};
+  const failed = [...down, ...failures.map(({ service }) => service)];
+  return services.some((service) => failed.includes(service.name) && hasStartedNewTask(service));
+}
+
+function hasStartedNewTask(service: ServiceState): boolean {
+  // After Swarm's own rollback, the tasks of the failed update are the outdated ones.
+  const isNew = ({ isOutdated, createdAt }: TaskState) =>
+    isRolledBack(service) ? isOutdated && createdAt >= (service.update?.startedAt ?? 0) : !isOutdated;
+  return service.tasks.filter(isNew).some(hasStarted);
+}
+
+function hasStarted({ state, error = '', container }: TaskState): boolean {
+  if (state === 'failed') return !error.startsWith('starting container failed');
+  if (state === 'shutdown' || state === 'orphaned') return container !== undefined;
+  return state === 'starting' || state === 'running' || state === 'complete';
+}

@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { HOUR } from '../../../lib/base/time.ts';
+import { createShop } from '../../lib/cli/bad-day/trial.ts';
+import type { Flaw } from './model/programs.ts';
+import { ADVISED_RESTORE, RESTORE } from './scripts/script.ts';
+import { deploy, story } from './scripts/stories.ts';
+
+const atStart = (number: number, flaw?: Flaw, flags = '') =>
+  deploy({ number, flaw, migratesAtStart: true }, `--prune ${flags}`);
+const HARMLESS_FIRST =
+  /Fix the cause, .* may not start again\. A corrected release keeps all data\. .* loses the writes since .*shop_data$/;
+
+describe('an app that migrates while it starts', () => {
+  it('hears nothing of its snapshot while releases and rollbacks work', async () => {
+    const { exits, said } = await story([atStart(2), atStart(3), 'rollback shop']);
+    assert.deepEqual(exits, [0, 0, 0]);
+    assert.doesNotMatch(said(1) + said(2), /snapshot|--restore/);
+  });
+
+  for (const [what, failing] of [
+    ['deployment', [atStart(3, 'drops-column-and-crashes')]],
+    ['deployment that is undone', [atStart(3, 'crashes', '--rollback')]],
+    ['undo', [atStart(3, 'drops-column-and-crashes', '--rollback')]],
+    ['rollback', [atStart(3, 'drops-column'), 'rollback shop']],
+  ] as const) {
+    it(`gets its data back by the advice of a failed ${what}, and takes the next release`, async () => {
+      const { exits, said, web, dataOf } = await story([atStart(2), ...failing, ADVISED_RESTORE, atStart(4)]);
+      assert.match(said(-3), HARMLESS_FIRST);
+      assert.deepEqual(
+        { exits: exits.slice(-3), web, work: dataOf().work },
+        { exits: [1, 0, 0], web: ['app:4'], work: ['seed', 'app:1', 'app:2', 'app:4'] },
+      );
+    });
+  }
+
+  it('keeps all data with the corrected release that is advised first', async () => {
+    const { web, dataOf } = await story([atStart(2, 'drops-column-and-crashes'), atStart(3)]);
+    assert.deepEqual([web, dataOf().work], [['app:3'], ['seed', 'app:1', 'app:2-drops-column-and-crashes', 'app:3']]);
+  });
+});
+
+describe('routine snapshots beside that of a migration', () => {
+  it('are listed by a restore, but are not its default', async () => {
+    const { said } = await story([atStart(2), deploy(3), `${RESTORE} --to 1`]);
+    assert.match(
+      said(-1),
+      /returns to snap-00000002, from before release 3 .* --backup snap-00000001 before release 2/,
+    );
+  });
+
+  it('leave room for it while EBS is slow', async () => {
+    const releases = [2, 3, 4, 5, 6].map((number) => ({ ...atStart(number), pause: 15 }));
+    const { said } = await story([...releases, deploy(7)], { snapshotDuration: HOUR });
+    assert.match(said(2), /skips its routine snapshot of shop_data: 2 earlier snapshots are still pending/);
+    assert.match(said(-1), /took the snapshot snap-00000003/);
+  });
+
+  it('only delay it, if the migration follows within 15 s', async () => {
+    const { said } = await story([atStart(2, undefined, '--no-wait'), deploy(3)], { snapshotDuration: HOUR });
+    assert.match(said(-1), /waiting 15 s.* took the snapshot snap-00000002/);
+  });
+});
+
+it("a routine snapshot doesn't wait for the flush of a slow machine", async () => {
+  const compose = (version: number) => `services:
+  db: { image: "store:1", restart: always, volumes: ["data:/data"] }
+  web: { image: "nginx:${version}", restart: always }
+volumes: { data: }`;
+  const shop = await createShop({ compose });
+  const { exit, text } = await shop.run('deploy shop', { delay: () => 8 });
+  assert.match(text, /note: a disk was not flushed within 3 s/);
+  assert.deepEqual([exit, shop.world.disks.snapshots.length], [0, 2]);
+});
+
+describe('the restore that is advised after a migration', () => {
+  for (const [what, hasStep, steps] of [
+    ['a failed release step', true, [deploy({ number: 2, flaw: 'migration-fails' })]],
+    ['a failed undo', false, [deploy({ number: 2, flaw: 'migration-damages' }, '--rollback --timeout 70s')]],
+    ["a rollback's plan", false, [deploy(2), 'rollback shop']],
+  ] as const) {
+    it(`leaves data on which the next release runs: ${what}`, async () => {
+      const { exits, web, dataOf } = await story([...steps, ADVISED_RESTORE, deploy(3)], { hasStep });
+      assert.deepEqual(
+        { exits: exits.slice(-2), web, work: dataOf().work },
+        { exits: [0, 0], web: ['app:3'], work: ['seed', 'app:1', 'app:3'] },
+      );
+    });
+  }
+});
+
+describe('a release that has started nothing', () => {
+  it('offers no restore, nor does the next rollback, and it works when it is repeated', async () => {
+    const shop = await createShop();
+    const failed = await shop.run('deploy shop', { denied: 'StartSession' });
+    assert.match(failed.text, /took the snapshot.*No service was changed/s);
+    assert.doesNotMatch(failed.text + (await shop.run('rollback shop')).text, /--restore/);
+    await shop.prepare('deploy shop');
+    assert.deepEqual(shop.world.swarm.serving('shop_web'), ['nginx:3']);
+  });
+
+  const NO_ROOM = 'deploy: { placement: { constraints: [node.labels.room==yes] } }';
+  const AFTER_MIGRATION = 'depends_on: { migrate: { condition: service_completed_successfully } }';
+  for (const [what, services] of [
+    ['a new image', `web: { image: "nginx:3", restart: always, ${NO_ROOM} }`],
+    ['a migration', `web: { image: "nginx:3", ${AFTER_MIGRATION} }\n  migrate: { image: "nginx:3", ${NO_ROOM} }`],
+  ]) {
+    for (const flag of ['--prune', '--rollback']) {
+      it(`offers no restore if ${what} finds no machine, with ${flag}`, async () => {
+        const compose = (version: number) => `services:
+  db: { image: "store:1", restart: always, volumes: ["data:/data"] }
+  ${version === 3 ? services : 'web: { image: "nginx:1", restart: always }'}
+volumes: { data: }`;
+        const shop = await createShop({ compose });
+        const { exit, text } = await shop.run(`deploy shop --timeout 30s ${flag}`);
+        assert.notEqual(exit, 0);
+        assert.equal(shop.world.disks.snapshots.length, 1, text);
+        assert.doesNotMatch(text, /--restore/);
+      });
+    }
+  }
+});
