@@ -33,6 +33,8 @@ export interface ListedService {
   readonly failures: readonly Milliseconds[];
   /** How the newest failed task ended: its exit code, `unhealthy`, or `rejected` if its container could not start. */
   readonly lastEnd: number | 'unhealthy' | 'rejected' | undefined;
+  /** True if `lastEnd` doesn't explain the missing tasks, because it is about an earlier task or another replica. */
+  readonly isLastEndUnrelated?: true;
   /** The time since the service was last deployed, scaled or restarted. */
   readonly changedFor: Milliseconds;
   /** True while Swarm is replacing the service's tasks in an update or a rollback. */

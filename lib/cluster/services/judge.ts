@@ -115,12 +115,12 @@ function judgeService(
   const symptom = findServiceSymptom(hasLoopEnded ? { ...service, failures: [] } : service, isUrlDead);
   if (symptom !== undefined) return judgeSymptom(before, { service, symptom }, check);
 
+  // A task that is still starting may never become healthy, so it can't end a trouble, whatever the cause was.
+  if (before?.toldAt !== undefined && service.isBetweenRounds) return keepUnchanged(before);
   const continuing = findContinuingSymptom(service, before);
   if (continuing !== undefined) return judgeSymptom(before, { service, symptom: continuing }, check);
 
-  if (service.wanted === 0) {
-    return judgeRecovery(before, service.done > 0 ? 'it has finished' : 'it has no replicas', check.now);
-  }
+  if (service.wanted === 0) return judgeRecovery(before, explainNoWantedTasks(service), check.now);
   if (before?.kind === 'address' && mayStillBeDown(before, service, check)) return keepUnchanged(before);
   if (before?.toldAt !== undefined) return judgeWorkingAgain(before, service, check.now);
   // The service has no problem at this moment, but its recent task failures still count as a crash loop. Each
@@ -128,6 +128,11 @@ function judgeService(
   if (findCrashLoop(service).length > 0)
     return judgeUnreportedFailure(before, { service, symptom: describeCrashLoop(service) }, check);
   return judgeEarlySlowLoop(service, check.now);
+}
+
+function explainNoWantedTasks({ done, repeats }: ListedService): string {
+  if (done === 0) return 'it has no replicas';
+  return repeats ? 'it works again' : 'it has finished';
 }
 
 /** True if nothing fails now, but this check has not seen the part of the site that failed before. */

@@ -106,7 +106,8 @@ function describeFailedVisit(failed: SiteVisit): ServiceSymptom {
   return { kind: 'address', cause: findVisitCause(failed), why: describeVisit(failed), visit };
 }
 
-function describeMissingTasks(service: ListedService): ServiceSymptom {
+function describeMissingTasks(listed: ListedService): ServiceSymptom {
+  const service = listed.isLastEndUnrelated ? { ...listed, lastEnd: undefined } : listed;
   const { running, wanted, unplaced, lastEnd } = service;
   const count = `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}`;
   const lack = (cause: ServiceCause, detail: string) =>

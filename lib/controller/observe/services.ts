@@ -89,6 +89,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
     ...(flags.includes('a') && { repeats: true }),
     ...(flags.includes('b') && { isBetweenRounds: true }),
     ...(flags.includes('h') && { mayBeUnhealthy: true }),
+    ...(flags.includes('o') && { isLastEndUnrelated: true }),
     ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('x') && { isAbandoned: true }),
     ...(flags.includes('c') && { wasRunCut: true }),

@@ -3,6 +3,7 @@
 Most servers exit with 0 on SIGTERM, and Swarm then records only `complete`. The container knows more, but a manager
 can inspect only the containers of its own machine. For other machines, the check's settings say how long a task lives
 if it never passes the check.
+Why: docs/decisions/0117-a-manager-judges-failed-health-checks.md
 """
 
 import time
@@ -13,6 +14,12 @@ from everswarm.task_times import in_state_since
 
 DEFAULT_RETRIES = 3
 DEFAULT_INTERVAL = 30
+DEFAULT_CHECK_TIMEOUT = 30
+DEFAULT_GRACE_PERIOD = 10
+# Seconds by which the lives of two tasks can differ although they end for the same reason.
+TOLERANCE = 10
+# Seconds. A seed or an import rarely runs for longer.
+LONG_RUN = 3600
 # Seconds for all containers together, because the list of services matters more.
 TIMEOUT = 1
 
@@ -38,9 +45,39 @@ def could_fail_check(task: Json, duration: int) -> bool:
 
 
 def fits_failed_start(task: Json, duration: int) -> bool:
-    """Whether the task ended about when Docker stops a task that has never passed its check."""
+    """Whether the task ended about when Docker stops a task that has never passed its check.
+
+    The first failure that counts comes at the end of the start period. Source: moby/moby, daemon/health.go
+    """
     start_period, interval, retries = check_settings(task)
-    return abs(duration - start_period - retries * interval) < max(interval / 2, 10)
+    expected = (start_period or interval) + (retries - 1) * interval
+    return abs(duration - expected) < max(interval / 2, TOLERANCE)
+
+
+def longest_failed_start(task: Json) -> float:
+    """Returns the seconds for which a task lives if each check hangs. A task that has lived longer was healthy."""
+    container = task["Spec"]["ContainerSpec"]
+    start_period, interval, retries = check_settings(task)
+    timeout: float = container["Healthcheck"].get("Timeout", 0) / 10**9 or DEFAULT_CHECK_TIMEOUT
+    grace_period: float = container.get("StopGracePeriod", 0) / 10**9 or DEFAULT_GRACE_PERIOD
+    return start_period + timeout + retries * (interval + timeout) + grace_period
+
+
+def may_be_failed_start(task: Json, duration: int) -> bool:
+    """Unlike `fits_failed_start`, this allows for slow checks, a slow stop, and settings that only the image has."""
+    start_period, _, _ = check_settings(task)
+    return start_period <= duration <= longest_failed_start(task)
+
+
+def is_equally_long(duration: int, others: list[int]) -> bool:
+    return any(abs(duration - other) < TOLERANCE for other in others)
+
+
+def seems_stopped_by_check(task: Json, duration: int) -> bool:
+    """For a task that Swarm doesn't restart. An image's check doesn't count, because seeds use their server's image."""
+    if not could_fail_check(task, duration) or not task["Spec"]["ContainerSpec"]["Healthcheck"].get("Test"):
+        return False
+    return duration > LONG_RUN or fits_failed_start(task, duration)
 
 
 def overdue_after(task: Json, duration: int) -> float:

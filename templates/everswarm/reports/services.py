@@ -12,7 +12,10 @@ from everswarm.engine import read_engine
 from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
-from everswarm.reports.health_checks import could_fail_check, fits_failed_start, judge_completed_tasks, overdue_after
+from everswarm.reports.health_checks import (
+    could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks, longest_failed_start,
+    may_be_failed_start, overdue_after, seems_stopped_by_check,
+)
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 from everswarm.task_times import ended_at, in_state_since, slot_of
@@ -21,6 +24,8 @@ from everswarm.task_times import ended_at, in_state_since, slot_of
 BRIEF = 30
 # Seconds. A restart delay of this length is a schedule, and not a wait after a failure.
 LONG_PAUSE = 300
+# Seconds after which a starting task is missing. With the controller's three checks, that makes five minutes.
+MAX_START = 110
 # Seconds after which a failure says nothing about the present.
 FORGOTTEN = 1800
 # Seconds. Swarm gives a task its IP addresses at once, if there are any.
@@ -50,6 +55,11 @@ def was_restarted(slot: list[Json], index: int) -> bool:
 def was_repeated(slot: list[Json], index: int) -> bool:
     """Whether the task exited with 0 and its restart policy ran it again. After an election, the times can't tell."""
     return state(slot[index]) == "complete" and always_restarts(slot[index]) and was_restarted(slot, index)
+
+
+def is_last_end(task: Json, slot: list[Json]) -> bool:
+    """Whether no later task of the slot has ended, or was lost with its machine."""
+    return task in (slot[:1] if state(slot[0]) in ENDED else slot[1:2])
 
 
 @dataclass
@@ -114,7 +124,10 @@ class Service:
             return False
         policy = newest["Spec"].get("RestartPolicy") or {}
         if state(newest) == "complete":
-            is_stopped_server = policy.get("Condition") == "on-failure" and has_server_port(self.listed)
+            is_unknown = newest.get("ID") not in self.unhealthy
+            seems_stopped = is_unknown and seems_stopped_by_check(newest, self.duration(newest, slot))
+            is_server = has_server_port(self.listed) or seems_stopped
+            is_stopped_server = policy.get("Condition") == "on-failure" and is_server
             return is_stopped_server or self.was_unhealthy(newest) or newest.get("ID") in self.interrupted
         return self.was_cut(slot)
 
@@ -149,21 +162,37 @@ class Service:
         return self.delay() >= BRIEF or self.has_exited(slot, 1 if lifetime(slot[1], slot) < 2 * BRIEF else 2)
 
     def is_overdue(self, slot: list[Json]) -> bool:
-        """Whether the slot's task has been starting for about as long as the task before it has lived."""
+        """Whether the slot's task has been starting for too long, or for most of the previous task's life."""
         previous, duration = slot[1], self.duration(slot[1], slot)
         limit = overdue_after(previous, duration) if self.may_have_been_unhealthy(previous, slot) else duration + BRIEF
-        return self.now - in_state_since(slot[0]) > limit
+        return self.now - in_state_since(slot[0]) > min(limit, MAX_START)
 
-    def may_never_be_healthy(self, slot: list[Json], running: int) -> bool:
+    def healthy_rounds(self, running: list[list[Json]]) -> list[int]:
+        """Returns how long the previous round took in each running slot, unless its task has outlived that time."""
+        rounds = [(slot[0], self.duration(slot[1], slot)) for slot in running if self.follows_round(slot)]
+        return [duration for task, duration in rounds if self.now - in_state_since(task) <= duration]
+
+    def may_never_be_healthy(self, slot: list[Json], running: list[list[Json]]) -> bool:
         """Whether a slot that waits for its next round would look the same if its tasks never passed their check."""
         if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1], slot):
             return False
-        fits_check = fits_failed_start(slot[1], self.duration(slot[1], slot))
+        duration, *earlier = (self.duration(task, slot) for task in slot[1:3])
+        fits_check = fits_failed_start(slot[1], duration)
         # A pause on purpose must not count as a start, because an AMI fails its trial if a start takes too long.
         if self.delay() >= BRIEF and state(slot[0]) != "starting":
             return fits_check and self.delay() < LONG_PAUSE
+        if not running:
+            return True
         # Of many healthy replicas, some replica is nearly always between two rounds.
-        return running == 0 or fits_check
+        fits_slow_check = may_be_failed_start(slot[1], duration) and is_equally_long(duration, earlier)
+        return (fits_check or fits_slow_check) and not is_equally_long(duration, self.healthy_rounds(running))
+
+    def has_stopped_passing(self, slot: list[Json]) -> bool:
+        """For a slot that may never be healthy: whether its tasks used to live too long to have failed at the start."""
+        previous = slot[1]
+        earlier = [self.duration(task, slot) for task in slot[2:] if task["Spec"] == previous["Spec"]]
+        was_healthy = max(earlier, default=0) > longest_failed_start(previous) + BRIEF
+        return was_healthy and may_be_failed_start(previous, self.duration(previous, slot))
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
@@ -254,8 +283,11 @@ class Service:
         spec = self.listed["Spec"]
         slots = self.slots(tasks)
         idle = [slot for slot in slots if not self.runs(slot)]
-        lacking = [slot for slot in idle if not self.is_done(slot)]
-        running = len(slots) - len(idle)
+        working = list(filter(self.runs, slots))
+        doubtful = [slot for slot in idle if self.is_done(slot) and self.may_never_be_healthy(slot, working)]
+        failing = list(filter(self.has_stopped_passing, doubtful))
+        lacking = [slot for slot in idle if not self.is_done(slot)] + failing
+        running = len(working)
         declared = spec["Mode"].get("Replicated", {}).get("Replicas", len(slots))
         done = max(0, min(len(idle) - len(lacking), declared - running))
         wanted = declared - done
@@ -266,14 +298,15 @@ class Service:
         may_have_failed_check = any(self.may_have_been_unhealthy(task, tasks) for task in failures[:1])
         flags = {
             "u": (self.listed.get("UpdateStatus") or {}).get("State") in ("updating", "rollback_started"),
-            "s": running < wanted and all(map(self.is_starting, lacking)) and not lacks_address,
+            "s": running < wanted and all(map(self.is_starting, lacking)) and not lacks_address and not failing,
             # A person sees the result of one command, and a run that fails has its own event.
             "q": ONCE in labels or RUN in labels or labels.get(opt_out[0]) == opt_out[1],
             "j": SCHEDULE in labels or RUN in labels,
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
-            "h": may_have_failed_check or any(map(self.keeps_failing_checks, lacking)),
-            "b": any(self.may_never_be_healthy(slot, running) for slot in idle if self.is_done(slot)),
+            "h": may_have_failed_check or len(failing) > 0 or any(map(self.keeps_failing_checks, lacking)),
+            "b": len(doubtful) > len(failing),
+            "o": bool(failures and lacking) and not any(is_last_end(failures[0], slot) for slot in lacking),
             "n": lacks_address,
             "x": any(map(self.is_abandoned, lacking)),
             "c": "everswarm.runs" in labels and any(map(self.was_cut, lacking)),

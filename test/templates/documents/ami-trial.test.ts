@@ -62,6 +62,11 @@ it('ami-trial leaves out work that Swarm does not restart, unless it has ended o
     'attempts-used-by-drain': [policy('on-failure', 2), drained],
     'attempts-left': [policy('on-failure', 2), drained, task(undefined, 'pending')],
     'attempts-used-on-new-ami': [policy('on-failure', 2), drained, ended('new', 'failed', 50)],
+    // Swarm creates this task during the drain, before the new machine is launched.
+    'attempts-used-since-drain': [
+      policy('on-failure', 2),
+      { ...ended('new', 'failed', 50), CreatedAt: drained.CreatedAt },
+    ],
     'attempts-used-on-previous-ami': [policy('on-failure', 2), ended('new', 'failed', 1_200)],
     server: [policy('any'), drained],
   };
@@ -74,5 +79,8 @@ it('ami-trial leaves out work that Swarm does not restart, unless it has ended o
   const script = documentScript('demo', 'ami-trial', made.paths);
   const ran = await made.run(script.replace('{{ step }}', 'places').replace('{{ candidate }}', 'new:1000'));
   const listed = parsePlaces(ran.stdout, ME) ?? assert.fail(ran.stderr);
-  assert.deepEqual([...listed.keys()], ['attempts-left', 'attempts-used-on-new-ami', 'server']);
+  assert.deepEqual(
+    [...listed.keys()],
+    ['attempts-left', 'attempts-used-on-new-ami', 'attempts-used-since-drain', 'server'],
+  );
 });

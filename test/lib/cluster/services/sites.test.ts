@@ -37,6 +37,15 @@ describe('a site without a load balancer', () => {
     assert.deepEqual([eventsAfter(visit(502)), eventsAfter(visit(500, { isRedirected: true }))], [2, 1]);
   });
 
+  it('is not back if its failed login hangs from the first check after the message on', () => {
+    const failed = visit(500, { isRedirected: true });
+    const hanging = visit('unknown', { unfinished: 'time', firstAnswerMs: 5 });
+    assert.deepEqual(
+      when(20, (minute) => ({ visits: [minute <= 2 ? failed : hanging] })),
+      ['2 down'],
+    );
+  });
+
   it('is down for each kind of failure, and for nothing else', () => {
     const answers = [404, 'uncertified', 'unknown', 'refused', 'silent', 'lost', 'expired'] as const;
     const told = answers.filter((answer) => when(15, () => ({ visits: [visit(200), visit(answer)] })).length > 0);
