@@ -5,7 +5,8 @@
 export function adviseOnIncompleteDisks(volumes: readonly string[]): string {
   const flags = volumes.map((volume) => `--skip ${volume}`).join(' ');
   return (
-    `Check the data. If nothing is missing, deploy once with \`${flags}\` and unchanged files, which keeps the data and ` +
-    'ends this warning. To begin again instead, mount a volume with a new name, so that the present disk stays'
+    `Check the data. If nothing is missing, deploy once with \`${flags}\` and unchanged files, which keeps the ` +
+    'data and ends this warning. ' +
+    'To begin again instead, mount a volume with a new name, so that the present disk stays'
   );
 }

@@ -78,7 +78,8 @@ export function chooseRecordRequestStep(
   }
   if (others.length >= DISK_LIMITS.inCluster) {
     return holdStep(
-      `the cluster has ${DISK_LIMITS.inCluster} disks already. Delete one that you no longer need with \`everswarm volumes delete\``,
+      `the cluster has ${DISK_LIMITS.inCluster} disks already. ` +
+        'Delete one that you no longer need with `everswarm volumes delete`',
     );
   }
   if (diskNamedByService !== undefined)

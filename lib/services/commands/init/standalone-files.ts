@@ -33,14 +33,15 @@ export async function findNeededStandaloneFiles(
   return needed;
 }
 
-/** Returns a note whose first line is a paragraph, and whose other lines are to be pasted into the project's files. */
+/** Returns a note whose first line is a paragraph, and whose other lines belong in the project's files. */
 export function announceStandaloneRefusal(file: NeededFile, { folder }: LocalFiles): string {
   const { service, variables, line, isNamed } = file;
   const relative = (path: string) => posix.relative(`/${normalizeMountPath(folder)}`, `/${path}`);
   const name = relative(file.path);
   const needsValues = name !== '.env' && variables.length > 0;
   const sentences = [
-    `\`deploy\` refuses to build ${service} with ${name}, because Next.js copies that file into \`.next/standalone\`, and so puts its secrets into the image.`,
+    `\`deploy\` refuses to build ${service} with ${name}, because Next.js copies that file into ` +
+      '`.next/standalone`, and so puts its secrets into the image.',
     `The file is not excluded yet, because ${isNamed ? 'the Dockerfile names it' : 'your pages need its public values'}.`,
     `If the app reads the file while it runs, ${service} needs \`env_file: ${name}\`.`,
     ...(needsValues ? ['Copy the public values to the .env beside your Compose file.'] : []),

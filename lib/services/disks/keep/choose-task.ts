@@ -62,7 +62,7 @@ export async function chooseTaskWithData(
     (slot) =>
       `\`everswarm exec --task ${slot} --stdout task-${slot}.tar ${name} tar c ${paths.map(shellWord).join(' ')}\``,
   );
-  // Each replica's database has the same file name, so a copy would replace the database that is to be kept.
+  // Each replica's database has the same file name, so a copy would replace the database that gets the disk.
   const advice = risksByTask.flat().some(({ isDatabase }) => isDatabase)
     ? `Save the data of the others with ${saves.join(' and ')}, to import it later with the database's own tools`
     : `Copy the data of the others to task ${first} with ${merges.join(' and ')}, which replaces files of the same name`;

@@ -118,7 +118,7 @@ function estimateTimeToCrash(crashed: readonly TaskState[]): number {
   return Math.min(Math.max(1.5 * shortest, MIN_CRASH_MS), MAX_CRASH_MS);
 }
 
-/** Whether a service has only crashed on its new disk, before Swarm or a person returned it to a spec without that disk. */
+/** Whether a service has only crashed on its new disk, before Swarm or a person took that disk away again. */
 function hasLeftDiskAfterCrash(service: ServiceState | undefined, since: number): boolean {
   if (service === undefined) return false;
   const onDisk = listTasksSince(service, since).filter(({ isOutdated }) => isOutdated);

@@ -38,7 +38,9 @@ export async function readSparedServices(
   const starts = await readFirstStarts(deployment, { stack, kept: history }, input.cluster.diskRecords);
   for (const { service, volumes, stage } of starts) {
     if (stage === 'idle' || stage === 'cut' || volumes.some((volume) => skip.includes(volume))) continue;
-    const advice = `Repeat the rollback when that start has ended. To interrupt the start, which can leave the data incomplete, roll back with \`--skip ${volumes[0]}\``;
+    const advice =
+      'Repeat the rollback when that start has ended. ' +
+      `To interrupt the start, which can leave the data incomplete, roll back with \`--skip ${volumes[0]}\``;
     spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${advice}`);
   }
   const warnings = migrations.map(

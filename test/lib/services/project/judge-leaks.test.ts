@@ -101,7 +101,7 @@ describe('a secret that a build copies', () => {
     assert.deepEqual({ warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length }, WARNED);
   });
 
-  it('stays a warning in the standalone output of a stack that 0.5.0 has deployed, and is refused in others', async () => {
+  it('stays a warning in the standalone output of a stack that 0.5.0 has deployed, and only there', async () => {
     using folder = folderWith({
       'compose.yaml': 'services: { web: { build: . } }',
       Dockerfile: 'FROM node AS build\nCOPY . /src\nFROM node\nCOPY --from=build /src/.next/standalone /app',

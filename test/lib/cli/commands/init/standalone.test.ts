@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { project } from './project.ts';
 
-const filesWith = (args = '', declarations = '') => ({
-  'compose.yaml': `services:\n  web:\n    env_file: .env\n    build:\n      context: .\n      args:\n        ${args || 'A: b'}\n`,
+const filesWith = (args = 'A: b', declarations = '') => ({
+  'compose.yaml': `services:\n  web:\n    env_file: .env\n    build:\n      context: .\n      args:\n        ${args}\n`,
   Dockerfile: `FROM node AS build\nCOPY . /src\n${declarations}\nFROM node\nCOPY --from=build /src/.next/standalone /app`,
   'next.config.js': '',
   '.env': 'NEXT_PUBLIC_URL=/api\nAUTH_SECRET=made-up-4711\nNEXT_PUBLIC_DB=postgres://shop:made-up@db/shop',
