@@ -136,7 +136,11 @@ async function readPlan(
     users.map((user) => withFolders(user, folders)),
     facts,
   );
-  const seen = await inspectTasks(createEngineAsker(operator), new Map(planned.users.map((user) => [user.name, user])));
+  const inspections = planned.users.map((user) => {
+    const kept = user.name === folders?.service ? [...folders.volumes.keys()] : [];
+    return [user.name, { ...user, kept }] as const;
+  });
+  const seen = await inspectTasks(createEngineAsker(operator), new Map(inspections));
   return { plan: { ...planned, folders, seen }, facts, copy };
 }
 

@@ -55,7 +55,15 @@ const DISK_USER = z.discriminatedUnion('kind', [
     /** The task's slot number or, for a global service, the ID of its node. */
     slot: z.string().max(64),
     /** The file or folder that takes most of the task's space. */
-    largest: z.object({ path: z.string().max(400), isFile: z.boolean(), isTemporary: z.boolean() }).nullable(),
+    largest: z
+      .object({
+        path: z.string().max(400),
+        isFile: z.boolean(),
+        isTemporary: z.boolean(),
+        /** True if the image has code in the folder. Version 0.5.0 doesn't report it. */
+        isBesideCode: z.boolean().optional(),
+      })
+      .nullable(),
   }),
   z.object({ kind: z.literal('log'), ...SERVICE_SPACE_FIELDS }),
   z.object({

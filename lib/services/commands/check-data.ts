@@ -16,6 +16,7 @@ import {
   risksOf,
 } from '../rules/data/at-risk.ts';
 import { chooseWayToKeepData, describeHostNameRisk } from '../rules/data/before-task-ends.ts';
+import { adviseOnOutdatedCode, listKeptFolders } from '../rules/data/hidden-code.ts';
 import { describeRivalWriter, findRivalWriters } from '../rules/data/one-writer.ts';
 import type { DataAdvice } from '../rules/findings.ts';
 import { describeSharedDatabase, findDatabaseSign } from '../rules/shared/databases.ts';
@@ -61,7 +62,11 @@ export async function checkData(operator: Operator, cluster: Cluster): Promise<S
     return { ...skipped, said: 'your IAM role may not inspect the files of tasks', isSessionDenied: true };
   const { users, known } = listed;
   const servicesToInspect = users.map(
-    (user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const,
+    (user) =>
+      [
+        user.name,
+        { ...user, volumes: user.mounts.filter(isShared), kept: listKeptFolders(user.service.Spec) },
+      ] as const,
   );
   const tasksByService = await inspectTasks(createEngineAsker(operator), new Map(servicesToInspect));
   const data = judgeData(
@@ -109,6 +114,7 @@ function adviseOnService({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const driverWarning = findStorageDriverWarning(name, tasks);
   return [
     ...adviseOnRisks({ spec, tasks }),
+    ...adviseOnOutdatedCode(spec, tasks),
     ...(driverWarning === undefined ? [] : [driverWarning]),
     ...(host === undefined ? [] : [describeHostNameRisk(name, host)]),
     ...(limit === undefined ? [] : [describeShortStartPeriod(name, limit)]),
@@ -123,7 +129,7 @@ function adviseOnRisks({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const what = `${name} has ${describeDataRisks(risks)}`;
   if (stack === undefined) return [{ what, remedy: 'Export the data, and give the service a named volume' }];
   const lines = formatSkipLines(shortName(name, stack), risks);
-  const { command, effect } = chooseWayToKeepData(spec, risks, undefined);
+  const { command, effect } = chooseWayToKeepData(spec, risks);
   return [{ what, remedy: `Run ${command}, which ${effect}. If it may be lost, deploy it with ${lines}` }];
 }
 
@@ -143,8 +149,8 @@ export async function findDataLostAtRemoval(operator: Operator, users: readonly 
     const driverWarning = findStorageDriverWarning(name, tasksByService.get(name) ?? []);
     if (risks.length === 0)
       return driverWarning ? { warning: `${driverWarning.what}. ${driverWarning.remedy}`, places: [] } : [];
-    const { command } = chooseWayToKeepData(Spec, risks, undefined);
-    const warning = `${name} has ${describeDataRisks(risks)}. To keep it, run ${command} first`;
+    const { command, effect } = chooseWayToKeepData(Spec, risks);
+    const warning = `${name} has ${describeDataRisks(risks)}. To keep it, run ${command} first, which ${effect}`;
     return { warning, places: risks.map(({ path }) => `${name}:${path}`) };
   });
 }

@@ -14,6 +14,7 @@ import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import { listArrivingDisks } from '../rules/data/arriving-disks.ts';
+import { listKeptFolders } from '../rules/data/hidden-code.ts';
 import { copiedFolderOf, listDroppedProjectFiles } from '../rules/disks/copy-steps.ts';
 import { findRunningScratchMount } from '../rules/disks/mounted-folders.ts';
 import { findDatabaseFolder } from '../rules/inventory/database-folder.ts';
@@ -88,10 +89,35 @@ export async function gatherEvidence(
   }
   return {
     images,
+    presentImages: await inspectImagesWithoutTask(askEngines, dockerPlan, tasks),
     tasks,
     failedPulls: answers.failedPulls ?? [],
     deletions: await findDeletableFiles(source, planned),
   };
+}
+
+/**
+ * Inspects the present image of each service that has a kept folder and is down, perhaps because the disk has hidden a
+ * migration. No task can then show whether the new image changes the code in that folder.
+ */
+async function inspectImagesWithoutTask(
+  askEngines: AskEngines,
+  { planned, answer }: DockerPlan,
+  tasks: EngineEvidence['tasks'],
+) {
+  const ready = answer.facts.nodes.filter(({ isReady }) => isReady);
+  const images = new Map<string, InspectedImage>();
+  for (const { name, current = {} } of planned.filter(getsImage)) {
+    const kept = listKeptFolders(current);
+    if (kept.length === 0 || imageOfTasks(tasks.get(name) ?? []) !== undefined) continue;
+    const image = { name: imageOf(current), paths: [], mounted: [], pull: false, users: [''], disks: kept, kept };
+    const answers = await askEngines(
+      ready.slice(0, MAX_MACHINES).map(({ hostname }) => ({ machine: hostname, image })),
+    );
+    const seen = answers.images.get(image.name);
+    if (seen !== undefined) images.set(name, seen);
+  }
+  return images;
 }
 
 /**
@@ -207,7 +233,8 @@ function chooseTasksToInspect(
       const arriving = listArrivingDisks(running.Spec, planned).map(({ path }) => path);
       const disks = service && needsImageInspection(service) ? listDiskPaths(service) : [];
       const digestInProject = async (path: string) => await results?.project?.digestAt(name, path);
-      return [name, { tasks, ...extraQuestions, guarded, arriving, disks, digestInProject }];
+      const kept = listKeptFolders(running.Spec);
+      return [name, { service: running, tasks, ...extraQuestions, guarded, arriving, disks, kept, digestInProject }];
     }),
   );
 }
@@ -238,7 +265,9 @@ function createImageQuestions(
   // those services.
   const servicesWithImage = around.planned.filter(({ spec }) => imageOf(spec) === name);
   const users = [...new Set(servicesWithImage.map(({ spec }) => containerOf(spec).User ?? ''))];
-  const image = { name, paths, mounted, users, disks: [...new Set(servicesWithImage.flatMap(listDiskPaths))] };
+  const disks = [...new Set(servicesWithImage.flatMap(listDiskPaths))];
+  const kept = [...new Set(servicesWithImage.flatMap(({ current }) => listKeptFolders(current)))];
+  const image = { name, paths, mounted, users, disks, ...(kept.length > 0 && { kept }) };
   const ready = nodes.filter(({ isReady }) => isReady);
   if (Object.hasOwn(unresolved, name) || withoutDigest(name) === name) {
     return ready

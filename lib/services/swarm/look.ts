@@ -5,12 +5,14 @@ import type { Operator } from '../../operate/operator.ts';
 import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
 import { classifyDataPath } from '../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath, pathBelow } from '../compose/mounts/paths.ts';
+import { imageOf, type Service } from '../docker/service-spec.ts';
 import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
 import { MachineSessions } from './machine-sessions.ts';
 import { inspectOnMachine } from './manager.ts';
 import { mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
 import type { ContainerQuestion, ImageQuestion } from './requests.ts';
+import { withSampledCode } from './sample-code.ts';
 import { onMachine, unlessRefused } from './session.ts';
 import { type GuardedPaths, UNGUARDED } from './specs/guarded.ts';
 import type { VolumeMount } from './specs/mounts.ts';
@@ -202,6 +204,8 @@ export interface TaskSeen {
 export interface EngineEvidence {
   /** The image that each service will have. An image that no machine has yet is missing. */
   readonly images: ReadonlyMap<string, InspectedImage>;
+  /** The present image of each service that has a kept folder, but no running task. @default none */
+  readonly presentImages?: ReadonlyMap<string, InspectedImage>;
   /** The tasks that each service has now. */
   readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
   /**
@@ -239,6 +243,10 @@ interface TaskInspection {
   readonly arriving?: readonly string[];
   /** The paths of the service's volumes. */
   readonly disks?: readonly string[];
+  /** The folders to which `volumes keep` gives or has given a disk. */
+  readonly kept?: readonly string[];
+  /** The service, whose image is inspected if a machine doesn't report the code beside a task's data. */
+  readonly service?: Pick<Service, 'Spec'>;
   /** Returns the digest of the file that Git tracks for a path of the container. */
   digestInProject?(path: string): Promise<string | undefined>;
 }
@@ -252,11 +260,11 @@ function listSearchedPaths({ guarded = UNGUARDED, arriving = [] }: Omit<TaskInsp
 
 export function listTaskQuestions(inspections: WantedTasks): readonly EngineQuestion[] {
   return [...inspections.values()].flatMap(
-    ({ tasks, paths: askedPaths = [], volumes = [], disks = [], ...inspection }) => {
+    ({ tasks, paths: askedPaths = [], volumes = [], disks = [], kept = [], ...inspection }) => {
       const paths = [...askedPaths, ...volumes.map(({ volume }) => volume)];
       return listRunningContainers(tasks).map(({ machine, id }) => ({
         machine,
-        container: { id, paths, disks, ...listSearchedPaths(inspection) },
+        container: { id, paths, disks, ...(kept.length > 0 && { kept }), ...listSearchedPaths(inspection) },
       }));
     },
   );
@@ -278,13 +286,17 @@ export async function inspectTasks(
   );
   const questions = all.flatMap(({ former }) => former);
   const ended = questions.length === 0 ? undefined : await look(questions);
-  return new Map(
-    all.map(({ key, places, open, former, volumes = [], guarded: { roots } = UNGUARDED }) => {
-      const others = former.map(({ container }) => ended?.containers.get(container.id));
-      const left = withoutRemade(open, others);
-      return [key, places.map(({ machine }, at) => ({ ...parseTaskReport(machine, left[at], volumes), roots }))];
-    }),
-  );
+  const inspectImage = async (machine: string, image: ImageQuestion) =>
+    (await look([{ machine, image }])).images.get(image.name);
+  const inspected = new Map<string, readonly TaskSeen[]>();
+  for (const { key, places, open, former, service, kept = [], volumes = [], guarded: { roots } = UNGUARDED } of all) {
+    const others = former.map(({ container }) => ended?.containers.get(container.id));
+    const left = withoutRemade(open, others);
+    const tasks = places.map(({ machine }, at) => ({ ...parseTaskReport(machine, left[at], volumes), roots }));
+    const image = service && { name: imageOf(service.Spec), paths: kept };
+    inspected.set(key, image ? await withSampledCode(tasks, image, inspectImage) : tasks);
+  }
+  return inspected;
 }
 
 /** The number of ended tasks to inspect. Swarm keeps the containers of the last four ended tasks of each replica. */

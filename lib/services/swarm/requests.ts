@@ -143,9 +143,15 @@ export interface ImageQuestion {
    * their IDs in `InspectedImage.owners`.
    */
   readonly users: readonly string[];
+  /**
+   * The folders to which `volumes keep` gives or has given a disk. The machine reports their code in
+   * `InspectedImage.code`.
+   * @default none
+   */
+  readonly kept?: readonly string[];
 }
 
-export interface ContainerQuestion extends Partial<GuardedPaths & Pick<ImageQuestion, 'disks'>> {
+export interface ContainerQuestion extends Partial<GuardedPaths & Pick<ImageQuestion, 'disks' | 'kept'>> {
   readonly id: string;
   readonly paths: readonly string[];
 }

@@ -15,6 +15,7 @@ from everswarm.resources.containers import load_json
 from everswarm.resources.engine_sizes import EngineSizes, read_engine_sizes
 from everswarm.resources.isolation import isolate
 from everswarm.resources.signs import SIGNS
+from everswarm.session.image_code import find_code
 from everswarm.session.layers import layers_of, walk
 from everswarm.session.look import is_database
 from everswarm.swarm import Json
@@ -49,7 +50,9 @@ def largest_path(container: Json) -> Optional[Json]:
     is_litter = re.search(SIGNS["litter"], path if is_file else f"{path}/") is not None
     may_be_data = re.search(SIGNS["folder"], f"{path}/") or any(f"{one}/".startswith(f"{path}/") for one in databases)
     is_complete = time.monotonic() < deadline
-    return {"path": path[:200], "isFile": is_file, "isTemporary": is_litter and is_complete and not may_be_data}
+    largest = {"path": path[:200], "isFile": is_file, "isTemporary": is_litter and is_complete and not may_be_data}
+    has_code = find_code(layers_of(container)[1:], os.path.dirname(path) if is_file else path, SIGNS)
+    return {**largest, "isBesideCode": True} if has_code else largest
 
 
 def container_users(survey: Survey, written: dict[str, int]) -> Iterator[Json]:

@@ -14,6 +14,7 @@ import stat
 import time
 from typing import Any, Callable, Iterator, Optional
 
+from everswarm.session.image_code import code_in_container, code_in_image, folders_with_data
 from everswarm.session.look import MOST_HASHED, bytes_at, entries, is_database, is_written, unnamed_volumes, written_in
 from everswarm.swarm import seconds
 
@@ -261,6 +262,7 @@ def owner_of(user: str, image: list[str]) -> str:
 
 
 def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> Seen:
+    given = request["signs"]
     for wish in request["images"]:
         seen = answer["images"].get(wish["name"])
         image = seen and wish.get("users") and inspect(f"/images/{wish['name']}/json")
@@ -268,7 +270,8 @@ def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> S
             layers, usual = layers_of(image), (image.get("Config") or {}).get("User") or ""
             seen["folders"] = image_folders(layers, wish["disks"])
             seen["owners"] = {user: owner_of(user or usual, layers) for user in wish["users"]}
-    given = request["signs"]
+            if layers:
+                seen["code"] = code_in_image(layers, wish.get("kept", []), given)
     # An earlier command line lacks these signs, and expects only its roots.
     signs = {"litter": given.get("excused"), "dump": NEVER, "uploads": NEVER, "packages": "", **given}
     signs = {"uploaded": NEVER, "unsearched": "", **signs}
@@ -282,6 +285,9 @@ def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> S
             seen["mounted"] = {root: written_below(root, container, wish, signs) for root in sorted(roots)}
             if any(one["isDatabase"] for one in seen.get("own", [])):
                 seen["own"] = own_data(container, wish.get("skipped", []), signs)
+            if "code" in signs:
+                folders = {*folders_with_data(seen), *wish.get("kept", [])}
+                seen["image"]["code"] = code_in_container(layers_of(container)[1:], container, folders, signs)
         elif container:
             seen["opaqueDriver"] = driver_of(container)
     return answer

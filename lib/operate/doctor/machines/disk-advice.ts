@@ -50,9 +50,16 @@ function adviseOnRunningTask({ service, slot, largest }: UserOfKind<'task'>): st
   const exec = `everswarm exec${/^\d{1,6}$/.test(slot) ? ` --task ${slot}` : ''} ${quoteForShell(service)}`;
   if (largest === null) return `Find the files with \`${exec} du -x /\`, and delete what may be lost.`;
   const path = quoteForShell(largest.path);
-  if (largest.isTemporary) {
+  if (largest.isTemporary && (largest.isFile || !largest.isBesideCode)) {
     const removal = largest.isFile ? `rm ${path}` : `find ${path} -xdev -type f -delete`;
     return `These files look temporary. If ${service} no longer needs them, run \`${exec} ${removal}\`.`;
+  }
+  if (largest.isBesideCode) {
+    const removal = largest.isFile ? `\`${exec} rm ${path}\`` : `\`${exec} rm FILE\``;
+    return (
+      'These files may be data, but the image has code in their folder, which a disk there would hide. ' +
+      `Give them a disk at another path (\`everswarm docs mounts\`), or delete what may be lost with ${removal}.`
+    );
   }
   const folder = largest.isFile ? largest.path.replace(/(?<=.)\/[^/]*$/, '') : largest.path;
   const keep = `everswarm volumes keep ${quoteForShell(`${service}:${folder}`)}`;

@@ -9,6 +9,7 @@ import {
   formatKeepFoldersCommand,
   risksOf,
 } from '../../rules/data/at-risk.ts';
+import { describeStepAfterKeep } from '../../rules/data/beside-code.ts';
 import { nameAnonymousVolume } from '../../rules/unnamed/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 import type { KeepPlan } from './plan-keep.ts';
@@ -53,10 +54,14 @@ export function refuseOtherData(plan: KeepPlan, skip: readonly string[]): void {
     ...named.map((path) => ({ path })),
     ...serviceRisks.map(({ risk }) => risk),
   ]);
+  const nextStep = describeStepAfterKeep(
+    user.service.Spec,
+    serviceRisks.map(({ risk }) => risk),
+  );
   const flags = serviceRisks.map(({ volume }) => `--skip ${volume}`).join(' ');
   throw new OperateError(
     'UnfitDisk',
     `${user.name} also has ${describeDataRisks(serviceRisks.map(({ risk }) => risk))}`,
-    `Run ${command}, which takes its local volumes along. If that data may be lost, add \`${flags}\`.`,
+    `Run ${command}, which takes its local volumes along${nextStep}. If that data may be lost, add \`${flags}\`.`,
   );
 }

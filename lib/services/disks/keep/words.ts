@@ -1,9 +1,12 @@
 import { describeDiskOrder } from '../../../operate/disks/disk-orders.ts';
-import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
+import { findCodeInFolder } from '../../compose/mounts/evidence/image.ts';
+import { isCopyAt } from '../../compose/mounts/labels.ts';
 import type { VolumePlan } from '../../model/dialogue.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
-import { describeDataRisk } from '../../rules/data/at-risk.ts';
+import { describeDataRisk, findCodeBesideData, risksOf } from '../../rules/data/at-risk.ts';
+import { describeStepAfterKeep } from '../../rules/data/beside-code.ts';
 import { describeBackupCost, formatDiskCost } from '../../rules/disks/words.ts';
+import { imageOfTasks } from '../../swarm/look.ts';
 import { volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
 import { findOtherData } from './other-data.ts';
@@ -66,19 +69,34 @@ function warnAboutTasks(plan: KeepPlan): readonly string[] {
   const { folders, seen } = plan;
   const tasks = folders === undefined ? undefined : seen?.get(folders.service);
   const containers = (tasks ?? []).flatMap(({ container }) => container ?? []);
-  const withCode = [...(folders?.volumes.keys() ?? [])].filter((path) =>
-    containers.some(({ folder, image }) => folder === path || hasCodeAt(image, path)),
-  );
   const oneReplicaWarning =
     `${folders?.service} keeps one replica, and what the others write from now on is lost. For more replicas, give ` +
     `${[...(folders?.volumes.values() ?? [])].join(' and ')} the label ${SHARED_WORDS}.`;
   return [
     ...(containers.length > 1 ? [oneReplicaWarning] : []),
     ...findOtherData(plan).map(({ user, risk }) => `${user.name} also has ${describeDataRisk(risk)}.`),
-    ...withCode.map(
-      (path) =>
-        `${path} may also contain your code. If so, the disk hides the code of later images, ` +
-        `so mount it at another path.`,
+    ...warnAboutCode(plan),
+  ];
+}
+
+function warnAboutCode({ folders, seen, users }: KeepPlan): readonly string[] {
+  const spec = users.find(({ name }) => name === folders?.service)?.service.Spec;
+  if (folders === undefined || spec === undefined) return [];
+  const tasks = seen?.get(folders.service) ?? [];
+  const risks = risksOf(spec, tasks);
+  const kept = [...folders.volumes.keys()].map(
+    (path) => risks.find((risk) => risk.path === path) ?? { path, code: findCodeBesideData(path, spec, tasks) },
+  );
+  const nextStep = describeStepAfterKeep(spec, kept);
+  // An image that runs its code from a volume needs the disk at that very path.
+  const volumesWithCode = kept.filter(
+    ({ path, code }) => !code && findCodeInFolder(imageOfTasks(tasks), path) && !isCopyAt(spec.Labels, path),
+  );
+  return [
+    ...(nextStep === '' ? [] : [`This command is only the first step${nextStep}.`]),
+    ...volumesWithCode.map(
+      ({ path }) =>
+        `The image keeps code in its volume at ${path}. As under Compose, later images don't replace that code.`,
     ),
   ];
 }

@@ -3,7 +3,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { compareText } from '../../../base/text/text-order.ts';
-import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
+import { findCodeInFolder, hasCodeAt } from '../../compose/mounts/evidence/image.ts';
 import { isDataInAnyFolder, isForUploads, isScratch, remadeWhen } from '../../compose/mounts/evidence/signs.ts';
 import { guessFolderContent } from '../../compose/mounts/hints.ts';
 import { findMarkedPaths, isCopyAt, scratchPaths } from '../../compose/mounts/labels.ts';
@@ -15,6 +15,7 @@ import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answer
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import type { DataAdvice } from '../findings.ts';
+import { type CodeBesideData, keepsCodeInVolume } from './beside-code.ts';
 import { withoutToolState } from './tool-state.ts';
 
 /** Data that is lost when its task ends, because no named volume holds it. */
@@ -39,8 +40,8 @@ export interface DataRisk {
    */
   readonly isGuarded: boolean;
   readonly isDatabase: boolean;
-  /** True if the folder also holds code of the image, which a disk would hide. @default false */
-  readonly hasCode?: boolean;
+  /** The code of the image that a disk at the folder would hide. @default none */
+  readonly code?: CodeBesideData | undefined;
   /** The named volume that is mounted above the folder, and whose files at this path are hidden. */
   readonly hides?: string | undefined;
 }
@@ -79,15 +80,35 @@ export function risksOf(
     // A refusal must name the file that causes it.
     ...(all.find(({ isGuarded }) => isGuarded) ?? outer),
     path: outer.path,
+    code: findCodeBesideData(outer.path, spec, tasks),
     parts: [...new Set(all.flatMap(({ parts }) => parts))],
     isGuarded: all.some(({ isGuarded }) => isGuarded),
   }));
 }
 
+/** Finds the code that a disk at this path would hide in the image of a running service. */
+export function findCodeBesideData(
+  path: string,
+  spec: ServiceSpec,
+  tasks: readonly TaskSeen[],
+): CodeBesideData | undefined {
+  // In a folder that `deploy` copies from the project, the project's files are mounted on top of any disk.
+  if (isCopyAt(spec.Labels, path)) return undefined;
+  const reporting = tasks.find(({ container }) => findCodeInFolder(container?.image, path) !== undefined);
+  const { container, roots = [] } = reporting ?? tasks.find((task) => task.container) ?? {};
+  if (container === undefined) return undefined;
+  const isVolume = Object.hasOwn(container.unnamed, path);
+  const code = findCodeInFolder(container.image, path);
+  // Without an answer, the working directory and a mount of sources, such as `./src:/app/src`, probably have code.
+  const isLikely = code === undefined && !isVolume && [container.folder, ...roots].includes(path) && !isScratch(path);
+  if (!(code || isLikely) || keepsCodeInVolume(path, spec, container)) return undefined;
+  return { file: code?.file, usedPaths: [...container.image.volumes, container.folder] };
+}
+
 /** All data below the path of an arriving disk is one risk, because it belongs on that one disk. */
 function guardAtDisk(risk: DataRisk, arriving: readonly string[]): DataRisk {
   const path = arriving.find((one) => pathBelow(one, risk.path) !== undefined && !pathBelow(one, risk.place));
-  return path === undefined ? risk : { ...risk, path, place: path, isGuarded: true, hasCode: false };
+  return path === undefined ? risk : { ...risk, path, place: path, isGuarded: true };
 }
 
 /** Whether a file outside all volumes is a database that nothing would create again. */
@@ -126,10 +147,6 @@ function findContainerRisks(
   const createContainerFileRisk = (one: TaskFile): DataRisk => ({
     ...createRisk('/', one.folder ?? '/', one),
     isGuarded: roots.includes(one.file) || isBelow(roots, one.file) || isLastingDatabase(one, spec, container),
-    // Whether a disk at the file's folder would hide code of the image. That is so if the Compose file mounts source
-    // code at that folder (`roots`), or if the file lies beside files of the image. In the second case, `part` is the
-    // file's own path instead of a folder.
-    hasCode: !isScratch(one.folder ?? '/') && (one.part === one.file || roots.includes(one.folder ?? '/')),
   });
   const inMounts = Object.entries<readonly TaskFile[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
     if (scratchPaths(spec.Labels).includes(path)) {
@@ -150,8 +167,10 @@ function findContainerRisks(
     );
   });
   // A database beside the code is given up by its own name, because giving up the folder would include all later data.
+  const hasCode = (folder: string): boolean =>
+    ['/', container.folder].includes(folder) || Boolean(findCodeInFolder(container.image, folder));
   const narrowToFile = (one: TaskFile): TaskFile =>
-    one.isDatabase && ['/', container.folder].includes(one.folder ?? '') ? { ...one, part: one.file } : one;
+    one.isDatabase && hasCode(one.folder ?? '') ? { ...one, part: one.file } : one;
   return [...inMounts, ...dataFiles.map(narrowToFile).map(createContainerFileRisk)];
 }
 
@@ -210,8 +229,7 @@ function findAnonymousVolumeRisks(
   if (hasCodeAt(image, path) || !isForData || mounts.some(({ target }) => pathBelow(path, target))) {
     return files.flatMap((one) => {
       const inner = one.folder !== null && pathBelow(path, one.folder) ? one.folder : undefined;
-      const hasCode = hasCodeAt(image, inner ?? path);
-      return inner || one.part || one.isDatabase ? [{ ...createRisk(path, inner ?? path, one), hides, hasCode }] : [];
+      return inner || one.part || one.isDatabase ? [{ ...createRisk(path, inner ?? path, one), hides }] : [];
     });
   }
   const shown = files.length === 0 && hidesDisk && knownImage === undefined ? [{}] : files;

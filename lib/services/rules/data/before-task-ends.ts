@@ -36,6 +36,7 @@ import {
   formatSkipLines,
   risksOf,
 } from './at-risk.ts';
+import { describeStepAfterKeep } from './beside-code.ts';
 
 /** A running service whose tasks a plan may end. `spec` is `undefined` if the plan removes the service. */
 export interface ServiceBeforeEnd {
@@ -119,16 +120,20 @@ function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly Da
     const disk = disks.find((one) => one.path === path);
     return disk === undefined ? [] : [{ ...disk, isDatabase }];
   });
-  if (merged.length === 0) return chooseWayToKeepData(current, risks, cluster.volumes);
+  const asked = context.asked.find((one) => one.name === name)?.spec ?? current;
+  if (merged.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
   const others = risks.filter(({ path }) => merged.every((one) => one.path !== path));
   const flags = formatSkipFlags(stack, name, merged);
   const repeat = `repeat this command with \`${flags}\``;
   if (others.length === 0) return describeMerge(current, merged, repeat);
-  const release =
-    explainWhyNoDisk(current, others, cluster.volumes) === undefined
-      ? `run ${formatKeepFoldersCommand(current, others)} with \`${flags}\`, and ${repeat}`
-      : `run ${formatSaveCommand(current, others)}, and repeat this command with \`${formatSkipFlags(stack, name, risks)}\``;
-  return describeMerge(current, merged, release);
+  if (explainWhyNoDisk(current, others, cluster.volumes) !== undefined) {
+    const allFlags = formatSkipFlags(stack, name, risks);
+    const save = `run ${formatSaveCommand(current, others)}, and repeat this command with \`${allFlags}\``;
+    return describeMerge(current, merged, save);
+  }
+  const keep = `run ${formatKeepFoldersCommand(current, others)} with \`${flags}\`, and ${repeat}`;
+  const { command, effect } = describeMerge(current, merged, keep);
+  return { command, effect: `${effect}${describeStepAfterKeep(asked, others)}` };
 }
 
 function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
@@ -143,24 +148,17 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     risks.some(({ path, parts }) => [path, ...parts].includes(normalizeMountPath(target))),
   );
   const offersSkipLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
-  // A disk at a folder with code would hide the code of later images. For such a folder, the advice first offers to
-  // accept the loss of the data (skip), and only then a disk.
-  const skipsFirst = risks.every(({ hasCode, isDatabase }) => hasCode && !isDatabase);
   const waysToAcceptLoss = [
     ...(offersSkipLines ? [`${formatSkipLines(name, risks)} at the top level of the file`] : []),
-    ...(change.endsTasks ? [`\`${flags}\` ${skipsFirst ? 'in' : 'to'} the command`] : []),
+    ...(change.endsTasks ? [`\`${flags}\` to the command`] : []),
   ];
   const consent = `If it may be lost, add ${waysToAcceptLoss.join(', or ')}`;
   const found = `has ${describeDataRisks(risks)}`;
   const { command, effect } = chooseWayInPlan(service, risks, context);
-  const otherwise = `Otherwise run ${command} first, which ${effect}`;
-  const advice = skipsFirst ? `${consent}. ${otherwise}` : `Run ${command}, which ${effect}. ${consent}`;
-  const warning = `${name} ${found}. ${advice}`;
+  const warning = `${name} ${found}. Run ${command}, which ${effect}. ${consent}`;
   if (!change.endsTasks) return [{ kind: 'dataNotYetAtRisk', text: warning }];
   if (!risks.some(({ isGuarded }) => isGuarded)) return [asWarning(warning)];
-  const remedy = skipsFirst
-    ? `${waysToAcceptLoss.join(', or ')}, if that data may be lost. ${otherwise}`
-    : `${command} first, which ${effect}. ${consent}`;
+  const remedy = `${command} first, which ${effect}. ${consent}`;
   // `restart` and `scale` read no Compose file, so they know of an `x-everswarm …: skip` line only after a `deploy`.
   const lasting = `To give it up for good, deploy with ${formatSkipLines(name, risks)} at the top level of the file`;
   const problem = tree
@@ -169,18 +167,27 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   return [{ kind: 'losesTaskData', problem, warning }];
 }
 
-/**
- * Chooses the command that saves data at risk, and describes what the command does.
- * @param facts `undefined` if the disks were not read. Some machine is then assumed to be able to take a disk.
- */
-export function chooseWayToKeepData(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined) {
+/** What only the plan of a deployment knows about a service with data at risk. */
+interface PlanKnowledge {
+  /** @default some machine is assumed to be able to take a disk */
+  readonly facts?: VolumeFacts | undefined;
+  /** The service as the Compose files describe it. @default as it runs */
+  readonly asked?: ServiceSpec;
+}
+
+/** Chooses the command that saves data at risk, and describes what the command does, and what must follow it. */
+export function chooseWayToKeepData(
+  spec: ServiceSpec,
+  risks: readonly DataRisk[],
+  { facts, asked = spec }: PlanKnowledge = {},
+) {
   const obstacle = explainWhyNoDisk(spec, risks, facts);
   if (obstacle === undefined) {
     const effect = `moves the data to a disk${describeSeveralTasks(spec) ? ', and leaves one replica' : ''}`;
-    const withCode = risks.flatMap(({ hasCode, path }) => (hasCode ? [path] : []));
-    const codeWarning =
-      withCode.length === 0 ? '' : `. A disk at ${shortList(withCode)} hides the code of later images`;
-    return { command: formatKeepFoldersCommand(spec, risks), effect: `${effect}${codeWarning}` };
+    return {
+      command: formatKeepFoldersCommand(spec, risks),
+      effect: `${effect}${describeStepAfterKeep(asked, risks)}`,
+    };
   }
   const taskHint = describeSeveralTasks(spec) ? ' (`--task` chooses each task)' : '';
   return {

@@ -9,6 +9,7 @@ import type { ServiceDefault } from '../defaults.ts';
 import { asNote, asWarning } from '../findings.ts';
 import type { ServiceCheck } from '../rule.ts';
 import { getsImage } from '../updates/check-processor.ts';
+import { listDisksOverCode } from './hidden-code.ts';
 
 const findMountKind = ({ Labels }: ServiceSpec, path: string) =>
   readDeployedMounts(Labels).find(({ target }) => target === path)?.kind;
@@ -74,12 +75,16 @@ export const diskOwners: ServiceDefault = {
 };
 
 /** Warns if a volume hides changed files of a new image. Docker fills a volume from the image only once. */
-export const warnOfHiddenFiles: ServiceCheck = (service, { evidence }) => {
+export const warnOfHiddenFiles: ServiceCheck = (service, context) => {
+  const { evidence } = context;
   const { name, spec, current = {} } = service;
   const image = evidence.images.get(name);
   const before = imageOfTasks(evidence.tasks.get(name) ?? [])?.folders;
   if (before === undefined || !getsImage(service)) return [];
+  // `checkHiddenCode` has better advice for these folders.
+  const withCode = listDisksOverCode(service, context).map(({ path }) => path);
   const hidingMounts = outlineOf(spec).mounts.filter(({ volume, target }) => {
+    if (withCode.includes(target)) return false;
     const digest = image?.folders?.[normalizeMountPath(target)]?.digest;
     // Only a named volume that the service already has at this path gets the warning. A bind mount of a project folder
     // gets none, because it hides the image's files under Compose too.

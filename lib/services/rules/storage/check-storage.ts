@@ -10,6 +10,7 @@ import { imageOf } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
 import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import { hasServerPort, runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
+import { checkHiddenCode, findHiddenCode } from '../data/hidden-code.ts';
 import { findUntouchedServices, isOfStack } from '../disks/services.ts';
 import { asNews, asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder, readProgramCommand } from '../inventory/database-folder.ts';
@@ -19,7 +20,7 @@ import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
 import { findFixedMountAt } from '../unnamed/mounts.ts';
-import { findCoveredData, hasSourcesAt, judgeCoveredData } from './covered-data.ts';
+import { findCoveredData, judgeCoveredData } from './covered-data.ts';
 import {
   type ExpectedData,
   findExpectedData,
@@ -51,6 +52,7 @@ export function checkStorage(service: PlannedService, state: PlannedState): Plan
   return [
     ...findings,
     ...findCoveredData(service, state),
+    ...checkHiddenCode(service, state),
     ...emptyDisks.flatMap((mount) => judgeCoveredData(mount, service, state)),
     ...emptyDisks.flatMap((mount) => judgeUnplacedData(mount, { service, judged }, state)),
   ];
@@ -239,7 +241,7 @@ function mayMoveDiskMount({ from, to }: { from: string; to: string }, service: P
   const { name, spec } = service;
   const image = context.evidence.images.get(name);
   const volumes = image?.volumes ?? [recogniseKnownImage(imageOf(spec), undefined)?.folder];
-  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || hasSourcesAt(from, service, context);
+  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || findHiddenCode(from, service, context) !== undefined;
 }
 
 function hasNewerDisk(volume: string, former: string, { cluster: { volumes } }: RuleContext): boolean {

@@ -1,28 +1,22 @@
-/** Finds the mounts that would cover data on a disk, or the code of an image. */
+/** Finds the mounts that would cover data on a disk. */
 
-import { hasCodeAt, type InspectedImage } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
-import { formatContainerPathLine, isKeyOf, unnamedKey } from '../../compose/mounts/unnamed/names.ts';
-import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { isNotBuilt } from '../../docker/stand-in.ts';
+import { formatContainerPathLine, isKeyOf } from '../../compose/mounts/unnamed/names.ts';
+import { mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import { asWarning, type PlanFindings } from '../findings.ts';
+import type { PlanFindings } from '../findings.ts';
 import { listDataDiskMounts } from '../inventory/describe-service.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
-import { listAnonymousDiskPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import { undoesRestore } from './expected-data.ts';
 import { type LeftData, objectToLeftData } from './left-data.ts';
 import { describeEditThatKeepsVolume } from './remedies.ts';
 
 export function findCoveredData(service: PlannedService, state: PlannedState): PlanFindings {
-  const keptFolders = listAnonymousDiskPaths(state.stack, { ...service, current: service.current ?? service.spec });
-  return [
-    ...(undoesRestore(service, state, false) ? [] : judgeInnerPaths(service, state)),
-    ...keptFolders.flatMap((path) => checkHiddenSourceCode(path, service, state)),
-  ];
+  return undoesRestore(service, state, false) ? [] : judgeInnerPaths(service, state);
 }
 
 /**
@@ -106,39 +100,6 @@ export function judgeCoveredData(inner: VolumeMount, service: PlannedService, st
     consent: `If ${outer.volume} has no data there`,
   };
   return [objectToLeftData({ ...problem, volume: outer.volume }, service, state)];
-}
-
-/**
- * Refuses a newly built image if a disk is mounted over its source code, because the service would keep running the old
- * code on the disk. That happens after `everswarm volumes keep` has saved a database file that lay among the sources,
- * because that command moves the whole folder to a disk.
- */
-function checkHiddenSourceCode(path: string, service: PlannedService, context: RuleContext): PlanFindings {
-  const { name, spec } = service;
-  const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
-  const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));
-  if (!isMounted || !getsSources || !hasSourcesAt(path, service, context)) return [];
-  const key = unnamedKey(name, path);
-  const found = `has new sources for ${path}, but ${name} would keep running those on the disk that is there`;
-  const remedy =
-    `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
-    `in /data instead of ${path}`;
-  if (service.current === undefined) {
-    return [asWarning(`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`)];
-  }
-  return [{ kind: 'mistakeInFiles', problem: { path: ['build'], found, remedy } }];
-}
-
-/**
- * Whether the image has source code at this path, which a disk there would hide. The sign is a bind mount of source
- * code in the Compose file, such as `.:/app`, which `deploy` leaves out because the image has that code.
- */
-export function hasSourcesAt(path: string, { name }: PlannedService, { results, evidence }: RuleContext): boolean {
-  const roots = (results.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
-    service === name && !isPlain ? [target] : [],
-  );
-  const isInside = roots.some((root) => pathBelow(root, path) !== undefined);
-  return roots.includes(path) || (isInside && hasCodeAt(evidence.images.get(name), path));
 }
 
 /** Lists the paths of all mounts of a service, including anonymous volumes and `tmpfs`. */

@@ -4,6 +4,8 @@ import { isMountableTarget } from '../../docker/mount-targets.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, diskWishOf, outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
+import { describeStepAfterKeep } from '../data/beside-code.ts';
+import { findHiddenCode } from '../data/hidden-code.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import { hasNeverBeenPlaced } from '../disks/services.ts';
 import { asLine, asNote, asWarning } from '../findings.ts';
@@ -12,6 +14,7 @@ import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
 import {
   findFixedMountAt,
   listAnonymousDiskPaths,
+  listOriginalPathsOfMovedDisks,
   nameAnonymousVolume,
   sortMountsAsRunning,
   withVolumes,
@@ -60,7 +63,9 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
     mayHaveForgottenDisks(service, context) &&
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
   const forgottenPaths = mayRemountDisks ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
-  const formerDiskPaths = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths].filter(
+  // A release from before a disk was moved away from the code looks for its data in the original folder.
+  const originalPaths = context.tree === undefined ? listOriginalPathsOfMovedDisks(stack, service) : [];
+  const formerDiskPaths = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths, ...originalPaths].filter(
     (target) => isMountableTarget(target) && !skipped.includes(target),
   );
   const mounted = volumesOf([outlineOf(service.spec)]);
@@ -117,10 +122,14 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   const trouble = findConflictWithDisk(changed, context) ?? findTrouble();
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
   const warnings = open.map((target) => {
-    const rescue = `run \`everswarm volumes keep ${context.stack}_${name}:${target}\` while it has that folder, or else`;
+    const rescue = `run \`everswarm volumes keep ${context.stack}_${name}:${target}\` while it has that folder`;
+    const nextStep = describeStepAfterKeep(service.spec, [
+      { path: target, code: findHiddenCode(target, service, context) },
+    ]);
+    const ending = nextStep || `, or else ${adviseVolumeLine(name, target)}`;
     const remedy =
       trouble === RUNS_WITHOUT_DISK
-        ? `${rescue} ${adviseVolumeLine(name, target)}`
+        ? `${rescue}${ending}`
         : [trouble.remedy, adviseVolumeLine(name, target)].filter(Boolean).join(', and ');
     return describeDataLossAtPath(name, target, { found: trouble.found, remedy });
   });

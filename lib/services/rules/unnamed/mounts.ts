@@ -2,9 +2,9 @@ import { STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../../compose/labels.ts';
 import { isCopyAt } from '../../compose/mounts/labels.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
-import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
+import { recoverPathFromVolumeKey, unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
-import { MOUNTS, type Mount, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { MOUNTS, type Mount, mountsOf, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
 
@@ -21,6 +21,17 @@ export function listAnonymousDiskPaths(
   return outlineOf(current ?? {})
     .mounts.filter(({ kind, volume, target }) => kind === 'disk' && volume === nameAnonymousVolume(stack, name, target))
     .map(({ target }) => target);
+}
+
+/** Lists the folders whose kept disks a running service now mounts at other paths. */
+export function listOriginalPathsOfMovedDisks(
+  stack: string,
+  { name, current = {} }: PlannedService,
+): readonly string[] {
+  return outlineOf(current).mounts.flatMap(({ kind, volume, target }) => {
+    const path = kind === 'disk' ? recoverPathFromVolumeKey(name, shortName(volume, stack), [target]) : undefined;
+    return path === undefined || path === target ? [] : [path];
+  });
 }
 
 function isAt(mount: Mount, target: string): boolean {

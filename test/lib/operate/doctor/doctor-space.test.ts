@@ -13,7 +13,7 @@ import { createOperateWorld } from '../world.ts';
 const GIB = 2 ** 30;
 const adviceFor = (...users: DiskUser[]) => adviseOnDisk('10.42.0.10', { used: 19 * GIB, free: GIB, users });
 
-function task(path: string, kind: { isFile: boolean; isTemporary: boolean }): DiskUser {
+function task(path: string, kind: { isFile: boolean; isTemporary: boolean; isBesideCode?: boolean }): DiskUser {
   return { kind: 'task', service: 'shop_export', slot: '2', bytes: 5 * GIB, largest: { path, ...kind } };
 }
 
@@ -38,6 +38,14 @@ describe('the advice for a full disk', () => {
   it('first offers a disk for files that may be data', () => {
     const { remedy } = adviceFor(task('/app/out/17.csv', { isFile: true, isTemporary: false }));
     assert.match(remedy, /^These files may be data\. Run `everswarm volumes keep shop_export:\/app\/out`/);
+  });
+
+  it('neither covers nor deletes a folder that has code', () => {
+    for (const isTemporary of [false, true]) {
+      const { remedy } = adviceFor(task('/app/db', { isFile: false, isTemporary, isBesideCode: true }));
+      assert.match(remedy, /a disk at another path/);
+      assert.doesNotMatch(remedy, /\/app\/db/);
+    }
   });
 
   it('advises the cleanup only where it frees the space', () => {

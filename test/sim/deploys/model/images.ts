@@ -11,6 +11,8 @@ export interface Image {
   readonly scratch: readonly string[];
   /** What the image itself has. */
   readonly files?: readonly string[];
+  /** The content of those of its files that are code, by path. @default its machine doesn't report code, as in 0.5.0 */
+  readonly code?: Readonly<Record<string, string>>;
   /** Its pull takes longer than a plan waits. */
   readonly isSlow?: true;
   /** It ends at once if it finds one of these files or mounts, and no data of its own. */

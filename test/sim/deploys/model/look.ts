@@ -62,9 +62,23 @@ export function copyOut(swarm: Swarm, machine: string, request: unknown) {
   return { state: 'copied', why: '' };
 }
 
-function imageSeen({ volumes, command, variables = {}, files = [] }: Image, paths: readonly string[]): InspectedImage {
+function imageSeen(
+  { volumes, command, variables = {}, files = [], code }: Image,
+  paths: readonly string[],
+): InspectedImage {
   const listed = files.filter((file) => [...volumes, ...paths].some((path) => isInside(path, file)));
-  return { volumes: [...volumes], command: command.split(' '), paths: variables, check: null, files: listed };
+  const seen = { volumes: [...volumes], command: command.split(' '), paths: variables, check: null, files: listed };
+  return code === undefined ? seen : { ...seen, code: describeCode(code) };
+}
+
+function describeCode(code: Readonly<Record<string, string>>): InspectedImage['code'] {
+  const entries = Object.keys(code).flatMap((file) =>
+    foldersOf(file).map((folder) => {
+      const digest = JSON.stringify(Object.entries(code).filter(([path]) => isInside(folder, path)));
+      return [folder, { file, digest }] as const;
+    }),
+  );
+  return Object.fromEntries(entries);
 }
 
 function containerSeen({ hostname, image, mounts }: Container, paths: readonly string[]): ContainerSeen {

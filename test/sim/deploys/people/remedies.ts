@@ -30,7 +30,7 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
     },
   ],
   [
-    /Use the mount `(\S+):(\S+)`, .* find its data in \S+ instead of (\S+)\.$/,
+    /Use the mount `(\S+):(\S+)`, .* find its data in \S+ instead of (\S+)\.(?: |$)/,
     ([source = '', target = '', former = ''], { deployment: { project } }, entry) => {
       project.volumes[source] = {};
       project.sources.data = project.sources.data.map((file) => file.replace(former, target));

@@ -226,6 +226,11 @@ describe('the description of what fills a disk', { concurrency: true }, () => {
     assert.partialDeepStrictEqual((await moved.describe()).users[0], { kind: 'ended', why: 'last' });
   });
 
+  it('tells whether the image has code beside the largest file', async () => {
+    const files = { 'app/db/shop.db': MUCH, '../../image/app/db/migrate/1.rb': 'x' };
+    assert.partialDeepStrictEqual(await largestOf(files), { path: '/app/db/shop.db', isBesideCode: true });
+  });
+
   it('calls nothing temporary that may be data', async () => {
     for (const path of ['app/export.csv', 'tmp/uploads/a.png', 'tmp/a/shop.db']) {
       assert.partialDeepStrictEqual(await largestOf({ [path]: MUCH }), { isTemporary: false });

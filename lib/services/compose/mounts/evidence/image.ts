@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { printableLine } from '../../../../base/text/printable.ts';
 import { pathBelow } from '../paths.ts';
+import { isCodeInFolder } from './code-signs.ts';
 import { isCode } from './signs.ts';
 
 /** A path that a machine reports. It is made printable, because a worker can answer with any text. */
@@ -8,6 +9,16 @@ export const SEEN_PATH = z.string().max(4096).transform(printableLine);
 
 /** A duration in the image's healthcheck, in nanoseconds. 0 means Docker's default. */
 const TIME = z.number().optional();
+
+/** The code that an image has in a folder (`templates/everswarm/session/image_code.py`). */
+const FOLDER_CODE = z.object({
+  /** One file with code, as an example for messages. */
+  file: SEEN_PATH,
+  /** A hash of all the code. A machine calculates it only for a folder that has a disk. */
+  digest: z.string().optional(),
+  /** The same hash for the files on a running task's disk, and one file that the disk lacks or has in another version. */
+  onDisk: z.object({ digest: z.string(), outdated: SEEN_PATH.nullable() }).optional(),
+});
 
 /**
  * The schema of what a machine reports about a Docker image that it has. The report is written by
@@ -43,6 +54,11 @@ export const IMAGE_SEEN = z.object({
    */
   folders: z.record(SEEN_PATH, z.object({ digest: z.string().nullable(), isClosed: z.boolean() })).optional(),
   /**
+   * The image's code in the requested folders (`kept`), and in those to which a task has written. `null` stands for a
+   * folder without code. A cluster of an earlier version doesn't report it.
+   */
+  code: z.record(SEEN_PATH, FOLDER_CODE.nullable()).optional(),
+  /**
    * The numeric `uid:gid` that each `user` of a service has in this image. The empty name stands for the image's
    * `USER`.
    */
@@ -61,4 +77,18 @@ export type InspectedImage = z.output<typeof IMAGE_SEEN>;
 /** Whether the image has code below this path. A disk there would keep today's code, and hide that of newer images. */
 export function hasCodeAt(image: InspectedImage | undefined, path: string): boolean {
   return image?.files.some((file) => pathBelow(path, file) !== undefined && isCode(file)) === true;
+}
+
+/**
+ * Finds code or migrations of the image in a folder. Unlike in `hasCodeAt`, settings and seeds don't count.
+ * @returns `null` if the folder has no code, and `undefined` if that is unknown
+ */
+export function findCodeInFolder(
+  image: InspectedImage | undefined,
+  path: string,
+): { readonly file: string } | null | undefined {
+  const reported = image?.code?.[path];
+  if (reported !== undefined) return reported;
+  const sample = image?.files.find((file) => isCodeInFolder(path, file));
+  return sample === undefined ? undefined : { file: sample.replace(/\*$/, '') };
 }

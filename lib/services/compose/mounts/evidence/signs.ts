@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { DATA_FORMATS } from '../../../docker/data-formats.ts';
 import { joinDatabasePatterns } from '../../../docker/programs.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
+import { CODE_SIGNS } from './code-signs.ts';
 
 /** The names of folders whose contents programs can create again. */
 const CACHES = 'te?mp|\\w*[-_]?caches?|logs?|sessions';
@@ -129,6 +130,7 @@ export const SIGNS = {
   ].join('|'),
   /** Matches a path that lies in a folder whose name suggests data, such as `uploads`, `storage` or `backups`. */
   folder: DATA_FOLDER,
+  ...CODE_SIGNS,
 } as const;
 
 const matchesPattern = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);

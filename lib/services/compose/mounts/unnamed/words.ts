@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { shortList } from '../../../../base/text/few.ts';
 import { type Note, remark } from '../../../../base/text/remarks.ts';
 import type { LeftOut } from '../../results.ts';
+import { SIGNS } from '../evidence/signs.ts';
 import type { UnnamedPath } from './find-data.ts';
 import { formatContainerPathLine } from './names.ts';
 
@@ -80,10 +81,10 @@ export function warnOfDatabaseInSources({ service, target, databases }: LeftOut)
   const [first] = databases;
   if (first === undefined) return [];
   const folder = posix.dirname(first);
-  const remedy =
-    folder === target
-      ? `move it to a folder of its own, and ${adviseVolumeLine(service, `${target}/data`)}`
-      : adviseVolumeLine(service, folder);
+  // The image isn't known yet, and folders such as `db` or `prisma` usually have migrations, which a disk would hide.
+  const isForData = new RegExp(SIGNS.folder).test(`${folder.slice(target.length)}/`);
+  const dataFolder = isForData ? folder : `${target}/data`;
+  const remedy = `let it lie in ${dataFolder}, without code or migrations, and ${adviseVolumeLine(service, dataFolder)}`;
   return [
     `${service} loses what it writes to ${shortList(databases)} with each restart or update, because the mount of its ` +
       `sources is left out. To keep it, ${remedy}. ` +

@@ -94,11 +94,11 @@ describe('what a task has written below a mounted path', async () => {
     assert.equal((await plan([web()], blind)).warnings, '');
   });
 
-  it('gets a disk over its code only as the last remedy, unless it is a database', async () => {
+  it('gets a disk away from its code as the first remedy, and `skip` as the last', async () => {
     const refusal = async (file: string) =>
       (await plan([web(NEXT)], { running, results, container: inApp(mounted(file)) })).problems;
-    assert.match(await refusal('/app/heartbeat'), /Use `x-everswarm .*--skip .*volumes keep .*hides the code/);
-    assert.match(await refusal('/app/shop.db'), /Use `everswarm volumes keep .*hides the code/);
+    for (const file of ['/app/heartbeat', '/app/shop.db'])
+      assert.match(await refusal(file), /Use `everswarm volumes keep .*hides the code.*app:\/data`.*: skip`.*--skip/);
   });
 
   it('is found in the last of 500 replicas, among files that each start writes', async () => {
