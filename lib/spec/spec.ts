@@ -344,6 +344,8 @@ export interface IngressDeployment {
    * created earlier, those rules prevent the redirect.
    */
   readonly redirectListenerArn?: string | undefined;
+  /** The ports of the listeners that the user's own CDK code has added, as CloudFormation's strings. @default none */
+  readonly otherPorts?: readonly string[] | undefined;
   /**
    * The host names whose requests reach no service, because a listener rule of the CloudFormation stack redirects them.
    * @default none

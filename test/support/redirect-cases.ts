@@ -1,17 +1,21 @@
 /** Sites with redirects behind a load balancer with HTTPS. The command and a manager must get the same outcomes. */
 
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { SiteVisit } from '../../lib/cluster/seen/service-list.ts';
+
+/** The port of a listener that the user has added to the load balancer. */
+export const OTHER_LISTENER_PORT = 8443;
 
 type Reply = number | 'hangs' | { status?: number; to?: string; cookies?: string[] };
-type Request = { host: string; url: string; cookie: string; count: number };
+type Request = { host: string; url: string; cookie: string; count: number; headers: IncomingHttpHeaders };
 
 interface RedirectCase {
   what: string;
   /** The replies by the requested path and query. Any other request gets 500. */
   site: Record<string, Reply | ((request: Request) => Reply)> | ((request: Request) => Reply);
-  /** The last status, `loop`, or what an unfinished visit has run out of. */
+  /** The last status, `loop`, the kind of a dead end, or what an unfinished visit has run out of. */
   outcome: string;
   /** The service's `everswarm.path`. */
   path?: string;
@@ -37,8 +41,20 @@ const redirectingTo = (location: string, path = '/login') => ({
   [path]: 200,
 });
 
+const redirectsTo = (outcome: string, locations: readonly string[]) =>
+  locations.map((location) => ({ what: location, site: redirectingTo(location), outcome }));
+const needingHeaders =
+  (reply: Reply) =>
+  ({ headers }: Request): Reply =>
+    [headers['user-agent'], headers.accept, headers['accept-language']].join(' ') === 'everswarm */* en' ? reply : 500;
+
 export const REDIRECT_CASES: readonly RedirectCase[] = [
   { what: 'no redirect', site: { '/': 200 }, outcome: '200' },
+  {
+    what: "a browser's headers",
+    site: { '/': needingHeaders({ to: '/en' }), '/en': needingHeaders(200) },
+    outcome: '200',
+  },
   { what: 'a broken login', site: { '/': { to: '/login' } }, outcome: '500' },
   { what: 'a missing login', site: { '/': { to: '/login' }, '/login': 404 }, outcome: '404' },
   ...[301, 302, 303, 307, 308].map((status) => ({
@@ -65,10 +81,23 @@ export const REDIRECT_CASES: readonly RedirectCase[] = [
   { what: 'another host', site: redirectingTo('https://www.HOST/login'), outcome: '302' },
   { what: 'another host after a backslash', site: redirectingTo('/\\other.test/login'), outcome: '302' },
   { what: 'another host after a user name', site: redirectingTo('https://HOST@other.test/login'), outcome: '302' },
-  { what: 'another port', site: redirectingTo('https://HOST:8443/login'), outcome: '302' },
+  { what: 'another listener', site: redirectingTo(`https://HOST:${OTHER_LISTENER_PORT}/login`), outcome: '302' },
   { what: 'the port of the other scheme', site: redirectingTo('http://HOST:443/login'), outcome: '302' },
   { what: 'another scheme', site: redirectingTo('ftp://HOST/login'), outcome: '302' },
   { what: 'no URL', site: redirectingTo('https://HOST:port/login'), outcome: '302' },
+
+  ...redirectsTo('loopback', ['http://localhost:3000/login', '//LOCALHOST.', 'https://me:secret@app.localhost/']),
+  ...redirectsTo('loopback', ['http://%6Cocalhost/', `https://localhost:${OTHER_LISTENER_PORT}/`]),
+  ...redirectsTo('loopback', ['//127.0.0.1', '//127.9.8.7.', '//127.1', '//2130706433', '//0x7f.1', '//0177.0.0.1']),
+  ...redirectsTo('loopback', ['https://0.0.0.0:3000/en', '//0', '//[::]:3000', '//[::1]', '//[0:0:0:0:0:0:0:1]']),
+  ...redirectsTo('loopback', ['//[::ffff:127.0.0.1]', '//[::ffff:0.0.0.0]']),
+  ...redirectsTo('port', ['http://HOST:3000/login', '//HOST:8080', 'https://HOST.:3000/', '//HOST:0']),
+  ...redirectsTo('302', ['//localhost.test', '//notlocalhost', '//127.0.0.1.test', '//localhost@other.test']),
+  ...redirectsTo('302', ['//192.0.2.1', '//[2001:db8::1]', '//[::ffff:192.0.2.1]', '//www.HOST:3000']),
+  ...redirectsTo('302', ['myapp://localhost/login', '//other.test/?back=http://localhost:3000']),
+  ...redirectsTo('200', ['http://HOST:80/login', 'https://HOST:/login', 'https://HOST:0443/login']),
+  { what: 'a later dead end', site: { '/': { to: '/login' }, '/login': { to: '//localhost' } }, outcome: 'loopback' },
+  { what: 'a dead end beside 201', site: { '/': { status: 201, to: '//localhost' } }, outcome: '201' },
 
   { what: 'another service', site: { '/': { to: '/auth/form' } }, neighbours: [{ path: '/auth' }], outcome: '302' },
   { what: 'a similar path', site: { '/': { to: '/author' } }, neighbours: [{ path: '/auth' }], outcome: '500' },
@@ -126,15 +155,18 @@ export const REDIRECT_CASES: readonly RedirectCase[] = [
 
 export const hostOfCase = (index: number) => `case${index}.test`;
 
-export function describeOutcome(visit: { answer?: unknown; isLoop?: unknown; unfinished?: unknown }): string {
-  return visit.isLoop ? 'loop' : String(visit.unfinished ?? visit.answer);
+export function describeOutcome(
+  visit: { answer?: unknown; isLoop?: unknown; unfinished?: unknown } & Pick<SiteVisit, 'deadEnd'>,
+): string {
+  return visit.isLoop ? 'loop' : String(visit.deadEnd?.kind ?? visit.unfinished ?? visit.answer);
 }
 
 /** Serves all cases over plain HTTP, as a service behind the load balancer does. */
 export async function serveRedirectCases() {
   const counts = new Map<string, number>();
-  const server = createServer(({ headers: { host = '', cookie = '' }, url = '' }, response) => {
-    const request = { host, url, cookie, count: (counts.get(host) ?? 0) + 1 };
+  const server = createServer(({ headers, url = '' }, response) => {
+    const { host = '', cookie = '' } = headers;
+    const request = { host, url, cookie, headers, count: (counts.get(host) ?? 0) + 1 };
     counts.set(host, request.count);
     const site = REDIRECT_CASES.find((_, index) => hostOfCase(index) === host)?.site ?? {};
     const page = typeof site === 'function' ? site : (site[url] ?? 500);

@@ -1,6 +1,7 @@
 import { get } from 'node:http';
 import { get as getSecurely } from 'node:https';
 import { SECOND } from '../../base/time.ts';
+import { VISIT_HEADERS } from '../../cluster/addresses/sites.ts';
 
 export interface BalancerRequest {
   /** The URL with the load balancer's own DNS name, so that the host needs no DNS record. */
@@ -18,7 +19,7 @@ const TIMEOUT = 5 * SECOND;
 export const askBalancer: AskBalancer = ({ url, host }) =>
   new Promise((resolve) => {
     const signal = AbortSignal.timeout(TIMEOUT);
-    const headers = { host, 'user-agent': 'everswarm' };
+    const headers = { host, ...VISIT_HEADERS };
     const send = url.startsWith('https:') ? getSecurely : get;
     const options = { headers, signal, agent: false, servername: host, rejectUnauthorized: false };
     const request = send(url, options, (response) => {

@@ -5,6 +5,7 @@ import { get as getSecurely } from 'node:https';
 import { type PeerCertificate, TLSSocket } from 'node:tls';
 import { printableLine } from '../../base/text/printable.ts';
 import { SECOND } from '../../base/time.ts';
+import { VISIT_HEADERS } from '../../cluster/addresses/sites.ts';
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 import type { PageAnswer, ServicePage } from '../../services/model/page.ts';
 
@@ -21,7 +22,7 @@ export async function requestPage(
   answerMs = ANSWER_MS,
 ): Promise<PageAnswer | CertificateProblem | undefined> {
   const { balancer, host, path, cookie, isSecure = false } = page;
-  const headers = { host, ...(cookie !== undefined && { cookie }) };
+  const headers = { host, ...VISIT_HEADERS, ...(cookie !== undefined && { cookie }) };
   const options = { headers, signal: AbortSignal.timeout(answerMs), agent: false } as const;
   const request = isSecure
     ? getSecurely(`https://${balancer}${path}`, { ...options, servername: host })

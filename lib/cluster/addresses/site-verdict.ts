@@ -8,8 +8,8 @@ import type { RouteSeen } from '../seen/balancer-seen.ts';
 import type { SiteVisit } from '../seen/service-list.ts';
 
 /** True if a request shows that a site is down. Waiting for a first certificate is no failure, as DNS may not be set. */
-export function hasVisitFailed({ answer, isLoop }: Pick<SiteVisit, 'answer' | 'isLoop'>): boolean {
-  if (typeof answer === 'number') return answer >= 500 || isLoop === true;
+export function hasVisitFailed({ answer, isLoop, deadEnd }: Pick<SiteVisit, 'answer' | 'isLoop' | 'deadEnd'>): boolean {
+  if (typeof answer === 'number') return answer >= 500 || isLoop === true || deadEnd !== undefined;
   return answer !== 'unknown' && answer !== 'uncertified';
 }
 

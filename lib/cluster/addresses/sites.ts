@@ -8,24 +8,46 @@ import { compareText } from '../../base/text/text-order.ts';
 import { formatAge } from '../../base/text/words.ts';
 import { DAY } from '../../base/time.ts';
 import { outsidePorts } from '../../spec/flavors/outside-ports.ts';
-import type { ClusterSpec } from '../../spec/spec.ts';
+import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { PlanInput } from '../input.ts';
-import type { ServiceList, SiteVisit } from '../seen/service-list.ts';
+import type { DeadEnd, ServiceList, SiteVisit } from '../seen/service-list.ts';
 import type { SiteCertificate } from '../services/records.ts';
 
 /** The ports of web sites, in the order of preference. */
-const WEB_PORTS = [443, 80];
+export const WEB_PORTS: readonly number[] = [443, 80];
+
+/** Every browser sends these headers, so some apps fail without them. A manager's `page_requests.py` has the same. */
+export const VISIT_HEADERS = { 'User-Agent': 'everswarm', Accept: '*/*', 'Accept-Language': 'en' } as const;
+
+export interface ExposedPortRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Lists the ports of the user's own listeners. Behind a load balancer, a host doesn't lead to the machines' ports. */
+export function listListenerPorts({ otherPorts = [] }: IngressDeployment): readonly ExposedPortRange[] {
+  return otherPorts.map(Number).map((port) => ({ from: port, to: port }));
+}
+
+export function isExposedPort(port: number, exposed: readonly ExposedPortRange[] = []): boolean {
+  return exposed.some(({ from, to }) => from <= port && port <= to);
+}
+
+function listMachinePorts(spec: ClusterSpec): readonly ExposedPortRange[] {
+  return outsidePorts(spec).flatMap(({ protocol, from, to }) => (protocol === 'tcp' ? { from, to } : []));
+}
 
 /** The web ports at which visitors reach the machines directly. A cluster with a load balancer has none. */
 export function listSitePorts(spec: ClusterSpec): readonly number[] {
   if (spec.ingress !== undefined) return [];
-  const open = outsidePorts(spec).filter(({ protocol }) => protocol === 'tcp');
-  return WEB_PORTS.filter((port) => open.some(({ from, to }) => from <= port && port <= to));
+  return WEB_PORTS.filter((port) => isExposedPort(port, listMachinePorts(spec)));
 }
 
 export interface SiteQuestion {
   /** The ports of the cluster's own proxy. */
   readonly ports: readonly number[];
+  /** The ports to which a site may redirect, besides 80 and 443. @default none */
+  readonly exposedPorts?: readonly ExposedPortRange[];
   /** The host names that have had a TLS certificate before, so that a missing certificate now counts as lost. */
   readonly certified: readonly string[];
   /** The load balancer's scheme, and the hosts that it redirects and so sends to no service. @default there is none */
@@ -41,19 +63,26 @@ export function buildSiteQuestion({
   if (ingress !== undefined) {
     const scheme = ingress.secureHosts === undefined ? 'http' : 'https';
     const redirected = (ingress.redirects ?? []).map(({ from }) => from);
-    return { ports: [], certified: [], balancer: { scheme, redirected } };
+    return { ports: [], exposedPorts: listListenerPorts(ingress), certified: [], balancer: { scheme, redirected } };
   }
   const ports = listSitePorts(committed.spec);
   if (ports.length === 0) return undefined;
-  return { ports, certified: (records.watch?.certificates ?? []).map(({ host }) => host) };
+  const certified = (records.watch?.certificates ?? []).map(({ host }) => host);
+  return { ports, exposedPorts: listMachinePorts(committed.spec), certified };
+}
+
+/** Describes a redirect's target in fixed words, because a container has chosen the target. */
+export function describeDeadEnd({ kind }: DeadEnd): string {
+  return kind === 'loopback' ? "an address on the visitor's own computer" : "a port that the cluster doesn't expose";
 }
 
 /** Describes the result of a manager's HTTP request to a site, in a clause that contains no text from containers. */
 export function describeVisit(visit: Omit<SiteVisit, 'url'>): string {
-  const { host, path, answer, isLoop, isRedirected, unfinished, isBehindBalancer } = visit;
+  const { host, path, answer, isLoop, deadEnd, isRedirected, unfinished, isBehindBalancer } = visit;
   // The query string is left out, because it may contain a token.
   const request = `GET ${path.split('?')[0]}`;
   if (isLoop) return `${host} answers ${request} with a redirect loop`;
+  if (deadEnd) return `${host} answers ${request} with a redirect to ${describeDeadEnd(deadEnd)}`;
   if (unfinished === 'redirects') return `${host} answers ${request} with more redirects than a check follows`;
   if (unfinished !== undefined) return `the time ran out before ${host} gave its last answer to ${request}`;
   switch (answer) {

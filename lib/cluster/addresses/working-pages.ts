@@ -11,7 +11,9 @@ import { hasVisitFailed } from './site-verdict.ts';
 /** The last status of each page that worked before a change, by a hash of the page's host and path. */
 export type WorkingPages = Readonly<Record<string, number>>;
 
-export type AnsweredPage = Pick<SiteVisit, 'host' | 'path' | 'isLoop' | 'isRedirected'> & { readonly answer: number };
+export type AnsweredPage = Pick<SiteVisit, 'host' | 'path' | 'isLoop' | 'deadEnd' | 'isRedirected'> & {
+  readonly answer: number;
+};
 
 export const BAD_REQUEST = 400;
 const FORBIDDEN = 403;
@@ -30,6 +32,20 @@ function hashPage({ host, path }: AnsweredPage, suffix = ''): string {
  * another host. Versions up to 0.4.0 stored the first redirect, without knowing where it led.
  */
 const hashFinalRedirect = (page: AnsweredPage) => hashPage(page, ' final');
+
+const hashDeadEnd = (page: AnsweredPage) => hashPage(page, ` ${JSON.stringify(page.deadEnd)}`);
+
+/**
+ * Notes the redirects to dead ends of a version that has served, so that they don't fail the next deployment. The stack's
+ * visitors may never need that page, or may reach its port in a way that the cluster doesn't know.
+ */
+export function noteKnownDeadEnds(pages: readonly AnsweredPage[]): WorkingPages {
+  return Object.fromEntries(pages.filter(({ deadEnd }) => deadEnd).map((page) => [hashDeadEnd(page), page.answer]));
+}
+
+export function isKnownDeadEnd(page: AnsweredPage, workingPages: WorkingPages = {}): boolean {
+  return hashDeadEnd(page) in workingPages;
+}
 
 export function selectAnsweredPages(visits: readonly SiteVisit[]): readonly AnsweredPage[] {
   return visits.flatMap(({ answer, ...page }) => (typeof answer === 'number' ? { ...page, answer } : []));

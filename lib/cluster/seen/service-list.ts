@@ -83,6 +83,12 @@ export interface ListedService {
   readonly visits?: readonly SiteVisit[];
 }
 
+/**
+ * The target of a redirect that no visitor can follow: a loopback or unspecified address, such as `localhost` and
+ * `0.0.0.0`, or the site's own host at a port that the cluster doesn't expose.
+ */
+export type DeadEnd = { readonly kind: 'loopback' } | { readonly kind: 'port'; readonly port: number };
+
 /** The result of a manager's HTTP request for a host name. */
 export interface SiteVisit {
   /** The site's URL, as a person would open it. */
@@ -97,6 +103,8 @@ export interface SiteVisit {
   readonly answer: number | 'refused' | 'silent' | 'uncertified' | 'lost' | 'expired' | 'unknown';
   /** Set if the redirects lead to the same URL a third time, so that no browser shows the page. */
   readonly isLoop?: true | undefined;
+  /** Set if the last answer is a redirect that no visitor can follow. */
+  readonly deadEnd?: DeadEnd | undefined;
   /** Set if the status is that of a page to which the requested page redirects. */
   readonly isRedirected?: true | undefined;
   /**

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import { SECOND } from '../../base/time.ts';
-import type { SiteQuestion } from '../../cluster/addresses/sites.ts';
+import { isExposedPort, type SiteQuestion } from '../../cluster/addresses/sites.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { FailedStart, ListedService, ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
 import { SITE_CERTIFICATE } from '../../cluster/services/records.ts';
@@ -27,10 +27,20 @@ export async function listServices(
   const parameters = sites && { sites: sites.balancer?.scheme ?? sites.ports.join() };
   const parse = (text: string) => parseServiceReport(text, via, sites?.certified);
   const list = await askForList(runner, { document: 'services', via, signal, parameters }, parse);
-  if (!list.seen || sites?.balancer === undefined) return list;
-  const { redirected } = sites.balancer;
-  const services = list.value.services.map((service) => withForwardedVisits(service, redirected));
+  if (!list.seen || sites === undefined) return list;
+  const services = list.value.services
+    .map((service) => acceptExposedPorts(service, sites))
+    .map((service) => (sites.balancer ? withForwardedVisits(service, sites.balancer.redirected) : service));
   return { seen: true, value: { ...list.value, services } };
+}
+
+/** A manager takes each port but 80 and 443 for a dead end, because it doesn't know which ports the cluster exposes. */
+function acceptExposedPorts(service: ListedService, { exposedPorts }: SiteQuestion): ListedService {
+  const visits = service.visits?.map((visit) => {
+    const { deadEnd, ...passed } = visit;
+    return deadEnd?.kind === 'port' && isExposedPort(deadEnd.port, exposedPorts) ? passed : visit;
+  });
+  return visits === undefined ? service : { ...service, visits };
 }
 
 /** Keeps only the visits for the hosts that the load balancer forwards to the service. */
@@ -108,12 +118,17 @@ function parseLastEnd(word: string): ListedService['lastEnd'] {
 }
 
 const PRINTABLE = z.string().regex(/^[!-~]+$/);
+const DEAD_END = z.union([
+  z.object({ kind: z.literal('loopback') }),
+  z.object({ kind: z.literal('port'), port: z.int() }),
+]);
 const VISIT = z.object({
   url: PRINTABLE,
   host: PRINTABLE,
   path: PRINTABLE,
   answer: z.union([z.int(), z.enum(['refused', 'silent', 'uncertified', 'expired', 'unknown'])]),
   isLoop: z.literal(true).optional(),
+  deadEnd: DEAD_END.optional(),
   isRedirected: z.literal(true).optional(),
   unfinished: z.enum(['redirects', 'time', 'other-hosts']).optional(),
   firstAnswerMs: z.int().optional(),

@@ -119,7 +119,7 @@ export interface FollowedAddress extends AddressOverview {
   readonly errorStatus?: number;
   /** The `reason` without its remedy, for the lines during the wait. Only the final error has the remedy. */
   readonly symptom?: string;
-  /** Describes a status from 400 to 499 that doesn't fail the release, such as that of a login. */
+  /** Describes a doubtful answer that doesn't fail the release, such as a login's 401 or a known bad redirect. */
   readonly clientError?: string;
   /** The load balancer got no answer from the service. */
   readonly isDeaf?: true;

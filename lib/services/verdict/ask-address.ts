@@ -2,7 +2,7 @@ import { NO_SERVICE } from '../../cluster/addresses/guards.ts';
 import { formatKeyCookie } from '../../cluster/addresses/key-page.ts';
 import { chooseCheckedPath, type ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import { failsEveryCheck, isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
-import { describeVisit } from '../../cluster/addresses/sites.ts';
+import { describeVisit, listListenerPorts } from '../../cluster/addresses/sites.ts';
 import type { WorkingPages } from '../../cluster/addresses/working-pages.ts';
 import type { RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import {
@@ -114,7 +114,8 @@ async function askService(
   ingress: IngressDeployment,
 ): Promise<FollowedAddress> {
   const { address, seen, neighbours = [] } = question;
-  const visit = (page: ServicePage) => visitPage(tools, page, { address, neighbours });
+  const scope = { address, neighbours, exposedPorts: listListenerPorts(ingress) };
+  const visit = (page: ServicePage) => visitPage(tools, page, scope);
   const pages = listCheckedPages(address, ingress);
   const all: FollowedAddress[] = [];
   // The hosts are asked in turn, because a server with few workers would let the requests queue up.
@@ -131,7 +132,15 @@ async function askService(
   const first = { ...pages[0], ...createFirstPageRequest(withoutRedirected(address, ingress), ingress) };
   const answer = first.isSecure && first.path !== pages[0]?.path ? await visit(first) : undefined;
   if (answer !== undefined && 'isLoop' in answer) return judgeAnswer(question, first, answer);
-  return chooseWorstPage(all) ?? { ...seen, answers: true, isChecked: true };
+  const worst = chooseWorstPage(all) ?? { ...seen, answers: true, isChecked: true };
+  return { ...worst, ...remarkOnStartPage(question, first, answer) };
+}
+
+/** A dead end at the start page only gets a remark, because the service's label says that another page decides. */
+function remarkOnStartPage(question: UrlQuestion, page: ServicePage, answer: PageVisit) {
+  if (answer === undefined || !('deadEnd' in answer)) return undefined;
+  const { reason, clientError = reason } = judgeAnswer(question, page, answer);
+  return clientError === undefined ? undefined : { clientError };
 }
 
 /** The balancer's statuses for a connection that the service refused, and for one that it left unanswered. */

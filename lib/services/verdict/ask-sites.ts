@@ -12,7 +12,7 @@ import { LACKS_DOCUMENT, listWithSites } from '../../operate/services/list-with-
 import { readMachines } from '../../operate/situation.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
-import { judgeVisitedPages } from './judge-page.ts';
+import { judgeVisitedPages, withoutDeadEnds } from './judge-page.ts';
 
 /**
  * How long a release waits for the first TLS certificate, for the proxy and for a manager, before it ends without
@@ -116,8 +116,9 @@ function readSite(
   const isBehindRedirect = visits.every(hasPassedFirstPage) && visits.some(hasLeftFirstPage);
   if (page?.answers === false)
     return { address: { ...seen, state: 'open', isChecked: true, ...page }, isBehindRedirect };
+  const failedVisit = withoutDeadEnds(visits).find(hasVisitFailed);
   if (seen.state === 'open')
-    return { address: { ...seen, isChecked: true, ...page, ...judgeFailedVisit(visits.find(hasVisitFailed)) } };
+    return { address: { ...seen, isChecked: true, ...page, ...judgeFailedVisit(failedVisit) } };
   if (seen.state === 'unknown')
     return { address: { ...seen, ...UNCHECKED }, timeout: TIMEOUTS.proxy, isBehindRedirect };
   const target = cluster.committed.deployment.publicAddresses?.join(' or ') ?? 'its machine';

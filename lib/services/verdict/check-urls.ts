@@ -14,7 +14,7 @@ import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { requestServiceUrl } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
-import { judgeVisitedPages } from './judge-page.ts';
+import { judgeVisitedPages, withoutDeadEnds } from './judge-page.ts';
 import type { ServedUrls } from './visit/own-paths.ts';
 
 interface BalancedUrls {
@@ -73,7 +73,11 @@ function judgeByVisits(
   workingPages: WorkingPages | undefined,
 ): FollowedAddress {
   if (visits.every(({ answer }) => answer === 'unknown')) return unchecked;
-  const seen = { ...unchecked, ...asVisitorsSeeIt(unchecked, route, visits), isVisited: true } as const;
+  const seen = {
+    ...unchecked,
+    ...asVisitorsSeeIt(unchecked, route, withoutDeadEnds(visits)),
+    isVisited: true,
+  } as const;
   const page = judgeVisitedPages(visits, workingPages);
   if (!isAnswering(seen) && page?.answers !== false) return { ...seen, answers: false };
   const { isDown: _, ...reachable } = seen;

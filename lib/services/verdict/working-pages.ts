@@ -1,7 +1,9 @@
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
+import { listListenerPorts } from '../../cluster/addresses/sites.ts';
 import {
   type AnsweredPage,
+  noteKnownDeadEnds,
   noteWorkingPages,
   selectAnsweredPages,
   type WorkingPages,
@@ -12,7 +14,7 @@ import type { PlannedDeployment } from '../model/planned.ts';
 import { hasServed } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { toAddressedService } from '../swarm/addressed-service.ts';
-import { numberReleases } from '../swarm/history.ts';
+import { findStandingRelease, numberReleases } from '../swarm/history.ts';
 import { listCheckedPages } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
 import type { SiteScope } from './visit/own-paths.ts';
@@ -29,9 +31,18 @@ export async function withWorkingPages(
     .flatMap((service) => toAddressedService(service) ?? [])
     .filter(({ name }) => hasServed(plan.before, name));
   const pages = await requestPages(deployment, services, planned);
-  const workingPages = noteWorkingPages(pages, recallWorkingPages(planned));
+  const workingPages = {
+    ...noteWorkingPages(pages, recallWorkingPages(planned)),
+    ...(hasCurrentVersionServed(planned) && noteKnownDeadEnds(pages)),
+  };
   if (Object.keys(workingPages).length === 0) return planned;
   return { ...planned, release: { ...release, about: { ...release.about, workingPages } } };
+}
+
+/** Also true for a stack that runs without any recorded release. */
+function hasCurrentVersionServed({ plan, release }: PlannedDeployment): boolean {
+  const current = findStandingRelease(numberReleases(plan.before.kept, release?.about));
+  return current === undefined || current.verdict === 'served';
 }
 
 /** Returns the pages that unsuccessful releases may have broken. Otherwise a failed release would pass when repeated. */
@@ -51,9 +62,10 @@ async function requestPages(
   const listAddresses = (some: readonly AddressedService[]) =>
     assignServiceAddresses(some, undefined, ingress?.deployment.secureHosts).addresses;
   const neighbours = listAddresses(known?.addressed.flatMap((service) => toAddressedService(service) ?? []) ?? []);
+  const exposedPorts = ingress && listListenerPorts(ingress.deployment);
   const requests = listAddresses(services).map(async (address) => {
     const pages = ingress === undefined ? [] : listCheckedPages(address, ingress.deployment);
-    const answered = await visitInTurn(deployment, pages, { address, neighbours });
+    const answered = await visitInTurn(deployment, pages, { address, neighbours, exposedPorts });
     return answered.map((page) => ({ ...page, service: address.service }));
   });
   const answered = (await Promise.all(requests)).flat();

@@ -13,5 +13,6 @@ export const INGRESS_DEPLOYMENT: z.ZodType<IngressDeployment> = z.object({
   isInternal: z.union([z.boolean(), z.stringbool()]),
   secureHosts: z.array(z.string()).optional(),
   redirectListenerArn: z.string().optional(),
+  otherPorts: z.array(z.string()).optional(),
   redirects: z.array(z.object({ from: z.string(), to: z.string() })).optional(),
 });

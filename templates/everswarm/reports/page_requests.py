@@ -14,6 +14,8 @@ from everswarm.swarm import Json
 CONNECT_SECONDS = 1
 # As long as the load balancer waits for a health check.
 ANSWER_SECONDS = 4
+# The same as `VISIT_HEADERS` in lib/cluster/addresses/sites.ts.
+VISIT_HEADERS = ("User-Agent: everswarm", "Accept: */*", "Accept-Language: en")
 
 
 class Destination(NamedTuple):
@@ -70,7 +72,7 @@ class Client:
             stream.close()
 
     def send(self, stream: socket.socket, page: Page, cookies: list[str]) -> Response:
-        head = [f"GET {page.target} HTTP/1.1", f"Host: {self.host}", "User-Agent: everswarm", "Accept: */*"]
+        head = [f"GET {page.target} HTTP/1.1", f"Host: {self.host}", *VISIT_HEADERS]
         if self.destinations[page.scheme].is_forwarded:
             head += [f"X-Forwarded-Proto: {page.scheme}", f"X-Forwarded-Port: {PORTS[page.scheme]}"]
             head += [f"X-Forwarded-For: {stream.getsockname()[0]}"]

@@ -8,11 +8,17 @@ import type { AddressInfo } from 'node:net';
 import { it } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
-import { parseServiceReport } from '../../../lib/controller/observe/services.ts';
+import { listServices } from '../../../lib/controller/observe/services.ts';
 import { StubMachine } from '../../lib/aws/machine.ts';
 import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
 import { createCertificate } from '../../support/certificate.ts';
-import { describeOutcome, hostOfCase, REDIRECT_CASES, serveRedirectCases } from '../../support/redirect-cases.ts';
+import {
+  describeOutcome,
+  hostOfCase,
+  OTHER_LISTENER_PORT,
+  REDIRECT_CASES,
+  serveRedirectCases,
+} from '../../support/redirect-cases.ts';
 
 const AT = '2026-01-05T12:00:00Z';
 
@@ -57,8 +63,11 @@ async function visited(
   ];
   const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, outside.join('\n'));
   const { stdout, stderr } = await made.run(script, { sites });
-  const list = parseServiceReport(stdout, ME, ['former.test']) ?? assert.fail(stdout + stderr);
-  return list.services.flatMap(({ visits = [] }) => visits);
+  const runner = { run: async () => new Map([[ME, { kind: 'succeeded', output: stdout } as const]]) };
+  const exposedPorts = [{ from: OTHER_LISTENER_PORT, to: OTHER_LISTENER_PORT }];
+  const list = await listServices(runner, ME, undefined, { ports: [], exposedPorts, certified: ['former.test'] });
+  assert.ok(list.seen, stdout + stderr);
+  return list.value.services.flatMap(({ visits = [] }) => visits);
 }
 
 it("a manager requests each host at its machine's address", async (test) => {

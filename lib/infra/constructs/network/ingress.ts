@@ -1,10 +1,11 @@
-import { Fn } from 'aws-cdk-lib';
+import { Fn, Lazy, Token } from 'aws-cdk-lib';
 import * as ec2 from 'aws-cdk-lib/aws-ec2';
 import * as elb from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import type { RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct, type IConstruct } from 'constructs';
 import { NO_SERVICE } from '../../../cluster/addresses/guards.ts';
+import { WEB_PORTS } from '../../../cluster/addresses/sites.ts';
 import { domainsOf, redirectsOf, secureIngress } from '../../../spec/settings/ingress.ts';
 import type { ClusterSpec, IngressDeployment, IngressSpec } from '../../../spec/spec.ts';
 import { acknowledge, acknowledgeWildcards } from '../acknowledge.ts';
@@ -167,7 +168,16 @@ export class SwarmIngress extends Construct {
       ...(this.domain && { secureHosts: Fn.split(',', this.domains.map(({ check }) => check.names).join(',')) }),
       ...(this.redirect && { redirectListenerArn: this.redirect.listenerArn }),
       ...(redirects.length > 0 && { redirects }),
+      // The value is lazy, because users add their listeners after this construct exists.
+      otherPorts: Lazy.list({ produce: () => this.listOtherPorts() }, { omitEmpty: true }),
     };
+  }
+
+  /** Looks at the whole app, because a listener may be in another stack, or on a load balancer in front of this one. */
+  private listOtherPorts(): string[] {
+    const listeners = this.node.root.node.findAll().filter((construct) => construct instanceof elb.CfnListener);
+    const ports = listeners.flatMap(({ port }) => (port === undefined || Token.isUnresolved(port) ? [] : port));
+    return [...new Set(ports)].filter((port) => !WEB_PORTS.includes(port)).map(String);
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
+import type { ExposedPortRange } from '../../../cluster/addresses/sites.ts';
 
 /** The hosts and the path for which a service gets the requests. */
 export type ServedUrls = Pick<ServiceAddress, 'hosts' | 'path'>;
@@ -7,6 +8,8 @@ export type ServedUrls = Pick<ServiceAddress, 'hosts' | 'path'>;
 export interface SiteScope {
   readonly address: ServedUrls;
   readonly neighbours: readonly ServedUrls[];
+  /** The ports to which the service may redirect, besides 80 and 443. @default none */
+  readonly exposedPorts?: readonly ExposedPortRange[] | undefined;
 }
 
 /** Whether the request for a URL at one of a service's hosts goes to that service, and not to a neighbour. */

@@ -10,14 +10,17 @@ import type { CertificateProblem } from '../../../operate/addresses/certificate.
 import type { PageAnswer, ServicePage } from '../../model/page.ts';
 import type { DeployTools } from '../../model/tools.ts';
 import { CookieJar } from './cookie-jar.ts';
+import { findDeadEnd } from './dead-ends.ts';
 import { isOwnPath, type SiteScope } from './own-paths.ts';
 
 export type VisitTools = Pick<DeployTools, 'clock' | 'requestPage'>;
 
 /** The last answer of a visit. */
-export interface VisitedPage extends Pick<PageAnswer, 'status' | 'server'>, Pick<SiteVisit, 'isLoop'> {
+export interface VisitedPage extends Pick<PageAnswer, 'status' | 'server'>, Pick<SiteVisit, 'isLoop' | 'deadEnd'> {
   /** The path that has given the answer, without its query. @default it is the requested page */
   readonly redirectedTo?: string;
+  /** The URL of the `deadEnd`, without its login and its query, which may contain secrets. */
+  readonly deadEndUrl?: string | undefined;
 }
 
 /** A visit that has run out of redirects or time, and so shows neither that the page works nor that it fails. */
@@ -52,7 +55,8 @@ async function followRedirects(tools: VisitTools, start: VisitStart, first: Page
   let last: VisitedPage = { status: first.status, server: first.server };
   for (;;) {
     const next = findNextUrl(answer, url);
-    if (next === undefined || !staysOnSite(next, start)) return last;
+    if (next === undefined) return last;
+    if (!staysOnSite(next, start)) return endAtRedirect(last, next, start);
     if (requested.filter((href) => href === next.href).length === 2) return { ...last, isLoop: true };
     if (requested.length > MAX_REDIRECTS) return { unfinished: 'redirects' };
     cookies.store(answer.setCookies ?? [], url, tools.clock.now());
@@ -63,6 +67,11 @@ async function followRedirects(tools: VisitTools, start: VisitStart, first: Page
     answer = later;
     if (isAboutService(later)) last = { status: later.status, server: later.server, redirectedTo: url.pathname };
   }
+}
+
+function endAtRedirect(last: VisitedPage, target: URL, { page, scope }: VisitStart): VisitedPage {
+  const deadEnd = findDeadEnd(target, page.host.toLowerCase(), scope.exposedPorts);
+  return deadEnd === undefined ? last : { ...last, deadEnd, deadEndUrl: target.origin + target.pathname };
 }
 
 function hasStatus(answer: PageAnswer | CertificateProblem | undefined): answer is PageAnswer & { status: number } {
@@ -76,9 +85,9 @@ function isAboutService(answer: PageAnswer & { status: number }): boolean {
 
 /** Converts this computer's visit to the form in which a manager reports a page, so that one rule judges both. */
 export function toAnsweredPage({ host, path }: ServicePage, visited: VisitedPage & { readonly status: number }) {
-  const { status, isLoop, redirectedTo } = visited;
+  const { status, isLoop, deadEnd, deadEndUrl, redirectedTo } = visited;
   const redirect = redirectedTo === undefined ? undefined : ({ isRedirected: true, redirectedTo } as const);
-  return { host, path, answer: status, isLoop, ...redirect };
+  return { host, path, answer: status, isLoop, deadEnd, deadEndUrl, ...redirect };
 }
 
 function findNextUrl({ status, location = '' }: PageAnswer, base: URL): URL | undefined {

@@ -4,7 +4,13 @@ import { systemClock as clock } from '../../../../lib/base/system-clock.ts';
 import { requestPage } from '../../../../lib/cli/system/web.ts';
 import type { PageAnswer, ServicePage } from '../../../../lib/services/model/page.ts';
 import { visitPage } from '../../../../lib/services/verdict/visit/visit-page.ts';
-import { describeOutcome, hostOfCase, REDIRECT_CASES, serveRedirectCases } from '../../../support/redirect-cases.ts';
+import {
+  describeOutcome,
+  hostOfCase,
+  OTHER_LISTENER_PORT,
+  REDIRECT_CASES,
+  serveRedirectCases,
+} from '../../../support/redirect-cases.ts';
 
 const BALANCER = 'awselb/2.0';
 const toHttps = ({ host, path }: ServicePage) => ({
@@ -26,6 +32,7 @@ it('the command follows redirects as the table of cases says', async () => {
       {
         address: { hosts: [host], path },
         neighbours: neighbours.map((one) => ({ hosts: [one.host ?? host], path: one.path })),
+        exposedPorts: [{ from: OTHER_LISTENER_PORT, to: OTHER_LISTENER_PORT }],
       },
     );
     return `${what}: ${describeOutcome({ ...visit, answer: visit && 'status' in visit && visit.status })}`;
@@ -70,6 +77,12 @@ describe('a visit through the load balancer', () => {
       (await visit({ '/': { location: '/login' }, '/login': { status, server: BALANCER } })).result;
     assert.deepEqual(await endOf(403), { status: 302, server: 'app' });
     assert.deepEqual(await endOf(502), { status: 502, server: BALANCER, redirectedTo: '/login' });
+  });
+
+  it("follows a redirect to the site's own host, even if that is a loopback address as in the lab", async () => {
+    const pages = { '/': { location: 'http://127.81.4.7/login' }, '/login': { location: '/other' } };
+    const { result } = await visit(pages, { host: '127.81.4.7', isSecure: false });
+    assert.deepEqual(result, { status: 302, server: 'app', redirectedTo: '/other' });
   });
 
   it('ends at a redirect to HTTPS if the load balancer has no certificate', async () => {

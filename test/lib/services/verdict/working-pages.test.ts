@@ -12,13 +12,14 @@ import { wishing } from '../../controller/plan/disks/with-disk.ts';
 /**
  * A site whose start page answers with the status in its image's tag, and whose page /health works.
  * @param landing the page to which the start page redirects, and which has the status instead
+ * @param redirect gives the `Location` of the start page, if that has no `landing`
  */
-async function createSite(landing?: string) {
-  const world = new World(await createCliWorld(withIngress(wishing())), {});
+async function createSite(landing?: string, redirect = () => '') {
+  const world = new World(await createCliWorld(withIngress(wishing(), { otherPorts: ['8443'] })), {});
   const status = () => Number(/:(\d+)/.exec(imageOf(world.swarm.servicesOf(null)[0]?.spec))?.[1]);
   const answer = (path: string) => {
     if (path === '/health') return { status: 200 };
-    if (landing === undefined) return { status: status() };
+    if (landing === undefined) return { status: status(), location: redirect() };
     return path === '/' ? { status: 302, location: landing } : { status: status(), location: `${path}1` };
   };
   const product: Product = (cli, words) =>
@@ -102,5 +103,34 @@ describe('a page that worked before a release', () => {
     await run('deploy shop', 200);
     const { exit, status } = await run('rollback shop');
     assert.deepEqual([exit, status], [0, 404]);
+  });
+});
+
+describe('a redirect that no visitor can follow', () => {
+  for (const target of ['http://localhost:3000/login', 'http://shop.example.com:3000/login']) {
+    it(`is rolled back, and the terminal shows ${target} without its query`, async () => {
+      const run = await createSite(undefined, () => `${target}?token=hidden`);
+      await run('deploy shop', 200);
+      const { exit, status, said } = await run('deploy shop --rollback', 307);
+      assert.deepEqual([exit, status, said.includes(target), said.includes('hidden')], [1, 200, true, false], said);
+    });
+  }
+
+  it('fails a first deployment, and each repetition', async () => {
+    const run = await createSite(undefined, () => 'http://0.0.0.0/');
+    for (let attempt = 0; attempt < 3; attempt++) assert.equal((await run('deploy shop', 307)).exit, 1);
+  });
+
+  it('only gets a remark if a version that has served has it already', async () => {
+    let target = 'http://shop.example.com:8443/';
+    const run = await createSite(undefined, () => target);
+    assert.equal((await run('deploy shop', 307)).exit, 0, 'the port of another listener is no dead end');
+    target = 'http://localhost/';
+    for (const tag of [307, 307, 302]) {
+      const { exit, said } = await run('deploy shop', tag);
+      assert.deepEqual([exit, said.includes(target)], [0, true], said);
+    }
+    await run('deploy shop', 200);
+    assert.equal((await run('deploy shop', 307)).exit, 1);
   });
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Stack } from 'aws-cdk-lib';
 import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import * as ec2 from 'aws-cdk-lib/aws-ec2';
+import { ListenerAction } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { AccountRootPrincipal, Role } from 'aws-cdk-lib/aws-iam';
 import { NetworkChoiceError } from '../../../../../lib/infra/constructs/network/network.ts';
 import { SelfHealingSwarm } from '../../../../../lib/infra/constructs/self-healing-swarm.ts';
@@ -198,4 +199,13 @@ test('operators, deployers and the dashboard see the addresses, and a deployer m
     );
   }
   assert.ok(actionsOf('Deployer').includes('lambda:InvokeFunction'));
+});
+
+test('the controller learns the ports of listeners that the user adds, because a site may redirect to them', () => {
+  const stack = new Stack(testApp(), 'Shop');
+  const { ingress } = new SelfHealingSwarm(stack, 'Swarm', { spec: SPEC });
+  ingress?.balancer.addListener('Admin', { port: 8080, defaultAction: ListenerAction.fixedResponse(200) });
+  const withPorts = (otherPorts: unknown) => ({ Deployment: { ingress: { otherPorts } } });
+  Template.fromStack(stack).hasResourceProperties('Custom::EverswarmDeployment', withPorts(['8080']));
+  template.hasResourceProperties('Custom::EverswarmDeployment', withPorts(Match.absent()));
 });
