@@ -21,7 +21,7 @@ export const askBalancer: AskBalancer = ({ url, host }) =>
     const signal = AbortSignal.timeout(TIMEOUT);
     const headers = { host, ...VISIT_HEADERS };
     const send = url.startsWith('https:') ? getSecurely : get;
-    const options = { headers, signal, agent: false, servername: host, rejectUnauthorized: false };
+    const options = { headers, signal, agent: false, rejectUnauthorized: false };
     const request = send(url, options, (response) => {
       resolve({ answer: response.statusCode ?? 'unknown', server: response.headers.server?.toString() });
       request.destroy();

@@ -96,7 +96,7 @@ function markAsScaledToZero(address: AddressOverview): AddressOverview {
 }
 
 const REFUSES_CHECK =
-  "visitors get answers, but the service fails the load balancer's check, whose host is an IP address. See " +
+  "visitors get answers, but the load balancer's last checks have failed. If that lasts, see " +
   '`everswarm docs addresses`';
 
 /** Corrects the result of the load balancer's checks where a request with the real host has had another result. */

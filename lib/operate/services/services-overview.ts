@@ -1,5 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { HOUR, MINUTE, type Timestamp } from '../../base/time.ts';
+import { HOUR, type Timestamp } from '../../base/time.ts';
 import { isSiteDown } from '../../cluster/addresses/site-verdict.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumesByService } from '../../cluster/disks/volume-use.ts';
@@ -7,13 +7,20 @@ import { describeFailingJob } from '../../cluster/jobs/trouble.ts';
 import { chooseServiceCommand, type ServiceCause } from '../../cluster/services/causes.ts';
 import type { KnownServices } from '../../cluster/services/records.ts';
 import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
-import { createDeadUrlCheck, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
+import { createDeadUrlCheck, createRouteFinder, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
 import { listServiceHealth, listServiceTroubles, type ServiceHealth } from '../../cluster/services/troubles.ts';
 import { isUnregisteredCause } from '../../cluster/services/unregistered.ts';
 import { formatServiceUrls } from '../addresses/address-overview.ts';
 import { isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import type { ClusterSituation } from '../situation.ts';
+import {
+  findLastDiskChange,
+  mayChecksLagBehind,
+  TASK_START_TIME,
+  URL_OPENING_TIME,
+  withoutRepairedCrashes,
+} from './recent-changes.ts';
 import { findRestoredStacks, type RestoredStack } from './restored-stacks.ts';
 
 export interface ServicesOverview {
@@ -115,16 +122,19 @@ export interface ServiceOverview {
 type Verdict = Omit<ServiceOverview, 'urls' | 'volumes'>;
 
 export function buildServicesOverview(
-  { cluster, services, stacks = [] }: ClusterSituation,
+  situation: ClusterSituation,
   ingress: IngressOverview | undefined,
 ): ServicesOverview {
+  const { cluster, services, stacks = [] } = situation;
   const listed = services?.seen === true ? services.value : undefined;
-  const judge = createServiceJudge(cluster, ingress);
+  const judge = createServiceJudge(situation, ingress);
   const all = listed?.services ?? [];
   // Each run of a cron job is a service whose name ends with its scheduled time in 12 digits. Those services are left
   // out of the list.
   const withoutJobRuns = all.filter(({ name, follows }) => follows !== 'clock' || !/-\d{12}$/.test(name));
-  const states = listServiceHealth(cluster, withoutJobRuns);
+  const answering = new Set(ingress?.addresses?.filter(isAnswering).map(({ service }) => service));
+  const current = withoutJobRuns.map((one) => (answering.has(one.name) ? withoutRepairedCrashes(one, situation) : one));
+  const states = listServiceHealth(cluster, current);
   const names = new Set(states.map(({ name }) => name));
   const isComplete = listed !== undefined && listed.services.length >= listed.total;
   // The services that the controller has recorded as in trouble, but that are not in the manager's list. They are only
@@ -207,7 +217,14 @@ const URL_NOT_ANSWERING_YET: ServiceSymptom = {
   why: "its address doesn't answer yet",
 };
 
-function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefined): (state: ServiceHealth) => Verdict {
+const CHECKS_LAG_BEHIND = "it answers a manager, but has not passed the load balancer's checks yet";
+
+function createServiceJudge(
+  situation: ClusterSituation,
+  ingress: IngressOverview | undefined,
+): (state: ServiceHealth) => Verdict {
+  const { cluster } = situation;
+  const findRoute = createRouteFinder(cluster);
   const seenSince = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
   const jobs = new Map(cluster.records.jobs?.jobs.map((job) => [job.name, describeFailingJob(job)]));
   const hasDeadAddress = createDeadUrlCheck(cluster);
@@ -227,6 +244,12 @@ function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefin
     // reverse proxy may only be waiting for its first TLS certificate, and that is no fault of the service.
     return wanted > 0 && ingress?.balancer !== undefined && silent.has(name) ? URL_NOT_ANSWERING_YET : undefined;
   };
+  const explainStart = (state: ServiceHealth, symptom: ServiceSymptom): string | undefined => {
+    if (symptom.cause === 'no-answer' && mayChecksLagBehind(state, findRoute(state.name), situation))
+      return CHECKS_LAG_BEHIND;
+    const isNewStart = state.trouble === undefined && isStarting(state, symptom);
+    return isNewStart || isStartingOnNewDisk(state, symptom, cluster) ? symptom.why : undefined;
+  };
 
   return (state) => {
     const { name, running, wanted, done, isWatched, trouble } = state;
@@ -237,8 +260,8 @@ function createServiceJudge(cluster: Cluster, ingress: IngressOverview | undefin
     const symptom = findSymptom(state);
     if (symptom === undefined) return { ...common, ...judgeWithoutSymptom(state) };
     const { why, cause } = symptom;
-    if (trouble === undefined && isStarting(state, symptom))
-      return { ...common, condition: 'starting', ...NO_TROUBLE, why };
+    const start = explainStart(state, symptom);
+    if (start !== undefined) return { ...common, condition: 'starting', ...NO_TROUBLE, why: start };
     const condition =
       trouble === undefined || (trouble.isRecovering && isUnregisteredCause(cause)) ? 'failing' : 'down';
     const next = chooseServiceCommand({ name, cause });
@@ -255,14 +278,15 @@ function judgeWithoutSymptom(state: ServiceHealth): Pick<Verdict, 'condition' | 
   return { condition: done > 0 ? 'done' : 'stopped', ...NO_TROUBLE };
 }
 
-/** For this long after a deployment, a service that lacks tasks counts as starting. */
-const TASK_START_TIME = 10 * MINUTE;
-/** For this long after a deployment, a service whose URL lacks healthy targets counts as starting. */
-const URL_OPENING_TIME = 2 * MINUTE;
+/** `volumes restore` and `volumes move` end when the disk is ready, so its services are still starting then. */
+function isStartingOnNewDisk(state: ServiceHealth, symptom: ServiceSymptom, cluster: Cluster): boolean {
+  const changedFor = cluster.now - findLastDiskChange(cluster, state.name);
+  return symptom.cause === 'tasks-missing' && isStarting({ ...state, changedFor }, symptom);
+}
 
 function isStarting({ isStarting, unplaced, changedFor, visits }: ServiceHealth, { kind }: ServiceSymptom): boolean {
   // Shortly after a deployment, a service whose URL doesn't answer counts as starting, because the load balancer needs
-  // several health checks to notice a new task. That doesn't apply behind the user's own reverse proxy, where test
+  // several health checks to notice a new task. That doesn't apply if a manager's
   // requests (`visits`) show the present state.
   if (kind === 'address') return visits === undefined && changedFor < URL_OPENING_TIME;
   return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASK_START_TIME;

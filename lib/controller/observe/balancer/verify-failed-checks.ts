@@ -32,10 +32,14 @@ export async function verifyFailedChecks(
   return { ...seen, routes: await Promise.all(seen.routes.map(verify)) };
 }
 
-function createVisitorRequest({ serviceId, rule }: RouteSeen, { ingress, addresses }: SitesToVerify) {
+function createVisitorRequest(route: RouteSeen, { ingress, addresses }: SitesToVerify) {
   const { dnsName, secureHosts, redirects = [] } = ingress;
-  const healthPath = addresses?.find((address) => address.serviceId === serviceId)?.healthPath;
-  const host = rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
+  const { serviceId, rule } = route;
+  // No manager visits a service with the host `*`, so nothing else would notice a broken page behind a redirect. Such a
+  // service must pass the load balancer's own check again, which shows that the failed checks are out of date.
+  const takesAnyHost = rule?.hosts.length === 0;
+  const healthPath = (takesAnyHost ? route : addresses?.find((address) => address.serviceId === serviceId))?.healthPath;
+  const host = takesAnyHost ? dnsName : rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
   if (rule === undefined || host === undefined || healthPath === undefined) return undefined;
   const path = readRulePath(rule);
   const scheme = secureHosts === undefined ? 'http' : 'https';
