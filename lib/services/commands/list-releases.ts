@@ -27,6 +27,8 @@ export interface ListedRelease {
   readonly returnedTo: number | undefined;
   /** How the release's command has ended. */
   readonly state: ReturnType<typeof describeReleaseState>;
+  /** Set for a rollback that had to leave some services as they were. Scripts rely on its `state`, `timed out`. */
+  readonly isIncomplete?: true | undefined;
   /**
    * Whether the version of the app that this release deployed is known to have worked or failed. `undefined` for a
    * restart or a scaling, which deploys no new version.
@@ -68,6 +70,7 @@ export async function listReleases(session: ManagerSession, chosenStack?: string
             ? undefined
             : ((holder && findReplacedRelease(history, holder)?.number) ?? about.from - 1),
         state: describeReleaseState(release, history, isLocked === true),
+        isIncomplete: release.isIncomplete,
         version: about?.isByHand ? undefined : release.verdict,
         canReturn: !about?.isByHand && findHolderRelease(history, number) !== undefined,
       });

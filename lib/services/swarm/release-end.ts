@@ -22,6 +22,7 @@ export type VersionVerdict = z.output<typeof VERDICT>;
 
 /** The third part of the label of a release's end, which earlier versions of Everswarm ignore. */
 const UNSTARTED = 'unstarted';
+const INCOMPLETE = 'incomplete';
 
 export interface ReleaseEnd {
   readonly end: CommandEnd;
@@ -32,6 +33,11 @@ export interface ReleaseEnd {
   readonly verdict?: VersionVerdict | undefined;
   /** Set if the release has taken snapshots, and has then started nothing that could change the data. */
   readonly hasStartedNothing?: true | undefined;
+  /**
+   * Set for a rollback that had to leave some services as they were. Its `end` is `timeout`, because earlier versions of
+   * Everswarm must still read the record.
+   */
+  readonly isIncomplete?: true;
 }
 
 /**
@@ -55,8 +61,14 @@ export function hasResult({ end, verdict = verdictImpliedBy(end) }: ReleaseEnd):
  * Formats how a release's command ended and whether its version works as one label, such as `good` or `timeout:failed`,
  * because the managers of earlier versions of Everswarm can write only this one label at the end.
  */
-export function formatEndLabel({ end, verdict = verdictImpliedBy(end), hasStartedNothing }: ReleaseEnd): string {
+export function formatEndLabel({
+  end,
+  verdict = verdictImpliedBy(end),
+  hasStartedNothing,
+  isIncomplete,
+}: ReleaseEnd): string {
   if (hasStartedNothing) return `${end}:${verdict}:${UNSTARTED}`;
+  if (isIncomplete) return `${end}:${verdict}:${INCOMPLETE}`;
   return verdict === verdictImpliedBy(end) ? end : `${end}:${verdict}`;
 }
 
@@ -66,5 +78,6 @@ export function parseEndLabel(label: string): ReleaseEnd {
     end: END.catch('unfinished').parse(end),
     verdict: VERDICT.safeParse(verdict).data,
     ...(progress === UNSTARTED && { hasStartedNothing: true }),
+    ...(progress === INCOMPLETE && { isIncomplete: true }),
   };
 }

@@ -15,6 +15,8 @@ const TONES: Readonly<Record<ListedRelease['state'], TextTone>> = {
   abandoned: 'bad',
 };
 
+const describeState = ({ state, isIncomplete }: ListedRelease) => (isIncomplete ? 'incomplete' : state);
+
 const VERDICTS = { served: 'its version served', failed: 'its version failed', unknown: 'not seen serving' } as const;
 
 /**
@@ -32,12 +34,13 @@ function describeWhetherServed({ state, version }: ListedRelease): readonly stri
  */
 export function releaseLines(releases: readonly ListedRelease[], context: CommandContext): readonly string[] {
   const { paint, terminal, world } = context;
-  const width = Math.max(...releases.map(({ state }) => state.length));
+  const width = Math.max(...releases.map((release) => describeState(release).length));
   const digits = Math.max(...releases.map(({ number }) => `${number}`.length));
   const margin = ' '.repeat(digits + 4);
   return releases.flatMap((release) => {
     const { number, state, at, changes, returnedTo } = release;
-    const lead = `  ${paint('strong', `${number}`.padStart(digits))}  ${paint(TONES[state], state.padEnd(width))}  `;
+    const result = paint(TONES[state], describeState(release).padEnd(width));
+    const lead = `  ${paint('strong', `${number}`.padStart(digits))}  ${result}  `;
     const what = changes?.length === 0 ? ['no change'] : (changes ?? []);
     const target = returnedTo === undefined ? [] : [`rollback to release ${returnedTo}`];
     const text = [...describeWhetherServed(release), ...target, ...what].join('; ');
@@ -58,7 +61,9 @@ export function newestLines(releases: readonly ListedRelease[], context: Command
     const { stack, number, state, at, returnedTo } = release;
     const name = `release ${number}${returnedTo === undefined ? '' : `, a rollback to ${returnedTo}`}`;
     const lead =
-      state === 'succeeded' ? `${stack} runs ${name}: ` : `${stack}: ${name}, ${context.paint(TONES[state], state)}: `;
+      state === 'succeeded'
+        ? `${stack} runs ${name}: `
+        : `${stack}: ${name}, ${context.paint(TONES[state], describeState(release))}: `;
     const text = [`${formatAge(context.world.clock.now() - at)} ago`, ...describeAuthorAndCommit(release)].join(', ');
     return wrapAfterLead(lead, text, context.terminal.columns);
   });

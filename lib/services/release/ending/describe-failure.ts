@@ -60,9 +60,19 @@ function judgeMigration({ release: { about }, writes, outcome }: FailedReleaseFa
   return migrations?.every((service) => describeRunProgress(service) === 'done') ? 'finished' : 'started';
 }
 
-function findRunningRelease({ release, writes, outcome, target }: FailedReleaseFacts): number | undefined {
+/** Whether Swarm has undone one of a rollback's updates, because the earlier version no longer starts. */
+function hasSwarmUndoneRollback({ release: { stack }, writes, outcome }: FailedReleaseFacts): boolean {
+  const undone = outcome?.services.filter(
+    (service) => isRolledBack(service) && !outcome.plan.rolledBack.has(service.id),
+  );
+  return (undone ?? []).some(({ name }) => writes.changed.includes(shortName(name, stack)));
+}
+
+function findRunningRelease(facts: FailedReleaseFacts, earlier: ReleaseFailure | undefined): number | undefined {
+  const { release, writes, outcome, target } = facts;
   const { stack, about } = release;
-  if (isRollback(about)) return outcome && target;
+  if (isRollback(about))
+    return hasSwarmUndoneRollback(facts) ? (earlier?.runningRelease ?? about.replaces) : outcome && target;
   const returned = (outcome?.services ?? []).filter(isRolledBack).map(({ name }) => name);
   const withoutEffect = [...returned, ...about.migrations].map((name) => shortName(name, stack));
   return listWrittenServices(writes).every((name) => withoutEffect.includes(name)) ? about.replaces : about.number;
@@ -93,5 +103,5 @@ export async function buildReleaseFailure(
   if (earlier !== undefined && about.isByHand) return { ...earlier, ...state };
   const isUnfinished = facts.end !== 'failed' && state.down.length === 0;
   const cause = earlier ?? { number: about.number, isUnfinished, migration: judgeMigration(facts) };
-  return { ...cause, ...state, runningRelease: findRunningRelease(facts), ...describeWayOut(facts) };
+  return { ...cause, ...state, runningRelease: findRunningRelease(facts, earlier), ...describeWayOut(facts) };
 }

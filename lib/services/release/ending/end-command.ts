@@ -191,7 +191,13 @@ function classifyFailure({ error, outcome }: CommandFailure): FailedRelease {
   const code = error instanceof OperateError ? error.code : undefined;
   const verdict = code === 'StackFailed' || outcome?.hasOutage ? 'failed' : 'unknown';
   if (code === 'Interrupted') return { end: 'interrupted', verdict, isFailure: false };
-  if (code === 'StackUnfinished') return { end: 'timeout', verdict, isFailure: !outcome?.isStopping };
+  if (code === 'StackUnfinished')
+    return {
+      end: 'timeout',
+      verdict,
+      isFailure: !outcome?.isStopping,
+      ...(outcome?.incomplete && { isIncomplete: true }),
+    };
   // Only an error of Everswarm's own checks (`OperateError`) counts as a failed deployment. An error of AWS or of the
   // connection is no reason to roll a version back.
   return { end: 'failed', verdict, isFailure: code !== undefined };

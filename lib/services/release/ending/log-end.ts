@@ -46,7 +46,8 @@ export async function logFailure(deployment: DeployContext, facts: FailedRelease
   const troubled = (outcome?.failures ?? []).map(({ service }) => service);
   const place = troubled.length === 0 ? '' : ` at ${shortList(troubled)}`;
   const name = about.command === 'undo' ? `the rollback of release ${failure.number}` : `release ${about.number}`;
-  const reason = `${name} ${FAILURE_VERBS[end] ?? 'failed'}${place}`;
+  const verb = outcome?.incomplete ? 'was incomplete' : (FAILURE_VERBS[end] ?? 'failed');
+  const reason = `${name} ${verb}${place}`;
   const event = { name: 'deploy', subject: stack, reason, correlationId: about.id, ...(next && { next }) };
   await logDecision(deployment.operator, { ...event, failure, kind: 'action-failed' });
 }
