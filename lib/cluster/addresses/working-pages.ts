@@ -43,8 +43,13 @@ export function noteKnownDeadEnds(pages: readonly AnsweredPage[]): WorkingPages 
   return Object.fromEntries(pages.filter(({ deadEnd }) => deadEnd).map((page) => [hashDeadEnd(page), page.answer]));
 }
 
+const ANY_DEAD_END = 'any dead end';
+
+/** For a command that keeps a version which has served, and so can't have caused any dead end. It is never stored. */
+export const ALL_DEAD_ENDS_KNOWN: WorkingPages = { [ANY_DEAD_END]: 0 };
+
 export function isKnownDeadEnd(page: AnsweredPage, workingPages: WorkingPages = {}): boolean {
-  return hashDeadEnd(page) in workingPages;
+  return ANY_DEAD_END in workingPages || hashDeadEnd(page) in workingPages;
 }
 
 export function selectAnsweredPages(visits: readonly SiteVisit[]): readonly AnsweredPage[] {

@@ -21,6 +21,7 @@ import { readExitCode } from '../swarm/task-exit.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { type AddressOutcome, createNotAnsweringError, followAddresses } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
+import { chooseEarlierPages } from './working-pages.ts';
 
 /**
  * Waits until a stack runs and answers. If it doesn't, the person is told why, and what runs now. With a `limit` of 0,
@@ -106,7 +107,7 @@ interface WaitResult {
 async function awaitServicesAndUrls(deployment: DeployContext, options: ReleasedChange): Promise<WaitResult> {
   const { operator, containers, session } = deployment;
   const { stack, ingress } = options;
-  const workingPages = deployment.about?.workingPages;
+  const workingPages = chooseEarlierPages(deployment, options.plan);
   for (;;) {
     const outcome = await followStack(deployment, session, options);
     if (outcome.kind !== 'running') return { outcome };

@@ -2,6 +2,7 @@ import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { isBalancerAnswer } from '../../cluster/addresses/site-verdict.ts';
 import { listListenerPorts } from '../../cluster/addresses/sites.ts';
 import {
+  ALL_DEAD_ENDS_KNOWN,
   type AnsweredPage,
   noteKnownDeadEnds,
   noteWorkingPages,
@@ -11,7 +12,7 @@ import {
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import type { ServicePage } from '../model/page.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { hasServed } from '../model/stack-plan.ts';
+import { hasServed, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { toAddressedService } from '../swarm/addressed-service.ts';
 import { findStandingRelease, numberReleases } from '../swarm/history.ts';
@@ -33,15 +34,21 @@ export async function withWorkingPages(
   const pages = await requestPages(deployment, services, planned);
   const workingPages = {
     ...noteWorkingPages(pages, recallWorkingPages(planned)),
-    ...(hasCurrentVersionServed(planned) && noteKnownDeadEnds(pages)),
+    ...(hasCurrentVersionServed(plan, release.about) && noteKnownDeadEnds(pages)),
   };
   if (Object.keys(workingPages).length === 0) return planned;
   return { ...planned, release: { ...release, about: { ...release.about, workingPages } } };
 }
 
+/** Chooses the earlier answers with which a command compares the pages after its changes. */
+export function chooseEarlierPages({ about }: DeployContext, plan: StackPlan): WorkingPages | undefined {
+  const keepsVersion = about === undefined || about.isByHand;
+  return keepsVersion && hasCurrentVersionServed(plan, about) ? ALL_DEAD_ENDS_KNOWN : about?.workingPages;
+}
+
 /** Also true for a stack that runs without any recorded release. */
-function hasCurrentVersionServed({ plan, release }: PlannedDeployment): boolean {
-  const current = findStandingRelease(numberReleases(plan.before.kept, release?.about));
+export function hasCurrentVersionServed(plan: StackPlan, about: DeployContext['about']): boolean {
+  const current = findStandingRelease(numberReleases(plan.before.kept, about));
   return current === undefined || current.verdict === 'served';
 }
 

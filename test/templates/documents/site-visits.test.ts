@@ -63,7 +63,7 @@ async function visited(
   ];
   const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, outside.join('\n'));
   const { stdout, stderr } = await made.run(script, { sites });
-  const runner = { run: async () => new Map([[ME, { kind: 'succeeded', output: stdout } as const]]) };
+  const runner = { run: async () => new Map([[ME, { kind: 'finished', exitCode: 0, stdout, stderr } as const]]) };
   const exposedPorts = [{ from: OTHER_LISTENER_PORT, to: OTHER_LISTENER_PORT }];
   const list = await listServices(runner, ME, undefined, { ports: [], exposedPorts, certified: ['former.test'] });
   assert.ok(list.seen, stdout + stderr);

@@ -130,7 +130,8 @@ describe('a redirect that no visitor can follow', () => {
       const { exit, said } = await run('deploy shop', tag);
       assert.deepEqual([exit, said.includes(target)], [0, true], said);
     }
+    assert.equal((await run('restart shop_web')).exit, 0);
     await run('deploy shop', 200);
-    assert.equal((await run('deploy shop', 307)).exit, 1);
+    assert.deepEqual([(await run('deploy shop', 307)).exit, (await run('restart shop_web')).exit], [1, 1]);
   });
 });

@@ -7,7 +7,7 @@ import { NOW } from '../../../../support/cluster.ts';
 import { withIngress } from '../../../../support/ingress.ts';
 import { report } from '../../../../support/services.ts';
 import { HOST, visit } from '../../../../support/sites.ts';
-import { serving } from '../../../controller/plan/disks/with-disk.ts';
+import { recorded, serving } from '../../../controller/plan/disks/with-disk.ts';
 import { reportStatus } from '../../../operate/doctor/findings.ts';
 import { reported } from '../../../operate/listed-services.ts';
 import { createCliWorld } from '../../world.ts';
@@ -27,7 +27,8 @@ interface Evidence {
 
 async function readSite({ visited, passesChecks, through, tasks = '1 0 0 3600 - - -', after }: Evidence) {
   const at = NOW - 30_000;
-  const cluster = withIngress(serving(after === 'restore' ? { doneOrder: at } : {}));
+  const cluster = withIngress(serving());
+  if (after === 'restore') recorded(cluster, { doneOrder: at });
   report(cluster, [], { addressed: [addressed('shop_web', { host: visited ? HOST : '*' })] });
   cluster.records.watch = { services: [reported('shop_web', { kind: 'address', cause: 'no-answer' })] };
   const world = await createCliWorld(cluster);
