@@ -9,8 +9,8 @@ import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import { askMachineAboutTask, SILENCE_MS, TASKS_AT_ONCE } from './ends/ask-machine.ts';
 import { seemsLost } from './ends/lost-tasks.ts';
-import { examineTask } from './explain-tasks.ts';
 import { listFailedTasks, type ProgressContext } from './progress.ts';
 
 type Moment = Pick<ProgressContext, 'since' | 'now'>;
@@ -18,9 +18,6 @@ type Tools = Pick<DeployContext, 'clock' | 'person' | 'containers' | 'operator'>
 
 /** The minimum pause between two questions about a task, because each takes a session of Systems Manager. */
 const PAUSE_MS = 4 * SECOND;
-const TASKS_AT_ONCE = 5;
-/** After a machine has been silent for this long, Swarm's word counts, so that a good release can end. */
-const SILENCE_MS = 20 * SECOND;
 /** For this long after an election, a repeated command also checks the tasks that an earlier command has started. */
 const RECENT_MS = 15 * MINUTE;
 /** The controller begins to restart an unregistered server within two minutes, and the server then has to stop. */
@@ -75,7 +72,9 @@ export class ElectionHealth {
     const failed = isUpdated ? listFailedTasks(service, moment.since) : [];
     const ended = listSuspects(service, moment).filter((task) => failed.includes(task) && !seemsLost(task));
     const unasked = ended.filter(({ id }) => !this.#ends.has(id)).slice(0, TASKS_AT_ONCE);
-    await Promise.all(unasked.map(async (task) => this.#ends.set(task.id, await this.#examine(task))));
+    await Promise.all(
+      unasked.map(async (task) => this.#ends.set(task.id, await askMachineAboutTask(this.#tools, task))),
+    );
     const wasNeverHealthy = ({ id }: TaskState) => {
       const facts = this.#ends.get(id);
       const record = this.#records.get(id);
@@ -102,7 +101,7 @@ export class ElectionHealth {
 
   async #checkRunningTask({ name }: ServiceState, task: TaskState, now: Timestamp): Promise<void> {
     const record = this.#recordOf(task);
-    const facts = await this.#examine(task);
+    const facts = await askMachineAboutTask(this.#tools, task);
     record.wasHealthy = facts !== undefined && hasPassedCheck(facts);
     if (record.wasHealthy) record.runningSince = Number.isFinite(record.askedAt) ? now : task.changedAt;
     record.askedAt = now;
@@ -113,12 +112,6 @@ export class ElectionHealth {
       `a task of ${name} counts as running, but may not be healthy: the Swarm has elected a leader since the task ` +
       `was created, and the task's machine can't be asked. Check \`everswarm ps ${name}\` in a few minutes.`;
     this.#tools.person.tell({ kind: 'text', lead: 'warning: ', text });
-  }
-
-  async #examine(task: TaskState): Promise<ContainerFacts | undefined> {
-    const { clock, containers } = this.#tools;
-    const answer = await resultOrError(clock, () => examineTask(containers, task), SILENCE_MS);
-    return answer instanceof Error ? undefined : answer.facts;
   }
 
   #recordOf({ id }: TaskState): HealthRecord {

@@ -3,20 +3,16 @@
  * task's machine knows the difference.
  */
 
-import { MINUTE, SECOND } from '../../../base/time.ts';
-import { resultOrError } from '../../model/side-work.ts';
+import { MINUTE } from '../../../base/time.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { ServiceState, TaskState } from '../../swarm/stack-state.ts';
-import { examineTask } from '../explain-tasks.ts';
 import { listFailedTasks, type ProgressContext } from '../progress.ts';
+import { askMachineAboutTask, TASKS_AT_ONCE } from './ask-machine.ts';
 import { seemsLost } from './lost-tasks.ts';
 
 type Moment = Pick<ProgressContext, 'since' | 'now'>;
 type Tools = Pick<DeployContext, 'clock' | 'person' | 'containers'>;
 
-const TASKS_AT_ONCE = 5;
-/** After a machine has been silent for this long, Swarm's word counts, so that a good release can end. */
-const SILENCE_MS = 20 * SECOND;
 /** For this long after its end, a task of an earlier command is checked too, so that a repeated command also fails. */
 const RECENT_MS = 15 * MINUTE;
 
@@ -41,9 +37,7 @@ export class UnhealthyEnds {
   }
 
   async #ask({ name, check, endsByItself }: ServiceState, task: TaskState): Promise<void> {
-    const { clock, containers, person } = this.#tools;
-    const answer = await resultOrError(clock, () => examineTask(containers, task), SILENCE_MS);
-    const facts = answer instanceof Error ? undefined : answer.facts;
+    const facts = await askMachineAboutTask(this.#tools, task);
     this.#verdicts.set(task.id, facts?.wasUnhealthy === true);
     const countsAsFinished = endsByItself && task.state === 'complete';
     if (facts !== undefined || check === undefined || !countsAsFinished) return;
@@ -51,7 +45,7 @@ export class UnhealthyEnds {
     const text =
       `a task of ${name} has exited with 0, but its machine can't be asked whether Docker has stopped the task for ` +
       `its health check. If ${name} is a server, set its deploy.restart_policy.condition to any, and deploy.`;
-    person.tell({ kind: 'text', lead: 'warning: ', text });
+    this.#tools.person.tell({ kind: 'text', lead: 'warning: ', text });
   }
 }
 

@@ -1,5 +1,6 @@
 import { nameOf, portsOf, type Service, shortName } from '../../docker/service-spec.ts';
-import { resultOrError, SIDE_WORK_MS } from '../../model/side-work.ts';
+import { askMachineAboutTask } from '../../follow/ends/ask-machine.ts';
+import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
 import type { TaskFacts } from '../../swarm/answers.ts';
@@ -47,6 +48,6 @@ export async function wasStoppedAsUnhealthy(
   const id = services.find((service) => nameOf(service) === name)?.ID;
   const { machine, container } = facts.tasks.find(({ service, state }) => service === id && state === 'complete') ?? {};
   if (!machine || !container) return false;
-  const answer = await resultOrError(tools.clock, () => tools.containers.examine({ machine, container }), SIDE_WORK_MS);
-  return !(answer instanceof Error) && answer.wasUnhealthy === true;
+  const answer = await askMachineAboutTask(tools, { instanceId: machine, container }, SIDE_WORK_MS);
+  return answer?.wasUnhealthy === true;
 }

@@ -1,0 +1,20 @@
+import { SECOND } from '../../../base/time.ts';
+import { resultOrError } from '../../model/side-work.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import type { ContainerFacts } from '../../swarm/terminal/examine.ts';
+import { examineTask } from '../explain-tasks.ts';
+
+/** An SSM agent runs only five commands at once. */
+export const TASKS_AT_ONCE = 5;
+/** After a machine has been silent for this long, Swarm's word counts, so that a good release can end. */
+export const SILENCE_MS = 20 * SECOND;
+
+/** Asks a task's machine about the container. Returns `undefined` if the machine refuses, or doesn't answer in time. */
+export async function askMachineAboutTask(
+  { clock, containers }: Pick<DeployContext, 'clock' | 'containers'>,
+  task: Parameters<typeof examineTask>[1],
+  timeout = SILENCE_MS,
+): Promise<ContainerFacts | undefined> {
+  const answer = await resultOrError(clock, () => examineTask(containers, task), timeout);
+  return answer instanceof Error ? undefined : answer.facts;
+}
