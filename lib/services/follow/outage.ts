@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/text/words.ts';
 import { SECOND } from '../../base/time.ts';
-import { hasServed, type StackPlan } from '../model/stack-plan.ts';
+import { hasServed, listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { readLastLines } from '../swarm/service-logs.ts';
 import { isTransientSessionError } from '../swarm/session.ts';
@@ -23,11 +23,13 @@ export type WatchOutage = (service: ServiceState, why: string | undefined) => Pr
  */
 export function createOutageWatcher(
   { clock, person, session }: DeployContext,
-  { stack, before, isReturn }: StackPlan,
+  plan: StackPlan,
   outages: Set<string>,
 ): WatchOutage {
+  const { stack, before, isReturn } = plan;
   const downSince = new Map<string, number>();
-  return async ({ name, tasks }, why) => {
+  return async (service, why) => {
+    const { name, tasks } = service;
     if (why === undefined) {
       downSince.delete(name);
       outages.delete(name);
@@ -44,11 +46,18 @@ export function createOutageWatcher(
       return [];
     });
     const quoted = lastPrintableLines(lines ?? [], MAX_QUOTED_LINES);
-    const rollbackHint = isReturn ? '' : ` To return now, run \`everswarm rollback ${stack}\`.`;
+    const rollbackHint =
+      isReturn || onlyLacksMachine(service, plan) ? '' : ` To return now, run \`everswarm rollback ${stack}\`.`;
     const text =
       `${name} has been down for ${formatAge(clock.monotonic() - since)}: ${why}. It may still be starting, ` +
       `so this command keeps waiting.` +
       `${rollbackHint}${quoted.length > 0 ? ' The task wrote:' : ''}`;
     person.tell({ kind: 'text', lead: 'warning: ', text, quoted });
   };
+}
+
+/** Whether a service that the plan doesn't change waits for a machine, which no rollback would give it. */
+export function onlyLacksMachine({ name, tasks }: ServiceState, plan: StackPlan): boolean {
+  const isChanged = listWrittenServiceChanges(plan).some(({ spec }) => spec?.Name === name);
+  return !isChanged && tasks.some(({ wanted, state }) => wanted && state === 'pending');
 }

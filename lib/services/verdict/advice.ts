@@ -1,7 +1,8 @@
 import { isAwsError } from '../../aws/errors.ts';
 import { OperateError } from '../../operate/errors.ts';
+import { onlyLacksMachine } from '../follow/outage.ts';
 import { isRolledBack } from '../follow/progress.ts';
-import type { DeployOutcome } from '../model/outcome.ts';
+import type { DeployOutcome, StoppedOutcome } from '../model/outcome.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
 import { listWrittenServiceChanges } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
@@ -12,6 +13,7 @@ import { warnOfFormerSecretValues } from '../rules/settings/former-secrets.ts';
 import { readStoredReleases } from '../swarm/manager.ts';
 import { isTransientSessionError } from '../swarm/session.ts';
 import { checkDataAfterFirstStart } from './second-look.ts';
+import { hasCurrentVersionServed } from './working-pages.ts';
 
 /** Tells the warnings that only the end of a deployment shows, such as data that needs a disk. */
 export async function tellLateWarnings(
@@ -36,14 +38,30 @@ function warnOfReturnedSecrets({ plan, known }: PlannedDeployment, { services }:
 }
 
 /**
+ * Whether all failed services are unchanged since they have served, and only wait for a machine. No earlier version would
+ * start either.
+ */
+function areMachinesToBlame(
+  { plan, release }: PlannedDeployment,
+  { services, failures = [] }: StoppedOutcome,
+): boolean {
+  const waiting = services.filter((service) => onlyLacksMachine(service, plan)).map(({ name }) => name);
+  const allWait = failures.length > 0 && failures.every(({ service }) => waiting.includes(service));
+  return allWait && hasCurrentVersionServed(plan, release?.about);
+}
+
+/**
  * Finds out what the person can roll back to after a failed deployment. If a manager or AWS doesn't answer, the advice
  * is shorter, because their error must not hide why the deployment failed.
  */
 export async function readWayBack(
   deployment: DeployContext,
-  { plan: { stack }, release }: PlannedDeployment,
-  { error }: CommandFailure,
+  planned: PlannedDeployment,
+  { error, outcome }: CommandFailure,
 ): Promise<WayBack> {
+  if (outcome !== undefined && areMachinesToBlame(planned, outcome)) return { canRollBack: false, offers: [] };
+  const { release } = planned;
+  const { stack } = planned.plan;
   let canRollBack = release?.about.hasSpecs === true;
   // Only after a failure or a timeout of the stack is a manager asked for the rollback's target. After Ctrl-C or a lost
   // connection, the command must end without further requests.

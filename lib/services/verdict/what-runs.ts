@@ -1,7 +1,7 @@
 import type { Timestamp } from '../../base/time.ts';
 import { pollUntil } from '../../base/waiting.ts';
 import { shortName } from '../docker/service-spec.ts';
-import { readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { type FollowOptions, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { STACK_POLL_MS } from '../follow/next-reading.ts';
 import { isRolledBack, judgeServiceProgress } from '../follow/progress.ts';
 import { isOverdue, type WaitLimit } from '../follow/stopping.ts';
@@ -10,7 +10,11 @@ import type { StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
-interface FailedChange extends WaitLimit, Pick<StackPlan, 'stack' | 'rolledBack'>, Pick<WhatRuns, 'silent'> {
+interface FailedChange
+  extends WaitLimit,
+    Pick<StackPlan, 'stack' | 'rolledBack'>,
+    Pick<WhatRuns, 'silent'>,
+    Pick<FollowOptions, 'unhealthyEnds'> {
   /** The services that were not updated, because the release failed before their turn. */
   readonly held: readonly string[] | undefined;
 }
@@ -22,7 +26,7 @@ interface FailedChange extends WaitLimit, Pick<StackPlan, 'stack' | 'rolledBack'
  */
 export async function tellWhatRuns(
   { clock, person, session }: DeployContext,
-  { stack, rolledBack, held = [], silent, ...time }: FailedChange,
+  { stack, rolledBack, held = [], silent, unhealthyEnds, ...time }: FailedChange,
   outcome: Pick<StackOutcome, 'services' | 'since'>,
 ): Promise<readonly ServiceState[]> {
   const { since } = outcome;
@@ -44,6 +48,7 @@ export async function tellWhatRuns(
     return undefined;
   };
   if (!signal.aborted) await pollUntil(checkRollbacks, { clock, interval: STACK_POLL_MS, signal });
+  services = services.map((service) => unhealthyEnds?.correctCount(service, { since, now: since }) ?? service);
   if (services.length > 0) person.tell({ kind: 'whatRuns', stack, services, held, rolledBack, silent });
   return services;
 }

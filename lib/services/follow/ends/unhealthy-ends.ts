@@ -36,6 +36,15 @@ export class UnhealthyEnds {
     return suspects.find(({ id }) => this.#verdicts.get(id));
   }
 
+  /** A finished task counts as running, so this subtracts the finished tasks that `find` has shown to be unhealthy. */
+  correctCount(service: ServiceState, moment: Moment): ServiceState {
+    const stopped = listFinishedTasks(service, moment).filter(({ id }) => this.#verdicts.get(id));
+    if (stopped.length === 0) return service;
+    // The stopped tasks of a server with a port have not been counted in the first place.
+    const live = service.tasks.filter(({ wanted, state }) => wanted && state === 'running');
+    return { ...service, running: Math.max(live.length, service.running - stopped.length) };
+  }
+
   async #ask({ name, check, endsByItself }: ServiceState, task: TaskState): Promise<void> {
     const facts = await askMachineAboutTask(this.#tools, task);
     this.#verdicts.set(task.id, facts?.wasUnhealthy === true);

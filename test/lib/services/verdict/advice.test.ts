@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { TAG } from '../../../../lib/base/names.ts';
 import { awsError } from '../../../support/fake-aws.ts';
+import { createShopWorld } from '../../cli/commands/stacks/shop-world.ts';
 import { createServicesWorld, task } from '../../cli/services-world.ts';
 import { DATA, serving } from '../../controller/plan/disks/with-disk.ts';
 import { DB, deploy } from '../rules/disks/samples.ts';
@@ -96,6 +97,22 @@ describe('a failed deployment', () => {
       const { exit, text } = await failedDeployment({ of: part, refusal: 'RequestLimitExceeded' });
       assert.match(text, part === 'task' ? WAY_BACK : /\.\/migrate/);
       assert.equal(exit, 1, text);
+    });
+  }
+});
+
+describe('a deployment of an unchanged service that has served', () => {
+  for (const phase of ['pending', 'failed'] as const) {
+    it(`advises ${phase === 'pending' ? 'no' : 'a'} rollback if its tasks are ${phase}`, async () => {
+      const shop = await createShopWorld('services:\n  api: { image: nginx }\n');
+      await shop.deploy();
+      shop.giveImage('api', 'nginx:2');
+      await shop.deploy();
+      const desired = phase === 'pending' ? 'running' : 'shutdown';
+      shop.hooks.onState = () => ({ tasks: [task('api', phase, { service: shop.service('api').id, desired })] });
+      const { exit, text } = await shop.deploy('--timeout', '60s');
+      assert.notEqual(exit, 0, text);
+      assert.equal(text.includes('everswarm rollback shop'), phase === 'failed', text);
     });
   }
 });

@@ -116,6 +116,11 @@ describe('a new service with on-failure whose task exits with 0, without an elec
     assert.deepEqual([(await shop.deploy()).exit, shop.asked], [0, []]);
   });
 
+  it("doesn't count as running in the summary if Docker has stopped the task", async () => {
+    const shop = await openNewShop(async () => true);
+    assert.match((await shop.deploy()).text, /What runs now:\s+api +0 of 1/);
+  });
+
   it('names the command that starts the service if the file is unchanged', async () => {
     const shop = await openNewShop(async () => true);
     await shop.deploy();
