@@ -86,7 +86,7 @@ export const REDIRECT_CASES: readonly RedirectCase[] = [
   { what: 'another scheme', site: redirectingTo('ftp://HOST/login'), outcome: '302' },
   { what: 'no URL', site: redirectingTo('https://HOST:port/login'), outcome: '302' },
 
-  ...redirectsTo('loopback', ['http://localhost:3000/login', '//LOCALHOST.', 'https://me:secret@app.localhost/']),
+  ...redirectsTo('loopback', ['http://localhost:3000/login', '//LocalHost.', 'https://me:secret@app.localhost/']),
   ...redirectsTo('loopback', ['http://%6Cocalhost/', `https://localhost:${OTHER_LISTENER_PORT}/`]),
   ...redirectsTo('loopback', ['//127.0.0.1', '//127.9.8.7.', '//127.1', '//2130706433', '//0x7f.1', '//0177.0.0.1']),
   ...redirectsTo('loopback', ['https://0.0.0.0:3000/en', '//0', '//[::]:3000', '//[::1]', '//[0:0:0:0:0:0:0:1]']),

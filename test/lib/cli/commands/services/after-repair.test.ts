@@ -39,7 +39,9 @@ async function readSite({ visited, passesChecks, through, tasks = '1 0 0 3600 - 
   const askBalancer: AskBalancer = async ({ url }) => ({
     answer: visited || url.endsWith('/up') ? (through ?? 'unknown') : 302,
   });
-  Object.assign(world.operator, { askBalancer, observeBalancer: async () => ({ seen: true, value }) });
+  world.balancer.see = () => ({ seen: true, value });
+  const { operator } = await world.world.connect({ cluster: undefined, region: undefined, profile: undefined });
+  Object.assign(operator, { askBalancer });
   const event = { at, kind: 'action', name: 'deploy', subject: 'shop', reason: '', fence: undefined } as const;
   if (after === 'release') await world.store.log([{ ...event, release: { number: 3 } }]);
   await reportStatus(world);
