@@ -5,11 +5,11 @@
 
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import { loadSpecAndRecords } from '../../operate/situation.ts';
+import { askMachineAboutTask, SILENCE_MS, TASKS_AT_ONCE } from '../model/ask-machine.ts';
 import { resultOrError, SIDE_WORK_MS } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
-import { askMachineAboutTask, SILENCE_MS, TASKS_AT_ONCE } from './ends/ask-machine.ts';
 import { seemsLost } from './ends/lost-tasks.ts';
 import { listFailedTasks, type ProgressContext } from './progress.ts';
 

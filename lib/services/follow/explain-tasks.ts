@@ -77,7 +77,7 @@ export async function explainKilledTask(
  */
 export async function examineTask(
   containers: Pick<ContainerRunner, 'examine'>,
-  { instanceId: machine, container }: Pick<TaskState, 'instanceId' | 'container'>,
+  { instanceId: machine, container }: TaskState,
 ): Promise<{ readonly facts?: ContainerFacts; readonly unexamined?: string }> {
   if (machine === undefined || container === undefined) return {};
   try {

@@ -4,10 +4,10 @@
  */
 
 import { MINUTE } from '../../../base/time.ts';
+import { askMachineAboutTask, TASKS_AT_ONCE } from '../../model/ask-machine.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { ServiceState, TaskState } from '../../swarm/stack-state.ts';
 import { listFailedTasks, type ProgressContext } from '../progress.ts';
-import { askMachineAboutTask, TASKS_AT_ONCE } from './ask-machine.ts';
 import { seemsLost } from './lost-tasks.ts';
 
 type Moment = Pick<ProgressContext, 'since' | 'now'>;

@@ -1,5 +1,5 @@
 import { nameOf, portsOf, type Service, shortName } from '../../docker/service-spec.ts';
-import { askMachineAboutTask } from '../../follow/ends/ask-machine.ts';
+import { askMachineAboutTask } from '../../model/ask-machine.ts';
 import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { copiedFolderOf } from '../../rules/disks/copy-steps.ts';
