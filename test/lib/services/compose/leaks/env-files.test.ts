@@ -157,6 +157,21 @@ describe('a file of variables in a subfolder', () => {
     }
   });
 
+  it('is refused if the image takes all of `.next`, and the app asks for a standalone output', async () => {
+    for (const [config, source, count] of [
+      ["export default { output: 'standalone' }", 'web/.next', 1],
+      ["export default { output: 'standalone' }", 'web/.next/static', 0],
+      ["export default { output: 'standalone' }", 'admin/.next', 0],
+      ["// output: 'standalone'", 'web/.next', 0],
+    ] as const) {
+      const { refused } = await find({
+        ...inStage('COPY . .', `FROM node\nCOPY --from=build /repo/apps/${source} ./.next`),
+        ...{ 'apps/web/.env': SECRET, 'apps/web/next.config.ts': config, 'apps/admin/next.config.js': '' },
+      });
+      assert.equal(refused.length, count, `${config} ${source}`);
+    }
+  });
+
   it('gets no word if its own repository tracks it, which is asked once for all builds', async () => {
     const tracked = ['a', 'b', 'c'].map((app) => `apps/${app}/.env`);
     const files = [...tracked, 'module/a/.env', 'module/b/.env'].map((name) => [name, SECRET]);
