@@ -174,9 +174,15 @@ function refuseDifferentOrder(order: DiskOrder, request: KeepRequest, facts: Vol
 function chooseSource(volume: string, request: KeepRequest, users: readonly VolumeUser[], facts: VolumeFacts) {
   const earlier = facts.disks.find((one) => one.volume === volume && one.isCurrent);
   if (earlier !== undefined) {
+    // `volumes restore` refuses while a service mounts a local volume of this name, and advises `volumes keep`.
+    const local = users.filter((user) => volumeMountOf(user, volume)?.kind === 'local').map(({ name }) => name);
+    const preparation =
+      local.length === 0
+        ? ''
+        : `save the local volume's files with \`everswarm exec --stdout\`, remove ${local.join(' and ')}, and `;
     const remedy =
-      `To use that disk, run \`everswarm volumes restore ${volume}\`. ` +
-      `If you no longer need its data, run \`everswarm volumes delete ${volume}\`, and repeat this command.`;
+      `To use that disk, ${preparation}run \`everswarm volumes restore ${volume}\`. Then deploy again. ` +
+      `If you no longer need the disk's data, run \`everswarm volumes delete ${volume}\`, and repeat this command.`;
     throw new OperateError('UnfitDisk', `${volume} has the disk ${earlier.id} of an earlier deployment`, remedy);
   }
   const copies = findLocalCopies(volume, users, facts);

@@ -25,13 +25,18 @@ const TOOL_FOLDER = new RegExp(
   `/\\.(config/|local/(share|state)/)?(${TOOLS})/|^/var/lib/(dnf|yum|pacman)/|^/nix/var/nix/`,
 );
 
+/** Package managers also install whole apps below their folders, and what such an app writes there is its data. */
+const INSTALLED_APP = /[/.](conda|mamba|pipx|pypoetry|pdm|uv)\/(envs|venvs|virtualenvs|tools)\//;
+
+const isToolFolder = (folder: string): boolean => TOOL_FOLDER.test(folder) && !INSTALLED_APP.test(folder);
+
 type InspectedTask = TaskSeen & { readonly arriving?: readonly string[] };
 
 function listToolFiles({ container, roots = [], arriving = [] }: InspectedTask): readonly WrittenFile[] {
   const isMounted = (file: string) => [...roots, ...arriving].some((path) => pathBelow(path, file) !== undefined);
   // A machine reports one file for each folder. So the folder must be the tool's, because a tool's file that stands for
   // all of `/data` may hide the app's files.
-  return container?.own.filter(({ file, folder }) => TOOL_FOLDER.test(`${folder}/`) && !isMounted(file)) ?? [];
+  return container?.own.filter(({ file, folder }) => isToolFolder(`${folder}/`) && !isMounted(file)) ?? [];
 }
 
 export function withoutToolState(task: InspectedTask): InspectedTask {

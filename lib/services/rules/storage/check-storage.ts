@@ -190,7 +190,7 @@ function mustHaveData(data: ExpectedData, service: PlannedService, state: Planne
 }
 
 /** Matches the images that only pass on the files which an app behind them writes. */
-const WEB_SERVER = /nginx|caddy|httpd|openresty/;
+export const WEB_SERVER = /nginx|caddy|httpd|openresty/;
 
 /**
  * Whether a helper, such as a worker or a backup job, only stops mounting a volume that its app keeps. The reverse is no

@@ -21,6 +21,7 @@ import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { listNewerSettings } from '../settings/newer-settings.ts';
+import { WEB_SERVER } from './check-storage.ts';
 import { doPathsOverlap, hasData } from './expected-data.ts';
 
 /** A service as it is before the rollback. */
@@ -142,24 +143,39 @@ function listMountsMissingIn(other: ServiceSpec, spec: ServiceSpec): readonly Vo
   });
 }
 
+/**
+ * Whether a mount has only files that a build or a start makes again. A web server often mounts its app's `staticfiles`
+ * at another path. It must return with the app, or else it would serve the assets of the wrong version.
+ */
+function hasRebuiltFiles(mount: VolumeMount, spec: ServiceSpec, { planned, pruned }: PlannedState): boolean {
+  if (isRebuiltFolder(mount.target)) return true;
+  const mayWrite = (one: VolumeMount, owner: ServiceSpec) => !one.isReadOnly && !WEB_SERVER.test(imageNameOf(owner));
+  if (mayWrite(mount, spec)) return false;
+  const specs = [...planned.flatMap((one) => [one.spec, one.current ?? one.spec]), ...pruned];
+  const written = specs.flatMap((owner) =>
+    outlineOf(owner).mounts.filter((one) => one.volume === mount.volume && mayWrite(one, owner)),
+  );
+  return written.length > 0 && written.every(({ target }) => isRebuiltFolder(target));
+}
+
 function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: PlannedState): readonly string[] {
   const { skip, restored } = state.intent;
   const lost = listMountsMissingIn(former, present.spec);
   // An older disk also counts if the service still mounts it elsewhere, for example to import from it.
   const regained = listDataMounts(former).filter(
     (one) =>
-      !isRebuiltFolder(one.target) &&
+      !hasRebuiltFiles(one, former, state) &&
       !outlineOf(present.spec).mounts.some((other) => other.volume === one.volume && hasSamePath(one, other)),
   );
   // A release can change the path together with the disk, as PostgreSQL 18 demands.
   const regainedElsewhere = regained.filter((one) => !lost.some((other) => sharePath(one, other)));
   const mustKeep = (mount: VolumeMount): boolean => {
-    const { volume, kind, target } = mount;
+    const { volume, kind } = mount;
     if (!hasData(mount, state) || state.cluster.unservedVolumes?.has(volume) || skip.includes(volume)) return false;
     const atPath = regained.filter((one) => sharePath(one, mount));
     const replacements = atPath.length > 0 ? atPath : regainedElsewhere;
     if ([mount, ...replacements].some((one) => restored.includes(one.volume))) return false;
-    const swapsData = kind === 'disk' && replacements.length > 0 && !isRebuiltFolder(target);
+    const swapsData = kind === 'disk' && replacements.length > 0 && !hasRebuiltFiles(mount, present.spec, state);
     return swapsData || present.databaseVolumes.includes(volume);
   };
   return [...new Set(lost.filter(mustKeep).map(({ volume }) => volume))];

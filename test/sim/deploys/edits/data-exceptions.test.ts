@@ -31,7 +31,14 @@ describe('the state of a command-line tool', () => {
   it("excuses no app's database, and stays out of the advice for that database", async () => {
     const { run, put } = await openCluster();
     await run(0, DEPLOY, shop('app:1'));
-    const folders = ['/root/.config/shop', '/root/.local/share/shop', '/root/.awsome', '/srv/ipython'];
+    const folders = [
+      '/root/.config/shop',
+      '/root/.local/share/shop',
+      '/root/.awsome',
+      '/srv/ipython',
+      '/root/.conda/envs/shop/var',
+      '/root/.local/share/uv/tools/shop/data',
+    ];
     for (const path of [HISTORY, ...folders.map((folder) => `${folder}/orders.db`)]) put('web', path);
     const { said } = await run(2, DEPLOY, shop('app:2'));
     const operands = /volumes keep ([^`]+)/.exec(said)?.[1]?.split(' ');
@@ -63,6 +70,26 @@ describe('a renamed volume for files that a build makes again', () => {
       await run(0, RENAME, shop('app:3', `new:${path}`, UPLOADS));
       await run(0, 'rollback shop');
       assert.deepEqual([imageOf('web'), world.swarm.engines.disks.size], ['app:1', 3]);
+    });
+  }
+
+  for (const [image, mode, path, stays] of [
+    ['app:1', ':ro', '/app/staticfiles', false],
+    ['nginx:1', '', '/app/staticfiles', false],
+    ['app:1', '', '/app/staticfiles', true],
+    ['nginx:1', ':ro', '/app/static', true],
+  ] as const) {
+    it(`${stays ? 'holds' : 'returns'} ${image}, which mounts the app's ${path} at /srv/static${mode}`, async () => {
+      const { run } = await openCluster();
+      const both = (web: string, volume: string) =>
+        compose({
+          web: site(web, { volumes: [`${volume}:${path}`] }),
+          proxy: server(image, `${volume}:/srv/static${mode}`),
+        });
+      await run(0, DEPLOY, both('app:1', 'old'));
+      await run(0, RENAME, both('app:2', 'new'));
+      const { said } = await run(0, 'rollback shop');
+      assert.equal(said.includes('proxy stays as it is'), stays, said);
     });
   }
 
@@ -120,6 +147,14 @@ describe('a rollback that mounts a disk over newer files', () => {
       assert.deepEqual([imageOf(name), has(name, '/app/uploads/monday.pdf')], ['app:3', true]);
     });
   }
+
+  it('is refused for uploads that lie in `staticfiles`', async () => {
+    const { run, put } = await openCluster();
+    await run(0, DEPLOY, shop('app:1', 'assets:/app/staticfiles'));
+    await run(0, `${DEPLOY} --skip shop_assets`, shop('app:2'));
+    put('web', '/app/staticfiles/uploads/a.pdf');
+    assert.match((await run(1, 'rollback shop --to 1')).said, /uploads\/a\.pdf/);
+  });
 
   for (const [line, path] of [
     ['rollback shop', '/app/uploads/tuesday.pdf'],

@@ -75,12 +75,42 @@ describe('a first start that has crashed', () => {
     });
   }
 
+  it("doesn't excuse the interruption of a later task that has run much longer", async () => {
+    const { run, world } = await openCluster();
+    await run(0, DEPLOY, compose({ web: site('app:1') }));
+    world.swarm.once('start', (task) => {
+      task.program = { phaseAt: () => 'failed' };
+    });
+    await run(0, `${DEPLOY} --no-wait`, shop('app:2-slow'));
+    await world.rest(35);
+    await run(0, 'rollback shop --skip shop_uploads');
+    assert.match((await run(0, DEPLOY, shop('app:3'))).warnings, /shop_uploads may be incomplete/);
+  });
+
   it("doesn't excuse the interruption of its correction", async () => {
     const { run } = await openCluster(addLateCrashes);
     await run(1, DEPLOY, crashing(15));
     await run(0, `${DEPLOY} --no-wait`, shop('app:2-slow'));
     assert.match((await run(0, DEPLOY, shop('app:3'))).warnings, /ends the first start/);
     assert.match((await run(0, DEPLOY, shop('app:4'))).warnings, /shop_uploads may be incomplete/);
+  });
+});
+
+describe('a first start on a shared disk, which a later release has found waiting', () => {
+  it('leaves a doubt if its task begins and is replaced', async (context) => {
+    const { run, world } = await openCluster();
+    const mount = 'uploads:/app/uploads';
+    const services = { web: server('app:1-slow', mount), worker: server('app:1', mount) };
+    const file = compose({ ...services, mail: server('app:1') });
+    const controller = context.mock.method(world.disks, 'tick', async () => {});
+    await run(0, `${DEPLOY} --no-wait`, compose(services));
+    await run(0, `${DEPLOY} --no-wait`, file);
+    controller.mock.restore();
+    await world.rest(20);
+    const { spec } = world.swarm.services.get('shop_web') ?? assert.fail();
+    world.swarm.write(withValue(spec, ['TaskTemplate', 'ContainerSpec', 'Env'], ['DEBUG=1']));
+    await world.rest(90);
+    assert.match((await run(0, DEPLOY, file)).warnings, /shop_uploads may be incomplete/);
   });
 });
 
@@ -147,11 +177,31 @@ describe('the advice that comes before a loss', () => {
   });
 
   it('keeps the old disk of a service that changes its name and its volume at once', async () => {
-    const { run } = await openWithFile();
+    const { run, has } = await openWithFile();
     const file = compose({ files: server('app:2', 'files:/app/uploads') });
     const { said } = await run(0, `${DEPLOY} --prune --skip shop_uploads`, file);
     assert.match(said, /shop_uploads keeps its disk.*keep it until/);
     assert.doesNotMatch(said, /volumes delete/);
+    await run(0, `${DEPLOY} --skip shop_files`, compose({ files: server('app:3', 'uploads:/app/uploads') }));
+    assert.ok(has('files', FILE));
+  });
+
+  it('keeps the data of a service whose first task was killed', async () => {
+    const cluster = await openCluster();
+    const { run, put, world } = cluster;
+    world.swarm.once('start', (task) => {
+      task.program = {
+        phaseAt(age) {
+          if (age < 8) return 'starting';
+          task.error = 'task: non-zero exit (137)';
+          return 'failed';
+        },
+      };
+    });
+    const failure = await run(1, DEPLOY, shop('app:1'));
+    put('web', FILE);
+    await run(0, `${DEPLOY} ${printed(SKIP, failure)}`, shop('app:1'));
+    await releaseOnData(cluster);
   });
 
   it('lets a first start end before the rollback', async () => {
@@ -177,6 +227,18 @@ describe('the advice that comes before a loss', () => {
     const answer = printed(/`x-everswarm web:\/app\/uploads: (\w+)`.*volumes delete/, refusal);
     await run(0, DEPLOY, plain('app:2', answer));
     await releaseOnData(cluster, plain('app:9', answer));
+  });
+
+  it('gives a service the kept folder that a change by hand has taken away', async () => {
+    const plain = (image: string, lines = {}) => compose({ web: site(image) }, {}, lines);
+    const cluster = await openWithFile(plain('app:1'));
+    const { run, world } = cluster;
+    const { spec } = world.swarm.services.get('shop_web') ?? assert.fail();
+    await run(0, 'volumes keep shop_web:/app/uploads');
+    world.swarm.write(spec);
+    await world.rest(30);
+    const key = printed(/runs without .*`(x-everswarm \S+): volume`/, await run(0, DEPLOY, plain('app:1')));
+    await releaseOnData(cluster, plain('app:9', { [key]: 'volume' }));
   });
 
   it("copies no replica's database over that of another", async () => {

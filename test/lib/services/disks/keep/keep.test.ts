@@ -12,6 +12,7 @@ import { readVolumeUsers } from '../../../../../lib/services/swarm/volume-users.
 import {
   DB,
   deploy,
+  diskOf,
   FIRST,
   factsWith,
   mount,
@@ -91,6 +92,12 @@ describe('keeping a local volume', () => {
       (await plan({ empty: true })).fresh.map(({ from }) => from),
       [undefined],
     );
+  });
+
+  it('names the services that keep `volumes restore` from using the disk of an earlier deployment', async () => {
+    const facts = factsWith({ disks: [diskOf({ volume: 'shop_data' })] });
+    assert.match(await refusal(swarmWith([DB]).plan({}, facts)), /save .*remove shop_db.*restore .*volumes delete/);
+    assert.doesNotMatch(await refusal(swarmWith([]).plan({ from: SECOND }, facts)), /remove/);
   });
 
   it('takes along the other lasting volumes of its services', async () => {
