@@ -1,4 +1,5 @@
 import type { Bundle } from '../compose/bundle.ts';
+import { isNetworkUsed } from '../compose/swarm/networks.ts';
 import { fieldsOf, type Tree, type TreeFields, textOf } from '../compose/values/tree.ts';
 
 /** The networks that each engine has, so that nobody needs to create them in the Swarm. */
@@ -11,14 +12,18 @@ interface External {
   readonly entry: Tree;
 }
 
-/** Secrets, configs and networks that the files use, but don't create. */
+/**
+ * Finds the secrets, configs and networks that the files use, but don't create. A network that no service joins is left
+ * out, because Compose and `docker stack deploy` ignore it too.
+ */
 export function findExternalObjects({ tree }: Pick<Bundle, 'tree'>): readonly External[] {
   return (['secrets', 'configs', 'networks'] as const).flatMap((section) =>
     [...fieldsOf(tree.fields.get(section))].flatMap(([key, entry]) => {
       const external = fieldsOf(entry).get('external');
       if (external === undefined || textOf(external) === 'false') return [];
       const name = textOf(fieldsOf(entry).get('name')) ?? textOf(fieldsOf(external).get('name')) ?? key;
-      return section === 'networks' && BUILT_IN.has(name) ? [] : [{ section, key, name, entry }];
+      const isNeedless = section === 'networks' && (BUILT_IN.has(name) || !isNetworkUsed(tree, key));
+      return isNeedless ? [] : [{ section, key, name, entry }];
     }),
   );
 }

@@ -123,6 +123,7 @@ secrets:
   known: { external: true, name: there }
 networks:
   back: { external: true }
+  unused: { external: true }
 `;
     const port = (service: string, published: number) => ({ service, published, protocol: 'tcp', mode: 'ingress' });
     const ports = [port('other_web', 80), port('shop_web', 82), port('shop_old', 81)];

@@ -13,7 +13,7 @@ describe('init reads the project as deploy does', () => {
   const processor = ({ groups }: ClusterSpec) => groups['managers']?.instanceType;
 
   it('names the stack beside another setting, and says that an external network must exist', async () => {
-    const rest = `networks: { edge: { external: true } }\n${WEB}`;
+    const rest = `networks: { default: { external: true, name: edge } }\n${WEB}`;
     const { init, read } = await project({ 'compose.yaml': `x-everswarm: { env_file: compose }\n${rest}` });
     assert.match((await init('--yes')).said, /edge is an external network/);
     assert.equal(read('compose.yaml'), `x-everswarm: { env_file: compose, stack: myshop }\n${rest}${LABEL}`);
