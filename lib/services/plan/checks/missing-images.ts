@@ -42,7 +42,10 @@ export function refuseMissingImage(service: PlannedService, missing: ReadonlySet
   const image = imageOf(service.spec);
   if (!hasNewImage(service) || !missing.has(image)) return [];
   const found = 'is not in its registry, and no machine has it';
-  return [{ path: ['image'], value: image, found, remedy: 'a name and tag that exist, or push the image first' }];
+  const remedy =
+    'a name and tag that exist. If you build this image yourself, add `build` with the folder of its Dockerfile, ' +
+    'or push the image first';
+  return [{ path: ['image'], value: image, found, remedy }];
 }
 
 /**

@@ -74,7 +74,10 @@ describe('an image that its registry does not describe', () => {
       assert.deepEqual([image, machines], ['nginx:1', ['i-00000001']]);
       return false;
     };
-    assert.match((await problemsOf(web(), swarm(404, none))).join(), /^3 services.web.image: is not in its registry/);
+    assert.match(
+      (await problemsOf(web(), swarm(404, none))).join(),
+      /^3 services.web.image: is not in its registry.*add `build`/,
+    );
   });
 
   it('gets a note if a machine has it, or may have it', async () => {
