@@ -1,4 +1,4 @@
-import { posix } from 'node:path';
+import { describeFilesTakenFromBuilds, type FileTakenFromBuild } from '../../services/commands/init/excluded-files.ts';
 import type { IgnoreLines } from '../../services/commands/init/secret-lines.ts';
 import { createIgnoreMatcher } from '../../services/compose/mounts/evidence/ignore-file.ts';
 import { isObject } from '../../spec/read/is-object.ts';
@@ -163,27 +163,13 @@ export function planIgnoreFiles(read: ReadText, secrets: IgnoreLines): readonly 
   });
 }
 
-/** Tells the user which files `.dockerignore` now keeps out of images, because some apps read `.env` from there. */
+/** Describes only the files whose lines `init` has really added, because the user may have declined a change. */
 export function describeFilesKeptOutOfImages(
   written: readonly ProjectFileChange[],
-  secrets: IgnoreLines,
-  has: (path: string) => boolean,
-) {
-  return written.flatMap(({ path, before = '', after }) => {
-    const added = addedLines(before, after).filter((line) => line !== '.git' && secrets.get(path)?.includes(line));
-    const dropped = added.filter((line) => has(posix.join(posix.dirname(path), line)));
-    if (!path.endsWith('.dockerignore') || dropped.length === 0) return [];
-    const variables = dropped.find((line) => /(^|[./])env($|[.-])/.test(line));
-    const file = variables && posix.join(posix.dirname(path), variables);
-    const remedy = file
-      ? `If an app reads ${file} while it runs, its service needs \`env_file: ${file}\`. ` +
-        'A build that reads the file, as Vite and Next.js do, now needs `build.args` or `build.secrets` instead ' +
-        '(`everswarm docs images`).'
-      : 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
-    return [
-      `${path} now keeps ${dropped.join(', ')} out of your images. That holds for \`docker compose\`, too. ${remedy}`,
-    ];
-  });
+  taken: readonly FileTakenFromBuild[],
+): readonly string[] {
+  const added = new Map(written.map(({ path, before = '', after }) => [path, addedLines(before, after)]));
+  return describeFilesTakenFromBuilds(taken.filter(({ ignoreFile, line }) => added.get(ignoreFile)?.includes(line)));
 }
 
 /**

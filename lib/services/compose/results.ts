@@ -1,5 +1,6 @@
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
+import type { ExcludedEnvFile } from './leaks/excluded-env-files.ts';
 import type { JudgedLeak, ReportedBuildSettings } from './leaks/leak.ts';
 import type { DataEvidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
 import type { ServiceNeeds } from './order/needs.ts';
@@ -35,6 +36,8 @@ interface BuildResults {
   readonly built?: ReadonlySet<string>;
   /** The untracked files of variables that builds get from this computer. It is missing if there are none. */
   readonly buildSettings?: readonly ReportedBuildSettings[];
+  /** The files of variables that `.dockerignore` keeps out of images. It is missing if there are none. */
+  readonly excludedEnvFiles?: readonly ExcludedEnvFile[];
 }
 
 interface ServiceResults {
@@ -290,6 +293,8 @@ export interface ProxyFiles {
   readonly unread?: readonly string[];
   /** The container's ports that Compose opens to the internet. @default none */
   readonly publicPorts?: readonly number[];
+  /** Whether the service has files in the folder in which the image of nginx replaces variables. @default false */
+  readonly hasNginxTemplates?: boolean;
 }
 
 /** The ports of one service that Compose opens to the internet, and that no URL serves. */

@@ -157,8 +157,7 @@ async function setUp(
   const listAgreedPaths = (isNew: boolean) =>
     agreed.filter((change) => isNew === (change.before === undefined)).map(({ path }) => path);
   const services = await compose.servicesWith(new Map(agreed.map(({ path, after }) => [path, after])));
-  const isBuilt = services.some((service) => service.isBuilt);
-  const dropped = isBuilt ? describeFilesKeptOutOfImages(agreed, compose.secretLines, folder.has) : [];
+  const dropped = describeFilesKeptOutOfImages(agreed, compose.takenFromBuilds);
   const ignoredOptions = noteIgnoredOptions(options, specFile, existingSpec);
   const isCopyNew = copy !== undefined && hasPackages && source !== layout.source;
   return {

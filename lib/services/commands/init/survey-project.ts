@@ -12,6 +12,7 @@ import { chooseReadingOfNewProject } from '../../compose/variables/env-reading.t
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
 import { externalNetworkNotes } from '../../project/externals.ts';
 import { chooseEntryService, type EntryServiceChoice } from './choose-service.ts';
+import { type FileTakenFromBuild, findFilesTakenFromBuilds } from './excluded-files.ts';
 import { type HostSpellings, readHostSpellings } from './host-variables.ts';
 import { readServiceFacts } from './read-services.ts';
 import { chooseIgnoreLines, type IgnoreLines } from './secret-lines.ts';
@@ -31,6 +32,8 @@ export interface SurveyedProject {
   readonly deployed: readonly ServiceFacts[];
   /** The lines for ignore files that keep the secrets of all profiles out of Git and of images. */
   readonly secretLines: IgnoreLines;
+  /** The files that builds would lose through `secretLines`. */
+  readonly takenFromBuilds: readonly FileTakenFromBuild[];
   /**
    * Which syntax a new stack should use to read its `env_file`s. `undefined` if there is no such file, or if the
    * Compose files have their own settings for that.
@@ -97,11 +100,18 @@ export async function surveyProject({
   const path = relative(root, paths[0]);
   const what = namedFilesTree === undefined ? path : `all that ${path} refers to`;
   const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
-  const ignored = await chooseIgnoreLines(allProfilesTree ?? namedFilesTree ?? NO_TREE, { ...files, variables }, root);
+  const tree = allProfilesTree ?? namedFilesTree ?? NO_TREE;
+  const ignored = await chooseIgnoreLines(tree, { ...files, variables }, root);
   return {
     services,
     deployed,
     secretLines: ignored.lines,
+    takenFromBuilds: await findFilesTakenFromBuilds(ignored.lines, {
+      tree,
+      root,
+      isComplete: allProfilesTree !== undefined,
+      files: { ...files, variables },
+    }),
     envReading:
       allProfilesTree &&
       (await chooseReadingOfNewProject(allProfilesTree, { ...files, variables }).catch(unlessMistake)),

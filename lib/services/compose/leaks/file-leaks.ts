@@ -12,6 +12,7 @@ import { type BuildSettingsFile, findBuildSettings } from './build-settings.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
 import { type CopiedSecret, type FileInBuild, findCopiedSecrets } from './copied-secrets.ts';
 import { ContextSearch, isEnvFileName } from './env-files.ts';
+import { type ExcludedEnvFile, findExcludedEnvFiles } from './excluded-env-files.ts';
 import type { Leak, ReportedBuildSettings } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
 import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
@@ -35,6 +36,7 @@ interface LeakSearch {
 interface FoundFiles {
   readonly leaks: readonly Leak[];
   readonly buildSettings: readonly ReportedBuildSettings[];
+  readonly excludedEnvFiles: readonly ExcludedEnvFile[];
 }
 
 /**
@@ -57,11 +59,18 @@ export const fileLeaks: Required<Translation<FoundFiles>> = {
     const leaks = await findFilesOutsideProject(tree, search);
     const copies = await readBuildCopies(tree, builds, search);
     for (const found of copies) leaks.push(...(await findLeaksOfBuild(found, tree, search)));
-    return { leaks, buildSettings: copies.flatMap((found) => reportBuildSettings(found, tree, search)) };
+    return {
+      leaks,
+      buildSettings: copies.flatMap((found) => reportBuildSettings(found, tree, search)),
+      excludedEnvFiles: copies.flatMap(({ excluded }) => excluded),
+    };
   },
-  translate: (_, __, { leaks, buildSettings }) => ({
+  translate: (_, __, { leaks, buildSettings, excludedEnvFiles }) => ({
     leaks,
-    results: buildSettings.length > 0 ? { buildSettings } : {},
+    results: {
+      ...(buildSettings.length > 0 && { buildSettings }),
+      ...(excludedEnvFiles.length > 0 && { excludedEnvFiles }),
+    },
   }),
 };
 
@@ -115,6 +124,7 @@ export interface BuildCopies {
   readonly contexts: readonly ContextFolder[];
   readonly secrets: readonly CopiedSecret[];
   readonly settings: readonly BuildSettingsFile[];
+  readonly excluded: readonly ExcludedEnvFile[];
 }
 
 /** Finds out what each build takes from this computer. */
@@ -137,6 +147,7 @@ export async function readBuildCopies(
       const dockerfile = built.get(build.owner)?.text ?? '';
       const secrets: CopiedSecret[] = [];
       const settings: BuildSettingsFile[] = [];
+      const excluded: ExcludedEnvFile[] = [];
       const folders = [...contexts.map(({ path }) => path), project.root];
       for (const context of contexts) {
         const envFiles = await search.listEnvFiles(context);
@@ -144,8 +155,9 @@ export async function readBuildCopies(
         const found = await findSecretFiles(all, { folders, envFiles: paths }, files);
         secrets.push(...(await findCopiedSecrets(context, found, { files, search, dockerfile })));
         settings.push(...(await findBuildSettings({ build, dockerfile, context, envFiles }, search, files)));
+        excluded.push(...(await findExcludedEnvFiles(context, search, { build, builds, tree, files })));
       }
-      return { build, dockerfile, contexts, secrets, settings };
+      return { build, dockerfile, contexts, secrets, settings, excluded };
     }),
   );
 }

@@ -9,6 +9,7 @@ import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import type { LocalSecrets } from '../../compose/secret-source.ts';
 import { fieldAt, fieldsOf, servicesOfTree, textOf, textsIn } from '../../compose/values/tree.ts';
 import { variablesOfStoredFile } from './differences.ts';
+import { fileOfVariables, storedFileKeyOf } from './stored-files.ts';
 
 export interface ReadSecrets {
   readonly bundle: Bundle;
@@ -21,7 +22,10 @@ export interface ReadSecrets {
  * Lists the variables of a file that reach no service. That includes a line which `environment` or a later `env_file`
  * overrides.
  */
-export function unreadVariables({ path, uses: fileUses, file }: LocalSecrets, read: ReadSecrets): readonly string[] {
+export function unreadVariables(
+  { path, uses: fileUses, file }: Pick<LocalSecrets, 'path' | 'uses' | 'file'>,
+  read: ReadSecrets,
+): readonly string[] {
   const { tree, cargo, results } = read.bundle;
   const uses = results.uses ?? [];
   const isSentWhole =
@@ -78,4 +82,43 @@ export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): 
     const names = unread.filter((name) => !(isInBuild && isBrowserVariable(name)));
     return names.length === 0 ? [] : [describeUnreadVariables(secretFile, names)];
   });
+}
+
+/**
+ * Names the services that lack the variables of a file such as `backend/.env`, because `.dockerignore` keeps the file
+ * out of their image. `unreadNotes` has the note for the `.env` beside the Compose file.
+ */
+export function describeExcludedEnvFiles(read: ReadSecrets): readonly string[] {
+  const { tree, results } = read.bundle;
+  const gets = (service: string, name: string): boolean =>
+    textOf(fieldAt(tree, 'services', service, 'environment', name)) !== undefined ||
+    results.builds?.get(service)?.recipe.args.some(([argument]) => argument === name) === true;
+  return [...Map.groupBy(results.excludedEnvFiles ?? [], ({ path }) => path)].flatMap(([path, copies]) => {
+    const key = storedFileKeyOf(read.folder, path);
+    if (key === '.env') return [];
+    const variables = listVariablesForApp(path, copies[0]?.content ?? new Uint8Array(), read);
+    const services = [...new Set(copies.flatMap((copy) => copy.services))].filter((service) =>
+      variables.some((name) => !gets(service, name)),
+    );
+    const names = variables.filter((name) => services.some((service) => !gets(service, name)));
+    if (names.length === 0) return [];
+    const reachOthers = servicesOfTree(tree).some(([service]) => names.some((name) => gets(service, name)));
+    const these = names.length === 1 ? 'this variable' : 'these variables';
+    const reader = services.length === 1 ? services[0] : `one of ${shortList(services)}`;
+    return [
+      `${reachOthers ? 'not every' : 'no'} service gets ${these} of ${key}: ${shortList(names)}. .dockerignore keeps the ` +
+        `file out of the image, so if ${reader} reads the file itself, add \`env_file: ${key}\` to that service`,
+    ];
+  });
+}
+
+/** Lists the variables of a file that are neither for browsers nor for the Compose files. A mounted file has none. */
+function listVariablesForApp(path: string, content: Uint8Array, read: ReadSecrets): readonly string[] {
+  const file = { ...fileOfVariables(''), content };
+  const uses = read.used.find((one) => normalizeMountPath(one.path) === path)?.uses ?? new Set();
+  // What one service gets through `env_file` is still missing in the other services.
+  const names = uses.has('env_file')
+    ? [...variablesOfStoredFile(file).keys()]
+    : unreadVariables({ path, uses, file }, read);
+  return names.filter((name) => !isBrowserVariable(name));
 }

@@ -19,7 +19,7 @@ import { findUnstoredBuildSettings } from './build-settings.ts';
 import { changesBetween, describeChangedVariables } from './differences.ts';
 import { diskOf, folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
 import { type LocalFileReader, overlayStoredSecrets } from './overlay.ts';
-import { unreadNotes } from './readers.ts';
+import { describeExcludedEnvFiles, unreadNotes } from './readers.ts';
 import type { SecretsVersion } from './stored-files.ts';
 import { readVariableValues } from './variables.ts';
 
@@ -29,11 +29,11 @@ export function withLocalSecrets(files: ComposeFiles, secretFiles: SecretFiles):
     onSecrets: secretFiles.onSecrets,
     async withSource(bundle) {
       const local = (await secretFiles.list(bundle)).filter(({ file }) => file !== undefined);
-      const unread = unreadNotes(await findEnvFileMissingInImage(local, bundle), {
-        bundle,
-        folder: folderOf(files),
-        used: local,
-      });
+      const read = { bundle, folder: folderOf(files), used: local };
+      const unread = [
+        ...unreadNotes(await findEnvFileMissingInImage(local, bundle), read),
+        ...describeExcludedEnvFiles(read),
+      ];
       const notes = [...bundle.notes, ...describeEnvFileOptionLimit(files, local), ...unread];
       return { ...bundle, notes, results: { ...bundle.results, secrets: { stored: undefined, local } } };
     },
@@ -110,6 +110,7 @@ export async function withStoredSecrets(
           all.filter(({ path }) => overlay.keyAt(path) !== undefined),
           { bundle, folder, used: all },
         ),
+        ...describeExcludedEnvFiles({ bundle, folder, used: all }),
         ...(unused.length === 0 ? [] : [`the store has ${shortList(unused)}, which the Compose files don't use`]),
         ...local
           .filter(({ isNamed }) => isNamed)
