@@ -2,7 +2,15 @@ import { shortList } from '../../../base/text/few.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { chooseHosts, type HostAnswers, isCoveredByDomain } from '../../../services/commands/init/choose-hosts.ts';
 import { spellHosts } from '../../../services/commands/init/host-variables.ts';
-import { describeBypass, explainKeptProxy, listPlannedAddresses } from '../../../services/commands/init/proxy-notes.ts';
+import {
+  describeBypass,
+  describeFeaturesThatEnd,
+  describeOutsideProxy,
+  explainKeptProxy,
+  findAddressOf,
+  listPlannedAddresses,
+} from '../../../services/commands/init/proxy-notes.ts';
+import { selectAcceptedHosts } from '../../../services/compose/visitors/accepted-hosts.ts';
 import { writeHostLabelLines } from '../../../services/compose/visitors/address-lines.ts';
 import { isLabelPath, type ProposedAddress } from '../../../services/compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
@@ -27,12 +35,14 @@ export interface AddressOffer {
   readonly hasCaddy?: boolean;
 }
 
+type AddressesWithNotes = Pick<InitAnswers, 'addresses' | 'notes'>;
+
 /** Asks which services get URLs. There are no `addresses` if the user chose none, or a service has a URL already. */
 export async function askPublicServices(
   ask: AskQuestion,
   interview: InterviewContext,
   offer: AddressOffer,
-): Promise<Pick<InitAnswers, 'addresses' | 'notes'>> {
+): Promise<AddressesWithNotes> {
   const { options, compose } = interview;
   const { services, deployed, choice } = compose;
   const nothing = { addresses: [], notes: [] };
@@ -48,40 +58,48 @@ export async function askPublicServices(
   }
   const [first, ...others] = named.filter(({ host }) => host === undefined);
   if (first === undefined) return nothing;
-  const main = offer.hasCaddy ? undefined : findPlannedAddress(compose, first);
+  const main = offer.hasCaddy ? undefined : findAddressOf(first, choice.plan);
   const port = await askPort(ask, interview, first);
-  const addresses =
+  const proposals: readonly AddressesWithNotes[] =
     main === undefined
-      ? [{ service: first, host: answers.host, port }]
+      ? [{ addresses: [{ service: first, host: answers.host, port }], notes: [] }]
       : [first, ...others]
-          .flatMap((service) => findPlannedAddress(compose, service) ?? [])
-          .flatMap((address) => toNewAddress(address, chooseHosts(address, main, answers), compose) ?? [])
-          .map((address, index) => (index === 0 ? { ...address, port } : address));
+          .flatMap((service) => findAddressOf(service, choice.plan) ?? [])
+          .map((address) =>
+            toNewAddress(address === main ? { ...main, port } : address, chooseHosts(address, main, answers), compose),
+          );
+  const addresses = proposals.flatMap((proposal) => proposal.addresses);
   const names = addresses.map(({ service }) => service.name);
   return {
     addresses,
-    notes: [...describeBypass(choice.plan, names, deployed), ...noteUncoveredHosts(addresses, offer)],
+    notes: [
+      ...describeOutsideProxy(choice.plan, addresses),
+      ...describeBypass(choice.plan, names, deployed),
+      ...(offer.hasCaddy ? [] : describeFeaturesThatEnd(choice.plan, addresses)),
+      ...proposals.flatMap(({ notes }) => notes),
+      ...noteUncoveredHosts(addresses, offer),
+    ],
   };
 }
 
-function findPlannedAddress({ choice }: ComposeProject, { name }: ServiceFacts): ProposedAddress | undefined {
-  return listPlannedAddresses(choice.plan).find(({ service }) => service.name === name);
-}
-
+/** Makes a service's URL from the hosts that `deploy` accepts. There is no URL if no host is left. */
 function toNewAddress(
-  { service, path, port, protocol }: ProposedAddress,
-  hosts: readonly string[],
+  { service, path: routedPath, port, protocol }: ProposedAddress,
+  chosenHosts: readonly string[],
   { hostSpellings }: ComposeProject,
-): NewAddress | undefined {
-  if (hosts.length === 0) return undefined;
-  return {
+): AddressesWithNotes {
+  const path = isLabelPath(routedPath) ? routedPath : '';
+  const { hosts, notes } = selectAcceptedHosts(service.name, chosenHosts, path);
+  if (hosts.length === 0) return { addresses: [], notes };
+  const address = {
     service,
     host: hosts.join(),
     hostLabel: spellHosts(hosts, hostSpellings),
-    path: isLabelPath(path) ? path : '',
+    path,
     port: port ?? findWebPorts(service)[0] ?? 80,
     isHttps: protocol === 'https',
   };
+  return { addresses: [address], notes };
 }
 
 /** Several services can only be named if a proxy's routes say which requests each of them gets. */
@@ -123,7 +141,7 @@ function askServices(
 
 function askPort(ask: AskQuestion, { options, compose }: InterviewContext, service: ServiceFacts): Promise<number> {
   const ports = [...service.published, ...service.inner];
-  const proposed = findPlannedAddress(compose, service)?.port;
+  const proposed = findAddressOf(service, compose.choice.plan)?.port;
   return ask<number>({
     flag: '--port',
     flagValue: options.port ?? proposed?.toString() ?? (ports.length === 1 ? ports.join() : undefined),

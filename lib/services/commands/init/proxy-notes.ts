@@ -1,5 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
+import { listPublicPorts } from '../../compose/ports.ts';
 import { writeHostLabelLines } from '../../compose/visitors/address-lines.ts';
+import { describeLostFeatures, listOwnTimeouts } from '../../compose/visitors/lost-features.ts';
 import type { EntrancePlan } from '../../compose/visitors/plan-entrance.ts';
 import { findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
@@ -49,21 +51,81 @@ export function describeBypass(
     return names.map((name) => `The address of ${name} bypasses ${proxy.name}${although} ${DOCS}.`);
   }
   const isChosen = ({ service }: ProposedAddress): boolean => chosen.includes(service.name);
+  // Features that all routes share are named once, for the chosen services.
+  const named = new Set(plan.addresses.filter(isChosen).flatMap(({ features }) => features));
+  const withoutNamedFeatures = (address: ProposedAddress): ProposedAddress => ({
+    ...address,
+    features: address.features.filter((feature) => !named.has(feature)),
+  });
   const left = plan.addresses.filter((address) => !isChosen(address));
   return [
-    ...(plan.proxy === undefined ? describeOutsideProxy(plan.addresses.filter(isChosen)) : []),
     ...plan.addresses.filter(isChosen).flatMap(describeLosses),
-    ...(left.length > 0 ? [describeRoutesLeft(left)] : describeIdleProxy(plan.proxy, services)),
+    ...(left.length > 0
+      ? [describeRoutesLeft(left.map(withoutNamedFeatures))]
+      : describeIdleProxy(plan.proxy, services)),
   ];
 }
 
-function describeOutsideProxy(addresses: readonly ProposedAddress[]): readonly string[] {
-  const names = addresses.filter((address) => !isOpenAnyway(address)).map(({ service }) => service.name);
-  if (names.length === 0) return [];
+/** A service that gets a URL, and its port for HTTP in the container. */
+interface PublishedService {
+  readonly service: ServiceFacts;
+  readonly port: number;
+}
+
+/** Says which features of the project's proxies end behind the load balancer. */
+export function describeFeaturesThatEnd(
+  plan: EntrancePlan | undefined,
+  published: readonly PublishedService[],
+): readonly string[] {
+  return describeLostFeatures(
+    published.flatMap(({ service }) => [
+      ...(findAddressOf(service, plan)?.features ?? []),
+      ...listOwnTimeouts(service),
+    ]),
+  );
+}
+
+export function findAddressOf({ name }: ServiceFacts, plan: EntrancePlan | undefined): ProposedAddress | undefined {
+  return listPlannedAddresses(plan).find(({ service }) => service.name === name);
+}
+
+/** Says once that a proxy outside the Compose files stays behind, if labels or a port on 127.0.0.1 point to one. */
+export function describeOutsideProxy(
+  plan: EntrancePlan | undefined,
+  published: readonly PublishedService[],
+): readonly string[] {
+  const labelled = published
+    .flatMap(({ service }) => findAddressOf(service, plan) ?? [])
+    .filter((address) => !isOpenAnyway(address))
+    .map(({ service }) => service.name);
+  if (plan?.kind === 'bypass' && plan.proxy === undefined && labelled.length > 0) {
+    return [
+      `The proxy in front of ${shortList(labelled)} is not in the Compose files, so \`init\` can't see its own settings, ` +
+        `such as a password for all sites, an IP list or files that it serves. The new URLs are open to everybody ${DOCS}.`,
+    ];
+  }
+  const [local] = published.flatMap((one) => findLoopbackEntrance(one, plan) ?? []);
+  if (local === undefined) return [];
   return [
-    `The proxy in front of ${shortList(names)} is not in the Compose files, so \`init\` can't see its own settings, ` +
-      `such as a password for all sites. The new URLs are open to everybody ${DOCS}.`,
+    `${local.service.name} publishes its port ${local.port} only on 127.0.0.1, so your old server may have a web server ` +
+      'such as nginx in front of it. That web server stays behind, with the files that it serves (such as /static), its ' +
+      `passwords and its IP lists, and the new URL is open to everybody. To keep them, add the web server as a service ${DOCS}.`,
   ];
+}
+
+/** Finds the port through which a service's visitors have entered the project so far, if that port is on the loopback. */
+function findLoopbackEntrance(
+  published: PublishedService,
+  plan: EntrancePlan | undefined,
+): PublishedService | undefined {
+  const { service, port } = published;
+  if (listPublicPorts(service.tree).some(({ target }) => target === port)) return undefined;
+  const proxy = plan?.kind === 'bypass' && findAddressOf(service, plan) !== undefined ? plan.proxy : undefined;
+  if (proxy === undefined) return service.loopback.includes(port) ? published : undefined;
+  const [proxyPort] = proxy.loopback;
+  return proxyPort === undefined || listPublicPorts(proxy.tree).length > 0
+    ? undefined
+    : { service: proxy, port: proxyPort };
 }
 
 function describeLosses({

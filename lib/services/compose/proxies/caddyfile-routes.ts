@@ -1,4 +1,5 @@
 import {
+  addsFeatures,
   answersRequests,
   type DirectiveEffect,
   doesMore,
@@ -8,6 +9,7 @@ import {
   readResponseHeaders,
   routeToUpstream,
 } from './directives.ts';
+import { COMPRESSION, readLongOrDisabledTimeout } from './features.ts';
 import { type ProxySettings, splitProxyList, withoutComments } from './route.ts';
 
 /**
@@ -15,10 +17,12 @@ import { type ProxySettings, splitProxyList, withoutComments } from './route.ts'
  * balancer replaces Caddy.
  */
 const DISPENSABLE_OPTIONS = /^(email|acme_\w+|admin|log|debug|auto_https|grace_period|storage|persist_config)$/;
-const DISPENSABLE = /^(encode|log|request_body)$/;
+const DISPENSABLE = /^(log|request_body)$/;
 const HTTPS_REDIRECT = /^https:\/\/\{host\}\{uri\}( (permanent|30[1278]))?$/;
 const DISPENSABLE_FOR_UPSTREAM = /^(flush_interval|health_\w+|lb_try_\w+|lb_retries)$/;
 const DISPENSABLE_FOR_TLS = /^(dns|resolvers|protocols|ca|issuer|propagation_\w+)$/;
+/** The settings of Caddy's `transport` that limit the wait for a service's answer. */
+const CADDY_TIMEOUT = /^(read|write|response_header)_timeout$/;
 const SITE = /^(?:https?:\/\/)?([\w.*-]*)(?::(?:80|443))?$/;
 
 /** The hosts and the path of the requests to which a statement of a Caddyfile applies. */
@@ -63,6 +67,7 @@ function readSite({ name, values, block }: ProxyDirective): readonly DirectiveEf
 
 function readStatement({ name, values, block }: ProxyDirective, scope: Scope): readonly DirectiveEffect[] {
   if (DISPENSABLE.test(name) || (name === 'redir' && HTTPS_REDIRECT.test(values.join(' ')))) return [];
+  if (name === 'encode') return addsFeatures([COMPRESSION]);
   if (name === 'header') return readResponseHeaders(name, [...values.slice(0, 1), ...block.map((one) => one.name)]);
   if (name === 'tls') return allowOnly(DISPENSABLE_FOR_TLS, block);
   if (name !== 'handle' && name !== 'reverse_proxy') return doesMore(name);
@@ -80,5 +85,14 @@ function readRouting({ name, values, block }: ProxyDirective, scope: Scope): rea
   }
   const settings = block.filter((setting) => setting.name !== 'header_up' || !isForwardingHeader(setting.values));
   const route = others.length === 0 ? routeToUpstream(upstream ?? '', inner) : undefined;
-  return [...(route ?? doesMore(name)), ...allowOnly(DISPENSABLE_FOR_UPSTREAM, settings)];
+  return [...(route ?? doesMore(name)), ...settings.flatMap(readUpstreamSetting)];
+}
+
+function readUpstreamSetting(setting: ProxyDirective): readonly DirectiveEffect[] {
+  const { name, values, block } = setting;
+  if (name !== 'transport' || values.join() !== 'http') return allowOnly(DISPENSABLE_FOR_UPSTREAM, [setting]);
+  return block.flatMap((inner) => {
+    if (CADDY_TIMEOUT.test(inner.name)) return addsFeatures(readLongOrDisabledTimeout(inner.values.join()));
+    return inner.name === 'dial_timeout' ? [] : doesMore(name);
+  });
 }

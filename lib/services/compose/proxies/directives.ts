@@ -1,3 +1,4 @@
+import type { ProxyFeature } from './features.ts';
 import { parseProxyPort, type ServedRoute } from './route.ts';
 
 /** One statement of nginx's settings or of a Caddyfile. */
@@ -8,10 +9,11 @@ export interface ProxyDirective {
   readonly block: readonly ProxyDirective[];
 }
 
-/** What a statement in a proxy's settings does: it routes requests, adds a security header, or does more. */
+/** What a statement in a proxy's settings does: it routes, adds a security header or a feature, or does more. */
 export type DirectiveEffect =
   | { readonly kind: 'route'; readonly upstream: string; readonly route: ServedRoute }
   | { readonly kind: 'securityHeader' }
+  | { readonly kind: 'feature'; readonly feature: ProxyFeature }
   | { readonly kind: 'more'; readonly directive: string };
 
 /**
@@ -110,5 +112,13 @@ export function listExtras(effects: readonly DirectiveEffect[]): readonly string
  * does neither, so the requests for its path reach no service.
  */
 export function answersRequests(effects: readonly DirectiveEffect[]): boolean {
-  return effects.some(({ kind }) => kind !== 'securityHeader');
+  return effects.some(({ kind }) => kind === 'route' || kind === 'more');
+}
+
+export function addsFeatures(features: readonly ProxyFeature[]): readonly DirectiveEffect[] {
+  return features.map((feature) => ({ kind: 'feature', feature }));
+}
+
+export function listFeatures(effects: readonly DirectiveEffect[]): readonly ProxyFeature[] {
+  return effects.flatMap((effect) => (effect.kind === 'feature' ? [effect.feature] : []));
 }

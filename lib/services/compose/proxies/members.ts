@@ -1,5 +1,6 @@
 import type { ProxyFiles } from '../results.ts';
 import { servicesOfTree, type TreeFields } from '../values/tree.ts';
+import { fillNginxTemplates } from './nginx-templates.ts';
 import { type OwnProxy, recogniseProxy, socketOf } from './recognise.ts';
 import type { ProxyRoute } from './route.ts';
 import { labelsOfAll, readProxyRoutes } from './routes.ts';
@@ -7,6 +8,7 @@ import { labelsOfAll, readProxyRoutes } from './routes.ts';
 interface ProxyMember {
   readonly name: string;
   readonly tree: TreeFields;
+  readonly files: ProxyFiles | undefined;
   readonly proxy: OwnProxy | undefined;
   /** The routes that the service declares for a reverse proxy, including what the proxy applies to all routes. */
   readonly routes: readonly ProxyRoute[];
@@ -24,8 +26,9 @@ export function listProxyMembers(
   const isForServices = services.some((one) => readProxyRoutes(one).some(({ isOnService }) => isOnService));
   const projectFacts = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
   const recognisedServices = servicesOfTree(project).map(([name, tree]) => {
-    const files = proxyFiles.get(name);
-    return { name, tree, proxy: files && recogniseProxy(tree, files, projectFacts) };
+    const written = proxyFiles.get(name);
+    const files = written && fillNginxTemplates(written, tree);
+    return { name, tree, files, proxy: files && recogniseProxy(tree, files, projectFacts) };
   });
   const ownProxies = recognisedServices.flatMap(({ proxy }) => proxy ?? []);
   const middlewares = new Map([
@@ -57,6 +60,7 @@ function withProxySettings(route: ProxyRoute, ownProxies: readonly OwnProxy[]): 
     guards: merge('guards'),
     limits: [...merge('limits'), ...(isPrivate ? [`the limit to the entry point ${entryPoints.join(', ')}`] : [])],
     extras: merge('extras'),
+    features: [route, ...proxies].flatMap(({ features = [] }) => features),
     rewrites: merge('rewrites'),
   };
 }

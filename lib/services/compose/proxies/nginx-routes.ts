@@ -1,4 +1,5 @@
 import {
+  addsFeatures,
   answersRequests,
   type DirectiveEffect,
   doesMore,
@@ -8,9 +9,10 @@ import {
   readResponseHeaders,
   routeToUpstream,
 } from './directives.ts';
+import { COMPRESSION, readLongTimeout } from './features.ts';
 import { withoutComments } from './route.ts';
 
-/** The statements about certificates, logs, buffers and timeouts, which visitors don't miss behind the load balancer. */
+/** The statements about certificates, logs, buffers and timeouts, which are no reason to keep nginx. */
 const DISPENSABLE = new RegExp(
   `^(${[
     'user|pid|worker_\\w+|events|map|upstream|resolver\\w*|types_hash_\\w+|server_names_hash_\\w+',
@@ -71,8 +73,16 @@ function readStatements(statements: readonly ProxyDirective[], scope: Scope): re
     if (name === 'add_header') return readResponseHeaders(name, values.slice(0, 1));
     if (name === 'location') return readLocation(statement, scope);
     if (name === 'proxy_pass') return readProxyPass(values.join(' '), scope);
-    return isDispensable(statement, scope) ? [] : doesMore(name);
+    return isDispensable(statement, scope) ? readFeature(statement) : doesMore(name);
   });
+}
+
+/** Only the timeouts for a service's answer count, because no request fails if an unused connection closes earlier. */
+function readFeature({ name, values }: ProxyDirective): readonly DirectiveEffect[] {
+  if (name === 'gzip' && values[0]?.toLowerCase() === 'on') return addsFeatures([COMPRESSION]);
+  return /^(proxy|fastcgi|uwsgi)_(read|send)_timeout$/.test(name)
+    ? addsFeatures(readLongTimeout(values.join(' ')))
+    : [];
 }
 
 /** Recognises the server that `certbot --nginx` writes, which only redirects its hosts to HTTPS. */

@@ -2,11 +2,25 @@ import { parseMountEntry } from '../mounts/binds.ts';
 import { publishedTargets } from '../ports.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
-import { fillCaddyVariables } from './caddyfile-routes.ts';
+import { fillCaddyVariables, readCaddyfile } from './caddyfile-routes.ts';
+import { listFeatures } from './directives.ts';
+import type { ProxyFeature } from './features.ts';
+import { readNginxSettings } from './nginx-routes.ts';
 import { isPublicHost, type ProxyName, type ProxySettings, splitProxyList, withoutComments } from './route.ts';
 import { CADDY_GUARDS, type labelsOfAll, readProxySettings } from './routes.ts';
-import { classifyMiddlewares, describeClientCertificates, listClosingRouters } from './traefik-routes.ts';
-import { isTraefikSettingOn, listPrivateEntryPoints, readTraefikSettings, toRouterLabels } from './traefik-settings.ts';
+import {
+  classifyMiddlewares,
+  describeClientCertificates,
+  listClosingRouters,
+  listRedirectingTraefikHosts,
+} from './traefik-routes.ts';
+import {
+  isTraefikSettingOn,
+  listPrivateEntryPoints,
+  readTraefikFeatures,
+  readTraefikSettings,
+  toRouterLabels,
+} from './traefik-settings.ts';
 import { findTraefikLimits, judgeCaddyDockerProxySettings, judgeNginxProxySettings } from './unknown-settings.ts';
 
 /**
@@ -37,6 +51,10 @@ export interface OwnProxy {
   readonly limits?: readonly string[];
   /** Descriptions of what the proxy adds to all its routes, such as headers. @default nothing */
   readonly extras?: readonly string[];
+  /** What the proxy's own settings do besides routing, such as compression. @default nothing */
+  readonly features?: readonly ProxyFeature[];
+  /** The hosts of the routers in Traefik's files that redirect. @default none */
+  readonly redirectingHosts?: readonly string[];
   /** Descriptions of the middlewares that change the path in all routes of Traefik. @default nothing */
   readonly rewrites?: readonly string[];
   /** The entry points of Traefik that the internet doesn't reach. @default none */
@@ -117,7 +135,8 @@ export function recogniseProxy(
     const site = /--(?:from|domain)[= ](\S+)/.exec(line)?.[1] ?? variables.get('server_name');
     const all = texts.size > 0 || site === undefined ? [...texts.values()] : [site];
     const proxy = readCaddy(all, variables, publishedTargets(service).includes(443));
-    return program === 'caddy' ? { ...proxy, program } : proxy;
+    const features = all.flatMap((text) => listFeatures(readCaddyfile(text, variables)));
+    return { ...proxy, features, ...(program === 'caddy' && { program }) };
   }
   return recogniseNginxOrHelper(service, { program, variables }, files);
 }
@@ -216,6 +235,8 @@ function readTraefik(
     ],
     limits: [...atEntry.limits, ...findTraefikLimits(service, files, settings)],
     extras: atEntry.extras,
+    features: [...atEntry.features, ...readTraefikFeatures(settings)],
+    redirectingHosts: listRedirectingTraefikHosts(toRouterLabels(settings), everywhere),
     rewrites: atEntry.rewrites,
     privateEntryPoints: listPrivateEntryPoints(settings, files),
     closingRouters: listClosingRouters(toRouterLabels(settings), everywhere),
@@ -273,7 +294,10 @@ function readNginx(texts: ReadonlyMap<string, string>): OwnProxy {
   const text = [...texts.values()].map(withoutComments).join('\n');
   const ipLists = /\ballow\s+(?!127\.)\d/.test(text) ? ["the IP list of nginx's allow"] : [];
   return {
-    hosts: [...text.matchAll(/\bserver_name\s([^;\n]*)/g)].flatMap(([, names]) => splitProxyList(names)),
+    hosts: [...text.matchAll(/(?<![\w$])server_name\s([^;]*)/g)].flatMap(([, names]) =>
+      splitProxyList(names?.replace(/["']/g, '')),
+    ),
+    features: [...texts.values()].flatMap((one) => listFeatures(readNginxSettings([one]))),
     guards: [...(/\bauth_(basic|request)\b/.test(text) ? ["the password in nginx's settings"] : []), ...ipLists],
     ipLists: text.includes('real_ip_header') ? [] : ipLists,
   };

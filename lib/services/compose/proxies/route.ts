@@ -1,3 +1,5 @@
+import type { ProxyFeature } from './features.ts';
+
 export type ProxyName = 'Traefik' | 'nginx-proxy' | 'caddy-docker-proxy';
 
 /** Which requests a proxy sends to a service. */
@@ -25,6 +27,8 @@ export interface ProxyRoute {
   readonly limits?: readonly string[];
   /** Descriptions of what the proxy adds without restricting access, e.g. headers. @default nothing */
   readonly extras?: readonly string[];
+  /** What else the proxy does for the route, e.g. compression. @default nothing */
+  readonly features?: readonly ProxyFeature[];
   /** The names of the entry points of Traefik that accept the route. @default all entry points */
   readonly entryPoints?: readonly string[];
   /** The names of the middlewares or settings that change the path of a request. */

@@ -1,5 +1,6 @@
 import { labelsIn } from '../labels.ts';
 import { fieldAt, type Tree, textOf } from '../values/tree.ts';
+import { COMPRESSION } from './features.ts';
 import {
   type DeclaredRoute,
   type ProxyRoute,
@@ -106,6 +107,7 @@ function readCaddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
     return [
       {
         ...classifyCaddyDirectives(directives),
+        ...(directives.some(({ names }) => names.includes('encode')) && { features: [COMPRESSION] }),
         proxy: 'caddy-docker-proxy',
         hosts: parseCaddyHosts(addresses),
         paths: findDirectives('reverse_proxy', 'handle', 'handle_path', 'route').flatMap(
@@ -163,6 +165,14 @@ export function listClosingCaddySites(service: Tree): readonly (readonly string[
     });
     return closes ? [parseCaddyHosts(addresses)] : [];
   });
+}
+
+/** Lists the hosts of the Caddy sites in a service's labels that have a redirect. */
+export function listRedirectingCaddyHosts(service: Tree): readonly string[] {
+  const labels = new Map(labelsOfAll([service]));
+  return [...labels.keys()]
+    .filter((name) => splitCaddyLabel(name).join('.') === 'caddy.redir')
+    .flatMap((name) => parseCaddyHosts(labels.get(name.replace(/\..*/, '')) ?? ''));
 }
 
 function splitCaddyLabel(name: string): readonly string[] {

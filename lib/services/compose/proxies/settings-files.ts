@@ -61,7 +61,9 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
         return texts.has(locateMountSource(file, origin).path);
       };
       const unread = [...listUnreadMounts(service, mounted, skipped), ...listUnreadObjects(service, isConfigRead)];
-      found.set(name, { image, texts: new Map([...inline, ...texts]), unread, publicPorts });
+      const configTargets = itemsOf(fields.get('configs')).flatMap((one) => textOf(fieldAt(one, 'target')) ?? []);
+      const hasNginxTemplates = [...targets, ...configTargets].some((path) => path.startsWith('/etc/nginx/templates'));
+      found.set(name, { image, texts: new Map([...inline, ...texts]), unread, publicPorts, hasNginxTemplates });
     }
     return found;
   },

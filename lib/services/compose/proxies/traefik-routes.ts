@@ -1,3 +1,4 @@
+import { COMPRESSION, type ProxyFeature } from './features.ts';
 import { type DeclaredRoute, type ProxySettings, parseProxyPort, splitProxyList, withoutEmptyLists } from './route.ts';
 
 /**
@@ -43,6 +44,7 @@ export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettin
         ...destination,
         guards: [...guards, ...used.guards, ...describeClientCertificates(field('tls.options'), everywhere)],
         rewrites: used.rewrites,
+        ...(used.features.length > 0 && { features: used.features }),
         ...withoutEmptyLists({
           limits: [...limits, ...used.limits],
           extras: used.extras,
@@ -67,7 +69,14 @@ export function readTraefikRoutes(labels: ProxySettings, everywhere: ProxySettin
  * miss, including those in chains.
  */
 export function classifyMiddlewares(list: string | undefined, labels: ProxySettings): MiddlewareEffects {
-  const effects: MiddlewareEffects = { guards: [], rewrites: [], limits: [], extras: [] };
+  const effects: MiddlewareEffects = {
+    guards: [],
+    rewrites: [],
+    limits: [],
+    extras: [],
+    features: [],
+    redirects: false,
+  };
   // The loop below also visits the middlewares that it adds to this set, and so follows Traefik's chains.
   const names = new Set(splitProxyList(list));
   for (const name of names) {
@@ -76,6 +85,8 @@ export function classifyMiddlewares(list: string | undefined, labels: ProxySetti
     const effect = chooseEffect(kind);
     const what = kind === undefined ? 'any password or IP list of' : GUARDS.get(kind);
     if (effect !== undefined) effects[effect].push(`${what ?? ''} the middleware ${name}`.trimStart());
+    effects.features.push(...readMiddlewareFeatures(kind, prefix, labels));
+    effects.redirects ||= kind === 'redirectregex';
     const [provider = ''] = /@.*/.exec(name) ?? [];
     for (const inner of splitProxyList(labels.get(`${prefix}chain.middlewares`))) {
       names.add(inner.includes('@') || provider !== '@file' ? inner : `${inner}${provider}`);
@@ -84,13 +95,54 @@ export function classifyMiddlewares(list: string | undefined, labels: ProxySetti
   return effects;
 }
 
-type MiddlewareEffects = Record<'guards' | 'rewrites' | 'limits' | 'extras', string[]>;
+type EffectList = 'guards' | 'rewrites' | 'limits' | 'extras';
+
+interface MiddlewareEffects extends Record<EffectList, string[]> {
+  readonly features: ProxyFeature[];
+  /** Whether a middleware may redirect to another host. */
+  redirects: boolean;
+}
+
+/** @param prefix the start of the names of one middleware's labels */
+function readMiddlewareFeatures(
+  kind: string | undefined,
+  prefix: string,
+  labels: ProxySettings,
+): readonly ProxyFeature[] {
+  if (kind === 'compress') return labels.get(`${prefix}compress`) === 'false' ? [] : [COMPRESSION];
+  const from = labels.get(`${prefix}redirectregex.regex`) ?? '';
+  const to = labels.get(`${prefix}redirectregex.replacement`) ?? '';
+  if (to.includes('//www.')) return from.includes('//www') ? [] : [{ kind: 'wwwRedirect', www: 'main' }];
+  return from.includes('www') ? [{ kind: 'wwwRedirect', www: 'redirect' }] : [];
+}
+
+const OWN_PAGES = /^(api|dashboard|ping|prometheus)@internal$/;
+
+/**
+ * Lists the hosts of the routers that redirect, apart from the host of Traefik's dashboard.
+ * @param labels the routers, which may be of any service or file
+ */
+export function listRedirectingTraefikHosts(labels: ProxySettings, everywhere: ProxySettings): readonly string[] {
+  if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
+  const routers = namesBelow(labels, 'traefik.http.routers.').map((router) => {
+    const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`) ?? '';
+    return { hosts: readRule(field('rule')).hosts, service: field('service'), middlewares: field('middlewares') };
+  });
+  const ownHosts = routers.flatMap(({ service, hosts }) => (OWN_PAGES.test(service) ? hosts : []));
+  return routers
+    .filter(({ middlewares }) => middlewares !== '')
+    .filter(
+      ({ service, middlewares }) =>
+        service === 'noop@internal' || classifyMiddlewares(middlewares, everywhere).redirects,
+    )
+    .flatMap(({ hosts }) => hosts.filter((host) => !ownHosts.includes(host)));
+}
 
 /**
  * Chooses the list of a route's effects to which a Traefik middleware belongs. `kind` is `undefined` if the
  * middleware's definition was not found. Such a middleware counts as a guard, because it may ask for a password.
  */
-function chooseEffect(kind: string | undefined): keyof MiddlewareEffects | undefined {
+function chooseEffect(kind: string | undefined): EffectList | undefined {
   if (kind === undefined || GUARDS.has(kind)) return 'guards';
   if (DISPENSABLE.test(kind)) return undefined;
   if (REWRITES.test(kind)) return 'rewrites';
@@ -106,7 +158,7 @@ function chooseEffect(kind: string | undefined): keyof MiddlewareEffects | undef
 export function listClosingRouters(labels: ProxySettings, everywhere: ProxySettings): readonly (readonly string[])[] {
   return namesBelow(labels, 'traefik.http.routers.').flatMap((router) => {
     const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`) ?? '';
-    if (/^(api|dashboard|ping|prometheus)@internal$/.test(field('service'))) return [];
+    if (OWN_PAGES.test(field('service'))) return [];
     const { hosts, paths } = readRule(field('rule'));
     const isGuarded = classifyMiddlewares(field('middlewares'), everywhere).guards.length > 0;
     return isGuarded || (field('service') === 'noop@internal' && paths.length > 0) ? [hosts] : [];

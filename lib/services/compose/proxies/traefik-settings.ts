@@ -2,6 +2,7 @@ import { SpecError } from '../../../spec/error.ts';
 import { readCompose } from '../read/read-compose.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, type Tree, textsOf } from '../values/tree.ts';
+import { COMPRESSION, type ProxyFeature, readLongOrDisabledTimeout } from './features.ts';
 import { type ProxySettings, splitProxyList } from './route.ts';
 import { readProxySettings } from './routes.ts';
 
@@ -93,4 +94,14 @@ export function toRouterLabels(settings: ProxySettings): ProxySettings {
         name.endsWith('.middlewares') ? splitProxyList(value).map(withProvider).join() : value,
       ]),
   );
+}
+
+const REQUEST_TIMEOUT = /(^|\.)(respondingtimeouts\.(read|write)|forwardingtimeouts\.responseheader)timeout$/;
+
+/** Finds the long timeouts in Traefik's settings, and the compression that Traefik 1 sets on an entry point. */
+export function readTraefikFeatures(settings: ProxySettings): readonly ProxyFeature[] {
+  return [...settings].flatMap(([name, value]) => {
+    if (REQUEST_TIMEOUT.test(name)) return readLongOrDisabledTimeout(value);
+    return /^entrypoints\.[^.]+\.compress$/.test(name) && value === 'true' ? [COMPRESSION] : [];
+  });
 }

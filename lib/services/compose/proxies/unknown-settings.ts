@@ -2,7 +2,7 @@ import { parseMountEntry } from '../mounts/binds.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
 import { readCaddyfile } from './caddyfile-routes.ts';
-import { findFirstDirective, listExtras } from './directives.ts';
+import { findFirstDirective, listExtras, listFeatures } from './directives.ts';
 import { readNginxSettings } from './nginx-routes.ts';
 import type { ProxyRoute, ProxySettings } from './route.ts';
 import { findUnreadSettings } from './settings-files.ts';
@@ -45,7 +45,7 @@ export function findTraefikLimits(service: Tree, files: ProxyFiles, settings: Pr
   ];
 }
 
-type EffectsOnRoutes = Pick<ProxyRoute, 'limits' | 'extras'>;
+type EffectsOnRoutes = Pick<ProxyRoute, 'limits' | 'extras' | 'features'>;
 
 export function judgeNginxProxySettings(service: Tree, files: ProxyFiles): EffectsOnRoutes {
   // Two kinds of unread mounts don't count as unknown settings, because nginx-proxy and its helper only use them to
@@ -86,5 +86,9 @@ export function judgeCaddyDockerProxySettings(
   if (caddyfile !== undefined && files.texts.size === 0) return { limits: describeUnread(caddyfile) };
   const effects = readCaddyfile([...files.texts.values()].join('\n'), variables);
   const directive = findFirstDirective(effects);
-  return { limits: directive === undefined ? [] : [`Caddy's ${directive}`], extras: listExtras(effects) };
+  return {
+    limits: directive === undefined ? [] : [`Caddy's ${directive}`],
+    extras: listExtras(effects),
+    features: listFeatures(effects),
+  };
 }

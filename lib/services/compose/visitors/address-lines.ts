@@ -1,6 +1,8 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { publishedTargets } from '../ports.ts';
 import { isPublicHost } from '../proxies/route.ts';
+import { selectAcceptedHosts } from './accepted-hosts.ts';
+import { describeLostFeatures } from './lost-features.ts';
 import { isLabelPath, type ProposedAddress } from './proposed-address.ts';
 
 /**
@@ -8,7 +10,14 @@ import { isLabelPath, type ProposedAddress } from './proposed-address.ts';
  * open a service that is not for visitors, are commented out.
  */
 export function writeHostLabelLines(addresses: readonly ProposedAddress[]): readonly string[] {
-  return ['services:', ...addresses.flatMap(writeServiceLines).map((line) => `  ${line}`)];
+  const losses = describeLostFeatures(addresses.flatMap(({ features }) => features));
+  const lines = [...addresses.flatMap(writeServiceLines), ...losses.flatMap(writeComment)];
+  return ['services:', ...lines.map((line) => `  ${line}`)];
+}
+
+/** Breaks a text into short comment lines, so that the lines stay valid YAML when the user copies them. */
+function writeComment(text: string): readonly string[] {
+  return (text.match(/\S.{0,89}(?= |$)|\S+/g) ?? []).map((line) => `# ${line}`);
 }
 
 function writeServiceLines(address: ProposedAddress): readonly string[] {
@@ -33,7 +42,8 @@ function writeServiceEntry({ service, hosts, path, port: declared, protocol }: P
   const port = known ?? 80;
   const published = publishedTargets(service.tree, ['ingress']);
   const isForAll = hosts.length === 0 && path !== '';
-  const host = isForAll ? '*' : hosts.filter(isPublicHost).join(', ');
+  const accepted = selectAcceptedHosts(service.name, hosts.filter(isPublicHost), isLabelPath(path) ? path : '');
+  const host = isForAll ? '*' : accepted.hosts.join(', ');
   const labels = [
     `${ADDRESS_LABELS.host}: "${host || makeExampleHost(service.name, hosts[0])}"`,
     ...(path !== '' && isLabelPath(path) ? [`${ADDRESS_LABELS.path}: "${path}"`] : []),
@@ -45,6 +55,7 @@ function writeServiceEntry({ service, hosts, path, port: declared, protocol }: P
     `${service.name}:`,
     ...(published.includes(port) ? [] : [`  ports: ["${port}"]${known ? '' : ' # or the port on which it listens'}`]),
     `  deploy: { labels: { ${labels.join(', ')} } }${host ? '' : ` # write your own host${why}`}`,
+    ...accepted.notes.flatMap(writeComment).map((line) => `  ${line}`),
   ];
 }
 

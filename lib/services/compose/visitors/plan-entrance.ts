@@ -1,11 +1,13 @@
 import { readCaddyfile } from '../proxies/caddyfile-routes.ts';
-import { type DirectiveEffect, findFirstDirective, listExtras } from '../proxies/directives.ts';
+import { type DirectiveEffect, findFirstDirective, listExtras, listFeatures } from '../proxies/directives.ts';
 import { readNginxSettings } from '../proxies/nginx-routes.ts';
-import { labelsOfAll, listClosingCaddySites, readProxySettings } from '../proxies/routes.ts';
+import { findUnfilledVariable } from '../proxies/nginx-templates.ts';
+import { labelsOfAll, listClosingCaddySites, listRedirectingCaddyHosts, readProxySettings } from '../proxies/routes.ts';
 import { findUnreadSettings } from '../proxies/settings-files.ts';
-import { listClosingRouters } from '../proxies/traefik-routes.ts';
+import { listClosingRouters, listRedirectingTraefikHosts } from '../proxies/traefik-routes.ts';
 import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
 import { isOperatorTool } from './kinds.ts';
+import { listOwnTimeouts } from './lost-features.ts';
 import {
   findInternalHost,
   findObstacleToAddress,
@@ -15,7 +17,7 @@ import {
   shareHost,
 } from './proposed-address.ts';
 import type { ServiceFacts } from './service-facts.ts';
-import { onlyRedirects } from './web-port.ts';
+import { findServiceByHost, onlyRedirects } from './web-port.ts';
 
 /** How visitors enter a project that has a proxy which doesn't work behind the load balancer as it is. */
 export type EntrancePlan =
@@ -80,7 +82,12 @@ export function proposeLabelledAddresses(services: readonly ServiceFacts[]): rea
   });
   const isProxyOutside = services.every(({ proxy }) => proxy?.finds === undefined);
   const withRoutes = routed.map((service) => ({ service, routes: service.routes }));
-  return proposeAddresses(withRoutes, services).map((address) => {
+  const redirectingHosts = services.flatMap(({ tree, proxy }) => [
+    ...listRedirectingTraefikHosts(new Map(labelsOfAll([tree])), everywhere),
+    ...listRedirectingCaddyHosts(tree),
+    ...(proxy?.redirectingHosts ?? []),
+  ]);
+  return proposeAddresses(withRoutes, services, redirectingHosts).map((address) => {
     if (address.restrictions.length > 0) return address;
     const closer = closers.find(({ hosts }) => shareHost(hosts, address.hosts));
     if (closer !== undefined)
@@ -132,20 +139,31 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
   if (!onlyRedirects(proxy)) return keepProxy(proxy, services, undefined);
   const effects = readOwnSettings(proxy) ?? [];
   const directive = findFirstDirective(effects);
-  if (directive !== undefined)
-    return keepProxy(proxy, services, `its settings do more than route requests (${directive})`);
+  if (directive !== undefined) return keepProxy(proxy, services, describeDirective(proxy, directive));
   const routes = effects.filter((effect) => effect.kind === 'route');
   if (routes.length === 0) return keepProxy(proxy, services, 'its settings are not all known');
-  const stranger = routes.find(({ upstream }) => !services.some(({ name }) => name === upstream));
+  const stranger = routes.find(({ upstream }) => findServiceByHost(upstream, services) === undefined);
   if (stranger !== undefined) return keepProxy(proxy, services, `it also leads to ${stranger.upstream}`);
-  const routesTo = ({ name }: ServiceFacts) =>
-    routes.flatMap(({ upstream, route }) => (upstream === name ? [{ ...route, extras: listExtras(effects) }] : []));
+  const added = { extras: listExtras(effects), features: listFeatures(effects) };
+  const routesByService = Map.groupBy(routes, ({ upstream }) => findServiceByHost(upstream, services));
+  const routesTo = (service: ServiceFacts) =>
+    (routesByService.get(service) ?? []).map(({ route }) => ({ ...route, ...added }));
   const addresses = proposeAddresses(
     services.map((service) => ({ service, routes: routesTo(service) })),
     services,
+    proxy.proxy?.hosts ?? [],
   );
   const reason = describeFirstObstacle(addresses);
   return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
+}
+
+/** Says why a directive keeps a proxy. A directive for routing may only lack the value of a template's variable. */
+function describeDirective({ files, settings }: ServiceFacts, directive: string): string {
+  const mayOnlyRoute = files?.hasNginxTemplates && ['server_name', 'listen', 'proxy_pass'].includes(directive);
+  const variable = mayOnlyRoute ? findUnfilledVariable(settings, directive) : undefined;
+  return variable === undefined
+    ? `its settings do more than route requests (${directive})`
+    : `its routes are unknown without a value for its variable ${variable}`;
 }
 
 const NGINX_PLACES = ['nginx.conf', 'conf.d', 'templates'].map((name) => `/etc/nginx/${name}`);
@@ -201,6 +219,7 @@ export function proposeProxyAddress(service: ServiceFacts, services: readonly Se
   const port = certificates?.port ?? 80;
   return {
     ...{ service, port, path: '', privateKind: undefined, rewrites: [], extras: [], missed: [], isShared: false },
+    features: listOwnTimeouts(service),
     hosts: servesOtherStacks ? ['*.example.com'] : hosts,
     protocol: port === 443 ? 'https' : 'http',
     // The proxy's IP lists count as lost restrictions, because behind the load balancer they would see only the load

@@ -1,6 +1,9 @@
 import { listPublicPorts } from '../ports.ts';
-import type { ServedRoute } from '../proxies/route.ts';
+import type { ProxyFeature } from '../proxies/features.ts';
+import { isPublicHost, type ServedRoute } from '../proxies/route.ts';
+import { findLabelRefusal } from './accepted-hosts.ts';
 import { findPrivateKind } from './kinds.ts';
+import { selectRedirectedHosts } from './lost-features.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { describeToolBehind, findWebPorts } from './web-port.ts';
 
@@ -25,6 +28,8 @@ export interface ProposedAddress {
   readonly rewrites: readonly string[];
   /** Descriptions of other things that the proxy adds and this URL would lack, such as headers. */
   readonly extras: readonly string[];
+  /** The proxy's features that this URL would lack until the user replaces them, such as compression. */
+  readonly features: readonly ProxyFeature[];
   /** The proxy's routes that this URL doesn't cover, because Everswarm's labels allow only one port and one path. */
   readonly missed: readonly string[];
   /** Whether another service has the same host and path, which the load balancer gives to only one service. */
@@ -44,10 +49,14 @@ const PATH = /^(\/[\w.~@:+-]+)*$/;
 
 export const isLabelPath = (path: string): boolean => PATH.test(path);
 
-/** Proposes a URL for each of the services behind one proxy. */
+/**
+ * Proposes a URL for each of the services behind one proxy.
+ * @param redirectingHosts the hosts that the proxy only redirects, unless they have a route
+ */
 export function proposeAddresses(
   routed: readonly RoutedService[],
   services: readonly ServiceFacts[],
+  redirectingHosts: readonly string[],
 ): readonly ProposedAddress[] {
   const split = routed.map(({ service, routes }) => ({ service, routes: routes.flatMap(splitPaths) }));
   const siteHosts = split.flatMap(({ routes }) => routes.flatMap(({ hosts, path }) => (path === '' ? hosts : [])));
@@ -57,12 +66,18 @@ export function proposeAddresses(
     route.hosts.length === 0 && route.path !== '' ? { ...route, hosts: siteHosts } : route;
   const all = split.map(({ service, routes }) => ({ service, routes: routes.map(withHosts) }));
   const served = all.filter(({ routes }) => routes.length > 0);
+  const routedHosts = served.flatMap(({ routes }) => routes.flatMap(({ hosts }) => hosts));
+  const redirects = selectRedirectedHosts(redirectingHosts, routedHosts);
   return served.flatMap(({ service, routes }) => {
     const others = served.flatMap((other) => (other.service === service ? [] : other.routes));
     const address = proposeAddress(service, routes, others);
     if (address === undefined) return [];
     const tool = describeToolBehind(service, services);
-    return { ...address, privateKind: address.privateKind ?? (tool && `a proxy that ${tool}`) };
+    return {
+      ...address,
+      features: [...address.features, ...redirects],
+      privateKind: address.privateKind ?? (tool && `a proxy that ${tool}`),
+    };
   });
 }
 
@@ -114,6 +129,7 @@ function proposeAddress(
     ]),
     rewrites: withoutDuplicates(routes.flatMap(({ rewrites }) => rewrites)),
     extras: withoutDuplicates(routes.flatMap(({ extras = [] }) => extras)),
+    features: routes.flatMap(({ features = [] }) => features),
     missed: withoutDuplicates(missed),
     isShared,
   };
@@ -152,5 +168,7 @@ export function findObstacleToAddress(address: ProposedAddress): string | undefi
   if (rewrites.length > 0) return `would get the whole path, without ${rewrites[0]}`;
   if (missed.length > 0) return 'has more ports or paths than its labels can have';
   if (isShared) return 'shares its host and path with another service';
+  const refusal = findLabelRefusal(address.hosts.filter(isPublicHost), address.path);
+  if (refusal !== undefined) return `would need a label that \`deploy\` refuses: ${refusal}`;
   return port === undefined ? 'has no known port for HTTP' : undefined;
 }

@@ -82,7 +82,7 @@ export function deriveServiceFacts(
   project: TreeFields,
   filesOfProxies: ReadonlyMap<string, ProxyFiles> = new Map(),
 ): readonly ServiceFacts[] {
-  return listProxyMembers(project, filesOfProxies).map(({ name, tree, proxy, routes }) => {
+  return listProxyMembers(project, filesOfProxies).map(({ name, tree, files, proxy, routes }) => {
     const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
     const portEntries = entries.flatMap(parseSinglePort);
     const ports = [
@@ -99,8 +99,8 @@ export function deriveServiceFacts(
         .filter(isLoopback)
         .flatMap(parseSinglePort)
         .flatMap(({ protocol, target }) => (protocol === 'tcp' ? [target] : [])),
-      files: filesOfProxies.get(name),
-      settings: [...(filesOfProxies.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
+      files,
+      settings: [...(files?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
       isBuilt: tree.fields.has('build'),
       needsAmd64: /amd64|x86_64/.test(textOf(fieldAt(tree, 'platform')) ?? ''),

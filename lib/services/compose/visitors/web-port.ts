@@ -1,5 +1,5 @@
 import { DATABASE_PORTS } from '../../docker/programs.ts';
-import { fieldAt, textsOf } from '../values/tree.ts';
+import { fieldAt, fieldsOf, textsOf } from '../values/tree.ts';
 import { findPrivateKind, isOperatorTool, isProxyService } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
@@ -91,10 +91,23 @@ export function findUpstreams(
   { settings }: ServiceFacts,
   services: readonly ServiceFacts[],
 ): readonly { service: ServiceFacts; port: number }[] {
-  return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
-    const service = services.find(({ name }) => name === host);
+  return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host = '', port]) => {
+    const service = findServiceByHost(host, services);
     return service === undefined ? [] : [{ service, port: Number(port) }];
   });
+}
+
+/** Finds the one service that other containers reach under a name, which may also be a `container_name` or an alias. */
+export function findServiceByHost(host: string, services: readonly ServiceFacts[]): ServiceFacts | undefined {
+  const named = services.find(({ name }) => name === host);
+  if (named !== undefined) return named;
+  const links = services.flatMap(({ tree }) => textsOf(fieldAt(tree, 'links')));
+  const [only, ...others] = services.filter(({ name, tree }) => {
+    const aliases = [...fieldsOf(fieldAt(tree, 'networks')).values()].map((network) => fieldAt(network, 'aliases'));
+    const fields = [fieldAt(tree, 'container_name'), fieldAt(tree, 'hostname'), ...aliases];
+    return fields.flatMap(textsOf).includes(host) || links.includes(`${name}:${host}`);
+  });
+  return others.length === 0 ? only : undefined;
 }
 
 /** Says which admin tool a proxy may lead to, in words that follow the proxy's name. */

@@ -1,7 +1,9 @@
+import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after } from 'node:test';
+import { parse } from 'yaml';
 import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
 import { createCliWorld } from '../../world.ts';
@@ -45,5 +47,24 @@ export async function project(files: Readonly<Record<string, string>> = { 'compo
       const { exit, out, notes } = await cli.run('init', folder, '--no-install', '--package', PACKED, ...words);
       return { exit, said: [...notes, ...out].join('\n') };
     },
+  };
+}
+
+/** Runs `init`, and then `config` on the files that `init` has left. */
+export async function initAndConfig(files: Readonly<Record<string, string>>, ...options: readonly string[]) {
+  const { cli, init, read, folder, spec } = await project(files);
+  const { exit, said } = await init('--yes', '--no-check', ...options);
+  assert.equal(exit, 0, said);
+  const config = await cli.run('config', '-f', join(folder, 'compose.yaml'));
+  assert.equal(config.exit, 0, config.notes.join('\n'));
+  const services = Object.entries<{ deploy?: { labels: object } }>(parse(read('compose.yaml')).services);
+  const labels = services.flatMap(([name, { deploy }]) =>
+    deploy ? [[name, Object.values(deploy.labels).join(' ')]] : [],
+  );
+  return {
+    said: said.replace(/\s+/g, ' '),
+    config: config.notes.join(' ').replace(/\s+/g, ' '),
+    labels: Object.fromEntries(labels),
+    spec,
   };
 }

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { parse } from 'yaml';
-import { project } from './project.ts';
+import { initAndConfig } from './project.ts';
 
 const TRAEFIK = `services:
   traefik:
@@ -23,25 +21,6 @@ const SITES = [
   routed('web', `Host(\`${DOMAIN}\`)`),
   routed('blog', `Host(\`blog.${DOMAIN}\`)`),
 ].join('');
-
-/** Runs `init`, and then `config` on the files that `init` has left. */
-async function initAndConfig(files: Readonly<Record<string, string>>, ...options: readonly string[]) {
-  const { cli, init, read, folder, spec } = await project(files);
-  const { exit, said } = await init('--yes', '--no-check', ...options);
-  assert.equal(exit, 0, said);
-  const config = await cli.run('config', '-f', join(folder, 'compose.yaml'));
-  assert.equal(config.exit, 0, config.notes.join('\n'));
-  const services = Object.entries<{ deploy?: { labels: object } }>(parse(read('compose.yaml')).services);
-  const labels = services.flatMap(([name, { deploy }]) =>
-    deploy ? [[name, Object.values(deploy.labels).join(' ')]] : [],
-  );
-  return {
-    said: said.replace(/\s+/g, ' '),
-    config: config.notes.join(' ').replace(/\s+/g, ' '),
-    labels: Object.fromEntries(labels),
-    spec,
-  };
-}
 
 describe('init with a proxy that only routes', () => {
   it('writes all routes with their variables, and leaves the proxy for the old server', async () => {
