@@ -9,6 +9,7 @@ import { fieldAt, itemsOf, servicesOfTree, type TreeFields, textOf } from '../va
 import { type ContextFolder, reachesImage } from './contexts.ts';
 import type { ContextSearch } from './env-files.ts';
 import { readTextAt, secretValuesIn } from './secret-files.ts';
+import { isInStandaloneOutput } from './standalone-output.ts';
 
 /** An untracked file of variables that a build would copy into its image, if `.dockerignore` didn't exclude the file. */
 export interface ExcludedEnvFile {
@@ -32,7 +33,7 @@ const IN_HIDDEN_FOLDER = /(^|\/)\.[^/]+\//;
 export async function findExcludedEnvFiles(
   context: ContextFolder,
   search: ContextSearch,
-  project: BuildInProject,
+  project: BuildInProject & { readonly dockerfile: string },
 ): Promise<readonly ExcludedEnvFile[]> {
   const { ignoreFile } = context;
   // If a whole folder is excluded, the image also lacks the app that would read the folder's files.
@@ -46,7 +47,9 @@ export async function findExcludedEnvFiles(
     const text = await readTextAt(path, project.files);
     // `init` and `deploy` exclude a subfolder's file only for its secrets, so a file without any was never in the image.
     if (file.includes('/') && secretValuesIn(text).length === 0) continue;
-    const content = text !== '' && reachesImage(onlyExcluded, file) ? await project.files.read(path) : undefined;
+    const wouldBeInImage =
+      reachesImage(onlyExcluded, file) || (await isInStandaloneOutput(path, project.dockerfile, project.files));
+    const content = text !== '' && wouldBeInImage ? await project.files.read(path) : undefined;
     if (content === undefined) continue;
     found.push({ path, content, services: listServicesWithoutEnvFile(context.path, file, project) });
   }

@@ -155,7 +155,7 @@ export async function readBuildCopies(
         const found = await findSecretFiles(all, { folders, envFiles: paths }, files);
         secrets.push(...(await findCopiedSecrets(context, found, { files, search, dockerfile })));
         settings.push(...(await findBuildSettings({ build, dockerfile, context, envFiles }, search, files)));
-        excluded.push(...(await findExcludedEnvFiles(context, search, { build, builds, tree, files })));
+        excluded.push(...(await findExcludedEnvFiles(context, search, { build, builds, dockerfile, tree, files })));
       }
       return { build, dockerfile, contexts, secrets, settings, excluded };
     }),

@@ -214,6 +214,15 @@ describe('a .env that init takes out of an image', () => {
       assert.doesNotMatch((await moveIn({ api: { ...api, ...cure } }, FILES)).config, /service gets/);
   });
 
+  it('is named if Next.js took it from an earlier stage into the image', async () => {
+    const dockerfile = 'FROM node AS a\nWORKDIR /app\nCOPY . .\nFROM node\nCOPY --from=a /app/.next/standalone .';
+    const { config } = await moveIn(
+      { api },
+      { ...FILES, 'backend/Dockerfile': dockerfile, 'backend/next.config.js': '' },
+    );
+    assert.match(config, /no service gets these variables of backend\/.env/);
+  });
+
   it('gets no note if no build copies it', async () => {
     const { said, config } = await moveIn(
       { api },
