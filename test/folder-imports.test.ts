@@ -95,7 +95,7 @@ describe('the folders of the product', () => {
     ...PLANNERS.map((planner) => [planner, ...PLANNERS, 'lib/cluster']),
     ['lib/operate/preview', ...PLANNERS, 'lib/cluster'],
     ['lib/services/docker', ...LIBRARIES],
-    ['lib/services/compose', 'lib/services/docker', ...LIBRARIES],
+    ['lib/services/compose', 'lib/services/docker', 'lib/cluster/addresses/labels.ts', ...LIBRARIES],
   ] as [string, ...string[]][]) {
     it(`keep ${folder} pure: it imports nothing that reads or changes anything`, () => {
       const pure = [folder, ...others, 'lib/spec', 'lib/base/text', ...BASICS];
@@ -247,6 +247,7 @@ const INNER_FILES_OF_CLI = {
     'compose/read/read-compose',
     'compose/read/stack-name',
     'compose/values/tree',
+    'compose/visitors/accepted-hosts',
     'compose/visitors/address-lines',
     'compose/visitors/closed-ports',
     'compose/visitors/proposed-address',

@@ -1,6 +1,5 @@
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
-import type { ExcludedEnvFile } from './leaks/excluded-env-files.ts';
 import type { JudgedLeak, ReportedBuildSettings } from './leaks/leak.ts';
 import type { DataEvidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
 import type { ServiceNeeds } from './order/needs.ts';
@@ -38,6 +37,15 @@ interface BuildResults {
   readonly buildSettings?: readonly ReportedBuildSettings[];
   /** The files of variables that `.dockerignore` keeps out of images. It is missing if there are none. */
   readonly excludedEnvFiles?: readonly ExcludedEnvFile[];
+}
+
+/** An untracked file of variables that a build would copy into its image, if `.dockerignore` didn't exclude the file. */
+export interface ExcludedEnvFile {
+  /** The file's absolute path. */
+  readonly path: string;
+  readonly content: Uint8Array;
+  /** The services that run the image, and that don't get the file through `env_file`. */
+  readonly services: readonly string[];
 }
 
 interface ServiceResults {

@@ -100,16 +100,18 @@ export function describeOutsideProxy(
     .map(({ service }) => service.name);
   if (plan?.kind === 'bypass' && plan.proxy === undefined && labelled.length > 0) {
     return [
-      `The proxy in front of ${shortList(labelled)} is not in the Compose files, so \`init\` can't see its own settings, ` +
-        `such as a password for all sites, an IP list or files that it serves. The new URLs are open to everybody ${DOCS}.`,
+      `The proxy in front of ${shortList(labelled)} is not in the Compose files, so \`init\` can't see ` +
+        'its own settings, such as a password for all sites, an IP list or files that it serves. ' +
+        `The new URLs are open to everybody ${DOCS}.`,
     ];
   }
   const [local] = published.flatMap((one) => findLoopbackEntrance(one, plan) ?? []);
   if (local === undefined) return [];
   return [
-    `${local.service.name} publishes its port ${local.port} only on 127.0.0.1, so your old server may have a web server ` +
-      'such as nginx in front of it. That web server stays behind, with the files that it serves (such as /static), its ' +
-      `passwords and its IP lists, and the new URL is open to everybody. To keep them, add the web server as a service ${DOCS}.`,
+    `${local.service.name} publishes its port ${local.port} only on 127.0.0.1, so your old server may have ` +
+      'a web server such as nginx in front of it. That web server stays behind, with the files that it serves ' +
+      '(such as /static), its passwords and its IP lists, and the new URL is open to everybody. ' +
+      `To keep them, add the web server as a service ${DOCS}.`,
   ];
 }
 

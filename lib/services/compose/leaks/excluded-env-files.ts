@@ -4,21 +4,12 @@ import { posix, resolve } from 'node:path';
 import type { ServiceBuild } from '../build/recipe.ts';
 import type { LocalFiles } from '../local-files.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
-import type { ServiceBuilds } from '../results.ts';
+import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import { fieldAt, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
 import { type ContextFolder, reachesImage } from './contexts.ts';
 import type { ContextSearch } from './env-files.ts';
 import { readTextAt, secretValuesIn } from './secret-files.ts';
 import { isInStandaloneOutput } from './standalone-output.ts';
-
-/** An untracked file of variables that a build would copy into its image, if `.dockerignore` didn't exclude the file. */
-export interface ExcludedEnvFile {
-  /** The file's absolute path. */
-  readonly path: string;
-  readonly content: Uint8Array;
-  /** The services that run the image, and that don't get the file through `env_file`. */
-  readonly services: readonly string[];
-}
 
 interface BuildInProject {
   readonly build: ServiceBuild;

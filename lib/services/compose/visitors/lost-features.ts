@@ -50,7 +50,8 @@ function describeFeature(feature: ProxyFeature, all: readonly ProxyFeature[]): s
       if (feature.www === undefined) return describeOtherHosts(all);
       return (
         `${feature.host} gets no URL, because the proxy only redirected that host. To keep the redirect, write ` +
-        `\`www: ${feature.www}\` beside \`domain: ${feature.host.replace(/^www\./, '')}\` under \`ingress\` in swarm.yaml ${DOCS}.`
+        `\`www: ${feature.www}\` beside \`domain: ${feature.host.replace(/^www\./, '')}\` ` +
+        `under \`ingress\` in swarm.yaml ${DOCS}.`
       );
   }
 }

@@ -106,8 +106,9 @@ export function describeExcludedEnvFiles(read: ReadSecrets): readonly string[] {
     const these = names.length === 1 ? 'this variable' : 'these variables';
     const reader = services.length === 1 ? services[0] : `one of ${shortList(services)}`;
     return [
-      `${reachOthers ? 'not every' : 'no'} service gets ${these} of ${key}: ${shortList(names)}. .dockerignore keeps the ` +
-        `file out of the image, so if ${reader} reads the file itself, add \`env_file: ${key}\` to that service`,
+      `${reachOthers ? 'not every' : 'no'} service gets ${these} of ${key}: ${shortList(names)}. ` +
+        `.dockerignore keeps the file out of the image, so if ${reader} reads the file itself, ` +
+        `add \`env_file: ${key}\` to that service`,
     ];
   });
 }
