@@ -114,6 +114,11 @@ function describeMissingTasks(listed: ListedService): ServiceSymptom {
     ({ kind: 'tasks', cause, why: `${count} (${detail})` }) as const;
   if (service.wasRunCut)
     return lack('run-cut', 'it runs once, and was stopped with its machine before it had finished');
+  // The next step must not be a restart, which would repeat a finished import. `everswarm ps` asks the task's machine.
+  if (service.isAbandoned && isProbablyUnhealthy(service)) {
+    const stop = 'its task has probably failed the health check, unless it has finished its work';
+    return lack('unhealthy', `${stop}, and its restart_policy lets Swarm start no other one`);
+  }
   if (service.isAbandoned) {
     const stop = lastEnd === 'unhealthy' ? 'its task has failed the health check' : 'its task has stopped';
     return lack('not-restarted', `${stop}, and its restart_policy lets Swarm start no other one`);

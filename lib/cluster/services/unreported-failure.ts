@@ -24,6 +24,11 @@ import {
 
 /** If two checks are further apart than this, the service may have worked between them. */
 const MAX_GAP_BETWEEN_CHECKS = 150 * SECOND;
+/**
+ * A manager suspects a health check only after it has failed for about this long, or longer. Counting that time keeps
+ * the event, which is late already, from also waiting for other services (Safety 25).
+ */
+const UNSEEN_CHECK_FAILURE = 30 * SECOND;
 
 /** A failing service that people have not been notified of yet. */
 interface UnreportedFailure extends SymptomaticService {
@@ -63,7 +68,8 @@ function recordUnreportedFailure(
 ): UnreportedFailure {
   const loop = symptom.kind === 'crashes' ? keepLatestFailures(findCrashLoop(service)) : [];
   const [newestFailureAge = 0] = loop;
-  const since = before?.since ?? now - (loop.at(-1) ?? 0);
+  const unseenFor = symptom.kind === 'tasks' && service.mayBeUnhealthy ? UNSEEN_CHECK_FAILURE : 0;
+  const since = before?.since ?? now - (loop.at(-1) ?? unseenFor);
   const checkCount = countChecks(now, before, findStartOfLoop(loop, now));
   // True if the service only lacks tasks because the controller is draining or replacing machines, and Swarm is moving
   // the tasks. This is decided at the problem's first check, and again after a long gap between checks, because the

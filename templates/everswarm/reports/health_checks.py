@@ -24,14 +24,19 @@ LONG_RUN = 3600
 TIMEOUT = 1
 
 
+def check_of(task: Json) -> Json:
+    """The result is empty if the task has no check, but also if only its image has one."""
+    return dict((task["Spec"].get("ContainerSpec") or {}).get("Healthcheck") or {})
+
+
 def declares_check(task: Json) -> bool:
-    check = (task["Spec"].get("ContainerSpec") or {}).get("Healthcheck")
+    check = check_of(task)
     return bool(check and check.get("Test") != ["NONE"])
 
 
 def check_settings(task: Json) -> tuple[float, float, int]:
-    """Returns the start period and the interval in seconds, and the retries, of a task that declares a check."""
-    check = task["Spec"]["ContainerSpec"]["Healthcheck"]
+    """Returns the start period and the interval in seconds, and the retries. Docker's defaults fill the gaps."""
+    check = check_of(task)
     interval = check.get("Interval", 0) / 10**9 or DEFAULT_INTERVAL
     return check.get("StartPeriod", 0) / 10**9, interval, check.get("Retries") or DEFAULT_RETRIES
 
@@ -41,7 +46,7 @@ def could_fail_check(task: Json, duration: int) -> bool:
     if not declares_check(task):
         return False
     _, interval, retries = check_settings(task)
-    return not task["Spec"]["ContainerSpec"]["Healthcheck"].get("Interval") or duration >= (retries - 1) * interval
+    return not check_of(task).get("Interval") or duration >= (retries - 1) * interval
 
 
 def fits_failed_start(task: Json, duration: int) -> bool:
@@ -56,9 +61,9 @@ def fits_failed_start(task: Json, duration: int) -> bool:
 
 def longest_failed_start(task: Json) -> float:
     """Returns the seconds for which a task lives if each check hangs. A task that has lived longer was healthy."""
-    container = task["Spec"]["ContainerSpec"]
+    container = task["Spec"].get("ContainerSpec") or {}
     start_period, interval, retries = check_settings(task)
-    timeout: float = container["Healthcheck"].get("Timeout", 0) / 10**9 or DEFAULT_CHECK_TIMEOUT
+    timeout: float = check_of(task).get("Timeout", 0) / 10**9 or DEFAULT_CHECK_TIMEOUT
     grace_period: float = container.get("StopGracePeriod", 0) / 10**9 or DEFAULT_GRACE_PERIOD
     return start_period + timeout + retries * (interval + timeout) + grace_period
 
@@ -75,7 +80,7 @@ def is_equally_long(duration: int, others: list[int]) -> bool:
 
 def seems_stopped_by_check(task: Json, duration: int) -> bool:
     """For a task that Swarm doesn't restart. An image's check doesn't count, because seeds use their server's image."""
-    if not could_fail_check(task, duration) or not task["Spec"]["ContainerSpec"]["Healthcheck"].get("Test"):
+    if not could_fail_check(task, duration) or not check_of(task).get("Test"):
         return False
     return duration > LONG_RUN or fits_failed_start(task, duration)
 

@@ -13,7 +13,7 @@ from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
 from everswarm.reports.health_checks import (
-    could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks, longest_failed_start,
+    check_of, could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks, longest_failed_start,
     may_be_failed_start, overdue_after, seems_stopped_by_check,
 )
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
@@ -26,6 +26,10 @@ BRIEF = 30
 LONG_PAUSE = 300
 # Seconds after which a starting task is missing. With the controller's three checks, that makes five minutes.
 MAX_START = 110
+# The same after a task that may have failed its start. With more, all checks could miss a round of two minutes.
+SUSPECT_START = 55
+# Seconds. A task that is starting for longer probably waits for a health check.
+UNCHECKED_START = 15
 # Seconds after which a failure says nothing about the present.
 FORGOTTEN = 1800
 # Seconds. Swarm gives a task its IP addresses at once, if there are any.
@@ -97,10 +101,15 @@ class Service:
     def was_unhealthy(self, task: Json) -> bool:
         return self.unhealthy.get(task.get("ID", ""), False)
 
+    def starting_for(self, task: Json) -> int:
+        return self.now - in_state_since(task) if state(task) == "starting" else 0
+
     def may_have_been_unhealthy(self, task: Json, slot: list[Json]) -> bool:
         if state(task) != "complete":
             return False
-        return self.unhealthy.get(task.get("ID", ""), could_fail_check(task, self.duration(task, slot)))
+        has_check_of_image = not check_of(task) and self.starting_for(slot[0]) > UNCHECKED_START
+        could_fail = has_check_of_image or could_fail_check(task, self.duration(task, slot))
+        return self.unhealthy.get(task.get("ID", ""), could_fail)
 
     def is_stopped_server(self, task: Json, slot: list[Json]) -> bool:
         """A server exits with 0 when it is stopped, which doesn't mean that its work is done."""
@@ -124,12 +133,18 @@ class Service:
             return False
         policy = newest["Spec"].get("RestartPolicy") or {}
         if state(newest) == "complete":
-            is_unknown = newest.get("ID") not in self.unhealthy
-            seems_stopped = is_unknown and seems_stopped_by_check(newest, self.duration(newest, slot))
-            is_server = has_server_port(self.listed) or seems_stopped
+            is_server = has_server_port(self.listed) or self.only_seems_stopped(slot)
             is_stopped_server = policy.get("Condition") == "on-failure" and is_server
             return is_stopped_server or self.was_unhealthy(newest) or newest.get("ID") in self.interrupted
         return self.was_cut(slot)
+
+    def only_seems_stopped(self, slot: list[Json]) -> bool:
+        """Whether nothing but its times says that the slot's last task was stopped, so that it may have finished."""
+        newest = slot[0]
+        is_known = newest.get("ID") in {*self.unhealthy, *self.interrupted} or has_server_port(self.listed)
+        if is_known or state(newest) != "complete":
+            return False
+        return seems_stopped_by_check(newest, self.duration(newest, slot))
 
     def was_cut(self, slot: list[Json]) -> bool:
         """Whether a drain has ended the slot's task for good. A machine that is gone never reports that end."""
@@ -174,7 +189,11 @@ class Service:
 
     def may_never_be_healthy(self, slot: list[Json], running: list[list[Json]]) -> bool:
         """Whether a slot that waits for its next round would look the same if its tasks never passed their check."""
-        if not self.follows_round(slot) or not self.may_have_been_unhealthy(slot[1], slot):
+        if not self.follows_round(slot):
+            return False
+        # A check that only the image has doesn't show in the first seconds of a task.
+        is_unknown = not check_of(slot[1]) and slot[1].get("ID") not in self.unhealthy and self.delay() < BRIEF
+        if not is_unknown and not self.may_have_been_unhealthy(slot[1], slot):
             return False
         duration, *earlier = (self.duration(task, slot) for task in slot[1:3])
         fits_check = fits_failed_start(slot[1], duration)
@@ -188,11 +207,14 @@ class Service:
         return (fits_check or fits_slow_check) and not is_equally_long(duration, self.healthy_rounds(running))
 
     def has_stopped_passing(self, slot: list[Json]) -> bool:
-        """For a slot that may never be healthy: whether its tasks used to live too long to have failed at the start."""
-        previous = slot[1]
+        """For a slot that may never be healthy: whether its tasks used to live long, or the next start is slow too."""
+        previous, duration = slot[1], self.duration(slot[1], slot)
+        if not self.may_have_been_unhealthy(previous, slot) or not may_be_failed_start(previous, duration):
+            return False
         earlier = [self.duration(task, slot) for task in slot[2:] if task["Spec"] == previous["Spec"]]
         was_healthy = max(earlier, default=0) > longest_failed_start(previous) + BRIEF
-        return was_healthy and may_be_failed_start(previous, self.duration(previous, slot))
+        start_limit = min(BRIEF, duration / 2) if fits_failed_start(previous, duration) else SUSPECT_START
+        return was_healthy or self.starting_for(slot[0]) >= start_limit
 
     def is_starting(self, slot: list[Json]) -> bool:
         """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
@@ -296,6 +318,7 @@ class Service:
         labels = spec.get("Labels") or {}
         lacks_address = any(map(self.lacks_address, tasks))
         may_have_failed_check = any(self.may_have_been_unhealthy(task, tasks) for task in failures[:1])
+        seems_unhealthy = any(self.keeps_failing_checks(slot) or self.only_seems_stopped(slot) for slot in lacking)
         flags = {
             "u": (self.listed.get("UpdateStatus") or {}).get("State") in ("updating", "rollback_started"),
             "s": running < wanted and all(map(self.is_starting, lacking)) and not lacks_address and not failing,
@@ -304,7 +327,7 @@ class Service:
             "j": SCHEDULE in labels or RUN in labels,
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
-            "h": may_have_failed_check or len(failing) > 0 or any(map(self.keeps_failing_checks, lacking)),
+            "h": may_have_failed_check or len(failing) > 0 or seems_unhealthy,
             "b": len(doubtful) > len(failing),
             "o": bool(failures and lacking) and not any(is_last_end(failures[0], slot) for slot in lacking),
             "n": lacks_address,

@@ -37,6 +37,10 @@ export interface InventedService {
   readonly scaledToZeroAt?: number;
   /** @default never */
   readonly removedAt?: number;
+  /** Whether the past tasks had another spec. @default false */
+  readonly isNewRelease?: true;
+  /** Whether the manager can inspect the containers after all, and finds no failed checks. @default false */
+  readonly isKnownHealthy?: true;
 }
 
 export const STORY_SECONDS = 3600;
@@ -60,7 +64,8 @@ def task(slot, now, number, created, life):
              (delay + life["seconds"], "failed" if code else "complete", "shutdown")]
     after, state, desired = [step for step in steps if created + step[0] <= now][-1]
     registered = now - (now + number % 3 * every // 3) % every if every else created
-    return {"Slot": slot, "NodeID": f"n{number % 3}", "Spec": spec, "Version": {"Index": number},
+    return {"ID": f"{slot}.{number}", "Slot": slot, "NodeID": f"n{number % 3}", "Version": {"Index": number},
+            "Spec": {**spec, "ForceUpdate": 1} if created < 0 and given.get("isNewRelease") else spec,
             "Status": {"State": state, "Timestamp": stamp(created + after), "ContainerStatus": {"ExitCode": code}},
             "DesiredState": desired, "CreatedAt": stamp(created), "UpdatedAt": stamp(max(created + after, registered))}
 
@@ -77,7 +82,8 @@ for now in given["times"]:
     listed = {"UpdatedAt": stamp(-10**7), "Spec": {"Name": "shop_inner", "Mode": mode, "TaskTemplate": spec}}
     # Swarm keeps five tasks of each replica.
     tasks = [task(slot, now, *one) for slot, replica in enumerate(replicas, 1) for one in [*history(replica, now)][-5:]]
-    _, line = Service(listed, nodes, 10**9 + now, set(), {}).line(tasks, ["", ""], [])
+    unhealthy = {one["ID"]: False for one in tasks if given.get("isKnownHealthy")}
+    _, line = Service(listed, nodes, 10**9 + now, set(), unhealthy).line(tasks, ["", ""], [])
     print_packed("services", [line] if now < given.get("removedAt", 10**9) else [], 10)
 `;
 

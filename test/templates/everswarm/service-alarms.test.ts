@@ -37,6 +37,7 @@ const check = (interval: number, startPeriod = 0, Retries = 3) => ({
 const DATABASE = check(10, 1800, 5);
 const WORKER = check(30, 30);
 const CHECK_OF_IMAGE = { check: { StartPeriod: 30e9 } };
+const NO_SETTINGS = { check: {} };
 const ON_FAILURE = { ...WORKER, condition: 'on-failure' } as const;
 
 const down = (minutes = 5, text = /^down/) => ({ text, from: 0, until: minutes * MINUTE });
@@ -75,13 +76,19 @@ const TABLE: readonly Row[] = [
   row("one of two workers fails its image's check", CHECK_OF_IMAGE, dies(51), STEADY).causes(down()),
   row('one of two workers with a time limit dies', WORKER, dies(91), always(healthy(300))).causes(down()),
 
-  ...[61, 91, 181].map((seconds) =>
-    row(`no task was ever healthy, and each lives ${seconds} s`, {}, always({ seconds })).causes(
-      down(13, BLAMES_CHECK),
-    ),
+  row('a worker with short rounds dies', WORKER, dies(91, [...always(healthy(180)).past])).causes(down()),
+  row('a worker dies soon after its first start', WORKER, dies(115, [healthy(200)])).causes(down()),
+  row('a worker fails a check that its spec lacks', NO_SETTINGS, dies(71, RESTARTED)).causes(down(5, BLAMES_CHECK)),
+  row('a worker slowly fails a check that its spec lacks', NO_SETTINGS, dies(151)).causes(down(6)),
+  row('one of two workers fails a check that its spec lacks', NO_SETTINGS, dies(91), STEADY).causes(down(8)),
+  row('a worker without a check gets busy', NO_SETTINGS, { past: HOURLY, future: repeat(healthy(55, 1)) }).isQuiet(),
+
+  ...[91, 115, 181].map((seconds) =>
+    row(`no task was ever healthy, and each lives ${seconds} s`, {}, always({ seconds })).causes(down(5, BLAMES_CHECK)),
   ),
-  row('no task was ever healthy, with a quick check', check(10), always({ seconds: 32 })).causes(down(8)),
-  row('no task was ever healthy, with a restart delay', { delay: 40 }, always({ seconds: 91 })).causes(down(13)),
+  row('each task ends before Docker calls it unhealthy', {}, always({ seconds: 61 })).causes(down(13, BLAMES_CHECK)),
+  row('no task was ever healthy, with a quick check', check(10), always({ seconds: 32 })).causes(down()),
+  row('no task was ever healthy, with a restart delay', { delay: 40 }, always({ seconds: 91 })).causes(down()),
   row('no task of five replicas was ever healthy', {}, ...fiveWorkers({ seconds: 91 })).causes(down()),
   row('one of two workers was never healthy', WORKER, always({ seconds: 91 }), STEADY).causes(down(8)),
 
@@ -94,6 +101,11 @@ const TABLE: readonly Row[] = [
   row('an hourly worker starts slowly', check(30, 300), always(healthy(HOUR, 200))).isQuiet(),
   row('a worker ends before its first check', check(60), always({ seconds: 46 })).isQuiet(),
   row('a worker with a disk has a time limit', DATABASE, always(healthy(300, 20))).isQuiet(),
+  row(
+    'a release adds a time limit',
+    { isNewRelease: true },
+    { past: RESTARTED, future: repeat(healthy(55, 10)) },
+  ).isQuiet(),
   row('five workers have a time limit', check(20), ...fiveWorkers(healthy(61, 20))).isQuiet(),
   row('five workers start slowly', check(30, 120), ...fiveWorkers(healthy(300, 70))).isQuiet(),
   row(
@@ -122,8 +134,9 @@ const TABLE: readonly Row[] = [
     future: [...repeat(crashes(20), FIXED_AT), healthy(40)],
   }).causes(down(), back('it has finished')),
 
-  row('a server with on-failure is stopped', ON_FAILURE, ends(healthy(DAY))).causes(down(5, /restart_policy/)),
+  row('a server with on-failure is stopped', ON_FAILURE, ends(healthy(DAY))).causes(down(5, /unless it has finished/)),
   row('a server with on-failure fails to start again', ON_FAILURE, ends(crashes(DAY), { seconds: 91 })).causes(down()),
+  row('a long import completes on the manager', { ...ON_FAILURE, isKnownHealthy: true }, ends(healthy(DAY))).isQuiet(),
   row('a seed with on-failure completes', ON_FAILURE, ends({ seconds: 20 })).isQuiet(),
   row('an import with its own check completes', ON_FAILURE, ends(healthy(600))).isQuiet(),
   row(

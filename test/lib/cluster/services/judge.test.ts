@@ -37,6 +37,20 @@ describe('the verdict on a service', () => {
     assert.deepEqual(when(9, found), ['7 down']);
   });
 
+  it('advises no restart for a task that may have finished its work', () => {
+    const [message = ''] = heard(3, () => ({ running: 0, isAbandoned: true, mayBeUnhealthy: true }));
+    assert.match(message, /unless it has finished.*run `everswarm ps web`$/);
+  });
+
+  it('waits for no other service if a failing health check has shown only late', () => {
+    const found = (minute: number): Found => {
+      const database = { ...WORKS, name: 'db', running: 0, mayBeUnhealthy: true } as const;
+      const services = [database, { ...WORKS, running: minute < 1 ? 2 : 0 }];
+      return { list: { services, total: 2, hasAllSuspects: true } };
+    };
+    assert.deepEqual(when(5, found), ['2 down', '3 down']);
+  });
+
   it('waits one check for a service that went down a minute later, but not for a third one', () => {
     let known: readonly WatchedService[] = [];
     const events = [0, 1, 2, 3, 4].map((minute) => {
