@@ -51,8 +51,9 @@ export interface ListedService {
   /** True if tasks with a health check exit with 0. Only their own machine knows whether the check had failed. */
   readonly mayBeUnhealthy?: true;
   /**
-   * True if a task with a health check has exited with 0, and the next task is not healthy yet. That replica counts as
-   * `done`, because a worker with a time limit looks like this. But so does a server that never passes its check.
+   * True if a task that may have a health check has exited with 0, and the next task is not healthy yet. That replica
+   * counts as `done`, because a worker with a time limit looks like this. But so does a server that never passes its
+   * check.
    */
   readonly isBetweenRounds?: true;
   /**

@@ -119,6 +119,8 @@ function judgeService(
   if (before?.toldAt !== undefined && service.isBetweenRounds) return keepUnchanged(before);
   const continuing = findContinuingSymptom(service, before);
   if (continuing !== undefined) return judgeSymptom(before, { service, symptom: continuing }, check);
+  // The earlier checks that missed a task still count, because no check has seen that task running since.
+  if (before?.kind === 'tasks' && service.isBetweenRounds) return keepUnchanged(before);
 
   if (service.wanted === 0) return judgeRecovery(before, explainNoWantedTasks(service), check.now);
   if (before?.kind === 'address' && mayStillBeDown(before, service, check)) return keepUnchanged(before);

@@ -291,7 +291,7 @@ describe("a manager's list of services", () => {
   it('suspects no failed health check in a service that pauses between its rounds', () => {
     assert.deepEqual(
       services.flatMap(({ name, isBetweenRounds }) => (isBetweenRounds ? [name] : [])),
-      ['has-a-health-check-and-is-between-two-rounds'],
+      ['has-a-health-check-and-is-between-two-rounds', 'works-in-rounds'],
     );
   });
 

@@ -79,7 +79,7 @@ const TABLE: readonly Row[] = [
   row('a worker with short rounds dies', WORKER, dies(91, [...always(healthy(180)).past])).causes(down()),
   row('a worker dies soon after its first start', WORKER, dies(115, [healthy(200)])).causes(down()),
   row('a worker fails a check that its spec lacks', NO_SETTINGS, dies(71, RESTARTED)).causes(down(5, BLAMES_CHECK)),
-  row('a worker slowly fails a check that its spec lacks', NO_SETTINGS, dies(151)).causes(down(6)),
+  row('a worker slowly fails a check that its spec lacks', NO_SETTINGS, dies(151)).causes(down()),
   row('one of two workers fails a check that its spec lacks', NO_SETTINGS, dies(91), STEADY).causes(down(8)),
   row('a worker without a check gets busy', NO_SETTINGS, { past: HOURLY, future: repeat(healthy(55, 1)) }).isQuiet(),
 
