@@ -45,7 +45,7 @@ export function noteKnownDeadEnds(pages: readonly AnsweredPage[]): WorkingPages 
 
 const ANY_DEAD_END = 'any dead end';
 
-/** For a command that keeps a version which has served, and so can't have caused any dead end. It is never stored. */
+/** For a command that keeps or returns to a version which has served, and so adds no dead end. It is never stored. */
 export const ALL_DEAD_ENDS_KNOWN: WorkingPages = { [ANY_DEAD_END]: 0 };
 
 export function isKnownDeadEnd(page: AnsweredPage, workingPages: WorkingPages = {}): boolean {

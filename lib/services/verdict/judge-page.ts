@@ -30,7 +30,9 @@ const LOOP_ADVICE =
   `speaks TLS itself needs the label ${ADDRESS_LABELS.protocol}: https`;
 const DEAD_END_ADVICE: Readonly<Record<DeadEnd['kind'], string>> = {
   loopback: 'Give the app its public URL, or let it redirect to a path such as /login',
-  port: 'Let the server leave out its own port, as nginx does with `absolute_redirect off;`',
+  port:
+    'Let the server leave out its own port, as nginx does with `absolute_redirect off;`. If no visitor opens that ' +
+    `page, name another page in the label ${ADDRESS_LABELS.health}`,
 };
 
 export function judgePage(page: JudgedPage, workingPages: WorkingPages | undefined): PageVerdict {

@@ -15,7 +15,7 @@ import type { PlannedDeployment } from '../model/planned.ts';
 import { hasServed, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { toAddressedService } from '../swarm/addressed-service.ts';
-import { findStandingRelease, numberReleases } from '../swarm/history.ts';
+import { findStandingRelease, judgeReplacedVersion, numberReleases } from '../swarm/history.ts';
 import { listCheckedPages } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
 import type { SiteScope } from './visit/own-paths.ts';
@@ -43,7 +43,14 @@ export async function withWorkingPages(
 /** Chooses the earlier answers with which a command compares the pages after its changes. */
 export function chooseEarlierPages({ about }: DeployContext, plan: StackPlan): WorkingPages | undefined {
   const keepsVersion = about === undefined || about.isByHand;
-  return keepsVersion && hasCurrentVersionServed(plan, about) ? ALL_DEAD_ENDS_KNOWN : about?.workingPages;
+  const isProvenVersion = keepsVersion ? hasCurrentVersionServed(plan, about) : returnsToServedVersion(plan, about);
+  return isProvenVersion ? ALL_DEAD_ENDS_KNOWN : about?.workingPages;
+}
+
+function returnsToServedVersion(plan: StackPlan, about: DeployContext['about']): boolean {
+  const history = numberReleases(plan.before.kept, about);
+  const holder = history.find(({ number }) => number === about?.from);
+  return holder !== undefined && judgeReplacedVersion(history, holder) === 'served';
 }
 
 /** Also true for a stack that runs without any recorded release. */

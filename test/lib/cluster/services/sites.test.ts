@@ -46,6 +46,15 @@ describe('a site without a load balancer', () => {
     );
   });
 
+  it('is down while it redirects to a dead end, and the message has no target', () => {
+    for (const deadEnd of [{ kind: 'loopback' }, { kind: 'port', port: 3000 }] as const) {
+      const [down = '', ...rest] = heard(20, (minute) => ({ visits: [visit(302, minute < 12 ? { deadEnd } : {})] }));
+      assert.match(down, /^2 down: shop\.example\.com answers GET \/ with a redirect to /);
+      assert.doesNotMatch(down, /3000|localhost/);
+      assert.match(rest.join('\n'), /^15 back[^\n]*$/);
+    }
+  });
+
   it('is down for each kind of failure, and for nothing else', () => {
     const answers = [404, 'uncertified', 'unknown', 'refused', 'silent', 'lost', 'expired'] as const;
     const told = answers.filter((answer) => when(15, () => ({ visits: [visit(200), visit(answer)] })).length > 0);

@@ -121,6 +121,25 @@ describe('a redirect that no visitor can follow', () => {
     for (let attempt = 0; attempt < 3; attempt++) assert.equal((await run('deploy shop', 307)).exit, 1);
   });
 
+  it("doesn't fail a rollback to a version that has served with it", async () => {
+    let target = 'http://other.example.com/';
+    const run = await createSite(undefined, () => target);
+    await run('deploy shop', 307);
+    target = 'http://localhost/';
+    assert.match((await run('deploy shop --rollback', 500)).said, /previous deployment runs again/);
+    await run('deploy shop', 500);
+    const { exit, said } = await run('rollback shop');
+    assert.deepEqual([exit, said.includes(target)], [0, true], said);
+    assert.equal((await run('deploy shop', 307)).exit, 0);
+  });
+
+  it('fails an automatic rollback to a version that has never served', async () => {
+    const run = await createSite(undefined, () => 'http://localhost/');
+    await run('deploy shop', 200);
+    await run('deploy shop', 307);
+    assert.doesNotMatch((await run('deploy shop --rollback', 500)).said, /previous deployment runs again/);
+  });
+
   it('only gets a remark if a version that has served has it already', async () => {
     let target = 'http://shop.example.com:8443/';
     const run = await createSite(undefined, () => target);

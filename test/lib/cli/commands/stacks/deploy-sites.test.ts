@@ -97,6 +97,12 @@ describe('deploy with a host and no load balancer', () => {
     assert.match(await deployed(() => 404), /exit 0$/);
   });
 
+  it('fails for a new redirect to a dead end, but not for a redirect that the site had before', async () => {
+    const visits = [visit(302, { deadEnd: { kind: 'port', port: 3000 } })];
+    assert.match(await deployed((_, isReleased) => (isReleased ? visits : 200)), /\.com:3000.*exit 1$/s);
+    assert.match(await deployed(() => visits), /\.com:3000.*exit 0$/s);
+  });
+
   it('does not succeed when the manager falls silent after an error', async () => {
     assert.match(await deployed((seconds) => (seconds < 40 ? 503 : 'late')), /exit 3$/);
   });
