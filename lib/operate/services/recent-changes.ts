@@ -33,16 +33,20 @@ function measureTimeSinceChange(
 }
 
 /**
- * Forgets the crashes of a site that answers after a change. A site in a crash loop also answers between its crashes, so
- * the last crash must be older than the change, or the next crash must be overdue.
+ * Forgets the crashes of a service that runs after a change. A service in a crash loop also runs between its crashes, so
+ * the next crash must be overdue. If the service's site answers, it is enough that the last crash is older than the change.
  */
-export function withoutRepairedCrashes(site: ListedService, situation: ClusterSituation): ListedService {
-  const { running, wanted, failures } = site;
+export function withoutRepairedCrashes(
+  service: ListedService,
+  situation: ClusterSituation,
+  answers: boolean,
+): ListedService {
+  const { running, wanted, failures } = service;
   const [newest, previous] = failures;
-  if (newest === undefined || previous === undefined || running < wanted) return site;
-  const sinceChange = measureTimeSinceChange(site, situation);
-  const isOver = newest > sinceChange || newest > 1.5 * (previous - newest);
-  return isOver && sinceChange < TASK_START_TIME ? { ...site, failures: [] } : site;
+  if (newest === undefined || previous === undefined || running < wanted) return service;
+  const sinceChange = measureTimeSinceChange(service, situation);
+  const isOver = (answers && newest > sinceChange) || newest > 1.5 * (previous - newest);
+  return isOver && sinceChange < TASK_START_TIME ? { ...service, failures: [] } : service;
 }
 
 /**

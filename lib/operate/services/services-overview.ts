@@ -133,7 +133,7 @@ export function buildServicesOverview(
   // out of the list.
   const withoutJobRuns = all.filter(({ name, follows }) => follows !== 'clock' || !/-\d{12}$/.test(name));
   const answering = new Set(ingress?.addresses?.filter(isAnswering).map(({ service }) => service));
-  const current = withoutJobRuns.map((one) => (answering.has(one.name) ? withoutRepairedCrashes(one, situation) : one));
+  const current = withoutJobRuns.map((one) => withoutRepairedCrashes(one, situation, answering.has(one.name)));
   const states = listServiceHealth(cluster, current);
   const names = new Set(states.map(({ name }) => name));
   const isComplete = listed !== undefined && listed.services.length >= listed.total;

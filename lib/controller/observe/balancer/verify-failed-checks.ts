@@ -41,7 +41,9 @@ function createVisitorRequest(route: RouteSeen, { ingress, addresses }: SitesToV
   const healthPath = (takesAnyHost ? route : addresses?.find((address) => address.serviceId === serviceId))?.healthPath;
   const host = takesAnyHost ? dnsName : rule?.hosts.find((one) => !redirects.some(({ from }) => from === one));
   if (rule === undefined || host === undefined || healthPath === undefined) return undefined;
-  const path = readRulePath(rule);
+  const path = chooseCheckedPath({ path: readRulePath(rule), healthPath });
+  // No request reaches a health path outside the service's own path, and another page's 404 would hide the outage.
+  if (takesAnyHost && healthPath !== '/' && path !== healthPath) return undefined;
   const scheme = secureHosts === undefined ? 'http' : 'https';
-  return { url: `${scheme}://${dnsName}${chooseCheckedPath({ path, healthPath })}`, host: host.replace('*', 'any') };
+  return { url: `${scheme}://${dnsName}${path}`, host: host.replace('*', 'any') };
 }
