@@ -18,7 +18,7 @@ interface BuildInProject {
   readonly files: LocalFiles;
 }
 
-const PRODUCTION_FILE = /(^|\/)\.env(\.prod(uction)?)?$/;
+const PRODUCTION_FILE = /(^|\/)(app|config|prod|production)?\.env(\.prod(uction)?)?$/;
 const IN_HIDDEN_FOLDER = /(^|\/)\.[^/]+\//;
 
 export async function findExcludedEnvFiles(

@@ -103,6 +103,8 @@ interface MiddlewareEffects extends Record<EffectList, string[]> {
   redirects: boolean;
 }
 
+const LITERAL_DOMAIN = /[\w-]+(\.[\w-]+)+/;
+
 /** @param prefix the start of the names of one middleware's labels */
 function readMiddlewareFeatures(
   kind: string | undefined,
@@ -112,6 +114,9 @@ function readMiddlewareFeatures(
   if (kind === 'compress') return labels.get(`${prefix}compress`) === 'false' ? [] : [COMPRESSION];
   const from = labels.get(`${prefix}redirectregex.regex`) ?? '';
   const to = labels.get(`${prefix}redirectregex.replacement`) ?? '';
+  // The field `www` of swarm.yaml can't replace a redirect from one domain to another.
+  const [fromDomain, toDomain] = [from, to].map((url) => LITERAL_DOMAIN.exec(url.replace(/\\|www/g, ''))?.[0]);
+  if (fromDomain !== undefined && toDomain !== undefined && fromDomain !== toDomain) return [];
   if (to.includes('//www.')) return from.includes('//www') ? [] : [{ kind: 'wwwRedirect', www: 'main' }];
   return from.includes('www') ? [{ kind: 'wwwRedirect', www: 'redirect' }] : [];
 }

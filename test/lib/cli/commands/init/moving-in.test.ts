@@ -67,6 +67,18 @@ describe('what a proxy did besides routing', () => {
     assert.deepEqual(listLosses(outcome), ['`www: main`', 'a.org gets no URL', 'old.org gets no URL']);
   });
 
+  it("has `www` as its cure only if Traefik's redirect stays in one domain", async () => {
+    const listCures = async (from: string, to: string) => {
+      const fields = [`regex=^https://${from}/(.*)`, `replacement=https://${to}/$$1`];
+      const labels = fields.map((field) => `middlewares.move.redirectregex.${field}`);
+      return listLosses(await moveIn({ web: routed('routers.web.middlewares=move', ...labels) }));
+    };
+    assert.deepEqual(await listCures('www\\.a\\.org', 'a.org'), ['`www: redirect`']);
+    assert.deepEqual(await listCures('a.org', 'www.a.org'), ['`www: main`']);
+    assert.deepEqual(await listCures('(?:www\\.)?old.org', 'a.org'), []);
+    assert.deepEqual(await listCures('old.org', 'www.a.org'), []);
+  });
+
   it('is not named if visitors miss nothing', async () => {
     const more = 'gzip off; gzip_vary on; keepalive_timeout 65; ssl_session_timeout 1d; proxy_read_timeout 60000ms;';
     assert.deepEqual(
@@ -149,6 +161,17 @@ describe('a proxy that only routes is replaced', () => {
     }
   });
 
+  it('unless two services answer under that name', async () => {
+    const web = { ...APPS.web, networks: { default: { aliases: ['app'] } } };
+    const { labels } = await moveIn({ nginx, certbot, blue: web, green: web }, nginxSite({ upstream: 'app' }));
+    assert.deepEqual(labels, {});
+  });
+
+  it('with the port that the user has typed', async () => {
+    const { labels } = await moveIn({ nginx, certbot, ...APPS }, nginxSite({}), '--port=9000');
+    assert.deepEqual(labels, { web: 'a.org 9000' });
+  });
+
   it("if its template's variables have values", async () => {
     const volumes = ['./a.conf:/etc/nginx/templates/a.conf.template:ro'];
     const services = { nginx: { ...nginx, volumes, environment: { SERVER_NAME: `\${DOMAIN}` } }, certbot, ...APPS };
@@ -197,6 +220,11 @@ describe('a .env that init takes out of an image', () => {
         /no service gets these variables of backend\/.env: JWT_SECRET, COLOR.* if api .*`env_file: backend\/.env`/,
       );
     }
+  });
+
+  it('is also named by config if it is called config.env', async () => {
+    const { config } = await moveIn({ api }, { ...FILES, 'backend/config/config.env': 'DB_PASSWORD=k8Hq2mZp9xLw' });
+    assert.match(config, /`env_file: backend\/config\/config.env`/);
   });
 
   it('is named only for the service that lacks it', async () => {

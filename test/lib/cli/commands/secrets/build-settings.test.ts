@@ -175,6 +175,14 @@ describe('`secrets import` with a build that copies a file of settings outside G
     assert.doesNotMatch(after.said, /VITE_API_URL/);
   });
 
+  it('leaves `deploy` its note about an excluded file that the app may read while it runs', async () => {
+    using laptop = await createLaptop('JWT_SECRET=marked-4711\n');
+    laptop.write('Dockerfile', 'FROM node\nCOPY apps/web .\n');
+    laptop.write('.dockerignore', SETTINGS);
+    await laptop.run(0, IMPORT);
+    assert.match((await laptop.deploy()).said, /JWT_SECRET.*`env_file: \.\.\/apps\/web\/\.env\.production`/);
+  });
+
   it('warns of a build argument for browsers whose stored URL has a password', async () => {
     using laptop = await createLaptop('');
     laptop.write('deploy/.env', 'A=1\nPUBLIC_DB=postgres://shop:marked-4711@db/shop\n');
