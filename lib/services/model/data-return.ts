@@ -65,4 +65,6 @@ export interface DataOffer {
   readonly isRoutine: boolean;
   /** When the snapshot that would be restored was taken. */
   readonly takenAt: Timestamp;
+  /** The restore to before an earlier failed release, whose image may have migrated the data already. */
+  readonly earlier?: Pick<DataOffer, 'command' | 'takenAt'> | undefined;
 }

@@ -16,9 +16,9 @@ import {
 import { readStoredReleases } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
-import { INTERRUPTED_EXIT_CODE } from '../swarm/task-exit.ts';
 import { sendLogged } from '../swarm/write-log.ts';
 import { watchFirstDisks } from './await-disks.ts';
+import { StepStartWatcher } from './ending/step-start.ts';
 import { createNotedStreams } from './noted-streams.ts';
 import type { StackWriter } from './stack-writer.ts';
 import { type OrderOptions, startInOrder } from './start-in-order.ts';
@@ -88,9 +88,11 @@ async function runStep(
   const ended = new AbortController();
   let watching: Promise<string | undefined> | undefined;
   let waitedAt = began;
+  const start = new StepStartWatcher();
   // Reports why the release step's task is waiting. Its disks are watched only from here on, because only a task that
   // exists makes the controller create them.
   const onWait = (reason: string): void => {
+    start.noteWait(reason);
     // Restarts the timer for the hint that the step is slow. The timer doesn't run while Swarm finds no machine for the
     // step's task.
     waitedAt = reason.includes('no suitable node') ? Infinity : clock.monotonic();
@@ -130,14 +132,16 @@ async function runStep(
     const stepSpec = entrypoint === undefined ? spec : withValue(spec, [...CONTAINER, 'Command'], entrypoint);
     const planned = { spec: stepSpec, stack, command: args, env: [], user: '', directory: '' };
     const entry = writes.begin({ kind: 'step', name: `${stack}_${service}` });
-    exitCode = await sendLogged([entry], () => containers.runOnce(planned, streams, onWait)).catch((error: unknown) => {
+    const run = () => containers.runOnce(planned, start.watch(streams), onWait);
+    exitCode = await sendLogged([entry], run).catch((error: unknown) => {
+      // The step may have run although the engine has refused a later request, such as that for its output.
+      if (start.hasContainer) entry.state = 'unconfirmed';
       if (!(error instanceof OperateError) || error.code === 'StackChanged') throw error;
       const what =
         error instanceof RequestNotSentError ? `the release step ${line} did not start` : `can't run ${line}`;
       throw new OperateError('StackFailed', `${service}: ${what}: ${error.message}`, error.remedy, error.cause);
     });
-    // A step that was ended while it still waited for a machine or a disk has changed nothing.
-    if (exitCode === INTERRUPTED_EXIT_CODE && waitedAt === Infinity) entry.state = 'refused';
+    if (start.hasNeverStarted(exitCode)) entry.state = 'refused';
     streams.hasSucceeded = exitCode === 0;
   } finally {
     ended.abort();

@@ -22,6 +22,7 @@ describe('an app that migrates while it starts', () => {
     ['deployment', [atStart(3, 'drops-column-and-crashes')]],
     ['deployment that is undone', [atStart(3, 'crashes', '--rollback')]],
     ['undo', [atStart(3, 'drops-column-and-crashes', '--rollback')]],
+    ['second undo', [1, 2].map(() => atStart(3, 'drops-column-and-crashes', '--rollback'))],
     ['rollback', [atStart(3, 'drops-column'), 'rollback shop']],
   ] as const) {
     it(`gets its data back by the advice of a failed ${what}, and takes the next release`, async () => {
@@ -33,6 +34,23 @@ describe('an app that migrates while it starts', () => {
       );
     });
   }
+
+  it('is also offered the snapshot from before its first failure, if the old task has kept serving', async () => {
+    const compose = (version: number) => `services:
+  db: { image: "store:1", restart: always, volumes: ["data:/data"] }
+  web:
+    image: app:${version === 3 ? '3-drops-column-and-crashes' : version}
+    command: [migrate-and-serve]
+    restart: always
+    healthcheck: { test: [CMD, "true"] }
+    ports: ["80"]
+volumes: { data: }`;
+    const shop = await createShop({ compose });
+    assert.doesNotMatch((await shop.run('deploy shop')).text, /--backup/);
+    const { text } = await shop.run('deploy shop');
+    await shop.prepare(/everswarm (rollback .* --backup .*)/.exec(text)?.[1] ?? assert.fail(text));
+    assert.deepEqual(shop.world.swarm.serving('shop_web'), ['app:2']);
+  });
 
   it('keeps all data with the corrected release that is advised first', async () => {
     const { web, dataOf } = await story([atStart(2, 'drops-column-and-crashes'), atStart(3)]);
@@ -49,6 +67,17 @@ describe('routine snapshots beside that of a migration', () => {
     );
   });
 
+  it("don't distract a rollback's advice from a database's new image", async () => {
+    const compose = (version: number) => `services:
+  db: { image: "nginx:${version === 3 ? 2 : 1}", restart: always, volumes: ["data:/data"] }
+  cache: { image: "store:1", restart: always, volumes: ["cache:/data"] }
+  web: { image: "nginx:${Math.min(version, 2)}", restart: always, depends_on: [cache] }
+volumes: { data: , cache: }`;
+    const shop = await createShop({ compose });
+    await shop.prepare('deploy shop');
+    assert.match((await shop.run('rollback shop --to 1')).text, /--restore shop_data/);
+  });
+
   it('leave room for it while EBS is slow', async () => {
     const releases = [2, 3, 4, 5, 6].map((number) => ({ ...atStart(number), pause: 15 }));
     const { said } = await story([...releases, deploy(7)], { snapshotDuration: HOUR });
@@ -59,6 +88,7 @@ describe('routine snapshots beside that of a migration', () => {
   it('only delay it, if the migration follows within 15 s', async () => {
     const { said } = await story([atStart(2, undefined, '--no-wait'), deploy(3)], { snapshotDuration: HOUR });
     assert.match(said(-1), /waiting 15 s.* took the snapshot snap-00000002/);
+    assert.doesNotMatch(said(-1), /without a snapshot/);
   });
 });
 
@@ -97,6 +127,20 @@ describe('a release that has started nothing', () => {
     assert.doesNotMatch(failed.text + (await shop.run('rollback shop')).text, /--restore/);
     await shop.prepare('deploy shop');
     assert.deepEqual(shop.world.swarm.serving('shop_web'), ['nginx:3']);
+  });
+
+  it("doesn't become the snapshot of the restore that is advised for a later image", async () => {
+    const compose = (version: number) => `services:
+  db: { image: "store:1", restart: always, volumes: ["data:/data"] }
+  web:
+    image: app:${version === 4 ? '4-crashes' : version}
+    restart: always
+    ${version === 3 ? 'deploy: { labels: { everswarm.release: up } }' : ''}
+volumes: { data: }`;
+    const shop = await createShop({ compose });
+    await shop.run('deploy shop', { denied: 'StartSession' });
+    shop.files.set('compose.yaml', compose(4));
+    assert.match((await shop.run('deploy shop')).text, /--restore shop_data --backup snap-00000003/);
   });
 
   const NO_ROOM = 'deploy: { placement: { constraints: [node.labels.room==yes] } }';

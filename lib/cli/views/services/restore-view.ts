@@ -89,5 +89,19 @@ export function offerLines(
     `That loses the writes since ${since}`,
     ...(likely.length === 1 ? [] : ['Choose the volumes, and repeat --restore for several']),
   ];
-  return [...wrapAfterLead('', `${sentences.join('. ')}:`, columns), ...likely.map(({ command }) => `  ${command}`)];
+  return [
+    ...wrapAfterLead('', `${sentences.join('. ')}:`, columns),
+    ...likely.map(({ command }) => `  ${command}`),
+    ...earlierOfferLines(likely, now, columns),
+  ];
+}
+
+function earlierOfferLines(offers: readonly DataOffer[], now: number, columns: number | undefined): readonly string[] {
+  const restores = offers.flatMap(({ earlier }) => earlier ?? []);
+  if (restores.length === 0) return [];
+  const since = clockTime(Math.min(...restores.map(({ takenAt }) => takenAt)), now);
+  const text =
+    'If an earlier failed release had migrated the data already, that snapshot is too new. ' +
+    `Use this command instead, which loses the writes since ${since}:`;
+  return [...wrapAfterLead('', text, columns), ...restores.map(({ command }) => `  ${command}`)];
 }

@@ -80,26 +80,47 @@ export async function readRestoreOffers(
     ({ volume }) => !restored.includes(volume),
   );
   const exact = findSkippedRelease(target) === undefined ? choice : { ...choice, to: targetNumberOf(target) };
-  const migrated = listMigratedVolumes(target);
+  const areRoutine = snapshots.every((snapshot) => isRoutineSnapshot(target, snapshot));
+  const migrated = listMigratedVolumes(target, areRoutine);
   const hasMigratedVolume = snapshots.some(({ volume }) => migrated.includes(volume));
+  const describeRestore = ({ id, volume, takenAt }: DiskSnapshot) => {
+    const backupOption = id === defaults.get(volume)?.id ? '' : ` --backup ${id}`;
+    return { command: formatRollbackCommand(exact, [volume]) + backupOption, takenAt };
+  };
+  const beforeFailedStarts = listSnapshotsBeforeFailedStarts(target, useful);
   const offers = snapshots.map((snapshot) => {
-    const { id, volume, takenAt } = snapshot;
+    const { volume, takenAt } = snapshot;
     const isUnlikely = hasMigratedVolume && !migrated.includes(volume);
-    const backupOption = snapshot === defaults.get(volume) ? '' : ` --backup ${id}`;
-    const command = formatRollbackCommand(exact, [volume]) + backupOption;
-    return { volume, command, takenAt, isUnlikely, isRoutine: isRoutineSnapshot(target, snapshot) };
+    const isRoutine = isRoutineSnapshot(target, snapshot);
+    const oldest = beforeFailedStarts.findLast((one) => one.volume === volume && one.takenAt < takenAt);
+    return { volume, ...describeRestore(snapshot), isUnlikely, isRoutine, earlier: oldest && describeRestore(oldest) };
   });
   return offers.toSorted((a, b) => Number(a.isUnlikely) - Number(b.isUnlikely));
 }
 
 /**
+ * Lists the routine snapshots of failed releases, the newest first. The old task may have kept serving after such a
+ * release, but that doesn't prove that its version can still start on the data.
+ */
+function listSnapshotsBeforeFailedStarts(target: RollbackTarget, all: readonly DiskSnapshot[]) {
+  return listUndoneSnapshots(target, all).filter(
+    (snapshot) => isRoutineSnapshot(target, snapshot) && findReleaseOf(target, snapshot)?.verdict === 'failed',
+  );
+}
+
+/**
  * Lists the volumes that a rollback's undone migrations, release steps and new images may have changed: those of the
  * services that they reach by `depends_on`.
+ * @param countsImages false if a release has a known risk, from which the guess about new images must not distract
  */
-function listMigratedVolumes({ stack, history, undone, services }: RollbackTarget): readonly string[] {
+function listMigratedVolumes(
+  { stack, history, undone, services }: RollbackTarget,
+  countsImages: boolean,
+): readonly string[] {
   return history.flatMap((release) => {
     const { id = '', migrations = [], routineSnapshotsFor, order } = release.about ?? {};
     if (!undone.includes(id)) return [];
+    if (routineSnapshotsFor !== undefined && !countsImages) return [];
     const steps = unpackAskedSpecs(release).flatMap((spec) => (hasReleaseStep(spec) ? (spec.Name ?? []) : []));
     const starts = routineSnapshotsFor ?? [...migrations, ...steps].map((name) => shortName(name, stack));
     const reached = findTransitiveDependencies(serviceNeedsOf(order), starts);

@@ -110,8 +110,12 @@ export function adviseAfterUndo(undo: UndoResult, stack: string, started: Starte
   if (errorCodeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
   const withoutRepeat = adviseIfRepeatIsFutile(undo.outcome, `everswarm rollback ${stack}`);
   if (withoutRepeat !== undefined) return [...withoutRepeat, ...restoreOfThisRelease];
-  if (isUnfinished(undo) || undo.hasBetterTarget)
-    return [{ kind: 'rollBack', command: `everswarm rollback ${stack}` }, ...restore];
+  if (isUnfinished(undo) || undo.hasBetterTarget) {
+    const rollBack = { kind: 'rollBack', command: `everswarm rollback ${stack}` } as const;
+    // If the new image has migrated the data, another rollback fails as this one has.
+    const suspectsData = started === 'image' && restore.length > 0 && !isUnfinished(undo);
+    return suspectsData ? [{ kind: 'fix' }, rollBack, ...restore] : [rollBack, ...restore];
+  }
   // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
   // cause, but a corrected deployment comes before a restore, because it loses no writes.
   return restore.length > 0 ? [{ kind: 'fix' }, ...restore] : [inspectStack(stack), { kind: 'fix' }];

@@ -111,6 +111,7 @@ export async function runInNewTask(
     })
     .finally(stopListening);
   if (asked === undefined) return INTERRUPTED_EXIT_CODE;
+  streams.noteContainer?.();
   const { manager, place } = asked;
   try {
     const { machine = manager.instanceId, container, service } = place;

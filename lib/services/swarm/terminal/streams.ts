@@ -18,6 +18,8 @@ export interface OperatorStreams {
   onInterrupt(listener: (signal: EndingSignal) => void): () => void;
   /** Resolves when the bytes are written. */
   write(to: 'output' | 'errors', bytes: Buffer): Promise<void>;
+  /** Called when a command in a new task has got its container, so that it may be running. */
+  noteContainer?(): void;
 }
 
 /**

@@ -89,7 +89,7 @@ export async function createShop({ isDeployed = true, compose = composeAt } = {}
     files.set('compose.yaml', compose(version));
     if (isDeployed && version < 3) await prepare('deploy shop');
   }
-  return { world, run, prepare };
+  return { world, files, run, prepare };
 }
 
 const DENIED = 'error: permission denied:|warning: the list lacks';

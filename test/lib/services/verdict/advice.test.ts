@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { TAG } from '../../../../lib/base/names.ts';
+import { OperateError } from '../../../../lib/operate/errors.ts';
+import type { ContainerRunner } from '../../../../lib/services/swarm/terminal/in-container.ts';
 import { awsError } from '../../../support/fake-aws.ts';
 import { createShopWorld } from '../../cli/commands/stacks/shop-world.ts';
 import { createServicesWorld, task } from '../../cli/services-world.ts';
@@ -23,10 +25,11 @@ interface Failure {
   readonly takenBy?: string;
   /** AWS's error for the list of snapshots. */
   readonly refusal?: string;
+  readonly step?: ContainerRunner['runOnce'];
 }
 
 /** Deploys a `web` with a release step, beside a database with a disk. */
-async function failedDeployment({ of, takenBy, refusal }: Failure) {
+async function failedDeployment({ of, takenBy, refusal, step }: Failure) {
   const next = serviceSpec('web', { image: 'nginx:2' });
   const change = write(
     'web',
@@ -36,7 +39,7 @@ async function failedDeployment({ of, takenBy, refusal }: Failure) {
   const services = [service('db', { more: { Spec: DATABASE } }), service('web')];
   let isWritten = false;
   const paused = service('web', { more: { UpdateStatus: { State: 'paused', Message: 'update paused' } } });
-  const runOnce = async () => {
+  const runOnce: ContainerRunner['runOnce'] = async (...request) => {
     const { id } = JSON.parse(world.releases.of('shop')[0]?.Labels['everswarm.kept.about'] ?? '{}');
     const tags = { [TAG.cluster]: 'demo', [TAG.volume]: DATA, [TAG.stack]: 'shop', [TAG.release]: takenBy ?? id };
     world.snapshots.push({
@@ -46,6 +49,7 @@ async function failedDeployment({ of, takenBy, refusal }: Failure) {
       Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })),
     });
     if (refusal !== undefined) world.failures.set('DescribeSnapshotsCommand', awsError(refusal));
+    if (step !== undefined) return await step(...request);
     return of === 'step' ? 1 : 0;
   };
   const world = await createServicesWorld(
@@ -85,6 +89,31 @@ describe('a failed deployment', () => {
     assert.match(text, HINT);
     assert.equal(exit, 1);
   });
+
+  const NO_PROGRAM = 'failed to create shim task: OCI runtime create failed: exec: "./migrate": no such file';
+  for (const { what, wait, output, end, hasRun } of [
+    { what: 'is ended while it has no machine', wait: 'no suitable node', end: 130, hasRun: false },
+    { what: 'is ended while its image is pulled', wait: 'the task is preparing', end: 130, hasRun: false },
+    { what: 'names a missing program', output: NO_PROGRAM, end: 127, hasRun: false },
+    { what: 'is rejected by its machine', hasRun: false },
+    { what: 'has waited, and is ended while it runs', wait: 'no suitable node', output: '', end: 130, hasRun: true },
+    { what: 'misses a program in its script', output: 'sh: seed: not found', end: 127, hasRun: true },
+    { what: 'runs, but whose output the engine refuses', output: '', hasRun: true },
+  ]) {
+    it(`offers ${hasRun ? 'a' : 'no'} restore after a release step that ${what}`, async () => {
+      const step: ContainerRunner['runOnce'] = async (_, streams, waiting) => {
+        if (wait !== undefined) waiting(wait);
+        if (output !== undefined) {
+          streams.noteContainer?.();
+          await streams.write('errors', Buffer.from(output));
+        }
+        if (end === undefined) throw new OperateError('EngineRefused', 'the engine has refused', '');
+        return end;
+      };
+      const { text } = await failedDeployment({ of: 'step', step });
+      assert.equal(HINT.test(text), hasRun, text);
+    });
+  }
 
   it('offers no snapshot of another release', async () => {
     const { text } = await failedDeployment({ of: 'task', takenBy: 'another' });

@@ -60,13 +60,16 @@ async function deployed(
   if (options.refusal !== undefined) world.failures.set('CreateSnapshotCommand', awsError(options.refusal));
   const { ec2 } = world.operator.aws;
   const send = ec2.send.bind(ec2);
-  mock.method(ec2, 'send', (command: Parameters<typeof send>[0]) =>
-    command.constructor.name === options.silentCall ? new Promise(() => {}) : send(command),
-  );
+  let silentSignal: AbortSignal | undefined;
+  mock.method(ec2, 'send', (command: Parameters<typeof send>[0], sendOptions?: { abortSignal?: AbortSignal }) => {
+    if (command.constructor.name !== options.silentCall) return send(command);
+    silentSignal = sendOptions?.abortSignal;
+    return new Promise(() => {});
+  });
   for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(name, COMPOSE);
   const run = async (...words: string[]) => {
     const { exit, out, notes } = await world.runFor(3_600_000, 'deploy', 'shop', '--yes', '--no-wait', ...words);
-    return { exit, asked, flushes, out: out.join('\n'), notes: notes.join('\n') };
+    return { exit, asked, flushes, silentSignal, out: out.join('\n'), notes: notes.join('\n') };
   };
   return run;
 }
@@ -146,6 +149,11 @@ describe('the routine snapshot before the new image of a service without a disk'
     const { asked, notes } = await (await deployed(NEW_CACHE, { flush: { failed: ['shop_data'] } }))();
     assert.equal(asked, 1);
     assert.match(notes, /note: shop_data could not be flushed/);
+  });
+
+  it('is cancelled if EC2 hangs, so that no retry captures the migrated data', async () => {
+    const { silentSignal } = await (await deployed(NEW_CACHE, { silentCall: 'CreateSnapshotCommand' }))();
+    assert.equal(silentSignal?.aborted, true);
   });
 
   for (const [options, why] of [

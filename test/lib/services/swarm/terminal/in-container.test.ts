@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, mock } from 'node:test';
 import { OperateError, RequestNotSentError } from '../../../../../lib/operate/errors.ts';
 import { runInNewTask } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import type { OperatorStreams } from '../../../../../lib/services/swarm/terminal/streams.ts';
@@ -19,7 +19,7 @@ const STREAMS: OperatorStreams = {
 };
 
 /** Runs a migration that gets one session to each of these machines. AWS denies all further sessions. */
-async function migrate(machines: TerminalMachine[]): Promise<number> {
+async function migrate(machines: TerminalMachine[], streams = STREAMS): Promise<number> {
   const { operator } = await createOperateWorld();
   const ssm = fakeSsm((command) => {
     if (command !== 'StartSessionCommand') return { $metadata: {} };
@@ -27,7 +27,7 @@ async function migrate(machines: TerminalMachine[]): Promise<number> {
     if (ticket === undefined) throw awsError('AccessDeniedException');
     return { $metadata: {}, SessionId: 'ana-1', StreamUrl: ticket.streamUrl, TokenValue: ticket.token };
   });
-  return runInNewTask({ ...operator, aws: { ...operator.aws, ssm } }, MIGRATION, STREAMS, () => {});
+  return runInNewTask({ ...operator, aws: { ...operator.aws, ssm } }, MIGRATION, streams, () => {});
 }
 
 describe('a command in a new task', { skip: withoutPrograms('openssl') }, () => {
@@ -36,7 +36,8 @@ describe('a command in a new task', { skip: withoutPrograms('openssl') }, () => 
   it('counts as started if only the session that removes its service is refused', async () => {
     await using manager = await TerminalMachine.create();
     await using worker = await TerminalMachine.create();
-    const ending = migrate([manager, worker]).catch((thrown: unknown) => thrown);
+    const noteContainer = mock.fn();
+    const ending = migrate([manager, worker], { ...STREAMS, noteContainer }).catch((thrown: unknown) => thrown);
     const onManager = await manager.greet();
     await onManager.receive();
     await onManager.send('A', { machine: 'i-2', container: 'c', service: 'once' });
@@ -48,5 +49,6 @@ describe('a command in a new task', { skip: withoutPrograms('openssl') }, () => 
     const error = await ending;
     assert.ok(error instanceof OperateError && !(error instanceof RequestNotSentError), String(error));
     assert.match(error.message, /the command has ended, but no manager can remove once/);
+    assert.equal(noteContainer.mock.callCount(), 1);
   });
 });
