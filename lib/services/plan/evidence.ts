@@ -181,7 +181,12 @@ function needsImageInspection(service: PlannedService): boolean {
   const getsScratch = scratchPaths(service.spec.Labels).some(
     (path) => findRunningScratchMount(service, path) === undefined,
   );
-  const changesStorage = getsVolume || losesVolume || getsScratch || movesDatabase(service);
+  // Only the image can tell whether a disk that moves to another path has hidden code.
+  const keptFolders = listKeptFolders(service.current);
+  const movesKeptDisk = before.mounts.some(
+    ({ volume, target }) => keptFolders.includes(target) && volumeMountOf(after, volume)?.target !== target,
+  );
+  const changesStorage = getsVolume || losesVolume || movesKeptDisk || getsScratch || movesDatabase(service);
   return (getsImage(service) || changesStorage) && !isScheduled(service.spec);
 }
 

@@ -88,16 +88,18 @@ SIGNS = {
     "code": (
         "\\.(py|pyc|rb|php|[cm]?[jt]s|[jt]sx|vue|svelte|go|rs|java|kt|scala|clj|groovy|cs|"
         "exs?|pl|lua|[rR]|dart|swift|sh|bash|jar|war|class|dll|so|beam|wasm|sql|prisma|ht"
-        "ml?|erb|twig|ejs|hbs|pug|j2|tmpl|tpl)$|/([Mm]igrat\\w*|changelogs?|alembic|drizzl"
-        "e)/.*\\.(xml|ya?ml|json)$"
+        "ml?|erb|twig|ejs|hbs|pug|j2|tmpl|tpl|rake|ru|jbuilder|haml|slim|jinja2?|njk|liqu"
+        "id|mustache|handlebars|astro|h?eex|cshtml|razor|jsp|gohtml|graphql)$|/([Mm]igrat"
+        "\\w*|changelogs?|alembic|drizzle)/.*\\.(xml|ya?ml|json)$"
     ),
     "noCode": (
-        "^(?!.*/([Mm]igrat\\w*|changelogs?|alembic|drizzle)/).*?(/([Ss]eed(s|ers)?|fixture"
-        "s?)(/|([._-][^/]*)?\\.\\w+$)|[/_.-](seeds?|dump|backup|data|demo|samples?)([._-][^"
-        "/]*)?\\.sql$|^/\\.?(uploads?|media|attachments|storage|\\w*data|documents|photos|pi"
-        "ctures|files|backups?)/(?!.*(schema|structure)\\.sql$).*(\\.html?|\\.sql|\\d\\.ts)$|^"
-        "/\\.?(uploads?|media|attachments|storage|\\w*data|documents|photos|pictures|files|"
-        "backups?)/(.*/)?index\\.php$|/(uploads?|media|attachments)/index\\.(php|html?)$)"
+        "^(?!.*/([Mm]igrat\\w*|changelogs?|alembic|drizzle)/).*?(/storage/framework/|/([Ss"
+        "]eed(s|ers)?|fixtures?)(/|([._-][^/]*)?\\.\\w+$)|[/_.-](seeds?|dump|backup|data|de"
+        "mo|samples?)([._-][^/]*)?\\.sql$|^/\\.?(uploads?|media|attachments|storage|\\w*data"
+        "|documents|photos|pictures|files|backups?)/(?!.*(schema|structure)\\.sql$).*(\\.ht"
+        "ml?|\\.sql|\\d\\.ts)$|^/\\.?(uploads?|media|attachments|storage|\\w*data|documents|ph"
+        "otos|pictures|files|backups?)/(.*/)?index\\.php$|/(uploads?|media|attachments)/in"
+        "dex\\.(php|html?)$)"
     ),
     "besideCode": (
         "\\.(s?css|ya?ml|toml|ini|conf|properties|lock)$|/(package(-lock)?\\.json|requireme"

@@ -53,10 +53,12 @@ async function lookAt(files: Readonly<Record<string, string>>, kept = ['/app/db'
 
 const CODE = `db/migrate/1_add.rb db/migrate/seed_roles.rb prisma/schema.prisma prisma/migrations/1/migration.sql
   server/index.mjs shop/migrations/0001_initial.py database/migrations/users.php db/changelog/1.xml app/app.jar
-  data/schema.sql data/migrations/1.sql media/models.py html/index.php app/program`.split(/\s+/);
+  data/schema.sql data/migrations/1.sql media/models.py html/index.php app/program
+  views/home.haml templates/home.jinja2 src/index.astro Pages/Index.cshtml lib/tasks/import.rake`.split(/\s+/);
 const NO_CODE = `db/.gitkeep db/README.md db/seeds.rb prisma/seed.ts database/seeders/UserSeeder.php db/sample-data.sql
   data/products.sql data/products.json data/config.yml db/first.sqlite3 media/logo.svg media/film/part1.ts
-  uploads/index.php uploads/index.html storage/app/.gitignore data/LICENSE data/node_modules/a/index.js`.split(/\s+/);
+  uploads/index.php uploads/index.html storage/app/.gitignore data/LICENSE data/node_modules/a/index.js
+  storage/framework/views/0a1b2c.php storage/framework/cache/facade-0a1b.php storage/.keep`.split(/\s+/);
 
 describe("the code in an image's folder", () => {
   it('is told from placeholders, seeds and media', async () => {

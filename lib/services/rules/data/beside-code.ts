@@ -100,7 +100,11 @@ function describeNewPlace({ path, file, parts = [] }: FolderForDisk, to: string)
   // SQLite follows a link, and keeps its journal beside the real file. Other programs may replace the link by a file.
   if (file === undefined || !/\.(sqlite3?|db)$/.test(file)) return setting;
   const link = `RUN ln -sf ${shellWord(posix.join(to, pathBelow(path, file) ?? ''))} ${shellWord(file)}`;
-  return `${setting}. If no setting moves a SQLite file, end the Dockerfile with \`${link}\``;
+  // A machine reports only one database of a folder, and a database without a link would start empty.
+  return (
+    `${setting}. If no setting moves a SQLite file, end the Dockerfile with \`${link}\`, ` +
+    `and with such a line for each other SQLite file in ${path}`
+  );
 }
 
 /**

@@ -6,7 +6,7 @@
 import { STACK_LABEL } from '../../../base/names.ts';
 import { findCodeInFolder } from '../../compose/mounts/evidence/image.ts';
 import { isCopyAt } from '../../compose/mounts/labels.ts';
-import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { imageOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
@@ -31,9 +31,9 @@ export function listKeptFolders(current: ServiceSpec = {}): readonly string[] {
   return paths.filter((path) => !isCopyAt(current.Labels, path));
 }
 
-/** Whether the Compose file mounts sources at this path, as with `.:/app`, which the image has instead. */
-function isSourceMount(path: string, { name }: PlannedService, { results }: RuleContext): boolean {
-  return (results.leftOut ?? []).some((one) => one.service === name && one.target === path && !one.isPlain);
+/** Lists the paths at which the Compose file mounts sources, as with `.:/app`, which the image has instead. */
+function listSourceMounts({ name }: PlannedService, { results }: RuleContext): readonly string[] {
+  return (results.leftOut ?? []).flatMap((one) => (one.service === name && !one.isPlain ? [one.target] : []));
 }
 
 /** Finds the code that a disk at this path hides in the image that a service gets. */
@@ -46,8 +46,10 @@ export function findHiddenCode(
   const container = tasks.get(service.name)?.find((task) => task.container)?.container;
   const image = images.get(service.name) ?? container?.image;
   const code = findCodeInFolder(image, path);
-  const hasSources = isSourceMount(path, service, context) && code !== null;
-  const hasCode = code && !keepsCodeInVolume(path, service.spec, { image, folder: container?.folder });
+  const hasSources = listSourceMounts(service, context).includes(path) && code !== null;
+  // The samples of an earlier cluster may show only `node_modules`, but a working directory probably has code.
+  const isLikely = code === undefined && path === container?.folder && Boolean(image?.folders?.[path]?.digest);
+  const hasCode = (code || isLikely) && !keepsCodeInVolume(path, service.spec, { image, folder: container?.folder });
   const usedPaths = [...(image?.volumes ?? []), container?.folder ?? '/'];
   return hasSources || hasCode ? { file: code?.file, usedPaths } : undefined;
 }
@@ -60,8 +62,10 @@ export function listDisksOverCode(service: PlannedService, context: RuleContext)
     outlineOf(one).mounts.some(({ target }) => normalizeMountPath(target) === path);
   // `deploy` gives these anonymous volumes their disks by itself, because Compose keeps their files too.
   const declared = context.results.unnamed?.get(name)?.paths.filter(({ kind }) => kind === 'data') ?? [];
+  const isAmongSources = (path: string): boolean =>
+    listSourceMounts(service, context).some((root) => pathBelow(root, path) !== undefined);
   return listKeptFolders(current)
-    .filter((path) => declared.every(({ target }) => target !== path))
+    .filter((path) => isAmongSources(path) || declared.every(({ target }) => target !== path))
     .filter((path) => hasVolumeAt(spec, path) && !hasVolumeAt(asked, path))
     .flatMap((path) => {
       const code = findHiddenCode(path, service, context);
@@ -69,19 +73,24 @@ export function listDisksOverCode(service: PlannedService, context: RuleContext)
     });
 }
 
+/** `otherFiles` means that only files have changed that don't count as code, such as translations or seeds. */
+type CodeComparison = 'same' | 'changed' | 'otherFiles' | 'unknown';
+
 /** Compares the code that the next image has in a folder with that of the present image, and that on the disk. */
-function compareCode(path: string, service: PlannedService, context: RuleContext): 'same' | 'changed' | 'unknown' {
-  if (!getsImage(service)) return 'same';
+function compareCode(path: string, service: PlannedService, context: RuleContext): CodeComparison {
   const { images, tasks, presentImages } = context.evidence;
   const next = images.get(service.name);
   const present = imageOfTasks(tasks.get(service.name) ?? []) ?? presentImages?.get(service.name);
   const [digest, before] = [next?.code?.[path]?.digest, present?.code?.[path]];
-  if (digest !== undefined && (before === null || before?.digest !== undefined))
-    return [before?.digest, before?.onDisk?.digest].includes(digest) ? 'same' : 'changed';
-  // A cluster of an earlier version has one digest for all files of the folder.
   const digestOfAll = next?.folders?.[path]?.digest;
-  if (digestOfAll && present?.folders) return digestOfAll === present.folders[path]?.digest ? 'same' : 'changed';
-  return service.current !== undefined && isSourceMount(path, service, context) ? 'changed' : 'unknown';
+  const changesFiles = digestOfAll && present?.folders && digestOfAll !== present.folders[path]?.digest;
+  const isComparable = digest !== undefined && (before === null || before?.digest !== undefined);
+  if (isComparable && digest === before?.digest) return changesFiles ? 'otherFiles' : 'same';
+  if (isComparable) return digest === before?.onDisk?.digest ? 'same' : 'changed';
+  // A cluster of an earlier version has only one digest, for the first 2,000 files of the folder. Those may all lie in
+  // `node_modules`, so an equal digest doesn't prove that the code is the same.
+  const getsSources = service.current !== undefined && listSourceMounts(service, context).includes(path);
+  return changesFiles || getsSources ? 'changed' : 'unknown';
 }
 
 /** Refuses a release whose changed code a kept disk would hide, and warns if the disk has outdated code already. */
@@ -93,8 +102,12 @@ export function checkHiddenCode(service: PlannedService, context: RuleContext): 
     const { path } = folder;
     const remedy = describeMountsElsewhere(asked, folders);
     const warning = `${name} runs the sources on its disk at ${path}, and not those of its image. Use ${remedy}`;
-    const comparison = compareCode(path, service, context);
+    const comparison = getsImage(service) ? compareCode(path, service, context) : 'same';
     if (comparison === 'unknown') return [asWarning(warning)];
+    if (comparison === 'otherFiles') {
+      const hidden = `the new image of ${name} has other files at ${path}, but the disk there hides them`;
+      return [asWarning(`${hidden}. Use ${remedy}`)];
+    }
     if (comparison === 'same') {
       const tasks = context.evidence.tasks.get(name) ?? [];
       const onDisk = imageOfTasks(tasks)?.code?.[path]?.onDisk?.digest;

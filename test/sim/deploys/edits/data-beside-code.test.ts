@@ -104,6 +104,15 @@ describe('a kept disk over migrations', () => {
     await follow((await run(2, 'deploy', release([2, 2]))).said);
   });
 
+  it('moves without a new image while the service is down, and is not lost if that edit is reverted', async () => {
+    const { run, release, has } = await openApp();
+    const { said } = await run(0, KEEP);
+    await run(0, 'scale shop_web=0');
+    await run(0, 'deploy', release([1, 1], said));
+    assert.ok(has('web', readMountAdvice(said).relocate(DATABASE)));
+    await run(2, 'deploy', release([1, 1]));
+  });
+
   it('keeps its data through the override and a rollback', async () => {
     const { run, release, has } = await openApp();
     await run(0, KEEP);

@@ -1,11 +1,14 @@
 const SOURCE_FILE = [
   'py|pyc|rb|php|[cm]?[jt]s|[jt]sx|vue|svelte|go|rs|java|kt|scala|clj|groovy|cs|exs?|pl|lua|[rR]|dart|swift|sh|bash',
   'jar|war|class|dll|so|beam|wasm|sql|prisma|html?|erb|twig|ejs|hbs|pug|j2|tmpl|tpl',
+  'rake|ru|jbuilder|haml|slim|jinja2?|njk|liquid|mustache|handlebars|astro|h?eex|cshtml|razor|jsp|gohtml|graphql',
 ].join('|');
 const MIGRATIONS = '/([Mm]igrat\\w*|changelogs?|alembic|drizzle)/';
 const DATA_FOLDER = '^/\\.?(uploads?|media|attachments|storage|\\w*data|documents|photos|pictures|files|backups?)/';
 
 const NO_CODE = [
+  // Laravel compiles its templates into this folder, and does so again when they change.
+  '/storage/framework/',
   '/([Ss]eed(s|ers)?|fixtures?)(/|([._-][^/]*)?\\.\\w+$)',
   '[/_.-](seeds?|dump|backup|data|demo|samples?)([._-][^/]*)?\\.sql$',
   // In a folder for data, these are documents, rows to import, or parts of a video. An `index.php` there only keeps a

@@ -8,6 +8,7 @@ import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from './
 const file = '/app/db/migrate/1.rb';
 const WEB = specOf('web', []);
 const NEWER = specOf('web', [], { [`${CONTAINER}.Image`]: 'acme/web:2' });
+const SOURCES = { leftOut: [{ service: 'web', target: '/app', databases: [] }] };
 const WAY_OUT = /the mount `unnamed\.web\.app\.db:\/data`/;
 
 describe('a kept disk at a folder with code', async () => {
@@ -38,6 +39,24 @@ describe('a kept disk at a folder with code', async () => {
     );
   });
 
+  it('stops changed code in a `VOLUME` for data only inside a mount of sources', async () => {
+    const built = specOf('web', [], { [`${CONTAINER}.Image`]: 'registry/images:shop_web' });
+    const scene = { running, container, image: { ...imageWith('third'), volumes: ['/app/db'] } };
+    assert.equal((await plan([built], scene)).problems, '');
+    assert.match((await plan([built], { ...scene, results: SOURCES })).problems, WAY_OUT);
+  });
+
+  it('gets a warning if it hides changed files that are no code, such as translations', async () => {
+    const imageWithFiles = (digest: string) => ({
+      ...imageWith('first'),
+      folders: { '/app/db': { digest, isClosed: true } },
+    });
+    const scene = { running, container: containerSeen({ image: imageWithFiles('old') }) };
+    const { problems, warnings } = await plan([NEWER], { ...scene, image: imageWithFiles('new') });
+    assert.deepEqual([problems, WAY_OUT.test(warnings)], ['', true]);
+    assert.equal((await plan([NEWER], { ...scene, image: imageWithFiles('old') })).warnings, '');
+  });
+
   it('gets only a warning if no machine knows the new image', async () => {
     const { problems, warnings } = await plan([NEWER], { running, container, image: null });
     assert.deepEqual([problems, WAY_OUT.test(warnings)], ['', true]);
@@ -51,6 +70,24 @@ describe('a kept disk at a folder with code', async () => {
     };
     assert.match(await problemsWith(file, 'second'), WAY_OUT);
     assert.deepEqual([await problemsWith(file, 'first'), await problemsWith('/app/db/seeds.rb', 'second')], ['', '']);
+  });
+});
+
+describe('a kept disk at a large app, of which a cluster of version 0.5.0 reads only the first files', async () => {
+  const diskAt = (Target: string) => specOf('web', [{ ...mount('shop_unnamed.web.app'), Target }]);
+  const folders = { '/app': { digest: 'packages', isClosed: true } };
+  const image = imageSeen({ files: ['/app/node_modules/a/index.js'], folders });
+  const container = containerSeen({ image: imageSeen({ folders }) });
+  const scene = { running: await deployed([diskAt('/app')]), image, container };
+
+  it('stops a new image if the file mounts the sources there', async () => {
+    assert.match((await plan([NEWER], { ...scene, results: SOURCES })).problems, /`unnamed\.web\.app:\/data`/);
+  });
+
+  it('gets a warning otherwise, and may move as that warning says', async () => {
+    const { problems, warnings } = await plan([NEWER], scene);
+    assert.deepEqual([problems, warnings.includes('`unnamed.web.app:/data`')], ['', true]);
+    assert.equal((await plan([diskAt('/data')], scene)).problems, '');
   });
 });
 
@@ -74,6 +111,13 @@ describe('the advice for a database without a disk', async () => {
     const wordpress = containerSeen({ folder: html, image, unnamed: { [html]: [written(`${html}/site.db`, html)] } });
     const { problems } = await plan([NEWER], { ...scene, container: wordpress });
     assert.match(problems, /keep shop_web:\/var\/www\/html` first, which moves the data to a disk\. If it may/);
+  });
+
+  it('asks for a link to each SQLite file, because a machine reports only one for a folder', async () => {
+    assert.match(
+      (await plan([NEWER], scene)).problems,
+      /`RUN ln -sf \/data\/shop\.db \/app\/db\/shop\.db`.* each other/,
+    );
   });
 
   it('chooses a path that the service does not use', async () => {
