@@ -78,7 +78,7 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       problems: [...facts.answers.problems, ...findRefusals(binds, facts)],
       warnings: [
         ...describeMachineMounts(binds).warnings,
-        ...binds.flatMap((one) => warnOfUnsharedFolders(one, project.stack)),
+        ...binds.flatMap(warnOfUnsharedFolders),
         ...splits.map((split) => describeSplitFolder(split, decided)),
         ...warnOfFoldersWithoutDisk(unwarned),
         ...warnOfSeparateTempFolders(binds),

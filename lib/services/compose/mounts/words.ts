@@ -73,13 +73,15 @@ export function collectMountNotes(
 /**
  * Warns that other services don't see what a service writes to a subfolder of its source code, such as `./media`. That
  * happens if its mount of the source code is left out, and it has no volume for the subfolder.
+ * The image is not known yet, so the advice to run `volumes keep` is left to the plan that adds the mount.
  */
-export function warnOfUnsharedFolders({ service, apart = [] }: BindWithFate, stack: string): readonly string[] {
+export function warnOfUnsharedFolders({ service, apart = [] }: BindWithFate): readonly string[] {
   return apart.map(
     ({ source, target }) =>
       `the services that mount ${source.name} don't see what ${service} writes to ${target}. ` +
-      `If that has no disk yet, run \`everswarm volumes keep ${stack}_${service}:${target}\`. ` +
-      `Then add the mount \`${source.name}:${target}\``,
+      `If the image has no code in that folder, add the mount \`${source.name}:${target}\` to ${service}, and ` +
+      '`deploy` will say how to keep any files that are there already. Otherwise share a folder without code, ' +
+      'because a disk hides the code of later images',
   );
 }
 

@@ -64,8 +64,10 @@ export function listDisksOverCode(service: PlannedService, context: RuleContext)
   const declared = context.results.unnamed?.get(name)?.paths.filter(({ kind }) => kind === 'data') ?? [];
   const isAmongSources = (path: string): boolean =>
     listSourceMounts(service, context).some((root) => pathBelow(root, path) !== undefined);
+  const isFromKeep = (path: string): boolean =>
+    context.cluster.volumes?.records.get(nameAnonymousVolume(context.stack, name, path))?.isFromKeep === true;
   return listKeptFolders(current)
-    .filter((path) => isAmongSources(path) || declared.every(({ target }) => target !== path))
+    .filter((path) => isFromKeep(path) || isAmongSources(path) || declared.every(({ target }) => target !== path))
     .filter((path) => hasVolumeAt(spec, path) && !hasVolumeAt(asked, path))
     .flatMap((path) => {
       const code = findHiddenCode(path, service, context);

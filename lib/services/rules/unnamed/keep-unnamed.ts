@@ -121,11 +121,13 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   };
   const trouble = findConflictWithDisk(changed, context) ?? findTrouble();
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
-  const warnings = open.map((target) => {
+  const mounted = volumesOf([outlineOf(service.spec)]);
+  const warnings = open.flatMap((target) => {
+    const code = findHiddenCode(target, service, context);
+    // The user has moved this folder's disk away from the code, as advised, and the image still declares the `VOLUME`.
+    if (code && mounted.includes(nameAnonymousVolume(context.stack, name, target))) return [];
     const rescue = `run \`everswarm volumes keep ${context.stack}_${name}:${target}\` while it has that folder`;
-    const nextStep = describeStepAfterKeep(service.spec, [
-      { path: target, code: findHiddenCode(target, service, context) },
-    ]);
+    const nextStep = describeStepAfterKeep(service.spec, [{ path: target, code }]);
     const ending = nextStep || `, or else ${adviseVolumeLine(name, target)}`;
     const remedy =
       trouble === RUNS_WITHOUT_DISK

@@ -98,6 +98,7 @@ const DISK = {
   change: { order: 9, isStopping: true, snapshotId: 'snap-1', diskId: 'vol-3', isCopied: false },
   former: ['vol-1'],
   doneOrder: 4,
+  isFromKeep: true,
 } as const;
 
 /** A record of each kind. */

@@ -13,17 +13,27 @@ const KEEP = 'volumes keep shop_web:/app/db';
 const keepIn = (text: string): string => /`everswarm (volumes keep [^`]+)`/.exec(text)?.[1] ?? assert.fail(text);
 
 /** An app whose first release has written a database beside its migrations. */
-async function openApp() {
+async function openApp(imageVolumes: string[] = []) {
   const cluster = await openCluster();
   const { swarm } = cluster.world;
 
   /** The Compose file for an image with these versions of the migration and the server. */
   function release([migration, server]: readonly [number, number], advice?: string) {
     const code = { [MIGRATION]: `${migration}`, [SERVER]: `${server}` };
-    const digest = `sha256:${createHash('sha256').update(JSON.stringify(code)).digest('hex')}`;
-    swarm.engines.built.set(digest, { volumes: [], command: 'serve', folder: '/app', data: [], scratch: [], code });
+    const digest = `sha256:${createHash('sha256')
+      .update(JSON.stringify([code, imageVolumes]))
+      .digest('hex')}`;
+    swarm.engines.built.set(digest, {
+      volumes: [...imageVolumes],
+      command: 'serve',
+      folder: '/app',
+      data: [],
+      scratch: [],
+      code,
+    });
     const { mounts = [], volumes = {} } = advice === undefined ? {} : readMountAdvice(advice);
-    return { services: { web: { image: `app:${migration}${server}@${digest}`, volumes: mounts } }, volumes };
+    const name = imageVolumes.length === 0 ? `app:${migration}${server}` : 'registry/images:shop_web';
+    return { services: { web: { image: `${name}@${digest}`, volumes: mounts } }, volumes };
   }
 
   /** The version of a file that the running task reads. */
@@ -84,6 +94,27 @@ describe('the advice for a database beside migrations', () => {
     assert.match(said, /without the mount at \/app\/db/);
     await run(0, keepIn(said));
     await follow(said);
+  });
+});
+
+describe("a disk at a `VOLUME` with migrations in the user's own image", () => {
+  it('stops changed migrations if `volumes keep` has made it, and its way out works', async () => {
+    const imageVolumes: string[] = [];
+    const { run, release, has } = await openApp(imageVolumes);
+    await run(0, KEEP);
+    imageVolumes.push('/app/db');
+    await run(0, 'deploy', release([1, 2]));
+    const { said } = await run(2, 'deploy', release([2, 2]));
+    for (const version of [2, 3]) {
+      assert.doesNotMatch((await run(0, 'deploy', release([version, 2], said))).said, /volumes keep/);
+      assert.ok(has('web', readMountAdvice(said).relocate(DATABASE)));
+    }
+  });
+
+  it('stops no release if `deploy` has made it', async () => {
+    const { run, release, has } = await openApp(['/app/db']);
+    await run(0, 'deploy', release([2, 2]));
+    assert.ok(has('web', DATABASE));
   });
 });
 

@@ -92,6 +92,8 @@ describe('the writable folder of a new service', () => {
       });
     assert.equal((await beside('/to-save')).file.services.web.volumes[0].source, 'folder.data.x');
     assert.equal((await beside('/var/lib/x')).file.services.web.volumes, undefined);
-    assert.match((await beside('/to-save', ADDRESS)).warnings, /don't see what web writes/);
+    const { warnings } = await beside('/to-save', ADDRESS);
+    assert.match(warnings, /don't see what web writes.*no code.*`\.\/data\/x:\/app\/data\/x`/);
+    assert.doesNotMatch(warnings, /volumes keep/);
   });
 });
