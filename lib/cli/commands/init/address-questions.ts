@@ -1,4 +1,4 @@
-import { isCoveredByCertificate } from '../../../cluster/addresses/secure-hosts.ts';
+import { isCoveredByCertificate, PUBLIC_SUFFIX } from '../../../cluster/addresses/secure-hosts.ts';
 import { proposeDomain } from '../../../services/commands/init/choose-hosts.ts';
 import type { ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
 import { createProblems } from '../../../spec/read/problems.ts';
@@ -31,6 +31,7 @@ export function askDomain(
   const declared = declaredHosts(services).map((host) => parseDomain(host.replace(/^\*\./, '')));
   const [first, ...others] = declared.filter((host) => typeof host === 'string').sort((a, b) => a.length - b.length);
   const coversAllHosts = others.every((host) => isCoveredByCertificate(host, [`${first}`, `*.${first}`]));
+  const parent = first?.replace(/^[^.]+\./, '') ?? '';
   const routed = choice?.doubt === undefined ? proposeDomain(choice?.offered ?? []) : undefined;
   const proposed = routed !== undefined && typeof parseDomain(routed) === 'string' ? routed : NONE;
   return ask({
@@ -39,7 +40,7 @@ export function askDomain(
     label: 'Domain',
     text: 'Which domain will people open?',
     hint: "For example guestbook.example.com. With none, they use the load balancer's own name, over HTTP.",
-    fallback: (coversAllHosts ? first : first?.replace(/^[^.]+\./, '')) ?? proposed,
+    fallback: (coversAllHosts || PUBLIC_SUFFIX.test(parent) ? first : parent) ?? proposed,
     read: (answer) => (answer === NONE ? undefined : parseDomain(answer)),
   });
 }

@@ -63,6 +63,7 @@ export async function openProject(
     root: folder.path,
     paths,
     profiles: options.composeProfile,
+    isHostTyped: options.host !== undefined,
     readWith: (texts) => readWith(new Map([[path, text], ...texts])),
   });
   const isDefaultFile = others.length === 0 && path === DEFAULT_COMPOSE_FILES.find(folder.has);

@@ -46,8 +46,11 @@ export type EntryServiceChoice = ChosenService & {
 const CLEAR_LEAD = 2;
 
 /** Chooses the services that get URLs. @param services the services that `deploy` deploys */
-export function chooseEntryService(services: readonly ServiceFacts[]): EntryServiceChoice {
-  const plan = planEntrance(services);
+export function chooseEntryService(
+  services: readonly ServiceFacts[],
+  { isHostTyped = false } = {},
+): EntryServiceChoice {
+  const plan = planEntrance(services, { isHostTyped });
   if (plan === undefined) return chooseByScore(services, []);
   if (plan.kind === 'keep') {
     const { service } = plan.address;

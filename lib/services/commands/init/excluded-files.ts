@@ -21,7 +21,7 @@ export interface FileTakenFromBuild {
   readonly line: string;
   /** The file's path as `env_file` would spell it. */
   readonly path: string;
-  /** The build's services that have no `env_file` for the file. It is `undefined` if the build is unknown. */
+  /** The build's services that have no `env_file` or mount for the file. It is `undefined` if the build is unknown. */
   readonly services: readonly string[] | undefined;
 }
 

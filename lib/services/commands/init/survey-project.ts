@@ -53,6 +53,8 @@ export interface ProjectToSurvey extends Pick<ProjectOptions, 'paths' | 'environ
   readonly root: string;
   readonly envFiles: readonly string[];
   readonly profiles: readonly string[];
+  /** Whether the user has chosen a host with `--host`. @default false */
+  readonly isHostTyped?: boolean;
   /** Reads this computer's files. */
   readonly read: LocalFiles['read'];
   /**
@@ -67,6 +69,7 @@ export async function surveyProject({
   root,
   paths,
   profiles,
+  isHostTyped = false,
   readWith,
   ...local
 }: ProjectToSurvey): Promise<SurveyedProject> {
@@ -117,7 +120,8 @@ export async function surveyProject({
       (await chooseReadingOfNewProject(allProfilesTree, { ...files, variables }).catch(unlessMistake)),
     name: writtenName(namedFilesTree),
     usualName: chooseStackName([], { ...files, variables }),
-    choice: active === undefined ? { service: undefined, doubt: unread } : chooseEntryService(deployed),
+    choice:
+      active === undefined ? { service: undefined, doubt: unread } : chooseEntryService(deployed, { isHostTyped }),
     hostSpellings: await readHostSpellings(deployed, { read: readWith(new Map()), variables }),
     notes:
       allProfilesTree === undefined

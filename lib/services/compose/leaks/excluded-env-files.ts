@@ -3,6 +3,7 @@
 import { posix, resolve } from 'node:path';
 import type { ServiceBuild } from '../build/recipe.ts';
 import type { LocalFiles } from '../local-files.ts';
+import { parseMountEntry } from '../mounts/binds.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
 import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import { fieldAt, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
@@ -49,7 +50,7 @@ export async function findExcludedEnvFiles(
 
 /**
  * Lists the services of a build that would need an `env_file` for a file of its context. A file in a subfolder belongs
- * to one of several apps, so the list is empty as soon as any service has that `env_file`.
+ * to one of several apps, so the list is empty as soon as any service has that `env_file` or mounts the file.
  * @param file the file's path below the context
  */
 export function listServicesWithoutEnvFile(
@@ -57,10 +58,10 @@ export function listServicesWithoutEnvFile(
   file: string,
   { build, builds, tree, files }: BuildInProject,
 ): readonly string[] {
+  const isFile = (path = ''): boolean => normalizeMountPath(resolve(files.folder, path)) === posix.join(context, file);
   const hasFile = (service: string): boolean =>
-    itemsOf(fieldAt(tree, 'services', service, 'env_file'))
-      .map((entry) => normalizeMountPath(resolve(files.folder, textOf(fieldAt(entry, 'path')) ?? '')))
-      .includes(posix.join(context, file));
+    itemsOf(fieldAt(tree, 'services', service, 'env_file')).some((entry) => isFile(textOf(fieldAt(entry, 'path')))) ||
+    itemsOf(fieldAt(tree, 'services', service, 'volumes')).some((entry) => isFile(parseMountEntry(entry).source));
   if (file.includes('/') && servicesOfTree(tree).some(([name]) => hasFile(name))) return [];
   return [...builds].flatMap(([name, { owner }]) => (owner === build.owner && !hasFile(name) ? [name] : []));
 }

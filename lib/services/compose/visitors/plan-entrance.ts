@@ -48,8 +48,11 @@ export type EntrancePlan =
  * this function, so that they propose the same (docs/decisions/0107).
  * @returns `undefined` if the project has no proxy, or one that works behind the load balancer like any web server
  */
-export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | undefined {
-  const addresses = proposeLabelledAddresses(services);
+export function planEntrance(
+  services: readonly ServiceFacts[],
+  { isHostTyped = false } = {},
+): EntrancePlan | undefined {
+  const addresses = proposeLabelledAddresses(services).map((address) => ({ ...address, isHostTyped }));
   const reader = services.find(({ proxy }) => proxy?.finds !== undefined);
   if (reader !== undefined && addresses.length > 0) {
     const otherHost = reader.proxy?.hosts.find(
@@ -63,7 +66,7 @@ export function planEntrance(services: readonly ServiceFacts[]): EntrancePlan | 
     return isKept ? keepProxy(reader, services, reason) : { kind: 'bypass', proxy: reader, addresses };
   }
   const front = findFrontProxy(services);
-  if (front !== undefined && front.routes.length === 0) return planForOwnSettings(front, services);
+  if (front !== undefined && front.routes.length === 0) return planForOwnSettings(front, services, isHostTyped);
   return addresses.length === 0 ? undefined : { kind: 'bypass', proxy: undefined, addresses };
 }
 
@@ -135,7 +138,11 @@ export function findServerOfHelper(services: readonly ServiceFacts[]): ServiceFa
   return findOnPort(443) ?? findOnPort(80);
 }
 
-function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts[]): EntrancePlan {
+function planForOwnSettings(
+  proxy: ServiceFacts,
+  services: readonly ServiceFacts[],
+  isHostTyped: boolean,
+): EntrancePlan {
   if (!onlyRedirects(proxy)) return keepProxy(proxy, services, undefined);
   const effects = readOwnSettings(proxy) ?? [];
   const directive = findFirstDirective(effects);
@@ -152,7 +159,7 @@ function planForOwnSettings(proxy: ServiceFacts, services: readonly ServiceFacts
     services.map((service) => ({ service, routes: routesTo(service) })),
     services,
     proxy.proxy?.hosts ?? [],
-  );
+  ).map((address) => ({ ...address, isHostTyped }));
   const reason = describeFirstObstacle(addresses);
   return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
 }

@@ -34,6 +34,8 @@ export interface ProposedAddress {
   readonly missed: readonly string[];
   /** Whether another service has the same host and path, which the load balancer gives to only one service. */
   readonly isShared: boolean;
+  /** Whether `init --host` chooses new hosts, so that `hosts` need not fit into a label. @default false */
+  readonly isHostTyped?: boolean;
 }
 
 /** A service, and the requests that a proxy sends to it. */
@@ -169,6 +171,6 @@ export function findObstacleToAddress(address: ProposedAddress): string | undefi
   if (missed.length > 0) return 'has more ports or paths than its labels can have';
   if (isShared) return 'shares its host and path with another service';
   const refusal = findLabelRefusal(address.hosts.filter(isPublicHost), address.path);
-  if (refusal !== undefined) return `would need a label that \`deploy\` refuses: ${refusal}`;
+  if (refusal !== undefined && !address.isHostTyped) return `would need a label that \`deploy\` refuses: ${refusal}`;
   return port === undefined ? 'has no known port for HTTP' : undefined;
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { stringify } from 'yaml';
-import { initAndConfig } from './project.ts';
+import { parse, stringify } from 'yaml';
+import { findLabelRefusal } from '../../../../../lib/services/compose/visitors/accepted-hosts.ts';
+import { initAndConfig, project } from './project.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -198,10 +199,38 @@ describe('more hosts than a label can have', () => {
     assert.match(said, /too many names.*at most 3 names beside a path/);
   });
 
+  const SIX = 'a.org www.a.org a.de www.a.de a.fr a.it';
+
+  it('are no obstacle if --host replaces them', async () => {
+    const host = '--host=new.a.org';
+    assert.deepEqual((await withHosts(SIX, host)).labels, { web: 'new.a.org 2', api: 'new.a.org /api 1' });
+    const withNginx = (more: string) => moveIn({ nginx, certbot, ...APPS }, nginxSite({ host: SIX, more }), host);
+    assert.deepEqual((await withNginx('')).labels, { web: 'new.a.org 8000' });
+    assert.deepEqual((await withNginx('auth_basic staff;')).labels, {});
+    const web = routed(...SIX.split(' ').map((name, index) => `routers.r${index}.rule=Host(\`${name}\`)`));
+    assert.deepEqual((await moveIn({ proxy: traefik(), web }, {}, host)).labels, { web: 'new.a.org 8000' });
+    assert.deepEqual((await moveIn({ proxy: traefik(), web })).labels, {});
+  });
+
+  it('get a printed label for the proxy that deploy and a later init accept', async () => {
+    const services = { nginx, certbot, ...APPS };
+    for (const host of [SIX, '*.a.org *.a.de *.a.fr *.a.it *.a.es a.org', `.a.es mail.* ${SIX}`]) {
+      const site = nginxSite({ host });
+      const { init } = await project({ 'compose.yaml': stringify({ services }), ...site });
+      const { said } = await init('--yes', '--no-check');
+      assert.match(said, /Visitors must pass nginx/);
+      const { labels } = parse(/deploy: (.*)/.exec(said)?.[1] ?? '');
+      assert.match(labels['everswarm.host'], /a\.org/);
+      assert.equal(findLabelRefusal([labels['everswarm.host']], ''), undefined);
+      assert.notEqual(findLabelRefusal(host.split(' '), ''), undefined);
+      const { spec } = await moveIn({ ...services, nginx: { ...nginx, deploy: { labels } } }, site);
+      assert.ok(spec().ingress);
+    }
+  });
+
   it('are left out and named, both in printed and in written labels', async () => {
-    const hosts = 'a.org www.a.org a.de www.a.de a.fr a.it';
-    assert.match((await withHosts(hosts)).config, /"a.org, a.de, a.fr, a.it, www.a.org".*leave out www.a.de/);
-    const { labels, said } = await withHosts(hosts, '--service=caddy', '--domain=a.org');
+    assert.match((await withHosts(SIX)).config, /"a.org, a.de, a.fr, a.it, www.a.org".*leave out www.a.de/);
+    const { labels, said } = await withHosts(SIX, '--service=caddy', '--domain=a.org');
     assert.deepEqual(labels, { caddy: 'a.org,a.de,a.fr,a.it,www.a.org 80' });
     assert.match(said, /leave out www.a.de, because.*`www: redirect`/);
   });
@@ -231,6 +260,15 @@ describe('a .env that init takes out of an image', () => {
     const { said, config } = await moveIn({ api: { ...api, env_file: './backend/.env' }, worker: api }, FILES);
     assert.match(said, /If worker reads/);
     assert.match(config, /not every service gets.* if worker reads/);
+  });
+
+  it('needs no env_file in a service that mounts it', async () => {
+    const worker = { ...api, volumes: ['./backend/Dockerfile:/Dockerfile:ro'] };
+    for (const mount of ['./backend/.env:/app/.env:ro', { type: 'bind', source: './backend/.env', target: '/.env' }]) {
+      const mounting = { ...api, volumes: [mount] };
+      assert.doesNotMatch((await moveIn({ api: mounting }, FILES)).said, /add `env_file/);
+      assert.match((await moveIn({ api: mounting, worker }, FILES)).said, /If worker reads/);
+    }
   });
 
   it('gets no note from config once the service has the variables', async () => {
