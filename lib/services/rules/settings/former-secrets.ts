@@ -43,7 +43,9 @@ export function warnOfFormerSecretValues(
   const used = [...(readVariablesLabel(specs.former)?.keys() ?? [])].filter(
     (name) => hasSecretName(name) && !isBuildKey(name) && !variables.includes(name),
   );
-  const command = isSameCommand || used.length === 0 ? [] : [`its command, which may have ${used.join(' or ')}`];
+  const hasOwnCommand = [...(former.Command ?? []), ...(former.Args ?? [])].length > 0;
+  const mayHaveSecret = hasOwnCommand && !isSameCommand && used.length > 0;
+  const command = mayHaveSecret ? [`its command, which may have ${used.join(' or ')}`] : [];
   const all = [...variables, ...files, ...command];
   if (all.length === 0) return [];
   return [

@@ -15,3 +15,10 @@ it("a rollback's former command may have a secret of the service, but none that 
   assert.match(warningsWith('API_TOKEN').join(), /its command, which may have API_TOKEN/);
   assert.deepEqual(warningsWith('build:API_TOKEN'), []);
 });
+
+it("a rollback to the image's own command warns of no secret", () => {
+  const Labels = { [VARIABLES_LABEL]: JSON.stringify({ API_TOKEN: true }) };
+  const former = { Labels, TaskTemplate: { ContainerSpec: { Image: 'app:1' } } };
+  const newer = { Labels, TaskTemplate: { ContainerSpec: { Image: 'app:1', Args: ['crash'] } } };
+  assert.deepEqual(warnOfFormerSecretValues('web', { former, newer }, { stack: 'shop', known: undefined }), []);
+});
