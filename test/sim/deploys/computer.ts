@@ -4,6 +4,7 @@ import type { CliWorld } from '../../../lib/cli/command-context.ts';
 import type { DiskOrder } from '../../../lib/cluster/disks/records.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
+import { INTERRUPTED_EXIT_CODE } from '../../../lib/services/swarm/task-exit.ts';
 import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { managersThat, type Request } from '../../lib/services/release/managers.ts';
 import { containerFacts } from '../../lib/services/samples.ts';
@@ -152,7 +153,7 @@ export class Computer {
     return containerFacts({ listens: task?.phase === 'running' ? [{ address: '0.0.0.0', port: 80 }] : [] });
   };
 
-  readonly #runOnce: ContainerRunner['runOnce'] = (step, streams) =>
+  readonly #runOnce: ContainerRunner['runOnce'] = (step, streams, onWait) =>
     this.#whileAlive(async () => {
       const { swarm, aws } = this.#world;
       const { spec = {}, stack = '' }: { spec?: ServiceSpec; stack?: string } = Object(step);
@@ -161,9 +162,18 @@ export class Computer {
       const own = { ...spec, Name: `${spec.Name}-once-${swarm.now()}`, Labels: { 'everswarm.once': stack } };
       const { tasks } = swarm.write(withValue(own, ['TaskTemplate', 'RestartPolicy'], { Condition: 'none' }));
       this.#wrote();
-      streams.onInterrupt(() => swarm.remove(own.Name));
-      while (tasks.some(isLive) && !this.#isDead()) await aws.clock.sleep(1000);
+      let failure = 1;
+      streams.onInterrupt(() => {
+        failure = INTERRUPTED_EXIT_CODE;
+        swarm.remove(own.Name);
+      });
+      for (let seconds = 1; tasks.some(isLive) && !this.#isDead(); seconds++) {
+        await aws.clock.sleep(1000);
+        if (tasks[0]?.container !== undefined) streams.noteContainer?.();
+        // A manager says why a task waits after three seconds (`terminal/once.py`).
+        else if (seconds === 3 && !this.#isDead()) onWait('the task is pending');
+      }
       swarm.remove(own.Name);
-      return tasks[0]?.phase === 'complete' ? 0 : 1;
+      return tasks[0]?.phase === 'complete' ? 0 : failure;
     });
 }
