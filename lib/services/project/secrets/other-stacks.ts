@@ -100,22 +100,27 @@ function findSharedSecrets(
     );
   if (!file.hasVariables) return isMounted(file.content) ? [key] : [];
   return [...readVariableValues(file.content)].flatMap(([name, value]) => {
-    const hasSecretName = looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
     // A variable counts as a secret if its name says so, or if its value is long and its file isn't in Git. A long
     // value alone isn't enough in a file that Git tracks, because such a file is meant for all stacks.
-    const isSecret = hasSecretName || (!isTracked && value.length >= MIN_SECRET_LENGTH);
+    const isSecret = isNamedAsSecret(name, value) || (!isTracked && value.length >= MIN_SECRET_LENGTH);
     const isShared = () =>
       (hasValue(theirs, name, value) && hasValue(ours, name, value)) || isMounted(Buffer.from(value));
     return value !== '' && isSecret && isShared() ? [name] : [];
   });
 }
 
+function isNamedAsSecret(name: string, value: string): boolean {
+  return looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
+}
+
 function hasValue(specs: readonly ServiceSpec[], name: string, value: string): boolean {
   const texts = specs
     .map(containerOf)
     .flatMap(({ Env, Args, Command }) => [Env, Args, Command].flatMap((one) => one ?? []));
+  // A short password can equal a user's or a database's name by chance.
+  const isOtherSecret = (text: string): boolean =>
+    text.endsWith(`=${value}`) && isNamedAsSecret(text.slice(0, text.indexOf('=')).replaceAll('-', '_'), value);
   const isIn = (text: string): boolean =>
-    text.includes(value) &&
-    (value.length >= MIN_SECRET_LENGTH || text.startsWith(`${name}=`) || text.endsWith(`=${value}`));
+    text.includes(value) && (value.length >= MIN_SECRET_LENGTH || text.startsWith(`${name}=`) || isOtherSecret(text));
   return texts.some(isIn);
 }

@@ -169,7 +169,9 @@ describe('a second stack', () => {
     const warned = await world.says(5, 'deploy staging --env-file .env.staging');
     assert.match(warned, /warning: staging gets the same secrets as shop: STRIPE_KEY from .env,/);
     assert.doesNotMatch(await world.says(5, 'deploy staging --env-file .env'), /same secrets/);
-    theirs = ['STRIPE_KEY=another'];
+    theirs = ['PAYMENT_TOKEN=marked-2'];
+    assert.match(await world.says(5, 'deploy staging'), /same secrets/);
+    theirs = ['STRIPE_KEY=another', 'POSTGRES_USER=marked-2'];
     assert.doesNotMatch(await world.says(5, 'deploy staging'), /same secrets/);
   });
 });
