@@ -286,8 +286,8 @@ function isStartingOnNewDisk(state: ServiceHealth, symptom: ServiceSymptom, clus
 
 function isStarting({ isStarting, unplaced, changedFor, visits }: ServiceHealth, { kind }: ServiceSymptom): boolean {
   // Shortly after a deployment, a service whose URL doesn't answer counts as starting, because the load balancer needs
-  // several health checks to notice a new task. That doesn't apply if a manager's
-  // requests (`visits`) show the present state.
+  // several health checks to notice a new task. But if a manager has requested the site itself (`visits`), its answer
+  // is up to date, so the service gets no such allowance.
   if (kind === 'address') return visits === undefined && changedFor < URL_OPENING_TIME;
   return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASK_START_TIME;
 }

@@ -135,7 +135,7 @@ export interface PlannedSnapshots {
   readonly required?: readonly string[];
   /** What the snapshots precede, as a clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
-  /** True if the only reason is a new image for a service without a disk, which most releases have. */
+  /** True if the snapshots are taken only because a service without a disk gets a new image, which may migrate data. */
   readonly isRoutine: boolean;
   /** The services whose start can change data, by their names without the stack's prefix. */
   readonly risks: ReadonlyMap<string, StartRisk>;

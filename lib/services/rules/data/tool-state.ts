@@ -34,8 +34,8 @@ type InspectedTask = TaskSeen & { readonly arriving?: readonly string[] };
 
 function listToolFiles({ container, roots = [], arriving = [] }: InspectedTask): readonly WrittenFile[] {
   const isMounted = (file: string) => [...roots, ...arriving].some((path) => pathBelow(path, file) !== undefined);
-  // A machine reports one file for each folder. So the folder must be the tool's, because a tool's file that stands for
-  // all of `/data` may hide the app's files.
+  // A machine reports only one example file for each folder. If the example for `/data` is a shell's history, `/data`
+  // may still have the app's files. So a file is exempt only if its whole folder belongs to a tool.
   return container?.own.filter(({ file, folder }) => isToolFolder(`${folder}/`) && !isMounted(file)) ?? [];
 }
 
