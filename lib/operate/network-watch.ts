@@ -21,7 +21,7 @@ interface LockGuard {
 
 /**
  * Holds a command's calls to AWS while this computer has no network, and repeats them when the network is back.
- * docs/decisions/0083-a-command-waits-for-its-network.md says why no change runs twice.
+ * docs/decisions/0054-a-command-waits-for-a-slow-manager.md says why no change runs twice.
  */
 export class NetworkWatch {
   /** Receives the sentences that tell the user about an outage. */

@@ -62,7 +62,7 @@ const NOTICE: z.ZodType<EventNotice> = z.object({
 export type StackMounts = Stored<typeof STACK_MOUNTS>;
 const STACK_MOUNTS = z.record(z.string(), z.record(z.string(), z.string()));
 
-/** What a restore of the Swarm does to a stack that has changed since the backup (decision 50). */
+/** What a restore of the Swarm does to a stack that has changed since the backup (decision 66). */
 export type StackSetback = Stored<typeof STACK_SETBACK>;
 const STACK_SETBACK = z.object({
   /**

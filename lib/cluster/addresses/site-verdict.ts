@@ -1,7 +1,7 @@
 /**
  * Decides whether visitors get a site. Releases, alerts, `status` and the trial of an AMI all use this verdict, with or
  * without a load balancer.
- * Why: docs/decisions/0086-a-site-is-judged-as-a-visitor-sees-it.md
+ * Why: docs/decisions/0052-a-manager-visits-the-sites.md
  */
 
 import type { RouteSeen } from '../seen/balancer-seen.ts';

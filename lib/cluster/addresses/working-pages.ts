@@ -1,7 +1,7 @@
 /**
  * Compares a page with how it answered before a change, which is a release or a new AMI. A status from 400 to 499 is
  * normal for many pages, so only such a comparison shows that it is a fault.
- * Why: docs/decisions/0086-a-site-is-judged-as-a-visitor-sees-it.md
+ * Why: docs/decisions/0052-a-manager-visits-the-sites.md
  */
 
 import { textHash } from '../../base/text/text-hash.ts';

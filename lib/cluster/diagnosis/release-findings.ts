@@ -1,4 +1,4 @@
-/** Diagnoses failed releases. Why: docs/decisions/0090-one-problem-gets-one-message.md */
+/** Diagnoses failed releases. Why: docs/decisions/0064-one-diagnosis.md */
 
 import { shortList } from '../../base/text/few.ts';
 import { formatAge, momentInWords } from '../../base/text/words.ts';

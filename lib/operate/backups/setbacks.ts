@@ -1,7 +1,7 @@
 /**
  * The event that a restore of the Swarm has reverted a stack to an older release (a setback), while the stack's disks
  * keep their newer data. The restored Swarm can't know that, so the DynamoDB table keeps this event until the stack is
- * deployed again (docs/decisions/0050).
+ * deployed again (docs/decisions/0066).
  */
 
 import type { EventRecord, StackSetback } from '../../aws/store/events.ts';

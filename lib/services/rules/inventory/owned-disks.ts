@@ -1,7 +1,7 @@
 /**
  * Finds out which disks a stack owns, and where each belongs. The running services know that best. The DynamoDB table
  * remembers it after they are gone. If the table is gone too, a volume that `deploy` has named after a folder still
- * tells by its name (docs/decisions/0050).
+ * tells by its name (docs/decisions/0066).
  */
 
 import type { DiskUse, InventoryRecord, RememberedDisk } from '../../../aws/store/inventory.ts';

@@ -1,7 +1,7 @@
 /**
  * No Compose file names the disk of an anonymous volume or of a mounted folder. But the volume's name says where it
  * belongs, and the disk and its backups carry that name. So this knowledge outlives the service, the Swarm and the
- * DynamoDB table (docs/decisions/0050).
+ * DynamoDB table (docs/decisions/0066).
  */
 
 import { isKeyOf, recoverPathFromVolumeKey } from '../../compose/mounts/unnamed/names.ts';
