@@ -90,7 +90,7 @@ export const EVERYDAY_WORDS: Names = {
   cli: 'commands',
   labels: 'label',
   troubleshooting: 'debug debugging troubleshoot',
-  'troubleshooting#my-site-is-down': '502 503 504',
+  'runbook#an-address-does-not-answer': '502 503 504',
   reliability: 'promises',
 };
 
@@ -156,6 +156,7 @@ const FORMER_NAMES: Names = {
   'limits#jobs': 'reliability#jobs',
   'limits#services': 'services-and-their-data',
   'security#root-on-a-worker': 'a-machine-that-lies',
+  'security#what-is-not-defended': 'somebody-with-a-join-token',
   'reliability#when-a-person-is-needed': 'what-is-not-covered',
   volumes: 'data volumes#deploy-a-volume volumes#see-your-volumes',
   'volumes#local-volumes': 'volumes#give-a-local-volume-a-disk',
