@@ -208,6 +208,7 @@ const FORMER_NAMES: Names = {
   'reliability#further-promises-and-their-limits': 'reliability#guarantees',
   'services#deploy-two-apps-on-one-cluster': 'deploy-a-second-app',
   'team#remove-access-when-an-employee-leaves': 'when-a-colleague-leaves',
+  updates: 'install#update',
 };
 
 /** Maps each alias that `everswarm docs` accepts to the page, or the `page#section`, that it opens. */

@@ -23,6 +23,10 @@ describe('the search in the manual', () => {
     'app starts before database': 'releases#the-app-starts-before-its-database',
     'env change not applied': 'services#a-change-of-env-is-not-applied',
     'increase volume size': 'volumes#grow-a-disk',
+    'permission denied volume': 'mounts#permission-denied-in-a-volume',
+    '429 too many requests': 'addresses#visitors-get-429-too-many-requests',
+    'run without domain': 'addresses#run-without-a-domain',
+    'command not found': 'install#command-not-found-or-eacces-from-npm',
     'uploads disappear after deploy': 'troubleshooting#files-or-rows-have-disappeared',
   })) {
     it(`answers "${question}" within three results`, () => {
