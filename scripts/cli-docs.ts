@@ -90,7 +90,7 @@ function commandPart(command: CommandTitle & CommandDefinition): readonly string
     ...options.filter((option) => !shared.includes(option)).map(optionLine),
     ...(shared.length === 0 ? [] : [`- [shared options](#shared-options): ${codeList(shared.map(longFlagOf))}`]),
   ];
-  const examples = command.examples.filter((example) => !repeatsUsage(example, command));
+  const examples = command.examples.filter(namesFurtherStep);
   return [
     `### ${name}`,
     `\`${usage}\`: ${sentence(summary)}`,
@@ -133,14 +133,9 @@ function longFlagOf({ flags }: OptionDefinition): string {
   return /--[\w-]+/.exec(flags)?.[0] ?? flags;
 }
 
-/**
- * Whether an example shows no more than the command's usage line and its list of options: the command with at most one
- * name, and one option without a value. `--yes` and `-o` don't count, because the page explains them for all commands.
- */
-function repeatsUsage({ line, what }: CommandExample, { name }: CommandTitle): boolean {
-  const namesFurtherStep = what.includes(`${PROGRAM} `);
-  const ownWords = line.slice(name.length).replace(/ (--yes|-y|-o \w+)\b/g, '');
-  return !namesFurtherStep && /^( \w[\w.-]*)?( --[\w-]+)?$/.test(ownWords);
+/** The page has only the examples that name a further command, because the guides and `--help` show the plain uses. */
+function namesFurtherStep({ what }: CommandExample): boolean {
+  return what.includes(`${PROGRAM} `);
 }
 
 function exampleBlock(examples: readonly CommandExample[]): string {

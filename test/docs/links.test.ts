@@ -46,7 +46,7 @@ it("no page for users sends its reader to the contributors' pages for an answer"
   const exclude = ['docs/README.md', 'docs/architecture.md'];
   const pages = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT, exclude });
   assert.ok(pages.length > 40);
-  // Users must be able to find the gaps that lose data or leave an app down, so those two sections are the exception.
+  // Users must be able to find the gaps that lose data, leave an app down or expose a secret.
   const linkForContributors = /\]\((\.\.\/)?dev\/(?!gaps\.md#gaps-that-can-)/;
   assert.deepEqual(
     pages.filter((page) => linkForContributors.test(readFileSync(join(ROOT, page), 'utf8'))),

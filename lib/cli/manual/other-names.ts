@@ -133,7 +133,7 @@ const FORMER_NAMES: Names = {
   'measurements#repairs': 'lab#measurements lab#ensembles',
   measurements: 'benchmarks many-services other-times',
   'measurements#pauses-of-a-database': 'rare-pauses-of-a-database',
-  defences: 'security-review for-a-security-review how-the-claims-hold',
+  defences: 'security-review for-a-security-review how-the-claims-hold compared-with-kubernetes',
   'cluster#save-money-at-night': 'switch-staging-off-overnight switch-staging-off-at-night',
   'aws-facts#systems-manager': 'what-we-compared-with-awss-ssm-agent',
   aws: 'aws#aws',
@@ -209,6 +209,10 @@ const FORMER_NAMES: Names = {
   'services#deploy-two-apps-on-one-cluster': 'deploy-a-second-app',
   'team#remove-access-when-an-employee-leaves': 'when-a-colleague-leaves',
   updates: 'install#update',
+  'services#your-compose-file': 'what-differs-from-compose',
+  'volumes#what-pauses-when': 'example-app#what-happens-when-a-machine-dies',
+  'security#code-in-a-container': 'what-containers-can-reach',
+  'measurements#an-idle-app': 'lab#health-checks',
 };
 
 /** Maps each alias that `everswarm docs` accepts to the page, or the `page#section`, that it opens. */

@@ -25,6 +25,8 @@ describe('the search in the manual', () => {
     'increase volume size': 'volumes#grow-a-disk',
     'permission denied volume': 'mounts#permission-denied-in-a-volume',
     '429 too many requests': 'addresses#visitors-get-429-too-many-requests',
+    '413 request too large': 'addresses#an-upload-gets-413-request-too-large',
+    'cron job runs twice': 'jobs#a-cron-job-runs-twice',
     'run without domain': 'addresses#run-without-a-domain',
     'command not found': 'install#command-not-found-or-eacces-from-npm',
     'uploads disappear after deploy': 'troubleshooting#files-or-rows-have-disappeared',
