@@ -105,7 +105,7 @@ function describeCommand({ name, detail }: CommandTitle & CommandDefinition): re
   if (detail === undefined) return [];
   const first = COMMANDS.find((other) => other.detail === detail)?.name ?? name;
   if (first === name) return detail.map(escapeAngleBrackets);
-  return [`Otherwise it works like [\`${first}\`](#${first.replaceAll(' ', '-')}).`];
+  return [`This command works like [\`${first}\`](#${first.replaceAll(' ', '-')}).`];
 }
 
 /**

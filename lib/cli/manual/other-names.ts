@@ -209,6 +209,7 @@ const FORMER_NAMES: Names = {
   'services#deploy-two-apps-on-one-cluster': 'deploy-a-second-app',
   'team#remove-access-when-an-employee-leaves': 'when-a-colleague-leaves',
   updates: 'install#update',
+  frameworks: 'frameworks-nextjs-vite-laravel-and-socketio',
   'services#your-compose-file': 'what-differs-from-compose',
   'volumes#what-pauses-when': 'example-app#what-happens-when-a-machine-dies',
   'security#code-in-a-container': 'what-containers-can-reach',
