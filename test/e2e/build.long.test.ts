@@ -106,7 +106,8 @@ describe('`build` with a real buildx', { skip: await unfitHost() }, () => {
     const { stderr } = await deploy(['--yes']);
     await folder.write('.env', '');
     await folder.write('Dockerfile', DOCKERFILE);
-    assert.match(stderr, /has 2 problems.*Use the line `\.env` at the end of \.dockerignore/s);
+    // Both web and twin copy the file, but one line corrects both builds.
+    assert.match(stderr, /has 1 problem.*Use the line `\.env` at the end of \.dockerignore/s);
     assert.doesNotMatch(stderr, /Building/);
   });
 
