@@ -67,7 +67,8 @@ describe('what real engines tell about data', { skip: await unfitHost(), concurr
     await project.exec('web', 'date | tee erl_crash.dump java_pid7.hprof /data/core.7');
     assert.doesNotMatch(await expect(0, project, 'restart litter_web --yes'), /warning/);
     await project.exec('web', 'date > heartbeat');
-    assert.match(await expect(1, project, 'restart litter_web --yes'), /\(heartbeat\).* Use `--skip /);
+    const refusal = await expect(1, project, 'restart litter_web --yes');
+    assert.match(refusal, /\(heartbeat\).* Use `everswarm .* If it may be lost, add `--skip /);
 
     const write = () =>
       project.exec('web', 'rm -f heartbeat; mkdir media /data/a; date | tee media/a /data/a/wg0.conf');
