@@ -162,11 +162,29 @@ function readPath(label: string, report: ReportLabel): string | undefined {
   return undefined;
 }
 
+export function normalizeProtocol(label: string): string {
+  return label.trim().toLowerCase() || 'http';
+}
+
 function readProtocol(label: string, report: ReportLabel): RequestedAddress['protocol'] | undefined {
-  const protocol = label.trim().toLowerCase() || 'http';
+  const protocol = normalizeProtocol(label);
   if (protocol === 'http' || protocol === 'https') return protocol;
   report(ADDRESS_LABELS.protocol, label, 'is not a protocol that the load balancer speaks', 'http or https');
   return undefined;
+}
+
+type TcpPort = Pick<AddressedService['ports'][number], 'target' | 'mode'>;
+
+/**
+ * Narrows a service's TCP ports down to those that the load balancer may use. The service gets a URL only if `targets`
+ * has exactly one port of the container.
+ * @param label the value of `everswarm.port`, which is empty if the service has no such label
+ */
+export function selectServedPorts<Port extends TcpPort>(ports: readonly Port[], label: string) {
+  const matchingPorts = ports.filter(({ target }) => ['', String(target)].includes(label.trim()));
+  const ingressPorts = matchingPorts.filter(({ mode }) => mode === 'ingress');
+  const targets = [...new Set<number>(ingressPorts.map(({ target }) => target))].sort((a, b) => a - b);
+  return { matchingPorts, ingressPorts, targets };
 }
 
 /**
@@ -174,11 +192,8 @@ function readProtocol(label: string, report: ReportLabel): RequestedAddress['pro
  */
 function readPort({ labels, ports }: AddressedService, report: ReportLabel): number | undefined {
   const label = labels.port.trim();
-  const matchingPorts = ports.filter(
-    ({ target, published }) => published > 0 && (label === '' || String(target) === label),
-  );
-  const ingressPorts = matchingPorts.filter(({ mode }) => mode === 'ingress');
-  const targets = [...new Set(ingressPorts.map(({ target }) => target))].sort((a, b) => a - b);
+  const publishedPorts = ports.filter(({ published }) => published > 0);
+  const { matchingPorts, ingressPorts, targets } = selectServedPorts(publishedPorts, label);
   const [first] = targets;
   if (matchingPorts.length === 0) {
     if (label === '') report('ports', '', 'has no TCP port', 'the port in the container, such as ports: ["80"]');

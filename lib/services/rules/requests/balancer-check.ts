@@ -6,7 +6,7 @@
 
 import { BALANCER_CHECK_LABELS } from '../../../base/names.ts';
 import { remark } from '../../../base/text/remarks.ts';
-import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
+import { EVERY_HOST, normalizeProtocol, selectServedPorts } from '../../../cluster/addresses/labels.ts';
 import { portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { addressLabels, hasAddress } from '../../swarm/addressed-service.ts';
 import { healthTestOf } from '../../swarm/specs/check-settings.ts';
@@ -55,14 +55,14 @@ function needsDerivedPath(spec: ServiceSpec): boolean {
   return isVisited && health.trim() === '' && balancerCheck.trim() === '';
 }
 
-/** The container's port that gets the load balancer's requests, as `readPort` in `addresses/labels.ts` chooses it. */
+/** The container's port that gets the load balancer's requests. */
 function findServedPort(spec: ServiceSpec): Omit<ServedPort, 'name'> | undefined {
   const labels = labelsOf(spec);
-  const candidates = portsOf(spec)
-    .filter(({ Protocol = 'tcp', PublishMode }) => Protocol === 'tcp' && PublishMode !== 'host')
-    .flatMap(({ TargetPort }) => TargetPort ?? [])
-    .filter((target) => ['', String(target)].includes(labels.port.trim()));
-  const [port, ...others] = new Set(candidates);
+  const tcpPorts = portsOf(spec).flatMap(({ Protocol = 'tcp', TargetPort: target, PublishMode }) => {
+    const mode = PublishMode === 'host' ? 'host' : 'ingress';
+    return Protocol === 'tcp' && typeof target === 'number' ? [{ target, mode } as const] : [];
+  });
+  const [port, ...others] = selectServedPorts(tcpPorts, labels.port).targets;
   if (port === undefined || others.length > 0) return undefined;
-  return { port, protocol: labels.protocol.trim().toLowerCase() || 'http' };
+  return { port, protocol: normalizeProtocol(labels.protocol) };
 }
