@@ -44,9 +44,14 @@ export interface AddressProblem {
   readonly remedy: string;
 }
 
+/** Cuts the query string off a URL's path. Messages show a path only in this form, because a query may have a token. */
+export function withoutQuery(path: string): string {
+  return path.replace(/\?.*/s, '');
+}
+
 /** The page by which a service is judged: its health path, unless a request for that would reach another service. */
 export function chooseCheckedPath({ path, healthPath }: Pick<ServiceAddress, 'path' | 'healthPath'>): string {
-  return healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`) ? healthPath : path;
+  return withoutQuery(healthPath) === path || healthPath.startsWith(`${path}/`) ? healthPath : path;
 }
 
 /** The path for the health check of a service's target group. No visit may use it, because it can hide a dead site. */

@@ -12,6 +12,7 @@ import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { PlanInput } from '../input.ts';
 import type { DeadEnd, ServiceList, SiteVisit } from '../seen/service-list.ts';
 import type { SiteCertificate } from '../services/records.ts';
+import { withoutQuery } from './service-address.ts';
 
 /** The ports of web sites, in the order of preference. */
 export const WEB_PORTS: readonly number[] = [443, 80];
@@ -79,8 +80,7 @@ export function describeDeadEnd({ kind }: DeadEnd): string {
 /** Describes the result of a manager's HTTP request to a site, in a clause that contains no text from containers. */
 export function describeVisit(visit: Omit<SiteVisit, 'url'>): string {
   const { host, path, answer, isLoop, deadEnd, isRedirected, unfinished, isBehindBalancer } = visit;
-  // The query string is left out, because it may contain a token.
-  const request = `GET ${path.split('?')[0]}`;
+  const request = `GET ${withoutQuery(path)}`;
   if (isLoop) return `${host} answers ${request} with a redirect loop`;
   if (deadEnd) return `${host} answers ${request} with a redirect to ${describeDeadEnd(deadEnd)}`;
   if (unfinished === 'redirects') return `${host} answers ${request} with more redirects than a check follows`;

@@ -2,7 +2,7 @@ import { ADDRESS_LABELS } from '../../base/names.ts';
 import { buildRuleConditions, haveSameConditions } from '../../cluster/addresses/conditions.ts';
 import { findLeakingRules, isGuarded } from '../../cluster/addresses/guards.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
-import type { PrivateAccess, ServiceAddress } from '../../cluster/addresses/service-address.ts';
+import { type PrivateAccess, type ServiceAddress, withoutQuery } from '../../cluster/addresses/service-address.ts';
 import type { BalancerSeen, RouteSeen, TargetSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
@@ -146,8 +146,7 @@ function describeTargetReason(
   { healthPath }: RouteSeen,
   { port, protocol }: ServiceAddress,
 ): string {
-  // The query string is left out, because it may contain a token.
-  const check = `GET ${healthPath.split('?')[0]}`;
+  const check = `GET ${withoutQuery(healthPath)}`;
   switch (reason) {
     case 'Target.Timeout':
       return `${machine} doesn't answer ${check} within 4 s`;

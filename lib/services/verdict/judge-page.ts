@@ -2,6 +2,7 @@
 
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { printableLine } from '../../base/text/printable.ts';
+import { withoutQuery } from '../../cluster/addresses/service-address.ts';
 import { hasVisitFailed } from '../../cluster/addresses/site-verdict.ts';
 import { describeDeadEnd } from '../../cluster/addresses/sites.ts';
 import {
@@ -37,7 +38,7 @@ const DEAD_END_ADVICE: Readonly<Record<DeadEnd['kind'], string>> = {
 
 export function judgePage(page: JudgedPage, workingPages: WorkingPages | undefined): PageVerdict {
   const { host, path, answer, isLoop, deadEnd } = page;
-  const request = `GET ${path.split('?')[0]} for ${host}`;
+  const request = `GET ${withoutQuery(path)} for ${host}`;
   const failed = { answers: false, errorStatus: answer };
   if (isLoop) {
     const symptom = `the service redirects ${request} in a loop`;

@@ -1,6 +1,6 @@
 import { BALANCER_CHECK_LABELS } from '../../../base/names.ts';
 import { DAY, type Milliseconds } from '../../../base/time.ts';
-import { BALANCER_CHECK_INTERVAL } from '../../../cluster/addresses/service-address.ts';
+import { BALANCER_CHECK_INTERVAL, withoutQuery } from '../../../cluster/addresses/service-address.ts';
 import type { RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { SiteVisit } from '../../../cluster/seen/service-list.ts';
 import { createRouteFinder } from '../../../cluster/services/symptoms.ts';
@@ -27,8 +27,7 @@ export function noteCostlyChecks({ cluster, services }: Pick<DoctorFacts, 'clust
     const managers = route.targets.filter(({ state }) => state !== 'draining' && state !== 'unused').length;
     if (managers === 0) return [];
     const checks = (nodes * managers * (DAY / BALANCER_CHECK_INTERVAL)).toLocaleString('en-US');
-    // The query string is left out, because it may contain a token.
-    const [page] = route.healthPath.split('?');
+    const page = withoutQuery(route.healthPath);
     const load = `the load balancer's checks request ${page} about ${checks} times a day`;
     const what = `${name}: ${load}, and that page took ${duration} ms`;
     return [{ check: 'ingress', severity: 'note', what, remedy: REMEDY }];
