@@ -2,6 +2,7 @@ import { shellWord } from '../../../base/text/shell-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { mountsOf } from '../../docker/service-spec.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import { createDisposablePathTest, findStorageDriverWarning, risksOf } from '../../rules/data/at-risk.ts';
 import { type AskEngines, inspectTasks, listRunningContainers } from '../../swarm/look.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
@@ -69,6 +70,6 @@ export async function chooseTaskWithData(
   throw new OperateError(
     'UnfitDisk',
     `${withData.length} replicas of ${name} have data of their own, and the disk gets only that of task ${first}`,
-    `${advice}. Then add \`${[...volumes.values()].map((volume) => `--skip ${volume}`).join(' ')}\`.`,
+    `${advice}. Then add \`${formatSkipFlags([...volumes.values()])}\`.`,
   );
 }

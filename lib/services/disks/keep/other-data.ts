@@ -2,6 +2,7 @@ import { STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { shortName } from '../../docker/service-spec.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import {
   createDisposablePathTest,
   type DataRisk,
@@ -58,7 +59,7 @@ export function refuseOtherData(plan: KeepPlan, skip: readonly string[]): void {
     user.service.Spec,
     serviceRisks.map(({ risk }) => risk),
   );
-  const flags = serviceRisks.map(({ volume }) => `--skip ${volume}`).join(' ');
+  const flags = formatSkipFlags(serviceRisks.map(({ volume }) => volume));
   throw new OperateError(
     'UnfitDisk',
     `${user.name} also has ${describeDataRisks(serviceRisks.map(({ risk }) => risk))}`,

@@ -13,6 +13,7 @@ import { readDeployedMounts } from '../../compose/mounts/labels.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { containerOf, fileOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import { listWrittenServiceChanges, type StackPlan } from '../../model/stack-plan.ts';
 import { splitFiles } from '../../swarm/specs/compare-files.ts';
 import type { LocalFileReader } from './overlay.ts';
@@ -71,7 +72,7 @@ export async function keepIgnoredFiles(
     'SecretsRefused',
     `${plan.stack} would lose ${shortList([...lost])}, which Git ignores and this computer lacks`,
     `No service has changed. To keep ${it}, run ${formatImportCommand(lost)} on a computer that has ${it}. ` +
-      `To remove ${it} on purpose, add \`${[...lost].map((key) => `--skip ${shellWord(key)}`).join(' ')}\`.`,
+      `To remove ${it} on purpose, add \`${formatSkipFlags([...lost].map((key) => shellWord(key)))}\`.`,
   );
 }
 

@@ -4,6 +4,7 @@ import { replicasOf } from '../../docker/spec-parts.ts';
 import type { DataOffer } from '../../model/data-return.ts';
 import type { NextStep, WriteSummary } from '../../model/failure-report.ts';
 import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import type { ServiceChange } from '../../swarm/write-log.ts';
 import { mayHaveChangedData, type StartedCode } from './started-code.ts';
 import { listWrittenServices } from './summarize-writes.ts';
@@ -132,7 +133,7 @@ function adviseIfRepeatIsFutile(outcome: DeployOutcome | undefined, command: str
 }
 
 export function withSkipFlags(command: string, volumes: readonly string[] = []): string {
-  return [command, ...volumes.map((volume) => `--skip ${volume}`)].join(' ');
+  return volumes.length === 0 ? command : `${command} ${formatSkipFlags(volumes)}`;
 }
 
 /** The commands that can follow a rollback. */

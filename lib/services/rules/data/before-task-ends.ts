@@ -7,6 +7,7 @@ import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
 import { ignoresTaskSuffix, inferHostNameInUse, resolvesToOwnTask } from '../../docker/host-names.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, outlineOf } from '../../swarm/specs/mounts.ts';
 import { explainWhyNoMachineFits, listMachinesForDisks } from '../disks/fit.ts';
@@ -107,8 +108,8 @@ function findUnacceptedRisks(
   ).filter(({ path }) => !inMemory.includes(path) && !intent.skip.includes(nameAnonymousVolume(stack, name, path)));
 }
 
-function formatSkipFlags(stack: string, name: string, risks: readonly Pick<DataRisk, 'path'>[]): string {
-  return risks.map(({ path }) => `--skip ${nameAnonymousVolume(stack, name, path)}`).join(' ');
+function formatFlagsForRisks(stack: string, name: string, risks: readonly Pick<DataRisk, 'path'>[]): string {
+  return formatSkipFlags(risks.map(({ path }) => nameAnonymousVolume(stack, name, path)));
 }
 
 /** Chooses how to save data at risk, of which a part may belong on a disk that has earlier data. */
@@ -123,11 +124,11 @@ function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly Da
   const asked = context.asked.find((one) => one.name === name)?.spec ?? current;
   if (merged.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
   const others = risks.filter(({ path }) => merged.every((one) => one.path !== path));
-  const flags = formatSkipFlags(stack, name, merged);
+  const flags = formatFlagsForRisks(stack, name, merged);
   const repeat = `repeat this command with \`${flags}\``;
   if (others.length === 0) return describeMerge(current, merged, repeat);
   if (explainWhyNoDisk(current, others, cluster.volumes) !== undefined) {
-    const allFlags = formatSkipFlags(stack, name, risks);
+    const allFlags = formatFlagsForRisks(stack, name, risks);
     const save = `run ${formatSaveCommand(current, others)}, and repeat this command with \`${allFlags}\``;
     return describeMerge(current, merged, save);
   }
@@ -141,7 +142,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const { stack, tree } = context;
   const risks = findUnacceptedRisks(service, change, context).filter(({ isGuarded }) => change.endsTasks || isGuarded);
   if (risks.length === 0) return [];
-  const flags = formatSkipFlags(stack, name, risks);
+  const flags = formatFlagsForRisks(stack, name, risks);
   // The line `x-everswarm SERVICE:PATH: skip` in the Compose file accepts the loss of data at a path, but has no effect
   // if that path has a named volume. So the advice must not offer the line there.
   const isNamed = outlineOf(change.asked).mounts.some(({ target }) =>

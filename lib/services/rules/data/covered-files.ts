@@ -1,5 +1,6 @@
 import { isDataInAnyFolder, isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import type { PlanFindings } from '../findings.ts';
 import type { RuleContext } from '../rule.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
@@ -31,7 +32,7 @@ function objectToCoveredFiles(current: ServiceSpec, { stack, planned, evidence, 
   if (covered.length === 0) return [];
 
   // `volumes keep` is no remedy, because the release mounts its own volume, and not the one that `volumes keep` makes.
-  const flags = covered.map(({ path }) => `--skip ${consentFor(path)}`).join(' ');
+  const flags = formatSkipFlags(covered.map(({ path }) => consentFor(path)));
   const { command, effect } = describeMerge(current, covered, `repeat this command with \`${flags}\``);
   const volumes = covered.map(({ volume }) => volume).join(' and ');
   const problem = {

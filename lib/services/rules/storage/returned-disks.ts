@@ -8,6 +8,7 @@ import { isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
+import { formatSkipFlags } from '../../model/skip-flags.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
@@ -60,14 +61,10 @@ function objectToOutdatedDisk({ name, spec }: PlannedService, { owned, intent }:
   const volumes = lastUsed.filter((volume) => !mountsVolume(spec, volume) && !intent.skip.includes(volume));
   if (volumes.length === 0 || !listDataDiskMounts(spec).some(isOutdated)) return [];
   const found = `would start on an older disk, without its data in ${volumes.join(' and ')}`;
-  const flags = formatSkipFlags(volumes);
+  const flags = `\`${formatSkipFlags(volumes)}\``;
   const reason = `it ${found}. To do without that data, add ${flags} to the rollback`;
   const problem = { path: ['volumes'], found, remedy: flags };
   return [{ kind: 'swapsDisk', service: name, problem, reason, keptVolumes: volumes }];
-}
-
-function formatSkipFlags(volumes: readonly string[]): string {
-  return `\`${volumes.map((volume) => `--skip ${volume}`).join(' ')}\``;
 }
 
 /** A service that the rollback removes, and a service that it starts in that one's place. */
@@ -185,7 +182,7 @@ function objectToSwap(present: PresentService, former: PlannedService, state: Pl
   const volumes = listVolumesToKeep(present, former.spec, state);
   if (volumes.length === 0) return [];
   const names = volumes.join(' and ');
-  const flags = formatSkipFlags(volumes);
+  const flags = `\`${formatSkipFlags(volumes)}\``;
   const advice = `To do without that data, add ${flags} to the rollback`;
   const objection: Objection = {
     kind: isNewerCode(present, former.spec, state) ? 'newerCodeSwapsDisk' : 'swapsDisk',
