@@ -9,31 +9,22 @@ import contextlib
 
 from everswarm.engine import Refused, read_engine
 from everswarm.report import needs_engine, print_packed
+from everswarm.sockets import listening_sockets
 
 SERVICE_NAME = "com.docker.swarm.service.name"
 MAX_CONTAINERS = 200
-# The state of a listening socket. Source: Linux, include/net/tcp_states.h
-LISTEN = "0A"
-# 127.0.0.11 as the kernel writes it. Docker's name server listens there in each container.
-NAME_SERVER = "0B00007F:"
-
-
-def has_listener(table: str) -> bool:
-    """Takes the text of /proc/net/tcp or /proc/net/tcp6."""
-    sockets = [line.split() for line in table.splitlines()[1:]]
-    return any(fields[3] == LISTEN and not fields[1].startswith(NAME_SERVER) for fields in sockets)
+# Docker's name server listens at this address in each container.
+NAME_SERVER = "127.0.0.11"
 
 
 def is_listening(container_id: str) -> bool:
     """Raises OSError if the container has ended meanwhile."""
     process = read_engine(f"/containers/{container_id}/json", 5)["State"]["Pid"]
-    with open(f"/proc/{process}/net/tcp", encoding="ascii") as table:
-        if has_listener(table.read()):
-            return True
-    # A kernel without IPv6 lacks this table.
-    with contextlib.suppress(FileNotFoundError), open(f"/proc/{process}/net/tcp6", encoding="ascii") as table:
-        return has_listener(table.read())
-    return False
+    if any(socket["address"] != NAME_SERVER for socket in listening_sockets(process)):
+        return True
+    # An ended process has no sockets either, so the ports count as closed only if its table can still be opened.
+    with open(f"/proc/{process}/net/tcp", "rb"):
+        return False
 
 
 @needs_engine()

@@ -23,3 +23,33 @@ describe("a container's listening sockets", () => {
     assert.deepEqual(await readSockets([], rows), [{ address: '127.0.0.1', port: 80 }]);
   });
 });
+
+const REPORT = `
+import io
+from everswarm import sockets
+from everswarm.reports import listeners
+def open_table(path, *_, **__):
+    if path != "/proc/7/net/tcp" or len(sys.argv) < 2:
+        raise FileNotFoundError(path)
+    return io.StringIO(sys.argv[1])
+sockets.open = listeners.open = open_table
+answers = {
+    "/containers/json": [{"Id": "c1", "Labels": {"com.docker.swarm.service.name": "web"}}],
+    "/containers/c1/json": {"State": {"Pid": 7}},
+}
+listeners.read_engine = lambda path, *_, **__: answers[path]
+listeners.print_packed = lambda name, lines, most: print(json.dumps(lines))
+listeners.main()`;
+
+describe('the report of the services that listen', () => {
+  it("counts a service's own port, but not that of Docker's name server", async () => {
+    const nameServer = '0: 0B00007F:A001 00000000:0000 0A';
+    const ownPort = '1: 00000000:0050 00000000:0000 0A';
+    assert.deepEqual(await python(REPORT, [tableOf([nameServer])]), ['web closed']);
+    assert.deepEqual(await python(REPORT, [tableOf([nameServer, ownPort])]), ['web open']);
+  });
+
+  it('says nothing about a container that has just ended', async () => {
+    assert.deepEqual(await python(REPORT, []), []);
+  });
+});
