@@ -4,3 +4,8 @@ import { createHash } from 'node:crypto';
 export function textHash(serialized: string): string {
   return createHash('sha256').update(serialized).digest('hex');
 }
+
+/** The first 8 digits of `textHash`. They must never change, because stored records and volumes' names contain them. */
+export function shortHash(text: string): string {
+  return textHash(text).slice(0, 8);
+}

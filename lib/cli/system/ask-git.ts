@@ -2,8 +2,9 @@ import { hostname } from 'node:os';
 import { dirname, posix, relative, sep } from 'node:path';
 import { findFolderToAskGit, type GitRepository, openGitRepository } from '../../base/git/repository.ts';
 import { runGit } from '../../base/git/run-git.ts';
+import { shortHash } from '../../base/text/text-hash.ts';
 import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
-import { pathBelow, shortHash } from '../../services/compose/mounts/paths.ts';
+import { pathBelow } from '../../services/compose/mounts/paths.ts';
 import { nameOfGitRemote, type OriginMarks } from '../../services/compose/read/origin.ts';
 
 /**

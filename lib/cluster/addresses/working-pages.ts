@@ -4,7 +4,7 @@
  * Why: docs/decisions/0052-a-manager-visits-the-sites.md
  */
 
-import { textHash } from '../../base/text/text-hash.ts';
+import { shortHash } from '../../base/text/text-hash.ts';
 import type { SiteVisit } from '../seen/service-list.ts';
 import { hasVisitFailed } from './site-verdict.ts';
 
@@ -24,7 +24,7 @@ const isRedirect = (status: number) => status >= 300 && status < BAD_REQUEST;
 
 /** A page is stored as a hash, because its path may contain a token. */
 function hashPage({ host, path }: AnsweredPage, suffix = ''): string {
-  return textHash(host.replace('*', 'any') + path + suffix).slice(0, 8);
+  return shortHash(host.replace('*', 'any') + path + suffix);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** A note appears in the plan that makes it true. Each deployment stores hashes of its notes for the next one. */
 
 import type { Mask } from '../../base/text/mask.ts';
-import { shortHash } from '../compose/mounts/paths.ts';
+import { shortHash } from '../../base/text/text-hash.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
 

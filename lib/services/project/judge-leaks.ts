@@ -3,6 +3,7 @@
  * `x-everswarm` allows it. If the running stack has the leak already, it is only a warning.
  */
 
+import { shortHash } from '../../base/text/text-hash.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import {
   describeLeakWarnings,
@@ -11,7 +12,6 @@ import {
   type Leak,
   leakAsProblem,
 } from '../compose/leaks/leak.ts';
-import { shortHash } from '../compose/mounts/paths.ts';
 import { servicesOfTree } from '../compose/values/tree.ts';
 import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';

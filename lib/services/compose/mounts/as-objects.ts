@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
+import { shortHash } from '../../../base/text/text-hash.ts';
 import { versionedName, versionedNamePrefix } from '../objects.ts';
 import { type FilePlace, fieldsTree, type Tree, type TreeFields, textTree } from '../values/tree.ts';
 import type { SurveyedFile } from './evidence/survey.ts';
 import { hasBarePassword, looksSecret } from './hints.ts';
 import { FILE_LABEL, PART_BYTES, PART_LABEL, PARTS_FOLDER } from './labels.ts';
-import { shortHash } from './paths.ts';
 
 /** A file of this computer that a service gets. */
 export interface MountedLocalFile {

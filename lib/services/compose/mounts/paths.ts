@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { shortHash } from '../../../base/text/text-hash.ts';
 import type { Variables } from '../variables/use.ts';
 
 /** The folders from which paths are resolved. All paths in `mounts/` have forward slashes, also on Windows. */
@@ -129,8 +129,4 @@ export function volumeKeyOf({ name }: Pick<MountSource, 'name'>, prefix = 'folde
   const key = [prefix, ...(name.match(/[\w-]+/g) ?? [])].join('.');
   const isPlain = /^\.(\/[\w-]+)*$/.test(name) && key.length <= MAX_KEY_LENGTH;
   return isPlain ? key : `${key.slice(0, MAX_KEY_LENGTH - 9)}-${shortHash(name)}`;
-}
-
-export function shortHash(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }

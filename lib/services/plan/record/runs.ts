@@ -4,8 +4,8 @@
  */
 
 import { RELEASE_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { shortHash } from '../../../base/text/text-hash.ts';
 import { MINUTE } from '../../../base/time.ts';
-import { shortHash } from '../../compose/mounts/paths.ts';
 import { containerOf, imageOf, nameOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { DatabaseOnDisk } from '../../../aws/store/inventory.ts';
-import { normalizeMountPath, shortHash } from '../../compose/mounts/paths.ts';
+import { shortHash } from '../../../base/text/text-hash.ts';
+import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import type { DataFormat } from '../../docker/data-formats.ts';
 import { startsDatabase } from '../../docker/programs.ts';
 import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';

@@ -4,7 +4,7 @@
  * so only those who may read the services' variables can see it (docs/decisions/0075).
  */
 
-import { shortHash } from '../../compose/mounts/paths.ts';
+import { shortHash } from '../../../base/text/text-hash.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { type DiskRecords, findUsedDiskId } from '../../model/plan-input.ts';
 import { asNews, asWarning, type PlanFindings } from '../findings.ts';

@@ -2,8 +2,9 @@
 
 import { posix } from 'node:path';
 import type { DatabaseOnDisk, DiskUse } from '../../../aws/store/inventory.ts';
+import { shortHash } from '../../../base/text/text-hash.ts';
 import type { ServiceBuild } from '../../compose/build/recipe.ts';
-import { normalizeMountPath, pathBelow, shortHash } from '../../compose/mounts/paths.ts';
+import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { hasTaskSuffix } from '../../docker/host-names.ts';
 import { containerOf, imageOf, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';

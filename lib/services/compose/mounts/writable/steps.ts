@@ -1,4 +1,5 @@
 import { createHash, scryptSync } from 'node:crypto';
+import { shortHash } from '../../../../base/text/text-hash.ts';
 import { counted } from '../../../../base/text/words.ts';
 import { DNS_NAME } from '../../checks/check-names.ts';
 import { labelsIn } from '../../labels.ts';
@@ -20,7 +21,7 @@ import { createFileCarriers, isPrivateFile, type MountedLocalFile, toMapping } f
 import type { BindWithFate } from '../fates.ts';
 import type { GatheredMounts } from '../gather.ts';
 import { COPIED_LABEL_PREFIX, STEP_LABEL } from '../labels.ts';
-import { type MountSource, shortHash, volumeKeyOf } from '../paths.ts';
+import { type MountSource, volumeKeyOf } from '../paths.ts';
 import { listMountedFiles, withCarriers } from '../rewrite.ts';
 import { COPY_SCRIPT, STEP_FOLDERS } from './script.ts';
 
