@@ -71,12 +71,13 @@ export const findControllerHolds: FindingSource = ({ held }) =>
  * the same local volumes are one problem, because they have one remedy.
  */
 export const findHeldMachines: FindingSource = ({ cluster, held }) => {
-  const byCause = Map.groupBy(held.filter(isKeptForPerson), (hold) =>
-    hold.localVolumes === undefined ? hold : `${holdsRefresh(cluster, hold)} ${hold.localVolumes.join()}`,
+  const holds = held.filter(isKeptForPerson).map((hold) => ({ ...hold, isRefresh: holdsRefresh(cluster, hold) }));
+  const byCause = Map.groupBy(holds, (hold) =>
+    hold.localVolumes === undefined ? hold : `${hold.isRefresh} ${hold.localVolumes.join()}`,
   );
   return [...byCause.values()].flatMap(([hold, ...others]): readonly PossibleFinding[] => {
     if (hold === undefined) return [];
-    const isRefresh = holdsRefresh(cluster, hold);
+    const { isRefresh } = hold;
     const lacks = isRefresh ? 'it gets no security updates' : 'the change waits';
     const likewise =
       others.length === 0 ? '' : ` The same goes for ${shortList(others.map(({ subject }) => subject))}.`;

@@ -66,6 +66,7 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
     [METRIC.fullDisks, countFullVolumes(cluster) + full.managerDisks],
     [METRIC.fullWorkers, full.workers],
     [METRIC.waitingVolumes, countWaitingVolumes(cluster, status)],
+    // A hold's stored `isRefresh` may be outdated, because a pass that asks no machine keeps the previous holds.
     [METRIC.heldRefreshes, [...findLastingHolds(status).values()].filter((hold) => holdsRefresh(cluster, hold)).length],
   ]);
 }
