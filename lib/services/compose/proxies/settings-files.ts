@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { type BindMount, findBindMounts, parseMountEntry } from '../mounts/binds.ts';
 import { readBuildEvidence } from '../mounts/evidence/built.ts';
-import { createPathOrigin, locateMountSource } from '../mounts/paths.ts';
+import { createPathOrigin, locateMountSource, pathBelow } from '../mounts/paths.ts';
 import { listPublicPorts } from '../ports.ts';
 import type { ProxyFiles } from '../results.ts';
 import type { Translation } from '../translation.ts';
@@ -80,7 +80,7 @@ function listUnreadMounts(service: Tree, mounted: readonly BindMount[], skipped:
     const source = mounted.find((mount) => mount.entry === entry)?.source.path;
     if (source === undefined) return [target];
     return skipped
-      .filter((path) => `${path}/`.startsWith(`${source}/`))
+      .filter((path) => pathBelow(source, path) !== undefined)
       .map((path) => target + path.slice(source.length));
   });
 }
@@ -100,7 +100,7 @@ function listUnreadObjects(service: Tree, isConfigRead: (key: string) => boolean
 /** Whether a file has the name of a proxy's settings, either on this computer or in the container. */
 function hasSettingsName(path: string, mounted: readonly BindMount[]): boolean {
   const inContainer = mounted
-    .filter(({ source }) => `${path}/`.startsWith(`${source.path}/`))
+    .filter(({ source }) => pathBelow(source.path, path) !== undefined)
     .map(({ source, target }) => posix.join(target, path.slice(source.path.length)));
   return [path, ...inContainer].some((name) => SETTINGS.test(name));
 }
@@ -137,7 +137,7 @@ async function readSettingsFiles(
  * @param places the files and folders in the container from which the proxy reads settings
  */
 export function findUnreadSettings({ unread = [] }: ProxyFiles, places: readonly string[]): string | undefined {
-  const isBelow = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
+  const isBelow = (path: string, folder: string): boolean => pathBelow(folder.replace(/\/$/, ''), path) !== undefined;
   const mayBeSettings = (path: string): boolean => !/\.(pem|crt|key|json|log|md|txt|bak|example|sample)$/.test(path);
   return unread.find((path) =>
     places.some((place) => isBelow(place, path) || (isBelow(path, place) && mayBeSettings(path))),
