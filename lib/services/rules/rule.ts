@@ -26,7 +26,7 @@ export interface PlannedService {
 
 /** Everything that a rule knows apart from the service that it is applied to. */
 export interface RuleContext {
-  /** What the person has asked for or agreed to. A rule doesn't learn which command runs. */
+  /** What the person has asked for or agreed to. About the command, a rule learns only `isDeployment`. */
   readonly intent: Omit<PlanIntent, 'command' | 'isBeforeBuild'>;
   readonly cluster: ClusterFacts;
   readonly stack: string;
@@ -57,6 +57,11 @@ export interface RuleContext {
   readonly evidence: EngineEvidence;
   /** The IAM roles of swarm.yaml that the services ask for with a label, by name. */
   readonly roles: ReadonlyMap<string, RoleAccess>;
+}
+
+/** Whether the command deploys Compose files. A rollback, a restart and a scaling use stored or running specs instead. */
+export function isDeployment({ tree }: Pick<RuleContext, 'tree'>): boolean {
+  return tree !== undefined;
 }
 
 export interface RuleResult extends StartWatch {

@@ -20,7 +20,7 @@ import {
   type PlanFindings,
 } from '../findings.ts';
 import { listVolumesWithData } from '../inventory/owned-disks.ts';
-import type { RuleContext, ServiceCheck } from '../rule.ts';
+import { isDeployment, type RuleContext, type ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
 import type { TaskChange } from '../task-change.ts';
@@ -139,7 +139,7 @@ function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly Da
 
 function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
   const { name, spec } = service;
-  const { stack, tree } = context;
+  const { stack } = context;
   const risks = findUnacceptedRisks(service, change, context).filter(({ isGuarded }) => change.endsTasks || isGuarded);
   if (risks.length === 0) return [];
   const flags = formatFlagsForRisks(stack, name, risks);
@@ -148,7 +148,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const isNamed = outlineOf(change.asked).mounts.some(({ target }) =>
     risks.some(({ path, parts }) => [path, ...parts].includes(normalizeMountPath(target))),
   );
-  const offersSkipLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
+  const offersSkipLines = !change.endsTasks || (spec !== undefined && isDeployment(context) && !isNamed);
   const waysToAcceptLoss = [
     ...(offersSkipLines ? [`${formatSkipLines(name, risks)} at the top level of the file`] : []),
     ...(change.endsTasks ? [`\`${flags}\` to the command`] : []),
@@ -162,7 +162,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const remedy = `${command} first, which ${effect}. ${consent}`;
   // `restart` and `scale` read no Compose file, so they know of an `x-everswarm …: skip` line only after a `deploy`.
   const lasting = `To give it up for good, deploy with ${formatSkipLines(name, risks)} at the top level of the file`;
-  const problem = tree
+  const problem = isDeployment(context)
     ? { path: [], found: `${found}. This deployment would end that task`, remedy }
     : { path: [], found: `${found}. This command would end that task`, remedy: `${remedy}. ${lasting}` };
   return [{ kind: 'losesTaskData', problem, warning }];

@@ -9,7 +9,7 @@ import { releaseLockPort } from '../../swarm/specs/lock-port.ts';
 import { diskWishOf, isTemplate, outlineOf, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import { suggestSharedLabel } from '../../swarm/specs/sharing.ts';
 import { asLine, asNote, asWarning, type Objection } from '../findings.ts';
-import type { PlannedService, RuleContext, RuleResult, StackRule } from '../rule.ts';
+import { isDeployment, type PlannedService, type RuleContext, type RuleResult, type StackRule } from '../rule.ts';
 import { findLastingPolicy } from '../settings/outlast-repairs.ts';
 import { isMadeForRefusedPath } from '../storage/expected-data.ts';
 import { copiedFolderOf } from './copy-steps.ts';
@@ -216,7 +216,7 @@ function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
 }
 
 /** Notes the disks whose last mount the deployment removes. */
-function noteUnusedDisks({ services, facts }: VolumeDecisions, { tree }: RuleContext): readonly string[] {
+function noteUnusedDisks({ services, facts }: VolumeDecisions, context: RuleContext): readonly string[] {
   const before = services.running.filter((one) => isOfStack(one, services.stack));
   // A new service with a volume may be the disk's service under a new name.
   const isReplaced = (volume: string): boolean =>
@@ -230,7 +230,7 @@ function noteUnusedDisks({ services, facts }: VolumeDecisions, { tree }: RuleCon
     });
   const unused = findStayingDisks(before, [...services.written, ...services.others], facts);
   // Only Compose files give a disk up. A disk that a rollback leaves behind has the newest data.
-  if (tree === undefined) return unused.map(({ volume, sizeGiB }) => describeKeptDisk(volume, sizeGiB, facts));
+  if (!isDeployment(context)) return unused.map(({ volume, sizeGiB }) => describeKeptDisk(volume, sizeGiB, facts));
   return unused.map(({ volume, sizeGiB, words }) =>
     isReplaced(volume) && !isEmpty(volume) ? describeReplacedDisk(volume, sizeGiB, facts) : words,
   );

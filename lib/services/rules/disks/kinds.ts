@@ -134,6 +134,6 @@ function classifyWithoutDisk(volume: string, services: SwarmServices, runsLocall
     return local(`${crowded.short} ${crowded.multiTaskConflict}`, `run one replica, then ${keep}`);
   if (mounts.some(({ isExternal }) => isExternal))
     return local('it is external (ignore this if you created it with a driver or options, such as NFS)', `run ${keep}`);
-  if (runsLocally || services.isReturn) return local('it was first deployed without a disk', `run ${keep}`);
+  if (runsLocally || !services.isDeployment) return local('it was first deployed without a disk', `run ${keep}`);
   return { kind: 'new' };
 }

@@ -5,7 +5,7 @@ import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, outlineOf, type ServiceOutline, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { describeMultiTaskConflict, findUnlabelledWriter, isSharing, mayShare } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext } from '../rule.ts';
+import { isDeployment, type PlannedService, type RuleContext } from '../rule.ts';
 
 /** An amount of CPU, in billionths of a processor, and of memory, in bytes. */
 export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
@@ -33,8 +33,8 @@ export interface SwarmServices {
   readonly running: readonly ServiceOutline[];
   /** The running services that the deployment neither updates nor removes. */
   readonly others: readonly ServiceOutline[];
-  /** True if the command has no Compose files and uses stored or running specs, as a rollback does. */
-  readonly isReturn: boolean;
+  /** False if the command has no Compose files and uses stored or running specs, as a rollback does. */
+  readonly isDeployment: boolean;
   /**
    * Returns the UDP port that a service with a disk publishes as a lock, so that two of its tasks can't run on the
    * machine at once. The argument is the service's full name.
@@ -70,16 +70,16 @@ export function findUntouchedServices({ known, planned, pruned }: RuleContext): 
 }
 
 export function collectSwarmServices(context: RuleContext): SwarmServices {
-  const { stack, planned, known, tree, nodes } = context;
+  const { stack, planned, known, nodes } = context;
   const outlines = planned.map(({ spec }) => outlineOf(spec));
   const unplannedServices = known.services
     .map(knownOutline)
     .filter(({ name }) => !outlines.some((one) => one.name === name));
   const others = findUntouchedServices(context);
   // The services outside the plan that must be checked for writing to a volume that a planned service shares. In a
-  // command without Compose files (`tree`), only those of other stacks are checked, because a rollback leaves the
+  // command without Compose files, only those of other stacks are checked, because a rollback leaves the
   // stack's own one-off services, such as migrations, out of its plan.
-  const possibleWriters = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
+  const possibleWriters = others.filter((one) => isDeployment(context) || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {
     const outline = outlineOf(spec);
     const before = current && outlineOf(current);
@@ -106,7 +106,7 @@ export function collectSwarmServices(context: RuleContext): SwarmServices {
     written,
     running: [...written.flatMap(({ before }) => before ?? []), ...unplannedServices],
     others,
-    isReturn: tree === undefined,
+    isDeployment: isDeployment(context),
     lockPortFor: assignLockPorts(planned, known),
     nodes: new Map(nodes.map((node) => [node.hostname, node])),
   };

@@ -8,6 +8,7 @@ import { isServiceHealthy } from '../../model/stack-plan.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { describeRouteChange, isPublicPlace, listPrivatePaths } from '../access/routes.ts';
 import type { PlannedState } from '../result/planned-state.ts';
+import { isDeployment } from '../rule.ts';
 import { decideEnvReadingAfterPlan } from '../settings/record-env-reading.ts';
 import type { UsedVolume } from '../storage/expected-data.ts';
 import { hashProgram, type InventoryService } from './describe-service.ts';
@@ -97,15 +98,8 @@ function listServices(services: readonly InventoryService[]): InventoryRecord['s
   return services.map(({ name, program }) => ({ name, program })).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function describePlanned({
-  planned,
-  changes,
-  results,
-  evidence,
-  inventory,
-  tree,
-  before,
-}: PlannedState): InventoryService[] {
+function describePlanned(state: PlannedState): InventoryService[] {
+  const { planned, changes, results, evidence, inventory, before } = state;
   const changed = new Set(changes.filter(({ kind }) => kind === 'service').map(({ name }) => name));
   const programs = new Map(inventory.record?.services.map(({ name, program }) => [name, program]));
   return planned.map(({ name, spec }) => {
@@ -114,7 +108,7 @@ function describePlanned({
       name,
       spec,
       image: evidence.images.get(name),
-      program: (tree === undefined ? programs.get(name) : undefined) ?? hashProgram(spec, build),
+      program: (isDeployment(state) ? undefined : programs.get(name)) ?? hashProgram(spec, build),
       isHealthy: !changed.has(name) && isServiceHealthy(before, name),
       tasks: changed.has(name) ? [] : (evidence.tasks.get(name) ?? []),
     };
@@ -126,10 +120,11 @@ function describePlanned({
  * agreed to that loss, for example with `--skip`, because the plan would otherwise have been refused. A rollback
  * needs no such agreement, so it gives nothing up by itself.
  */
-function withoutGivenUpUses(disk: RememberedDisk, { intent, planned, tree }: PlannedState): RememberedDisk {
+function withoutGivenUpUses(disk: RememberedDisk, state: PlannedState): RememberedDisk {
+  const { intent, planned } = state;
   const isGivenUp = (use: DiskUse): boolean => {
     const service = planned.find(({ name }) => name === use.service);
-    if (tree === undefined || service === undefined || mountsVolume(service.spec, disk.volume)) return false;
+    if (!isDeployment(state) || service === undefined || mountsVolume(service.spec, disk.volume)) return false;
     const replacement = outlineOf(service.spec).mounts.find(({ target }) => normalizeMountPath(target) === use.path);
     const isReplacedNow = replacement !== undefined && !mountsVolume(service.current, replacement.volume);
     return isReplacedNow || mountsVolume(service.current, disk.volume);
@@ -152,6 +147,6 @@ function isDroppedAfterPlan(
   const current = state.before.services.find(({ Spec }) => Spec.Name === `${state.stack}_${use.service}`)?.Spec;
   const hadDisk = mountsVolume(current, volume);
   if (!mountsVolume(planned?.spec ?? current, volume)) return hadDisk || use.isDropped === true;
-  const isInFiles = state.tree !== undefined || formerlyDeclared.includes(use.service);
+  const isInFiles = isDeployment(state) || formerlyDeclared.includes(use.service);
   return hadDisk && !isInFiles && use.isDropped === true;
 }

@@ -13,7 +13,7 @@ import { collectVolumesWithData, type VolumeFacts } from '../../model/volume-fac
 import { type EngineEvidence, imageOfTasks } from '../../swarm/look.ts';
 import { isRun } from '../../swarm/specs/job-template.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { RuleContext } from '../rule.ts';
+import { isDeployment, type RuleContext } from '../rule.ts';
 import { findDatabaseFolder } from './database-folder.ts';
 import {
   describeDatabase,
@@ -192,6 +192,7 @@ export function mountsVolume(spec: ServiceSpec | undefined, volume: string): boo
 }
 
 /** Whether the Compose files lack a service. A service of a profile that the command has not chosen is still in them. */
-export function hasLeftFiles(service: string, { tree, planned, results }: RuleContext): boolean {
-  return tree !== undefined && !planned.some(({ name }) => name === service) && !results.inactive?.includes(service);
+export function hasLeftFiles(service: string, context: RuleContext): boolean {
+  const { planned, results } = context;
+  return isDeployment(context) && !planned.some(({ name }) => name === service) && !results.inactive?.includes(service);
 }

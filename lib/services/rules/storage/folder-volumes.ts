@@ -7,7 +7,7 @@ import { isHashed } from '../../compose/mounts/unnamed/names.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
-import type { PlannedService } from '../rule.ts';
+import { isDeployment, type PlannedService } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
 
 /**
@@ -27,8 +27,8 @@ export interface FolderVolume {
  * its volumes anyway.
  */
 export function findFolderVolumes(service: PlannedService, state: PlannedState): readonly FolderVolume[] {
-  const { tree, owned, planned, results } = state;
-  if (!mayHaveForgottenDisks(service, state) || tree === undefined) return [];
+  const { owned, planned, results } = state;
+  if (!mayHaveForgottenDisks(service, state) || !isDeployment(state)) return [];
   const targets = outlineOf(service.spec).mounts.map(({ target }) => target);
   return [...listMountedFolderVolumes(service, state), ...listSubfolderVolumes(service, state)]
     .filter(({ volume }) => owned.withData.has(volume) && owned.remembered.get(volume)?.uses.length !== 0)

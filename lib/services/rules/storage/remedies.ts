@@ -8,7 +8,7 @@ import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { describeSeveralTasks, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import type { PlannedState } from '../result/planned-state.ts';
-import type { PlannedService, RuleContext } from '../rule.ts';
+import { isDeployment, type PlannedService, type RuleContext } from '../rule.ts';
 import { type ExpectedData, isOwnKeptFolder } from './expected-data.ts';
 
 export function describeEditThatKeepsData(data: ExpectedData, service: PlannedService, state: PlannedState): string {
@@ -73,11 +73,12 @@ function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly
 
 export function describeUnusedKeptFolder(
   { volume, use: { service, path } }: ExpectedData,
-  { tree }: RuleContext,
+  context: RuleContext,
 ): string {
   const line = `the line ${formatContainerPathLine(service, path || '/PATH', 'volume')} at the top level`;
-  const deletion =
-    tree === undefined ? '' : `. If you no longer need that data, run \`everswarm volumes delete ${volume}\``;
+  const deletion = isDeployment(context)
+    ? `. If you no longer need that data, run \`everswarm volumes delete ${volume}\``
+    : '';
   const remedy = `To use that data, add ${line}${deletion}`;
   return `${service} runs without ${volume}, which has its data of ${path || 'a folder'}. ${remedy}`;
 }

@@ -9,7 +9,7 @@ import { findHiddenCode } from '../data/hidden-code.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import { hasNeverBeenPlaced } from '../disks/services.ts';
 import { asLine, asNote, asWarning } from '../findings.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { isDeployment, type PlannedService, type RuleContext, type RuleResult } from '../rule.ts';
 import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
 import {
   findFixedMountAt,
@@ -64,7 +64,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
   const forgottenPaths = mayRemountDisks ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
   // A release from before a disk was moved away from the code looks for its data in the original folder.
-  const originalPaths = context.tree === undefined ? listOriginalPathsOfMovedDisks(stack, service) : [];
+  const originalPaths = isDeployment(context) ? [] : listOriginalPathsOfMovedDisks(stack, service);
   const formerDiskPaths = [...listAnonymousDiskPaths(stack, service), ...forgottenPaths, ...originalPaths].filter(
     (target) => isMountableTarget(target) && !skipped.includes(target),
   );
