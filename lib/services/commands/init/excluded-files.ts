@@ -9,7 +9,7 @@ import { listServicesWithoutEnvFile } from '../../compose/leaks/excluded-env-fil
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { readBuildEvidence } from '../../compose/mounts/evidence/built.ts';
 import { readIgnoreFile } from '../../compose/mounts/evidence/ignore-file.ts';
-import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { normalizeMountPath, pathFromFolder } from '../../compose/mounts/paths.ts';
 import type { ServiceBuilds } from '../../compose/results.ts';
 import type { TreeFields } from '../../compose/values/tree.ts';
 import type { IgnoreLines } from './secret-lines.ts';
@@ -43,19 +43,15 @@ export async function findFilesTakenFromBuilds(
   const builds: ServiceBuilds = results?.builds ?? new Map();
   const taken: FileTakenFromBuild[] = [];
   for (const { context, build } of await listContexts(builds, project)) {
-    const ignoreFile = relativePath(root, context.ignoreFile.path);
+    const ignoreFile = pathFromFolder(normalizeMountPath(root), context.ignoreFile.path);
     for (const line of lines.get(ignoreFile) ?? []) {
       const path = posix.join(context.path, line);
       if (line === '.git' || !isGivenToBuild(context, line) || (await files.inspect(path)) === undefined) continue;
       const services = build && listServicesWithoutEnvFile(context.path, line, { build, builds, tree, files });
-      taken.push({ ignoreFile, line, path: relativePath(files.folder, path), services });
+      taken.push({ ignoreFile, line, path: pathFromFolder(normalizeMountPath(files.folder), path), services });
     }
   }
   return taken;
-}
-
-function relativePath(folder: string, path: string): string {
-  return posix.relative(`/${normalizeMountPath(folder)}`, `/${path}`);
 }
 
 /** Lists the folders from which builds copy. A build whose instructions are unknown is assumed to copy everything. */

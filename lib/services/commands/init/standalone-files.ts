@@ -3,12 +3,11 @@
  * `deploy` refuses such a file, so `init` says which edits make the build independent of it.
  */
 
-import { posix } from 'node:path';
 import type { CopiedSecret } from '../../compose/leaks/copied-secrets.ts';
 import type { BuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { listPublicVariables, readTextAt } from '../../compose/leaks/secret-files.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
-import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { normalizeMountPath, pathFromFolder } from '../../compose/mounts/paths.ts';
 
 interface NeededFile extends CopiedSecret {
   readonly service: string;
@@ -36,8 +35,8 @@ export async function findNeededStandaloneFiles(
 /** Returns a note whose first line is a paragraph, and whose other lines belong in the project's files. */
 export function announceStandaloneRefusal(file: NeededFile, { folder }: LocalFiles): string {
   const { service, variables, line, isNamed } = file;
-  const relative = (path: string) => posix.relative(`/${normalizeMountPath(folder)}`, `/${path}`);
-  const name = relative(file.path);
+  const project = normalizeMountPath(folder);
+  const name = pathFromFolder(project, file.path);
   const needsValues = name !== '.env' && variables.length > 0;
   const sentences = [
     `\`deploy\` refuses to build ${service} with ${name}, because Next.js copies that file into ` +
@@ -57,7 +56,7 @@ export function announceStandaloneRefusal(file: NeededFile, { folder }: LocalFil
   return [
     sentences.join(' '),
     ...(variables.length > 0 ? argumentLines : []),
-    `# ${relative(file.ignoreFile)}`,
+    `# ${pathFromFolder(project, file.ignoreFile)}`,
     line,
   ].join('\n');
 }

@@ -4,7 +4,7 @@ import type { LocalFiles } from '../local-files.ts';
 import { readMountAnswers } from '../mounts/evidence/answers.ts';
 import { readBuildEvidence } from '../mounts/evidence/built.ts';
 import { findPathOrigin } from '../mounts/gather.ts';
-import { locateMountSource, normalizeMountPath, type PathOrigin, pathBelow } from '../mounts/paths.ts';
+import { locateMountSource, normalizeMountPath, type PathOrigin, pathBelow, pathFromFolder } from '../mounts/paths.ts';
 import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
@@ -96,7 +96,7 @@ function secretFilesOf({ secrets }: BuildRecipe): readonly string[] {
 }
 
 function relativeToProject(path: string, { folder }: PathOrigin): string {
-  return posix.relative(`/${folder}`, `/${path}`) || '.';
+  return pathFromFolder(folder, path) || '.';
 }
 
 /** Finds the files from outside the project that go to the Swarm. A `send` line for a folder covers all files in it. */

@@ -66,6 +66,11 @@ export function pathBelow(folder: string, path: string): string | undefined {
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
 
+/** The relative path from a folder to a path, which may lie outside it. Both are normalized, and may have a drive. */
+export function pathFromFolder(folder: string, path: string): string {
+  return posix.relative(`/${folder}`, `/${path}`);
+}
+
 /**
  * Resolves the source of a bind mount, and finds out whether it is in the project, elsewhere on this computer, or on
  * the cluster's machine.
@@ -107,7 +112,7 @@ function resolveCurrentDirectory(path: string, { current, folder }: PathOrigin):
 }
 
 function toProjectSource(path: string, folder: string): MountSource {
-  const name = posix.relative(`/${folder}`, `/${path}`) || '.';
+  const name = pathFromFolder(folder, path) || '.';
   return { path, name: /^\.\.?(\/|$)/.test(name) ? name : `./${name}`, where: 'project' };
 }
 

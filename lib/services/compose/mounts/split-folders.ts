@@ -15,7 +15,7 @@ import type { MountFacts } from './facts.ts';
 import { type BindWithFate, isInImage } from './fates.ts';
 import { guessMountContent } from './judge.ts';
 import { isLasting } from './labels.ts';
-import { describeMountSource, locateMountSource, type MountSource, pathBelow } from './paths.ts';
+import { describeMountSource, locateMountSource, type MountSource, pathBelow, pathFromFolder } from './paths.ts';
 
 /** A folder that a web server serves, without seeing what applications build or write there. */
 export interface SplitFolder {
@@ -202,7 +202,7 @@ function adviseBuildStage(
   const nameOf = (local: string) => locateMountSource(local, { ...facts.origin, isPiped: true }).name;
   const appStage = build.image?.name ?? builder.service.toLowerCase();
   const serverStage = `${server.service.toLowerCase()}-files`;
-  const dockerfile = posix.relative(`/${build.context}`, `/${build.dockerfile}`);
+  const dockerfile = pathFromFolder(build.context, build.dockerfile);
   const file = dockerfile === 'Dockerfile' ? '' : `dockerfile: ${dockerfile}, `;
   const serverBuild = `build: { context: ${nameOf(build.context)}, ${file}target: ${serverStage} }`;
   const naming = build.image?.name === undefined ? `add \`AS ${appStage}\` to its last FROM, and ` : '';
