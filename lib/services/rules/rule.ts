@@ -64,6 +64,14 @@ export function isDeployment({ tree }: Pick<RuleContext, 'tree'>): boolean {
   return tree !== undefined;
 }
 
+/** Returns a service's spec as it was before any rule adjusted it. */
+export function findAskedSpec(
+  { name, spec }: Pick<PlannedService, 'name' | 'spec'>,
+  { asked }: RuleContext,
+): ServiceSpec {
+  return asked.find((one) => one.name === name)?.spec ?? spec;
+}
+
 export interface RuleResult extends StartWatch {
   /** The service's changed spec. @default the spec stays as it is */
   readonly spec?: ServiceSpec;

@@ -3,7 +3,7 @@ import type { ServiceSpec } from '../docker/service-spec.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
 import type { TaskSeen } from '../swarm/look.ts';
 import { changesSpecPart } from './defaults.ts';
-import type { PlannedService, RuleContext } from './rule.ts';
+import { findAskedSpec, type PlannedService, type RuleContext } from './rule.ts';
 import { getsRollback } from './updates/safe-updates.ts';
 
 /** What a deployment does to the tasks of a service. */
@@ -26,11 +26,11 @@ export interface TaskChange {
  */
 export function predictTaskChange(service: PlannedService, context: RuleContext): TaskChange {
   const { name, spec, current } = service;
-  const { asked, evidence } = context;
+  const { evidence } = context;
   const getsTasks = changesSpecPart('tasks', service, context);
   const shrinks = (replicasOf(spec) ?? 0) < (replicasOf(current ?? {}) ?? 0);
   return {
-    asked: asked.find((one) => one.name === name)?.spec ?? spec,
+    asked: findAskedSpec(service, context),
     image: evidence.images.get(name),
     tasks: evidence.tasks.get(name) ?? [],
     getsTasks,

@@ -20,7 +20,7 @@ import {
   type PlanFindings,
 } from '../findings.ts';
 import { listVolumesWithData } from '../inventory/owned-disks.ts';
-import { isDeployment, type RuleContext, type ServiceCheck } from '../rule.ts';
+import { findAskedSpec, isDeployment, type RuleContext, type ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
 import type { TaskChange } from '../task-change.ts';
@@ -121,7 +121,7 @@ function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly Da
     const disk = disks.find((one) => one.path === path);
     return disk === undefined ? [] : [{ ...disk, isDatabase }];
   });
-  const asked = context.asked.find((one) => one.name === name)?.spec ?? current;
+  const asked = findAskedSpec({ name, spec: current }, context);
   if (merged.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
   const others = risks.filter(({ path }) => merged.every((one) => one.path !== path));
   const flags = formatFlagsForRisks(stack, name, merged);

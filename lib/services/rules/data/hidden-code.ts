@@ -13,7 +13,7 @@ import { isNotBuilt } from '../../docker/stand-in.ts';
 import { imageOfTasks, type TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { asWarning, type DataAdvice, formatDataAdvice, type PlanFindings } from '../findings.ts';
-import type { PlannedService, RuleContext } from '../rule.ts';
+import { findAskedSpec, type PlannedService, type RuleContext } from '../rule.ts';
 import { listAnonymousDiskPaths, nameAnonymousVolume } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import {
@@ -57,7 +57,7 @@ export function findHiddenCode(
 /** Lists the folders with code at which the plan mounts a kept disk, although the Compose files don't ask for that. */
 export function listDisksOverCode(service: PlannedService, context: RuleContext) {
   const { name, spec, current = spec } = service;
-  const asked = context.asked.find((one) => one.name === name)?.spec ?? spec;
+  const asked = findAskedSpec(service, context);
   const hasVolumeAt = (one: ServiceSpec, path: string): boolean =>
     outlineOf(one).mounts.some(({ target }) => normalizeMountPath(target) === path);
   // `deploy` gives these anonymous volumes their disks by itself, because Compose keeps their files too.
@@ -99,7 +99,7 @@ function compareCode(path: string, service: PlannedService, context: RuleContext
 export function checkHiddenCode(service: PlannedService, context: RuleContext): PlanFindings {
   const { name, spec, current = {} } = service;
   const folders = isNotBuilt(imageOf(spec)) ? [] : listDisksOverCode(service, context);
-  const asked = context.asked.find((one) => one.name === name)?.spec ?? spec;
+  const asked = findAskedSpec(service, context);
   return folders.flatMap((folder): PlanFindings => {
     const { path } = folder;
     const remedy = describeMountsElsewhere(asked, folders);
