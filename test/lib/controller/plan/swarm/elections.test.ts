@@ -141,6 +141,16 @@ describe('the wait before an election', () => {
     assert.ok(!elects(planWith(withDisk, [{ ...UNPLACED, constraints, name: DB.name }])));
   });
 
+  it('includes the tasks that will start on a node that the same plan activates', () => {
+    const drained = { availability: 'drain', drainedByUs: true, tasks: 0 } as const;
+    const cluster = electedDuringReplacement();
+    assert.ok(elects(planWith(cluster, [IDLE])));
+    relist(cluster, (node) => ledBy(node.hostname === M1 || node.hostname === W1 ? { ...node, ...drained } : node, M1));
+    const delayed = planWith(cluster, [IDLE]);
+    assert.deepEqual(kinds(delayed.actions), ['activateNodes']);
+    assert.ok(delayed.waiting.some(({ kind }) => kind === 'tasksStarted'));
+  });
+
   it('ends at its limit, which is shorter for a repair', () => {
     assert.ok(!elects(planWith(ordered(), [STARTING], LIMITS.startsBeforeElection - 1)));
     assert.ok(elects(planWith(ordered(), [STARTING], LIMITS.startsBeforeElection)));
