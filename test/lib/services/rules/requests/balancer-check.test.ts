@@ -32,6 +32,14 @@ describe("the load balancer's path from a health check", () => {
     assert.equal(await derived({ ...UP, 'Labels.everswarm.protocol': 'https' }), undefined);
   });
 
+  it('ignores UDP ports and ports in host mode, which get no requests from the load balancer', async () => {
+    const unserved = [
+      { TargetPort: 53, Protocol: 'udp' },
+      { TargetPort: 9100, PublishMode: 'host' },
+    ] as const;
+    assert.equal(await derived({ ...UP, 'EndpointSpec.Ports': [...unserved, { TargetPort: 3000 }] }), '/up');
+  });
+
   it('is not for a service with a labelled path, with every host, or without a load balancer', async () => {
     assert.equal(await derived({ ...UP, 'Labels.everswarm.health': '/' }), undefined);
     assert.equal(await derived({ ...UP, 'Labels.everswarm.balancer-check': '/a' }), undefined);
