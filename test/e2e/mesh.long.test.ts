@@ -23,6 +23,18 @@ const CALLS = {
   'through a published port of another machine': `curl --silent --max-time 3 http://${MANAGER}:8080`,
 } as const;
 
+/** The worker doesn't have this network until the migration comes, which tries only once to reach its database. */
+const CREATE_DATABASE = `
+docker network create --driver overlay data
+docker service create --quiet --network data --name db --constraint node.role==manager --init busybox:latest \\
+  nc -ll -p 5432 -e echo connected`;
+const CREATE_MIGRATION = `
+docker service create --detach --network data --name migrate --constraint node.role==worker --restart-condition none \\
+  busybox:latest nc db 5432`;
+const FIND_MIGRATION = 'docker ps --all --quiet --filter name=migrate';
+
+const signalMesh = (signal: string) => `systemctl kill --signal ${signal} everswarm-lab-mesh`;
+
 for (const docker of ['recent', ...variants('oldest', 'newest')] as const)
   describe(`a service on real engines with the ${docker} Docker release`, { skip: await unfitHost() }, () => {
     let swarm: SmallSwarm;
@@ -59,4 +71,18 @@ echo "$failed of $((calls > 20))"`;
         assert.equal(ended, '0 of 1');
       });
     }
+
+    it("is reached by a new container's first connection, even if the lab's mesh is slow", async () => {
+      await swarm.succeed(MANAGER, CREATE_DATABASE);
+      await swarm.succeed(WORKER, signalMesh('STOP'));
+      try {
+        await swarm.succeed(MANAGER, CREATE_MIGRATION);
+        // A connection fails if nobody has answered its ARP requests for three seconds.
+        await swarm.succeed(WORKER, `until ${FIND_MIGRATION} | grep -q .; do sleep 0.2; done; sleep 8`);
+      } finally {
+        await swarm.succeed(WORKER, signalMesh('CONT'));
+      }
+      await swarm.succeed(WORKER, `until ${FIND_MIGRATION} --filter status=exited | grep -q .; do sleep 0.2; done`);
+      assert.equal(await swarm.succeed(WORKER, `docker logs "$(${FIND_MIGRATION})" 2>&1`), 'connected');
+    });
   });

@@ -30,12 +30,15 @@ class Gossip:
             with contextlib.suppress(OSError):
                 self.socket.sendto(" ".join(stopping).encode(), socket.MSG_DONTWAIT, (peer, PORT))
 
-    def listen(self, seconds: float) -> set[str]:
-        """Returns the names of the stopping tasks after this time, or as soon as there is a new one."""
+    def listen(self, seconds: float, wakeup: socket.socket) -> set[str]:
+        """Returns the names of the stopping tasks after this time, or as soon as there is a new one.
+
+        It also returns as soon as `wakeup` is readable.
+        """
         now = time.monotonic()
         self.heard_at = {name: at for name, at in self.heard_at.items() if now - at < KEPT_SECONDS}
         known, end = len(self.heard_at), now + seconds
-        while select.select([self.socket], [], [], max(0, end - time.monotonic()))[0]:
+        while self.socket in select.select([self.socket, wakeup], [], [], max(0, end - time.monotonic()))[0]:
             self.heard_at.update(dict.fromkeys(self.socket.recv(1 << 16).decode().split(), time.monotonic()))
             if len(self.heard_at) > known:
                 end = now

@@ -2,7 +2,7 @@
 
 Each second, it asks the engine for the tasks of all services, and replaces the rules of the networks that have changed.
 It uses iptables in the namespaces in which the engine would use IPVS. Each network has one, and so have all published
-ports.
+ports. A container that is about to start asks for a round at once, and waits for it.
 """
 
 import contextlib
@@ -15,6 +15,7 @@ from connections import forget_connections
 from forwarding import keep_forwarding
 from gossip import Gossip
 from services import NAMESPACES, Engine, networks
+from starts import accept_starts, listen_for_starts
 
 PAUSE_SECONDS = 1
 # While tasks stop, others start to take their place.
@@ -102,12 +103,13 @@ def run(script, namespace=None):
 
 
 @contextlib.contextmanager
-def reporting(engine, what):
+def reporting(engine, errors, what):
     """Reports errors. They pass by themselves: the engine starts or stops, or a network has just gone."""
     try:
         yield
     except (OSError, LookupError, ValueError, http.client.HTTPException, subprocess.CalledProcessError) as error:
         print(f"{what}: {error!r}", file=sys.stderr, flush=True)
+        errors.append(error)
         engine.close()
 
 
@@ -129,14 +131,17 @@ def main():
     engine = Engine("engine", timeout=TIMEOUT_SECONDS)
     known, applied = {}, {}
     gossip, heard = Gossip(), set()
+    listener, postponed = listen_for_starts(), []
     while not os.path.exists("/proc/net/ip_vs"):
-        stopping = set()
-        with reporting(engine, "can't list the networks"):
+        # A container that comes during this round waits for the next one, because this round may miss its network.
+        starts = accept_starts(listener)
+        stopping, errors = set(), []
+        with reporting(engine, errors, "can't list the networks"):
             known = networks(engine, known)
         # The kernel gives a new namespace the number of one that is gone, and that new namespace has no rules yet.
         applied = {key: services for key, services in applied.items() if key in known}
         for key, network in known.items():
-            with reporting(engine, f"the rules of network {network.id} may be old"):
+            with reporting(engine, errors, f"the rules of network {network.id} may be old"):
                 services = network.services(engine, stopping, heard)
                 if network.is_ingress:
                     gossip.tell(stopping, network.peers)
@@ -144,7 +149,11 @@ def main():
                     replace_rules(engine, network, services)
                     forget_connections(network.path, vanished_addresses(applied.get(key, []), services))
                     applied[key] = services
-        heard = gossip.listen(SHORT_PAUSE_SECONDS if heard else PAUSE_SECONDS)
+        # After an error, containers wait for only one more round, so that a broken network can't stop all starts.
+        released, postponed = (postponed, starts) if errors else (postponed + starts, [])
+        for start in released:
+            start.close()
+        heard = gossip.listen(SHORT_PAUSE_SECONDS if heard or postponed else PAUSE_SECONDS, listener)
     keep_forwarding(NAMESPACES)
 
 
