@@ -23,6 +23,7 @@ npm run sim -- --incidents [--seeds 1000 | --seed 17] [--every-write]  crash ser
 npm run sim -- --lifecycles [--seeds 1000 | --seed 17]                 rename, remove, destroy and move stacks
 npm run sim -- --access [--seeds 1000 | --seed 17] [--every-write]     send strangers to private hosts during releases
 npm run sim -- --releases [--seeds 1000 | --seed 17] [--every-write]   attack releases and rollbacks
+npm run sim -- --cron [--seeds 1000 | --seed 17] [--every-write]       let those releases also edit cron jobs
 npm run sim -- --releases --earlier <clone of 900b0529>                check that it finds the faults of that version`;
 
 const { values, positionals } = parseArgs({
@@ -40,6 +41,7 @@ const { values, positionals } = parseArgs({
     side: { type: 'boolean' },
     jobs: { type: 'boolean' },
     access: { type: 'boolean', default: false },
+    cron: { type: 'boolean', default: false },
     deploys: { type: 'boolean', default: false },
     releases: { type: 'boolean', default: false },
     incidents: { type: 'boolean', default: false },
@@ -55,10 +57,12 @@ const flag = Object.entries({ volumes, jobs, replicas, outages, side })
   .map(([name, isSet]) => (isSet ? ` --${name}` : ''))
   .join('');
 const without = values.without === '' ? [] : values.without.split(',');
+const kindOfStory = (['access', 'cron', 'incidents', 'releases', 'lifecycles', 'deploys'] as const).find(
+  (name) => values[name],
+);
 
 if (values.help) await print(HELP);
-else if (values.deploys || values.releases || values.lifecycles || values.access || values.incidents)
-  process.exitCode = await deploys();
+else if (kindOfStory !== undefined) process.exitCode = await deploys(kindOfStory);
 else if (values.planted) process.exitCode = await plantedBugs(positionals[0]);
 else if (values.seed !== undefined) {
   const seed = wholeNumber('seed', values.seed, HELP);
@@ -121,7 +125,7 @@ async function shrinkSeed(seed: number): Promise<number> {
   return 1;
 }
 
-async function deploys(): Promise<number> {
+async function deploys(stories: NonNullable<typeof kindOfStory>): Promise<number> {
   const choice = {
     from: wholeNumber('from', values.from, HELP),
     seeds: wholeNumber('seeds', values.seeds, HELP),
@@ -130,8 +134,6 @@ async function deploys(): Promise<number> {
     everyWrite: values['every-write'],
     earlier: values.earlier,
   };
-  const stories =
-    (['access', 'incidents', 'releases', 'lifecycles'] as const).find((name) => values[name]) ?? 'deploys';
   const { report, isGood } = await attackDeploys({ ...choice, stories });
   await print(report);
   return isGood ? 0 : 1;

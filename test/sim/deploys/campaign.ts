@@ -3,6 +3,7 @@ import { runLifecycle } from './lifecycles/story.ts';
 import { incidentStory } from './people/incidents.ts';
 import { editingStory } from './people/play.ts';
 import { Findings, RULES } from './rules/findings.ts';
+import { scriptWithCronJobs } from './scripts/cron-jobs.ts';
 import { scriptedStory } from './scripts/play.ts';
 import { scriptOf } from './scripts/script.ts';
 import { atEveryWrite, simulate } from './simulate.ts';
@@ -11,6 +12,7 @@ import type { Variation } from './world.ts';
 /** The story of a seed, by the flag of `npm run sim`. */
 export const STORIES = {
   access: accessStory,
+  cron: (seed: number) => scriptedStory(scriptWithCronJobs(seed)),
   deploys: editingStory,
   incidents: incidentStory,
   releases: (seed: number) => scriptedStory(scriptOf(seed)),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runSeeds } from './campaign.ts';
-import { finds, SCRIPTED_BUGS } from './scripts/planted.ts';
+import { CRON_BUGS, finds, SCRIPTED_BUGS } from './scripts/planted.ts';
 import { scriptedStory } from './scripts/play.ts';
 import { COPY, FROM_BACKUP, RESTORE } from './scripts/script.ts';
 import { deploy, story } from './scripts/stories.ts';
@@ -12,6 +12,12 @@ describe('the simulation of releases', () => {
     assert.deepEqual((await runSeeds({ stories: 'releases', from: 1, seeds: 40 })).failures, []);
   });
 
+  it('breaks no rule with cron jobs: seeds 1 to 20', async () => {
+    const { failures, counts } = await runSeeds({ stories: 'cron', from: 1, seeds: 20 });
+    assert.deepEqual(failures, []);
+    for (const verb of ['deploy', 'rollback']) assert.ok(counts.has(`cron jobs checked after \`${verb}\``), verb);
+  });
+
   it('breaks no rule with a fault after any write of a restore and of the commands around it', async () => {
     const steps = [deploy(1), deploy(2, '--rollback'), { line: RESTORE }, { line: 'restart shop' }, deploy(2)];
     for await (const [harm, { findings }] of atEveryWrite(scriptedStory({ steps, hasStep: false }))) {
@@ -19,7 +25,7 @@ describe('the simulation of releases', () => {
     }
   });
 
-  for (const bug of SCRIPTED_BUGS) {
+  for (const bug of [...SCRIPTED_BUGS, ...CRON_BUGS]) {
     it(`finds the planted bug: ${bug.name}`, async () => assert.ok(await finds(bug)));
   }
 

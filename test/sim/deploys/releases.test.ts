@@ -15,6 +15,16 @@ describe('a rollback after other events', () => {
     assert.match(said(-1), /\(release 1\)/);
   });
 
+  it("returns a cron job's image and schedule, and removes a newer job", async () => {
+    const { exits, said } = await story([
+      deploy({ number: 2, jobs: { report: '0 * * * *' } }),
+      deploy({ number: 3, jobs: { report: '* * * * *', dump: '30 2 * * *' } }),
+      RESTORE,
+    ]);
+    assert.deepEqual(exits, [0, 0, 0]);
+    assert.match(said(-1), /- dump/);
+  });
+
   it('keeps the version of a killed command that runs well', async () => {
     const killed = deploy(2, '', { fault: { kind: 'killed', after: 4 }, pause: 60 });
     const { exits, web } = await story([

@@ -2,7 +2,7 @@ import { runSeeds, type SeedRange } from './campaign.ts';
 import type { Product } from './command.ts';
 import { earlierProduct } from './earlier-product.ts';
 import { hunt, PLANTED_BUGS } from './planted.ts';
-import { finds, SCRIPTED_BUGS } from './scripts/planted.ts';
+import { CRON_BUGS, finds, SCRIPTED_BUGS } from './scripts/planted.ts';
 
 interface Choice extends SeedRange {
   /** Runs only this one, and prints its timeline. */
@@ -23,7 +23,7 @@ export async function attackDeploys(choice: Choice): Promise<Report> {
   if (planted && (stories === 'deploys' || stories === 'incidents')) return await huntAll(choice);
   const range = seed === undefined ? choice : { ...choice, from: seed, seeds: 1 };
   const product = earlier === undefined ? undefined : await earlierProduct(earlier);
-  if (planted) return await findAll(product);
+  if (planted) return await findAll(stories === 'cron' ? CRON_BUGS : SCRIPTED_BUGS, product);
   const { failures, counts, timeline } = await runSeeds(range, { product });
   const table = [...counts.keys()].sort().map((what) => `${`${counts.get(what)}`.padStart(7)}  ${what}`);
   const end = `${range.seeds} seeds from ${range.from}: ${failures.length} violations`;
@@ -31,10 +31,10 @@ export async function attackDeploys(choice: Choice): Promise<Report> {
   return { report: lines.join('\n'), isGood: failures.length === 0 };
 }
 
-async function findAll(product: Product | undefined): Promise<Report> {
+async function findAll(bugs: typeof SCRIPTED_BUGS, product: Product | undefined): Promise<Report> {
   const lines: string[] = [];
   let isGood = true;
-  for (const bug of SCRIPTED_BUGS) {
+  for (const bug of bugs) {
     const isFound = await finds(bug, product);
     lines.push(`${isFound ? 'found ' : 'MISSED'}  ${bug.name} (${bug.caughtBy})`);
     isGood &&= isFound;

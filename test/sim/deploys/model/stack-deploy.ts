@@ -59,6 +59,7 @@ const FILE = z.strictObject({
           replicas: z.number().default(1),
           labels: PAIRS,
           update_config: z.strictObject({ order: z.literal('stop-first') }).optional(),
+          restart_policy: z.strictObject({ condition: z.literal('none') }).optional(),
           resources: z.strictObject({ reservations: z.strictObject({ memory: GIGABYTES }) }).optional(),
           placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
         })
@@ -103,6 +104,7 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
           ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),
         },
         ...(deploy.resources && { Resources: { Reservations: { MemoryBytes: deploy.resources.reservations.memory } } }),
+        ...(deploy.restart_policy && { RestartPolicy: { Condition: deploy.restart_policy.condition } }),
         Placement: { Constraints: deploy.placement.constraints },
       },
       Mode: { Replicated: { Replicas: deploy.replicas } },

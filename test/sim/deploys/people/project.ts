@@ -46,6 +46,8 @@ export interface Entry {
   shares?: boolean;
   /** It does some work, and ends. @default it serves */
   readonly ends?: true;
+  /** When it runs. @default it is no cron job */
+  readonly schedule?: string;
   /** Further fields of the file. */
   readonly fields?: object;
 }
@@ -141,7 +143,7 @@ const SHARED = { [SHARED_LABEL.key]: SHARED_LABEL.value };
 /** The Compose file. */
 export function textOf({ services, volumes, lines }: Project): string {
   const entries = services.map((entry) => {
-    const { name, image, mounts, variable, replicas, hostname, user, command, shares, fields: more } = entry;
+    const { name, image, mounts, variable, replicas, hostname, user, command, shares, schedule, fields: more } = entry;
     const short = mounts.map(({ source, target, isReadOnly }) => [source, target, isReadOnly && 'ro'].filter(Boolean));
     const fields = {
       ...(image === undefined ? { build: '.' } : { image }),
@@ -151,6 +153,7 @@ export function textOf({ services, volumes, lines }: Project): string {
       environment: { LEVEL: `${variable}` },
       volumes: short.map((parts) => parts.join(':')),
       ...((replicas > 1 || shares) && { deploy: { replicas, ...(shares && { labels: SHARED }) } }),
+      ...(schedule !== undefined && { deploy: { labels: { 'everswarm.schedule': schedule } } }),
       ...more,
     };
     return `  ${name}: ${JSON.stringify(fields)}`;

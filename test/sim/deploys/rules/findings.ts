@@ -20,6 +20,9 @@ export const RULES = {
   'deploy-serves': 'after exit code 0, `deploy` serves its own version',
   order: '`restart` starts no service before its database',
   ends: 'each command ends, and never with a bug',
+  // `job-rules.ts`
+  'jobs-as-written': 'after exit code 0, the cron jobs are those of the deployed files, or of the target of a rollback',
+  'unscheduled-run': 'no deployment, rollback or restart runs a cron job',
   // `snapshot-rules.ts`
   'snapshot-first': 'a new image follows a snapshot, or a line that says why AWS allows no routine one',
   'needless-restore': 'a deployment offers its snapshot only if a task has started since then',

@@ -6,6 +6,7 @@ import type { Task } from '../model/task.ts';
 import type { Project } from '../people/project.ts';
 import type { World } from '../world.ts';
 import type { Rule } from './findings.ts';
+import { JobRules } from './job-rules.ts';
 import { ReturnRules } from './return-rules.ts';
 import { appOf, notServing, shapeOf, withStayingServices } from './serving.ts';
 import type { TargetRules } from './target-rules.ts';
@@ -17,6 +18,7 @@ const APP = ['web', 'worker'];
 export class ReleaseRules {
   readonly #world: World;
   readonly #targets: TargetRules;
+  readonly #jobs: JobRules;
   /** The deployments and rollbacks that have begun a release. */
   readonly #begun: Command[] = [];
   /** The command that has begun the newest release of each stack. */
@@ -31,6 +33,7 @@ export class ReleaseRules {
   constructor(world: World, targets: TargetRules) {
     this.#targets = targets;
     this.#world = world;
+    this.#jobs = new JobRules(world, targets);
     new UndoRules(world);
     new ReturnRules(world, targets);
     world.on('begin', (command) => this.#begin(command));
@@ -100,6 +103,7 @@ export class ReleaseRules {
     if (exit === 0 && words.includes('--no-wait')) return;
     if (checkout !== undefined && exit === 0) this.#deployed(command, checkout.project);
     if (verb === 'rollback' && exit === 0) this.#returned(command);
+    if (exit === 0) this.#jobs.checkResult(command);
     if (verb === 'restart' && operand === 'shop' && exit === 0) this.#restarted();
   }
 

@@ -13,7 +13,12 @@ export const appOf = (project: Project | undefined) => project?.services.find(({
 
 const codeOf = (spec: ServiceSpec | undefined) => `${withoutDigest(imageOf(spec))} ${containerOf(spec).Env ?? ''}`;
 
-export const shapeOf = (spec: ServiceSpec | undefined) => `${spec?.Mode?.Replicated?.Replicas} × ${codeOf(spec)}`;
+export const scheduleOf = (spec: ServiceSpec | undefined) => spec?.Labels?.['everswarm.schedule'];
+
+export function shapeOf(spec: ServiceSpec | undefined): string {
+  const schedule = scheduleOf(spec);
+  return `${spec?.Mode?.Replicated?.Replicas} × ${codeOf(spec)}${schedule === undefined ? '' : ` at ${schedule}`}`;
+}
 
 export function volumesIn(spec: ServiceSpec): readonly { readonly Source: string; readonly Target: string }[] {
   return mountsOf(spec).flatMap(({ Source, Target }) => (Source && Target ? [{ Source, Target }] : []));

@@ -15,8 +15,8 @@ interface SeenWrite {
   readonly spec: ServiceSpec | undefined;
 }
 
-/** The servers without data. Nothing excuses an undo that leaves one of them with the failed version. */
-const STATELESS = /_(web|worker|mailer)$/;
+/** The servers and jobs without data. Nothing excuses an undo that leaves one of them with the failed version. */
+const STATELESS = /_(web|worker|mailer|report|dump)$/;
 const LAST_LINES = 7;
 /** The time that a task needs to start once a stall has ended. */
 const START_MS = 3_000;

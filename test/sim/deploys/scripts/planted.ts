@@ -1,9 +1,11 @@
-/** The faults that 900b0529 had in its releases, each with the shortest story that shows it. */
+/** Faults of releases, each with the shortest story that shows it. */
+import { withValue } from '../../../../lib/services/docker/service-spec.ts';
+import { REPLICAS } from '../../../../lib/services/docker/spec-parts.ts';
 import { awsError } from '../../aws-error.ts';
 import type { Product } from '../command.ts';
 import type { Manager } from '../model/manager.ts';
 import type { PlantedBug } from '../planted.ts';
-import { changedAnswers, type Seams } from '../seams.ts';
+import { changedAnswers, changedPlans, changedSpecs, type Seams } from '../seams.ts';
 import { simulate } from '../simulate.ts';
 import { scriptedStory } from './play.ts';
 import { RESTORE, type Script } from './script.ts';
@@ -65,6 +67,7 @@ const ROLLBACK = { line: 'rollback shop' };
 const EARLIER = { line: `${RESTORE} --earlier` };
 const LONG = { number: 2, flaw: 'migration-is-long' } as const;
 
+/** 900b0529 had these faults. */
 export const SCRIPTED_BUGS: readonly ScriptedBug[] = [
   {
     name: 'an outage becomes a good release',
@@ -126,6 +129,55 @@ export const SCRIPTED_BUGS: readonly ScriptedBug[] = [
     seams: changedRecord('end', /^unjudged/, 'good'),
     hasStep: true,
     steps: [deploy({ number: 2, flaw: 'crashes' }, '--no-wait'), deploy(3), ROLLBACK],
+  },
+];
+
+const RETURN_MISSES_JOB = changedPlans((plan, command) => {
+  // The undo of `deploy --rollback` makes its plan before it begins the command's second release.
+  const isReturn = command.words[0] === 'rollback' || command.releases.length > 0;
+  const writes = plan.writes.filter((write) => !String(Object(write).id).startsWith('shop_dump@'));
+  return isReturn ? { ...plan, writes } : plan;
+});
+
+const NIGHTLY = { number: 2, jobs: { dump: '30 2 * * *' } };
+const HOURLY = { number: 2, jobs: { dump: '0 * * * *' } };
+
+export const CRON_BUGS: readonly ScriptedBug[] = [
+  {
+    name: 'a rollback leaves a newer job',
+    caughtBy: 'jobs-as-written',
+    seams: RETURN_MISSES_JOB,
+    steps: [deploy(NIGHTLY), ROLLBACK],
+  },
+  {
+    name: 'a rollback leaves the newer image of a job',
+    caughtBy: 'jobs-as-written',
+    seams: RETURN_MISSES_JOB,
+    steps: [deploy(NIGHTLY), deploy({ ...NIGHTLY, number: 3 }), ROLLBACK],
+  },
+  {
+    name: 'a rollback leaves the newer schedule of a job',
+    caughtBy: 'jobs-as-written',
+    seams: RETURN_MISSES_JOB,
+    steps: [deploy(NIGHTLY), deploy(HOURLY), ROLLBACK],
+  },
+  {
+    name: 'a rollback does not bring a pruned job back',
+    caughtBy: 'jobs-as-written',
+    seams: RETURN_MISSES_JOB,
+    steps: [deploy(NIGHTLY), deploy(3, '--prune'), ROLLBACK],
+  },
+  {
+    name: 'an undo leaves the job of the failed version',
+    caughtBy: 'undoes-its-own',
+    seams: RETURN_MISSES_JOB,
+    steps: [deploy({ ...NIGHTLY, flaw: 'crashes' }, '--rollback')],
+  },
+  {
+    name: 'a deployment runs a job',
+    caughtBy: 'unscheduled-run',
+    seams: changedSpecs((spec) => withValue(spec, REPLICAS, 1)),
+    steps: [deploy(NIGHTLY)],
   },
 ];
 

@@ -1,6 +1,9 @@
 import { type Flaw, MIGRATE_AND_SERVE } from '../model/programs.ts';
 import type { Entry, Mount, Project } from '../people/project.ts';
 
+export const JOB_NAMES = ['report', 'dump'] as const;
+export type JobSchedules = { readonly [name in (typeof JOB_NAMES)[number]]?: string | undefined };
+
 /** One commit of the app. */
 export interface Version {
   readonly number: number;
@@ -14,6 +17,8 @@ export interface Version {
   readonly hasMailer?: boolean;
   /** The mounts of a service that keeps notes, and starts after `web`. @default there is no such service */
   readonly notes?: readonly Mount[] | undefined;
+  /** The cron jobs, which have the app's image. Only `report` depends on other services. @default none */
+  readonly jobs?: JobSchedules;
 }
 
 function entry(name: string, image: string, more: Partial<Entry>): Entry {
@@ -22,7 +27,7 @@ function entry(name: string, image: string, more: Partial<Entry>): Entry {
 
 /** @param hasStep whether a release step migrates, instead of a service */
 export function shopAt(
-  { number, flaw, hasSearch, hasMailer, notes, migratesAtStart }: Version,
+  { number, flaw, hasSearch, hasMailer, notes, migratesAtStart, jobs: { report, dump } = {} }: Version,
   hasStep: boolean,
   stack = 'shop',
 ): Project {
@@ -52,6 +57,8 @@ export function shopAt(
     ...(hasMailer ? [entry('mailer', image, {})] : []),
     ...(hasSearch ? [store('search', 'index')] : []),
     ...(notes ? [entry('notes', 'acme/notes:1', { mounts: [...notes], fields: { depends_on: ['web'] } })] : []),
+    ...(report ? [entry('report', image, { ends: true, schedule: report, fields: afterSeed })] : []),
+    ...(dump ? [entry('dump', image, { ends: true, schedule: dump })] : []),
   ];
   const volumes = Object.fromEntries(services.flatMap(({ mounts }) => mounts.map(({ source }) => [source, {}])));
   return { origin: 'acme/shop', services, volumes, lines: {}, sources: { version: number, volumes: [], data: [] } };
