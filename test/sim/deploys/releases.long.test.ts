@@ -5,7 +5,7 @@ import { CRON_BUGS, finds, SCRIPTED_BUGS } from './scripts/planted.ts';
 import { scriptedStory } from './scripts/play.ts';
 import { COPY, FROM_BACKUP, RESTORE } from './scripts/script.ts';
 import { deploy, story } from './scripts/stories.ts';
-import { atEveryWrite } from './simulate.ts';
+import { atEveryWrite, simulate } from './simulate.ts';
 
 describe('the simulation of releases', () => {
   it('breaks no rule: seeds 1 to 40', async () => {
@@ -139,6 +139,31 @@ describe('story: a restored disk', () => {
     assert.match(said(2), /--backup names "snap-x".* You can choose: snap-00000002/);
     assert.deepEqual(dataOf().work, ['seed', 'app:1', 'app:2']);
   });
+});
+
+describe('story: an app that migrates while it starts', () => {
+  const version = { number: 2, migratesAtStart: true };
+  const restored = [deploy(version, '--prune'), { line: FROM_BACKUP, pause: 20 }];
+  const restarted = [...restored, { line: 'restart shop_web' }];
+
+  it('migrates a restored disk at its restart, and not at a deployment of the same files', async () => {
+    assert.deepEqual((await story([...restored, 'deploy shop'])).dataOf().work, ['seed', 'app:1']);
+    assert.deepEqual((await story(restarted)).dataOf().work, ['seed', 'app:1', 'app:2']);
+  });
+
+  for (const [when, steps] of [
+    ['without a restore', [deploy(version, '--prune')]],
+    ['after the restart that follows a restore', restarted],
+  ] as const) {
+    it(`breaks the rule if its migration is missing ${when}`, async () => {
+      const { findings } = await simulate(async (world, ledger) => {
+        await scriptedStory({ hasStep: false, steps: [deploy(1), ...steps] })(world, ledger);
+        world.disks.dataOf('shop_data')?.work.pop();
+        await scriptedStory({ hasStep: false, steps: [deploy(version)] })(world, ledger);
+      });
+      assert.deepEqual(findings.violations(), ['migrated: app:2 runs on seed,app:1']);
+    });
+  }
 });
 
 describe('story: a release', () => {

@@ -29,6 +29,8 @@ export class ReleaseRules {
   readonly #skipped = new Set<string>();
   /** The stacks whose plan has warned that its new seed runs on a copy. */
   readonly #reseeded = new Set<string>();
+  /** The tasks of `web` that had already started when `volumes restore` replaced their stack's data. */
+  readonly #startedBeforeRestore = new Set<Task>();
 
   constructor(world: World, targets: TargetRules) {
     this.#targets = targets;
@@ -41,7 +43,9 @@ export class ReleaseRules {
     world.swarm.on('start', (task) => this.#started(task));
     world.swarm.on('start', (_, { name }) => this.#checkMigrations(name.replace(/_.*/, '')));
     world.swarm.on('stop', (task) => this.#stopped(task));
-    world.disks.on('restore', ({ by }) => {
+    world.disks.on('restore', ({ by, volume }) => {
+      const app = world.swarm.working().filter(({ spec }) => spec.Name === volume.replace(/_data$/, '_web'));
+      if (by === 'volumes') for (const task of app) this.#startedBeforeRestore.add(task);
       const last = this.#begun.findLast(({ stack }) => stack === 'shop');
       this.#allowed = by === 'rollback' && last ? appOf(this.#filesOfTarget(last)) : undefined;
     });
@@ -138,10 +142,17 @@ export class ReleaseRules {
     const { work = [] } = disks.dataOf(`${stack}_data`) ?? {};
     const seeds = work.filter((one) => one === 'seed').length;
     const isInDoubt = text.includes('it is unknown whether') || this.#skipped.has(`${stack}_data`);
-    // No command can know that an app must restart to migrate a restored disk.
-    const isMigrated = work.includes(image) || migratesAtStart(swarm.services.get(`${stack}_web`)?.spec);
+    const isMigrated = work.includes(image) || this.#needsRestartByHand(stack);
     this.#check('migrated', (isMigrated && seeds > 0) || isInDoubt, `${image} runs on ${work}`);
     this.#check('migrated', seeds <= 1 || this.#reseeded.has(stack), `${image} runs on ${work}`);
+  }
+
+  /** No command can know that an app must restart to migrate a restored disk, so a person must restart the app. */
+  #needsRestartByHand(stack: string): boolean {
+    const tasks = this.#world.swarm.working().filter(({ spec }) => spec.Name === `${stack}_web`);
+    return (
+      tasks.length > 0 && tasks.every((task) => migratesAtStart(task.spec) && this.#startedBeforeRestore.has(task))
+    );
   }
 
   #returned(command: Command): void {
