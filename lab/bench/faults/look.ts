@@ -1,6 +1,5 @@
 import { DescribeTargetGroupsCommand, DescribeTargetHealthCommand } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { z } from 'zod';
-import type { Timestamp } from '../../../lib/base/time.ts';
 import { DatabaseError } from '../volumes/connection.ts';
 import { type Evidence, type Ledger, type Replica, type Route, SERVERS, SERVICES } from './evidence.ts';
 import { listContainers, onMachine, query, readView, type Shop, shortName } from './shop.ts';
@@ -22,10 +21,9 @@ const Status = z.object({
   waiting: z.array(z.unknown()),
   services: z.object({ list: z.array(z.object({ name: z.string(), condition: z.string() })) }),
 });
-const ServiceEvent = z.object({ services: z.array(z.object({ name: z.string() })) });
 
-/** Gathers the evidence for a verdict. @param since when the previous round has ended */
-export async function look(shop: Shop, visitors: Visitors, since: Timestamp): Promise<Evidence> {
+/** Gathers the evidence for a verdict. @param alarms those that no earlier round has judged */
+export async function look(shop: Shop, visitors: Visitors, alarms: Evidence['alarms']): Promise<Evidence> {
   const at = Date.now();
   const [tasks, ports, ledger, status, shortfall, targets] = await Promise.all([
     callFromTasks(shop),
@@ -43,7 +41,7 @@ export async function look(shop: Shop, visitors: Visitors, since: Timestamp): Pr
     versions: shop.versions,
     routes: [...tasks.routes, ...ports],
     ledger,
-    alarms: listAlarms(shop, since),
+    alarms,
     conditions: new Map(status.services.list.map(({ name, condition }) => [shortName(name), condition])),
     shortfalls: [shortfall ?? [], listUnfinishedWork(status), targets].flat(),
   };
@@ -107,14 +105,4 @@ async function listMissingTargets({ stage: { clients, expected } }: Shop): Promi
       missing.push(`the target group ${TargetGroupName} has ${healthy} healthy managers`);
   }
   return missing;
-}
-
-/** Reads the events from which the mails are made, because an event names its services in a field. */
-function listAlarms({ lab }: Shop, since: Timestamp): Evidence['alarms'] {
-  return lab.events
-    .after(0)
-    .filter((event) => event.at >= since && ['Service Down', 'Service Still Down'].includes(event['detail-type']))
-    .flatMap(({ at, detail }) =>
-      ServiceEvent.parse(detail).services.map(({ name }) => ({ service: shortName(name), at })),
-    );
 }

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../lib/aws/errors.ts';
 import { MINUTE, SECOND, type Timestamp } from '../../../lib/base/time.ts';
 import { ClaimError } from '../../demo/progress.ts';
-import { SERVERS, STACK } from './evidence.ts';
+import { recordAlarms } from './alarms.ts';
+import { type Evidence, SERVERS, STACK } from './evidence.ts';
 import { findMachineWith, makeFollower, waitFor } from './faults.ts';
 import { look } from './look.ts';
 import type { Round } from './rounds.ts';
@@ -26,6 +27,7 @@ export interface RoundResult {
 export class Referee {
   readonly #shop: Shop;
   readonly #visitors: Visitors;
+  readonly #alarms: Evidence['alarms'];
   /** Each message is judged once, in the round that runs when the message comes. */
   #judgedUntil: Timestamp = 0;
   #lookedAt: Timestamp = 0;
@@ -33,6 +35,7 @@ export class Referee {
   constructor(shop: Shop, visitors: Visitors) {
     this.#shop = shop;
     this.#visitors = visitors;
+    this.#alarms = recordAlarms(shop.lab.region);
   }
 
   /** Restarts the services that a round has left broken, so that the next round fails only for its own fault. */
@@ -76,7 +79,8 @@ export class Referee {
     for (;;) {
       await waitFor(async () => isSteady(this.#visitors.visits, Date.now()), deadline - Date.now());
       this.#lookedAt = Date.now();
-      const problems = await look(this.#shop, this.#visitors, this.#judgedUntil).then(
+      const alarms = this.#alarms.filter(({ at }) => at >= this.#judgedUntil);
+      const problems = await look(this.#shop, this.#visitors, alarms).then(
         (evidence) => listProblems(evidence, endedAt),
         toProblems,
       );
