@@ -16,6 +16,7 @@ from everswarm.reports.health_checks import (
     check_of, could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks, longest_failed_start,
     may_be_failed_start, overdue_after, seems_stopped_by_check,
 )
+from everswarm.reports.lost_tasks import was_lost_with_machine
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped
 from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 from everswarm.task_times import ended_at, in_state_since, slot_of
@@ -266,7 +267,8 @@ class Service:
     def recent_failures(self, slots: list[list[Json]]) -> list[Json]:
         """Those of one slot, because a machine that restarts fails one task of many slots."""
         def recent(slot: list[Json]) -> list[Json]:
-            return [task for task in self.failures(slot) if self.now - ended_at(task, slot) < FORGOTTEN][:3]
+            own = [task for task in self.failures(slot) if not was_lost_with_machine(task, slot)]
+            return [task for task in own if self.now - ended_at(task, slot) < FORGOTTEN][:3]
 
         def rank(slot: list[Json]) -> tuple[int, int]:
             ages = [self.now - ended_at(task, slot) for task in recent(slot)]

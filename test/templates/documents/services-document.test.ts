@@ -160,6 +160,23 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [exits(255, [9000, 20]), runs({ node: 'other', ages: [3000, 2990] })] },
     { running: 1, failures: [] },
   ],
+  'has-lost-three-machines-that-returned': [
+    {
+      tasks: [
+        exits(255, [900, 500]),
+        exits(255, [650, 260], { forced: 1 }),
+        exits(255, [410, 20]),
+        rejected(19, { Err: 'cannot create a swarm scoped network when swarm is not active' }),
+        { state: 'shutdown', ages: [170, 160] },
+        runs({ ages: [18, 12] }),
+      ],
+    },
+    { running: 1, failures: [] },
+  ],
+  'exits-with-255-by-itself': [
+    { tasks: [exits(255, [80, 60]), exits(255, [61, 40]), exits(255, [40, 20]), runs({ ages: [19, 12] })] },
+    { failures: [20_000, 40_000, 61_000], lastEnd: 255 },
+  ],
   'crashes-long-after-an-update-beside-it-was-rolled-back': [
     { tasks: [exits(1, [9000, 20]), exits(1, [5000, 4990], { forced: 1 }), runs({ ages: [20, 14] })] },
     { failures: [20_000] },
