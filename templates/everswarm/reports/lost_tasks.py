@@ -14,11 +14,17 @@ CLOCK_SKEW = 2
 ENGINE_NOT_READY = "when swarm is not active"
 
 
+def was_engine_not_ready(task: Json) -> bool:
+    return ENGINE_NOT_READY in str(task["Status"].get("Err"))
+
+
 def was_lost_with_machine(task: Json, slot: list[Json]) -> bool:
     """A program can exit with 255 too. But then Swarm replaces the task only after it has heard of that end."""
     status = task["Status"]
     if status.get("State") == "rejected":
-        return ENGINE_NOT_READY in str(status.get("Err"))
+        # An engine that rejects one task after the other is broken, and that must show as a crash loop.
+        older = slot[slot.index(task) + 1:]
+        return was_engine_not_ready(task) and not any(map(was_engine_not_ready, older[:1]))
     if (status.get("ContainerStatus") or {}).get("ExitCode") != POWER_CUT:
         return False
     created, reported = seconds(task["CreatedAt"]), in_state_since(task)

@@ -47,6 +47,7 @@ const exits = (ExitCode: number, ages: Task['ages'], more: Partial<Task> = {}): 
   return { state: ExitCode === 0 ? 'complete' : 'failed', ages, status, ...more };
 };
 const rejected = (age: number, status = {}): Task => ({ state: 'rejected', ages: [age + 1, age], status });
+const ENGINE_NOT_READY = { Err: 'cannot create a swarm scoped network when swarm is not active' };
 const failedStart = (age: number, runsElsewhere = false) => ({
   failedStarts: [{ nodeId: 'up', age, runsElsewhere, vxlans: [] }],
 });
@@ -166,12 +167,20 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
         exits(255, [900, 500]),
         exits(255, [650, 260], { forced: 1 }),
         exits(255, [410, 20]),
-        rejected(19, { Err: 'cannot create a swarm scoped network when swarm is not active' }),
+        rejected(19, ENGINE_NOT_READY),
         { state: 'shutdown', ages: [170, 160] },
         runs({ ages: [18, 12] }),
       ],
     },
     { running: 1, failures: [] },
+  ],
+  'crashes-since-it-has-lost-its-machine': [
+    { tasks: [exits(255, [900, 30]), exits(1, [80, 60]), exits(1, [60, 40]), exits(1, [40, 20])] },
+    { failures: [20_000, 40_000, 60_000], lastEnd: 1 },
+  ],
+  'is-rejected-by-an-engine-that-never-gets-ready': [
+    { tasks: [20, 15, 10, 5].map((age) => rejected(age, ENGINE_NOT_READY)) },
+    { failures: [5_000, 10_000, 15_000], lastEnd: 'rejected' },
   ],
   'exits-with-255-by-itself': [
     { tasks: [exits(255, [80, 60]), exits(255, [61, 40]), exits(255, [40, 20]), runs({ ages: [19, 12] })] },
