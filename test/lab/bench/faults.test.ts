@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { recordAlarms } from '../../../lab/bench/faults/alarms.ts';
 import { type Evidence, SERVERS, SERVICES, type Server, type Visit } from '../../../lab/bench/faults/evidence.ts';
 import { listProblems } from '../../../lab/bench/faults/verdict.ts';
 import { MINUTE, SECOND } from '../../../lib/base/time.ts';
@@ -71,5 +72,28 @@ describe("the verdict of the faults' benchmark", () => {
   it('accepts a message about a service that has failed within the last minute', () => {
     const alarms = [{ service: 'api', at: 3 * MINUTE }];
     assert.deepEqual(judge({ alarms, visits: withFailure('api', 3 * MINUTE - 50 * SECOND) }), []);
+  });
+});
+
+describe("the alarms of the faults' benchmark", () => {
+  it('are all services that an event calls down, or still down', () => {
+    const events = {
+      'Service Down': ['shop_db', 'shop_web'],
+      'Service Back': ['shop_db'],
+      'Service Still Down': ['shop_web'],
+    };
+    const alarms = recordAlarms({
+      onEvent(listener) {
+        for (const [type, names] of Object.entries(events)) {
+          const detail = { services: names.map((name) => ({ name })) };
+          listener({ source: 'everswarm', 'detail-type': type, resources: [], detail });
+        }
+        return () => undefined;
+      },
+    });
+    assert.deepEqual(
+      alarms.map(({ service }) => service),
+      ['db', 'web', 'web'],
+    );
   });
 });
