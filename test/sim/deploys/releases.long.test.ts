@@ -18,6 +18,10 @@ describe('the simulation of releases', () => {
     for (const verb of ['deploy', 'rollback']) assert.ok(counts.has(`cron jobs checked after \`${verb}\``), verb);
   });
 
+  it('breaks no rule if a rollback returns to a release that is no longer among the last ten', async () => {
+    assert.deepEqual((await runSeeds({ stories: 'cron', from: 76, seeds: 1 })).failures, []);
+  });
+
   it('breaks no rule with a fault after any write of a restore and of the commands around it', async () => {
     const steps = [deploy(1), deploy(2, '--rollback'), { line: RESTORE }, { line: 'restart shop' }, deploy(2)];
     for await (const [harm, { findings }] of atEveryWrite(scriptedStory({ steps, hasStep: false }))) {
