@@ -19,7 +19,7 @@ def was_engine_not_ready(task: Json) -> bool:
 
 
 def was_lost_with_machine(task: Json, slot: list[Json]) -> bool:
-    """A program can exit with 255 too. But then Swarm replaces the task only after it has heard of that end."""
+    """A program can exit with 255 too. But then Swarm replaces the task only after the machine reports that end."""
     status = task["Status"]
     if status.get("State") == "rejected":
         # An engine that rejects one task after the other is broken, and that must show as a crash loop.
