@@ -2,6 +2,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
 import { hadTurn, isSiteDown, isUnknownBehindRedirect } from '../addresses/site-verdict.ts';
 import type { ListedService } from '../seen/service-list.ts';
+import { readServiceCause } from './causes.ts';
 import {
   ALERT_TIMES,
   countOneMoreCheck,
@@ -173,8 +174,25 @@ function judgeSymptom(
   const isAfterLoop = before?.kind !== symptom.kind && (isCrashLoopOver(service) || before?.worksSince !== undefined);
   const isNewTrouble = hasCaughtUp(before, service) || isAfterLoop;
   const judgement = judgeUnreportedFailure(isNewTrouble ? undefined : before, { service, symptom }, check);
-  if (judgement.readiness === 'causesEvent') return judgement;
+  if (judgement.readiness === 'causesEvent') return keepUrlAsReason(before, service, judgement);
   return { ...judgement, readiness: judgeEarlySlowLoop(service, check.now)?.readiness ?? judgement.readiness };
+}
+
+/**
+ * A repair of a dead URL may restart the service's tasks just as `Service Down` is due. The event then names the URL's
+ * problem, because tasks that still ran at the previous check don't explain the outage.
+ */
+function keepUrlAsReason(
+  before: WatchedService | undefined,
+  { running, isStarting }: ListedService,
+  judgement: ServiceJudgement,
+): ServiceJudgement {
+  const { watched } = judgement;
+  const isOnlyRestarting = watched.cause === 'tasks-missing' && isStarting && running === 0;
+  if (before?.kind !== 'address' || before.since !== watched.since || !isOnlyRestarting) return judgement;
+  const { kind, why, visit } = before;
+  const reason = { kind, cause: readServiceCause(before), why, ...(visit !== undefined && { visit }) };
+  return { ...judgement, watched: { ...watched, ...reason } };
 }
 
 /** Judges a service that was reported down and works now. A new task failure restarts the wait for `Service Back`. */

@@ -89,6 +89,15 @@ describe('the verdict on a service', () => {
     assert.deepEqual(events, ['', '', 'staging_web,wild_web']);
   });
 
+  it('is blamed on the dead URL if the tasks only restart when the event is due', () => {
+    const afterDeadUrl = (found: Found) =>
+      heard(6, (minute) => (minute < 2 ? { hasDeadAddress: () => true } : found)).join();
+    const restarts = { running: 0, isStarting: true };
+    assert.match(afterDeadUrl(restarts), /^2 down: .*its URL has no healthy target/);
+    assert.match(afterDeadUrl({ running: 0, lastEnd: 1 }), /^2 down: .*0 of 2 tasks run .*exit code 1/);
+    assert.match(heard(6, () => restarts).join(), /^2 down: .*0 of 2 tasks run/);
+  });
+
   it('stays the same if the reason changes', () => {
     const found = (minute: number): Found =>
       [{ running: 1 }, { hasDeadAddress: () => true }, failing(every(18))(minute)][Math.floor(minute / 4)];
