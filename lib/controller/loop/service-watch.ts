@@ -21,12 +21,12 @@ import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/sym
 import { withUnregisteredTasks } from '../../cluster/services/unregistered.ts';
 import { findStartSuspects, judgeStartSuspect, needsStartTrial } from '../../cluster/starts/judge.ts';
 import type { WatchedMachine } from '../../cluster/starts/records.ts';
-import { leaderOf, toQuorumWitness } from '../../cluster/swarm/quorum.ts';
 import { canonicalJson } from '../../spec/canonical-json.ts';
 import type { RegistrationCheck } from '../registration/check.ts';
 import { CHORE_TIMEOUT, type Chore, type ChoreInput, Chores } from './chores.ts';
 import { createServiceEvents } from './events/service-events.ts';
 import { createWarningEvent } from './events/warning-events.ts';
+import { chooseManagersToAsk } from './managers-to-ask.ts';
 import { diagnoseFromRecords, listTroubledServices } from './note-findings.ts';
 import { type FinishedPass, movesTasksOnPurpose } from './planned-moves.ts';
 import { readFailedReleases, readReportedOutages } from './reported-outages.ts';
@@ -343,23 +343,6 @@ export class ServiceWatch {
       end();
     }
   }
-}
-
-/**
- * Chooses the managers to ask for the list of services, in the order of asking. A manager qualifies if it knows the
- * Swarm's leader. The quorum need not be proven, because the other managers may work although they don't answer the
- * controller (Safety 25).
- */
-function chooseManagersToAsk({ swarm, quorum, trustedAnswers }: Cluster): readonly string[] {
-  if (quorum.kind === 'unknown') {
-    const managerWithLeader = trustedAnswers
-      .flatMap(toQuorumWitness)
-      .find((witness) => leaderOf(witness) !== undefined);
-    return managerWithLeader === undefined ? [] : [managerWithLeader.instanceId];
-  }
-  if (swarm.kind !== 'quorum' || swarm.leader === undefined) return [];
-  // Prefer a manager that isn't the leader, because the leader gets the commands of repairs.
-  return [...new Set([swarm.agreeingManagers.at(-1)?.instanceId ?? swarm.via, swarm.via])];
 }
 
 class ServicesUnknownError extends EverswarmError {
