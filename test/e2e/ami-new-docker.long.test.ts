@@ -23,10 +23,7 @@ groups:
   workers: { flavor: swarm-worker, allocation: { size: 1 }, instanceType: t3.medium }
 `;
 
-/**
- * The service `store` notes on its disk each second in which it works, and each request of the job. The job retries,
- * because the lab's stand-in for IPVS can need a second for a new network, and tells `store` the errors of those tries.
- */
+/** The service `store` notes on its disk each second in which it works, and each request of the job. */
 const SHOP = `services:
   store:
     image: busybox
@@ -36,19 +33,13 @@ const SHOP = `services:
       - sh
       - -c
       - |
-        nc -ll -p 7000 -e sh -c 'date +%s >> /data/runs; head -n 1 >> /data/errors; echo stored' &
+        nc -ll -p 7000 -e sh -c 'date +%s >> /data/runs; echo stored' &
         while date +%s >> /data/seconds; do sleep 1; done
     volumes: [data:/data]
   tick:
     image: busybox
     init: true
-    command:
-      - sh
-      - -c
-      - |
-        until answer=$$({ echo "$$errors"; sleep 5; } | nc store 7000 2>&1); [ "$$answer" = stored ]; do
-          errors="$$errors $$(date +%T) $$answer;"
-        done
+    command: ["sh", "-c", "sleep 5 | nc store 7000 | grep stored"]
     depends_on: [store]
     deploy: { labels: { everswarm.schedule: "* * * * *" } }
   worker:
@@ -184,8 +175,6 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
     test.diagnostic(
       `since the moves, the longest gap was ${aroundPause.seconds} s, with a pause of ${pause.seconds} s`,
     );
-    const errors = (await folder.readInContainers('shop_store', '/data/errors')).filter((line) => line.trim() !== '');
-    test.diagnostic(`the job's failed tries: ${errors.join(' | ') || 'none'}`);
     assert.ok(duringMoves.length >= GRACE_SECONDS / 60 - 1);
     const { jobs = [] } = (await get().stage.store.load()).records.jobs ?? {};
     assert.deepEqual(
