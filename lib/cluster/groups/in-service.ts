@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster.ts';
 import type { Machine } from '../machine.ts';
 import { hasBegunOperation } from '../operations.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
+import { isDrainedForRemedy } from '../starts/faults.ts';
 import { type Group, isLive, sortedLogicalIdsOf } from './groups.ts';
 import { machineAt } from './logical-ids.ts';
 
@@ -27,6 +28,11 @@ export function groupMembers(cluster: Cluster, { name, spec }: Group): readonly 
 /** True if the controller has started to remove or replace the machine. */
 export function isBeingRemoved(cluster: Cluster, { id }: InstanceSeen): boolean {
   return hasBegunOperation(cluster, id, 'leaving') || hasBegunOperation(cluster, id, 'rolling');
+}
+
+/** True once the controller has begun to remove the machine, or to drain it for a restart. */
+export function isAboutToStop(cluster: Cluster, instance: InstanceSeen): boolean {
+  return isBeingRemoved(cluster, instance) || isDrainedForRemedy(cluster, instance.id);
 }
 
 /** True if the machine is healthy and is not being removed. Status, dashboard and metrics count these as healthy. */

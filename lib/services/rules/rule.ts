@@ -26,7 +26,7 @@ export interface PlannedService {
 
 /** Everything that a rule knows apart from the service that it is applied to. */
 export interface RuleContext {
-  /** What the person has asked for or agreed to. About the command, a rule learns only `isDeployment`. */
+  /** What the person has asked for or agreed to. To tell a deployment from a rollback, call `isDeployment`. */
   readonly intent: Omit<PlanIntent, 'command' | 'isBeforeBuild'>;
   readonly cluster: ClusterFacts;
   readonly stack: string;

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
+import { isAboutToStop, isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { findMovableServices } from '../../../cluster/impact/impact.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -9,7 +9,6 @@ import type { Plan } from '../action.ts';
 import { stopsAnyOf } from '../impact/disruptions.ts';
 import type { DrainDelay } from '../waits.ts';
 import { createWait, withWaits } from '../waits.ts';
-import { isAboutToStop } from './targets.ts';
 import { whyTargetsUnknown } from './unseen.ts';
 
 /**

@@ -3,12 +3,11 @@ import { listBarredPorts } from '../../../cluster/addresses/access.ts';
 import { judgeIsolation, trackIsolatedManagers } from '../../../cluster/addresses/isolated-managers.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
+import { isAboutToStop, isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { machineAt } from '../../../cluster/groups/logical-ids.ts';
 import { isDead } from '../../../cluster/health/status-checks.ts';
 import type { IsolatedManager } from '../../../cluster/last-known.ts';
 import { listRegisteredTargets, type RouteSeen, type TargetSeen } from '../../../cluster/seen/balancer-seen.ts';
-import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { isDrainedForRemedy } from '../../../cluster/starts/faults.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
 import type { Draft } from '../draft.ts';
@@ -55,11 +54,6 @@ export function servingManagers(cluster: Cluster): readonly string[] {
   return cluster.allManagers.flatMap(({ logicalId, machine, health }) =>
     machine !== undefined && health.kind === 'healthy' && !isAboutToStop(cluster, machine.instance) ? [logicalId] : [],
   );
-}
-
-/** True once the controller has begun to remove the machine, or to drain it for a restart. */
-export function isAboutToStop(cluster: Cluster, instance: InstanceSeen): boolean {
-  return isBeingRemoved(cluster, instance) || isDrainedForRemedy(cluster, instance.id);
 }
 
 /** The managers that get a service's requests: those that work, and those that are registered and don't leave. */

@@ -74,7 +74,7 @@ async function flushAndTake(
   const { aws, cluster } = operator;
   const unflushed = await flushDisks(operator, volumes);
   // Reads the volumes' current disks from DynamoDB, because a restore may have given a volume another disk since the
-  // plan was made. The flush's own read is not reused, because that read may fail without preventing the snapshots.
+  // plan was made. `flushDisks` has read the same records, but the snapshots must not depend on a flush that may fail.
   const stored = loadSpecAndRecords(operator);
   const tooSoon: string[] = [];
   const take = async (volume: string): Promise<void> => {
