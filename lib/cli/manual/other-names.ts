@@ -130,9 +130,12 @@ const FORMER_NAMES: Names = {
   'simulation#the-simulation-of-deployments':
     'data-checks#how-it-is-tested release-simulation the-simulation-of-releases',
   'swarm-yaml#groups': 'what-a-change-leads-to',
-  'measurements#repairs': 'lab#measurements lab#ensembles',
-  measurements: 'benchmarks many-services other-times',
-  'measurements#pauses-of-a-database': 'rare-pauses-of-a-database',
+  measurements:
+    'benchmarks many-services other-times lab#measurements apps-and-policies roles-autoscaling-and-new-urls',
+  'measurements#pauses-of-a-database': 'rare-pauses-of-a-database measurements#repairs',
+  'measurements#deployments': 'round-trips-of-everyday-commands',
+  'flavors#ensembles': 'lab#ensembles',
+  connections: 'connections-after-a-power-cut',
   defences: 'security-review for-a-security-review how-the-claims-hold compared-with-kubernetes',
   'cluster#save-money-at-night': 'switch-staging-off-overnight switch-staging-off-at-night',
   'aws-facts#systems-manager': 'what-we-compared-with-awss-ssm-agent',
@@ -147,10 +150,10 @@ const FORMER_NAMES: Names = {
   'aws-facts#backups': 'aws#backups',
   'aws-facts#ecr': 'aws#ecr',
   'aws-facts#messages': 'aws#messages',
-  'measurements#rollouts':
-    'rollout-steps#measurements on-real-docker-engines compared-with-infrakit-in-the-simulation ' +
+  'measurements#requests-during-changes':
+    'measurements#rollouts rollout-steps#measurements on-real-docker-engines ' +
+    'compared-with-infrakit-in-the-simulation ' +
     'from-zero-to-a-thousand-workers-in-the-simulation workers-that-follow-the-load-in-the-simulation',
-  'measurements#roles-autoscaling-and-new-urls': 'apps-and-policies',
   'cost#item-by-item': 'what-the-alarms-cost',
   limits: 'known-limits',
   'limits#jobs': 'reliability#jobs',
@@ -190,7 +193,7 @@ const FORMER_NAMES: Names = {
   logs: 'logs#where-to-look logs#how-it-works logs#permissions-and-retention logs#price',
   top: 'top#the-figures top#burstable-machines top#how-it-works',
   'limits#commands': 'services#if-your-account-encrypts-or-logs-sessions',
-  'rollouts#newer-amis': 'rollouts#newer-images newer-images the-monthly-refresh',
+  'rollouts#newer-amis': 'rollouts#newer-images newer-images the-monthly-refresh machines-and-amis',
   'rollouts#the-weekly-window': 'rollouts#the-window-for-homes the-window',
   'rollouts#if-a-rollout-pauses': 'when-a-rollout-pauses',
   'notifications#slack-or-discord': 'notifications#chat',
@@ -209,7 +212,7 @@ const FORMER_NAMES: Names = {
   'services#deploy-two-apps-on-one-cluster': 'deploy-a-second-app',
   'team#remove-access-when-an-employee-leaves': 'when-a-colleague-leaves',
   updates: 'install#update',
-  frameworks: 'frameworks-nextjs-vite-laravel-and-socketio',
+  frameworks: 'frameworks-nextjs-vite-laravel-and-socketio framework-recipes',
   'services#your-compose-file': 'what-differs-from-compose',
   'volumes#what-pauses-when': 'example-app#what-happens-when-a-machine-dies',
   'security#code-in-a-container': 'what-containers-can-reach',
