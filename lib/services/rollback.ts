@@ -224,7 +224,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const shown = {
     plan,
     release,
-    to: target.release?.number,
+    to: findTargetNumber(target, isUndo),
     until: holder.beganAt,
     data: volumes.length === 0 ? undefined : { stack, volumes, ...listServicesToStop(plan, target, plan.running) },
     // An automatic rollback doesn't offer to restore data in its plan, because `deploy` prints those suggestions at its
@@ -255,6 +255,14 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
  */
 function chooseUndoTarget(failedRelease: RollbackTarget['holder'], lastGood: RollbackTarget) {
   return { holder: failedRelease, release: failedRelease === lastGood.holder ? lastGood.release : undefined };
+}
+
+/**
+ * If a rollback's target has left the history, the release that replaced the target still has its number. An undo
+ * doesn't use that number, because it may return to other specs (see `chooseUndoTarget`).
+ */
+function findTargetNumber({ release, holder }: Pick<RollbackTarget, 'release' | 'holder'>, isUndo: boolean) {
+  return release?.number ?? (isUndo ? undefined : holder.about?.replaces);
 }
 
 /** A service that rightly keeps its newer version is recorded with that version, for later rollbacks to this release. */

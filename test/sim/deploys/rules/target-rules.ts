@@ -30,8 +30,6 @@ export interface ToldRelease {
 
 /** No command may doubt a version that has served for this time. */
 const EVIDENT_MS = 30_000;
-/** The manual promises the numbers of only so many releases. */
-const LISTED_RELEASES = 10;
 
 const has = ({ words }: Command, flag: string): boolean => words.includes(flag);
 
@@ -122,7 +120,7 @@ export class TargetRules {
   #checkTarget(command: Command, all: readonly ToldRelease[]): ToldRelease | undefined {
     const { findings } = this.#world;
     const [, number] = [...outputOf(command).matchAll(/\(release (\d+)\)/g)].at(-1) ?? [];
-    const named = all.find((one) => one.number === Number(number)) ?? this.#findUnlistedTarget(command, all);
+    const named = all.find((one) => one.number === Number(number));
     this.#targets.set(command, named);
     // `undoes-its-own` judges `deploy --rollback`.
     if (command.checkout !== undefined) return named;
@@ -137,18 +135,6 @@ export class TargetRules {
     findings.count(`rollbacks with ${right.length === 1 ? 'one right target' : 'several right targets'}`);
     if (named !== undefined) this.#checkData(command, all[0], named);
     return named;
-  }
-
-  /**
-   * A plan names its target only by a time if that release has left the history. Such a rollback is taken to lead to
-   * the right release, so that the rules about its result compare what runs with the files of that release.
-   */
-  #findUnlistedTarget(command: Command, all: readonly ToldRelease[]): ToldRelease | undefined {
-    if (command.checkout !== undefined || !outputOf(command).includes('as it ran until')) return undefined;
-    const { right } = this.#rightTargets(command, all);
-    if (right.includes(undefined)) return undefined;
-    const newestNumber = all[0]?.number ?? 0;
-    return right.find((one) => one !== undefined && one.number <= newestNumber - LISTED_RELEASES);
   }
 
   /** `undefined` stands for no release of the story. */
