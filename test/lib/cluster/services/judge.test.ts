@@ -93,9 +93,10 @@ describe('the verdict on a service', () => {
     const afterDeadUrl = (found: Found) =>
       heard(6, (minute) => (minute < 2 ? { hasDeadAddress: () => true } : found)).join();
     const restarts = { running: 0, isStarting: true };
-    assert.match(afterDeadUrl(restarts), /^2 down: .*its URL has no healthy target/);
+    assert.match(afterDeadUrl(restarts), /^2 down: .*its URL has no healthy target.*`everswarm logs web`/);
+    assert.match(afterDeadUrl({ running: 0 }), /^2 down: .*0 of 2 tasks run/);
     assert.match(afterDeadUrl({ running: 0, lastEnd: 1 }), /^2 down: .*0 of 2 tasks run .*exit code 1/);
-    assert.match(heard(6, () => restarts).join(), /^2 down: .*0 of 2 tasks run/);
+    assert.match(heard(6, (minute) => (minute < 2 ? { running: 1 } : restarts)).join(), /^2 down: .*0 of 2 tasks run/);
   });
 
   it('stays the same if the reason changes', () => {

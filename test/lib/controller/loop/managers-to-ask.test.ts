@@ -17,6 +17,12 @@ describe('the manager that lists the services and starts the runs of jobs', () =
     assert.deepEqual(chooseWhileReplacing(M2), [M3, M1]);
   });
 
+  it('is not a follower that is drained for a restart', () => {
+    const cluster = wholeCluster();
+    cluster.records.startRepairs.set(M3, { instanceId: M3, group: 'managers', drainsSince: cluster.now });
+    assert.deepEqual(chooseManagersToAsk(new Cluster(planInput(cluster))), [M2, M1]);
+  });
+
   it('is the leader if no manager stays, so that the services are still checked', () => {
     assert.deepEqual(chooseWhileReplacing(M1, M2, M3), [M1]);
   });
