@@ -27,12 +27,13 @@ async function runScripts(scripts: readonly string[], { timeoutSeconds = 10, isD
   const results: AgentResult[] = [];
   const { promise: done, resolve } = Promise.withResolvers<void>();
   const server = createServer(async (request, response) => {
-    const body = JSON.parse(await text(request));
     if (request.url === '/_lab/agent/poll') {
+      // The agent may be killed in the middle of its last poll, so a poll's body is never awaited.
       // Without new tasks, the poll stays open.
       if (tasks.length > 0) response.end(JSON.stringify({ tasks: tasks.splice(0) }));
       return;
     }
+    const body = JSON.parse(await text(request));
     if (request.url === '/_lab/agent/refuse') refused.push(body.commandId);
     else results.push(body);
     response.end('{}');
