@@ -84,7 +84,8 @@ function explainMiss({ runs, isForgotten }: JobState, isPaused: boolean): string
   if (runs.some(({ claim }) => claim !== undefined))
     return 'the controller was still waiting for the previous run to start';
   if (isForgotten) return 'the controller had no record of the job';
-  return 'the controller or the Swarm was not available';
+  // The record doesn't say which of them it was, and both may be over by now.
+  return 'the controller or the Swarm was not available, or the job waited for a service with a disk';
 }
 
 export function listPendingDueTimes(schedule: Schedule, after: Timestamp, now: Timestamp): readonly Timestamp[] {

@@ -19,9 +19,11 @@ describe("runs that fall due while a disk's machine is replaced", () => {
   });
 
   it('are reported as missed if that is a repair (Safety 26)', () => {
+    const { messages, told } = pauseForSixMinutes(false);
     assert.deepEqual(
-      pauseForSixMinutes(false).messages.map(({ outcome }) => outcome),
+      messages.map(({ outcome }) => outcome),
       ['missed'],
     );
+    assert.match(told[0] ?? '', /waited for a service with a disk/);
   });
 });

@@ -54,7 +54,9 @@ describe('a schedule', () => {
     often.check(1, 23);
     daily.check(1, 71);
     assert.deepEqual([often.history, daily.history], [['15 missed ×3', '20 starting'], ['10 missed']]);
-    assert.deepEqual(often.told, ['3 missed: the controller or the Swarm was not available']);
+    assert.deepEqual(often.told, [
+      '3 missed: the controller or the Swarm was not available, or the job waited for a service with a disk',
+    ]);
   });
 
   it('copes with an outage of a year', () => {
