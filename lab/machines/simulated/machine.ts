@@ -38,6 +38,8 @@ export interface Machine {
   readonly startedCommands: Set<string>;
   /** The runs of jobs that it has tried to start. These notes are on the root disk. */
   readonly triedRuns: Set<string>;
+  /** When it gave up each run whose start got no answer. These notes are on the root disk too. */
+  readonly abandonedRuns: Map<string, number>;
   /** The key that seals the next join token. A join uses it up. */
   oneTimeKey: string | undefined;
   /** A command that changes something is running. */
@@ -121,6 +123,7 @@ export function createMachine(order: LaunchRequest): Machine {
     fence: 0,
     startedCommands: new Set(),
     triedRuns: new Set(),
+    abandonedRuns: new Map(),
     oneTimeKey: undefined,
     locked: false,
     isDiskLocked: false,

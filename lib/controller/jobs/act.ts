@@ -15,6 +15,8 @@ export interface JobBatch {
 export interface JobBatchResult {
   /** Why Docker refused to create a run's service, by the run's name. Such a run will never start. */
   readonly refusals: ReadonlyMap<string, string>;
+  /** The names of the runs whose only attempt is over, and got no answer from the Swarm. @default none */
+  readonly abandoned?: readonly string[];
   /** Why the batch may not have been carried out. Absent after a success. */
   readonly failure?: string | undefined;
   /** True if the script ran on the machine and ended with an error. Absent if it succeeded, or if no result arrived. */
@@ -37,8 +39,10 @@ export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: J
   const outcome = outcomes.get(instanceId);
   if (outcome?.kind !== 'finished') return { refusals: new Map(), failure: outcome?.reason ?? 'no command was sent' };
   const refusals = [...outcome.stdout.matchAll(/^refused (\S+) (.{1,200})/gm)];
+  const abandoned = outcome.stdout.match(/(?<=^abandoned )\S+/gm);
   return {
     refusals: new Map(refusals.map(([, run = '', why = '']) => [run, printableLine(why)])),
+    ...(abandoned && { abandoned }),
     failure: outcome.exitCode === 0 ? undefined : printableLine(outcome.stderr.trim().slice(-300)),
     ...(outcome.exitCode !== 0 && { isReported: true }),
   };

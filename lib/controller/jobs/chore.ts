@@ -18,6 +18,7 @@ import { createJobEvent } from './events.ts';
 import { listJobs } from './observe.ts';
 import type { JobCommand } from './plan/commands.ts';
 import { type JobsPlan, planJobs } from './plan/jobs.ts';
+import type { JobPlanContext } from './plan/runs.ts';
 
 export interface JobChoreOptions {
   readonly store: Pick<Store, 'putRevised'>;
@@ -57,6 +58,9 @@ const MAX_LIST_AGE = 30 * SECOND;
 /** One SSM command handles at most this many runs. The next check handles the rest. */
 const MAX_RUNS_PER_BATCH = 100;
 
+/** What the managers have answered about runs that they won't start. */
+type FailedStarts = Pick<JobPlanContext, 'refusals' | 'abandoned'>;
+
 /**
  * Starts the runs of jobs, ends them, and records how they went.
  * Why: docs/decisions/0025-a-run-is-claimed-for-one-manager.md
@@ -74,11 +78,12 @@ export class JobChore implements Chore {
   }
 
   async run(context: ChoreContext): Promise<void> {
-    let round = await this.#runRound(context.cluster.records.jobs ?? { revision: 0, jobs: [] }, new Map(), context);
+    const stored = context.cluster.records.jobs ?? { revision: 0, jobs: [] };
+    let round = await this.#runRound(stored, { refusals: new Map() }, context);
     const failures = [...(round?.failures ?? [])];
-    if (round !== undefined && (round.isBehind || round.refusals.size > 0)) {
+    if (round !== undefined && (round.isBehind || round.refusals.size > 0 || round.abandoned.size > 0)) {
       if (round.isBehind) await this.#options.clock.sleep(CATCH_UP_AFTER, context.signal);
-      round = await this.#runRound(round.record, round.refusals, context);
+      round = await this.#runRound(round.record, round, context);
       failures.push(...(round?.failures ?? []));
     }
     if (failures.length > 0) throw new JobsError('JobCommandFailed', failures.join('; '));
@@ -87,7 +92,7 @@ export class JobChore implements Chore {
   /**
    * Lists the jobs, plans, stores the plan and sends its commands. Gives up if another controller has written first.
    */
-  async #runRound(before: JobsRecord, refusals: ReadonlyMap<string, string>, context: ChoreContext) {
+  async #runRound(before: JobsRecord, { refusals, abandoned }: FailedStarts, context: ChoreContext) {
     const { cluster, via, signal } = context;
     const askedAt = this.#options.clock.monotonic();
     const listed = await this.#options.list(via, signal);
@@ -99,7 +104,15 @@ export class JobChore implements Chore {
     }
     const now = this.#options.clock.now();
     const isPaused = cluster.records.pause !== undefined;
-    const planContext = { now, mayAct, isPaused, via, refusals, oldestStray: findOldestStrayLaunch(cluster) };
+    const planContext = {
+      now,
+      mayAct,
+      isPaused,
+      via,
+      refusals,
+      abandoned,
+      oldestStray: findOldestStrayLaunch(cluster),
+    };
     const newest = context.readNewestPass?.() ?? { cluster, waits: [] };
     const maintenance = {
       ...limitNewRuns(newest.cluster, newest.waits, context.list),
@@ -114,6 +127,7 @@ export class JobChore implements Chore {
       record,
       isBehind: plan.isBehind,
       refusals: new Map(results.flatMap((result) => [...result.refusals])),
+      abandoned: new Set(results.flatMap((result) => result.abandoned ?? [])),
       failures: results.flatMap(({ failure }) => failure ?? []),
     };
   }

@@ -19,8 +19,10 @@ from everswarm.swarm import RUN, SCHEDULE, Json
 ATTEMPTS = Path(sys.argv[2])
 # Seconds. Commands expire after minutes.
 REMEMBERED = 6 * 3600
-# Seconds in which a Swarm elects a leader.
-ELECTION = 15
+# Seconds for two elections of up to 20 s, because a manager that returns with an old log can spoil the first.
+ELECTION = 40
+# Seconds after which a request without an answer can no longer take effect. Docker gives up on it after 20 s.
+SETTLED = 30
 # The port with which a service guards its disk. It carries no traffic.
 LOCK = "everswarm.lock"
 DISPOSABLE = "everswarm.data"
@@ -65,6 +67,16 @@ def note_attempt(name: str) -> bool:
     return True
 
 
+def mark_of_giving_up(name: str) -> Path:
+    return ATTEMPTS / f"{name}.abandoned"
+
+
+def is_abandoned(name: str) -> bool:
+    """True if the run's only attempt got no answer, and can no longer create the service."""
+    mark = mark_of_giving_up(name)
+    return mark.exists() and mark.stat().st_mtime < time.time() - SETTLED
+
+
 def create(spec: Json, header: Headers) -> str:
     """Returns why Docker refuses the service, or nothing. Swarm refuses a name twice, so a repetition is safe."""
     deadline = time.monotonic() + ELECTION
@@ -75,6 +87,7 @@ def create(spec: Json, header: Headers) -> str:
         if 400 <= answer.status < 500:
             return " ".join(message_of(answer.body).split("desc = ")[-1].split())[:200]
         if time.monotonic() > deadline:
+            mark_of_giving_up(spec["Name"]).touch()
             sys.exit(f"everswarm: 1 it is unknown whether {spec['Name']} has started (status {answer.status})")
         time.sleep(1)
 
@@ -102,6 +115,8 @@ def start(items: list[list[str]]) -> None:
         refusal = note.read_text(encoding="utf-8") if note.exists() else ""
         if refusal:
             print("refused", name, refusal, flush=True)
+        elif is_abandoned(name):
+            print("abandoned", name, flush=True)
 
 
 def stop(items: list[list[str]]) -> None:

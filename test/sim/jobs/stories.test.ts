@@ -13,6 +13,7 @@ import {
   hangs,
   isCutOff,
   jobStory,
+  losesLeader,
   pauses,
   REPORT,
 } from './stories.ts';
@@ -28,6 +29,11 @@ describe('a job on a schedule', () => {
   it('does not overlap with a run behind a cut network', () => holds(isCutOff));
   it('runs once in the night in which the clocks go forward', () => holds(clocksGoForward));
   it('runs once in the night in which the clocks go back', () => holds(clocksGoBack));
+
+  const EACH_MINUTE = [4, 5, 6, 7, 8, 9].map((minute) => `report 12:0${minute}`);
+  it('runs although an election begins just before its start', () => holds(losesLeader(20_000, { runs: EACH_MINUTE })));
+  it('misses only one run if the Swarm is silent for longer', () =>
+    holds(losesLeader(70_000, { runs: EACH_MINUTE.slice(1), messages: ['Job Missed: report missed'] })));
 
   it('causes one message if its schedule is wrong, and no further call once it is removed', () =>
     holds(

@@ -135,6 +135,21 @@ export const isCutOff = jobStory(
   { spec: specOf(3, 0) },
 );
 
+/** The managers lose each other for some milliseconds, just after one of them has noted its attempt to start a run. */
+export function losesLeader(duration: number, expected: Expected): Scenario {
+  const play = async (office: Office) => {
+    const { world } = office;
+    const { faults, machines } = world.fleet;
+    office.deploy({ ...REPORT, expression: '* * * * *', work: { lasts: 1_000, exitCode: 0 } });
+    await world.clock.run(() => [...machines.values()].some(({ triedRuns }) => triedRuns.size > 0), 2 * MINUTE);
+    faults.partition([...machines.keys()].map((id) => [id]));
+    await run(world, duration);
+    faults.partition([]);
+    await office.untilBlind('12:09:55');
+  };
+  return jobStory(expected, play, { spec: specOf(3, 0) });
+}
+
 export const withoutJobs = jobStory({ runs: [] }, (office) => office.until('12:04:30'));
 
 /** `30 2 * * *` in Berlin, from 00:25 until 01:35 UTC. The clocks change at 01:00. */

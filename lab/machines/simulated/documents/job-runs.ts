@@ -11,7 +11,9 @@ import { runsOf, templatesOf } from './jobs.ts';
 /** Milliseconds that one request to the engine may take. */
 const REQUEST = 6_000;
 /** Milliseconds in which the script repeats the creation of a service. */
-const ELECTION = 15_000;
+const ELECTION = 40_000;
+/** Milliseconds after which the script reports a run that it has given up. */
+const SETTLED = 30_000;
 
 type Step = (script: Script, engine: Engine, items: readonly (readonly string[])[]) => Promise<void>;
 
@@ -27,14 +29,14 @@ export async function jobRuns(script: Script): Promise<Outcome> {
   const step = STEPS[parameter('step')];
   if (step === undefined) return failed(EXIT.other, `there is no step "${parameter('step')}"`);
   if (engine === undefined || !answers(engine)) return failed(EXIT.other, 'the engine does not answer');
-  const items = parameter('runs').split(',');
+  const items = parameter('runs')
+    .split(',')
+    .map((item) => item.split(':'));
   try {
-    await step(
-      script,
-      engine,
-      items.map((item) => item.split(':')),
-    );
-    return done(parameter('step'));
+    await step(script, engine, items);
+    const isAbandoned = (name = '') => (machine.abandonedRuns.get(name) ?? Infinity) < world.clock.now() - SETTLED;
+    const abandoned = step === start ? items.filter(([name]) => isAbandoned(name)) : [];
+    return done(parameter('step'), abandoned.map(([name]) => `abandoned ${name}\n`).join(''));
   } catch (error) {
     return failureOf(error);
   }
@@ -76,7 +78,11 @@ async function create({ world, machine }: Script, engine: Engine, run: ServiceOp
       return;
     } catch (error) {
       if (error instanceof SwarmError && error.code === 'Refused') return;
-      if (!alive() || world.clock.monotonic() > deadline) throw error;
+      if (!alive()) throw error;
+      if (world.clock.monotonic() > deadline) {
+        machine.abandonedRuns.set(run.name, world.clock.now());
+        throw error;
+      }
     }
     await world.clock.sleep(1_000);
   }

@@ -37,6 +37,8 @@ export interface JobPlanContext {
   readonly outageSince?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
   readonly refusals: ReadonlyMap<string, string>;
+  /** The runs that their manager had given up before the jobs were listed. @default none */
+  readonly abandoned?: ReadonlySet<string> | undefined;
 }
 
 /**
@@ -82,11 +84,12 @@ export function followRuns(
   return [...followed, ...adopted].sort((a, b) => b.due - a.due);
 }
 
-function updateUnlistedRun(job: string, entry: RunRecord, { now, refusals }: JobPlanContext): RunRecord {
+function updateUnlistedRun(job: string, entry: RunRecord, { now, refusals, abandoned }: JobPlanContext): RunRecord {
   const { due, claim, startedAt } = entry;
   if (claim === undefined) return { due, outcome: 'lost', why: 'its service is gone', startedAt };
   const refusal = refusals.get(runName(job, due));
   if (refusal !== undefined) return { due, outcome: 'failed', why: `Docker refused it: ${refusal}` };
+  if (abandoned?.has(runName(job, due))) return { due, outcome: 'missed', why: 'the Swarm did not answer its start' };
   if (now <= claim.at + JOB_LIMITS.start + MAX_COMMAND_DURATION) return entry;
   return { due, outcome: 'missed', why: `no start on manager ${claim.via} was seen` };
 }

@@ -35,6 +35,8 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
   await made.stub('docker-credential-everswarm', `echo '{"Username":"AWS","Secret":"a-token"}'`);
   const nodes = ['ready', 'down'].map((State) => ({ ID: State, Status: { State } }));
   const created: { readonly name: string; readonly credentials: unknown }[] = [];
+  /** The Swarm has no leader for so many attempts to create a service. */
+  let attemptsWithoutLeader = 0;
   const server = createServer(async (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const [label] = JSON.parse(searchParams.get('filters') ?? '{}').label ?? [];
@@ -44,6 +46,7 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
       '/nodes': nodes,
     };
     if (request.method === 'GET') return response.end(JSON.stringify(Reflect.get(lists, pathname)));
+    if (attemptsWithoutLeader-- > 0) return response.writeHead(503).end('{}');
     const credentials = JSON.parse(Buffer.from(String(request.headers['x-registry-auth']), 'base64url').toString());
     created.push({ name: JSON.parse(await text(request)).Name, credentials });
     return response.writeHead(status).end('{"message":"rpc error: desc = secret\\nnot found"}');
@@ -59,6 +62,24 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
     made,
     created,
     runner,
+    /** The script tries once a second, by a clock that only its sleeps advance. */
+    async loseLeader(seconds: number) {
+      attemptsWithoutLeader = seconds;
+      await this.shiftClock(0);
+    },
+    async shiftClock(seconds: number) {
+      const program = [
+        'import sys, time',
+        'slept, now, sleep = [], time.time, time.sleep',
+        'time.sleep = lambda seconds: (sleep if seconds < 1 else slept.append)(seconds)',
+        `time.monotonic, time.time = lambda: sum(slept), lambda: now() + ${seconds}`,
+        'exec(sys.stdin.read())',
+      ];
+      await made.stub(
+        'python3',
+        `shift 2; exec "$(PATH=\${PATH#*:} command -v python3)" -IS -c '${program.join('; ')}' "$@"`,
+      );
+    },
     start(until = Infinity) {
       const command = { step: 'start', run: RUN, job: 'report', via: ME, timeoutSeconds: 60, until } as const;
       const { signal } = new AbortController();
@@ -85,6 +106,23 @@ describe('the document that starts a run', { concurrency: true }, () => {
     await using one = await manager([TEMPLATE], [], 400);
     await one.start();
     assert.deepEqual([[...(await one.start()).refusals], one.created.length], [[[RUN, 'secret not found']], 1]);
+  });
+
+  it('outlasts two elections', async () => {
+    await using one = await manager([TEMPLATE]);
+    await one.loseLeader(35);
+    assert.deepEqual([(await one.start()).failure, one.created.length], [undefined, 1]);
+    await one.shiftClock(600);
+    assert.equal((await one.start()).abandoned, undefined);
+  });
+
+  it('never repeats an attempt that got no answer, and says so once no request can still take effect', async () => {
+    await using one = await manager([TEMPLATE]);
+    await one.loseLeader(50);
+    assert.match((await one.start()).failure ?? '', /it is unknown whether/);
+    assert.equal((await one.start()).abandoned, undefined);
+    await one.shiftClock(60);
+    assert.deepEqual([(await one.start()).abandoned, one.created], [[RUN], []]);
   });
 
   it('does nothing when it has expired', async () => {
