@@ -5,6 +5,7 @@ Why: docs/decisions/0025-a-run-is-claimed-for-one-manager.md
 """
 
 import contextlib
+import fcntl
 import os
 import sys
 import time
@@ -71,6 +72,23 @@ def mark_of_giving_up(name: str) -> Path:
     return ATTEMPTS / f"{name}.abandoned"
 
 
+def mark_of_waiting(name: str) -> Path:
+    return ATTEMPTS / f"{name}.waiting"
+
+
+def give_up(name: str) -> None:
+    """Raises FileNotFoundError if the run's attempt got an answer, or was given up before."""
+    mark_of_waiting(name).unlink()
+    mark_of_giving_up(name).touch()
+
+
+def give_up_if_killed(name: str) -> None:
+    """Systems Manager kills a command after 60 s, which a freeze or the other runs of a batch can use up."""
+    with contextlib.suppress(FileNotFoundError, BlockingIOError), (ATTEMPTS / name).open("rb") as note:
+        fcntl.flock(note, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        give_up(name)
+
+
 def is_abandoned(name: str) -> bool:
     """True if the run's only attempt got no answer, and can no longer create the service."""
     mark = mark_of_giving_up(name)
@@ -87,9 +105,18 @@ def create(spec: Json, header: Headers) -> str:
         if 400 <= answer.status < 500:
             return " ".join(message_of(answer.body).split("desc = ")[-1].split())[:200]
         if time.monotonic() > deadline:
-            mark_of_giving_up(spec["Name"]).touch()
+            give_up(spec["Name"])
             sys.exit(f"everswarm: 1 it is unknown whether {spec['Name']} has started (status {answer.status})")
         time.sleep(1)
+
+
+def attempt(name: str, spec: Json, header: Headers) -> None:
+    """Locks the run's note, so that a repeated command can tell a slow attempt from one that was killed."""
+    with (ATTEMPTS / name).open("w", encoding="utf-8") as note:
+        fcntl.flock(note, fcntl.LOCK_EX)
+        mark_of_waiting(name).touch()
+        note.write(create(spec, header))
+        mark_of_waiting(name).unlink()
 
 
 def is_in_the_way(run: Json, name: str) -> bool:
@@ -111,7 +138,8 @@ def start(items: list[list[str]]) -> None:
             spec = spec_of_run(templates[job]["Spec"], name, limit)
             header = credentials_for(registry_of(spec["TaskTemplate"]["ContainerSpec"]["Image"]))
             if note_attempt(name):
-                note.write_text(create(spec, header), encoding="utf-8")
+                attempt(name, spec, header)
+        give_up_if_killed(name)
         refusal = note.read_text(encoding="utf-8") if note.exists() else ""
         if refusal:
             print("refused", name, refusal, flush=True)

@@ -88,6 +88,16 @@ describe('the chore for jobs', () => {
     assert.deepEqual(sent, ['start on i-1 when starting', 'start on i-1 when starting']);
   });
 
+  it('reports an abandoned run as missed at once, but not because another job has one (Safety 26)', async () => {
+    const { store, check } = await stage('@hourly');
+    const noticesAfter = async (minutes: number, run: string) => {
+      await check(minutes, { answer: { refusals: new Map(), abandoned: [run] } });
+      return (await store.unsent()).map(({ notice }) => notice.type);
+    };
+    assert.deepEqual(await noticesAfter(60, 'backup-202606010100'), []);
+    assert.deepEqual(await noticesAfter(62, 'report-202606010100'), ['Job Missed']);
+  });
+
   it('writes nothing while nothing changes', async () => {
     const { store, check } = await stage('@hourly');
     for (const minutes of [1, 2]) await check(minutes);

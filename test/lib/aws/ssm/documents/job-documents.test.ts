@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
@@ -33,10 +34,12 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
   const made = await StubMachine.create();
   await made.stub('systemctl', 'echo active');
   await made.stub('docker-credential-everswarm', `echo '{"Username":"AWS","Secret":"a-token"}'`);
+  const pidFile = `${made.paths.dockerSocket}.pid`;
   const nodes = ['ready', 'down'].map((State) => ({ ID: State, Status: { State } }));
   const created: { readonly name: string; readonly credentials: unknown }[] = [];
   /** The Swarm has no leader for so many attempts to create a service. */
   let attemptsWithoutLeader = 0;
+  let onUnansweredRequest: (() => void) | undefined;
   const server = createServer(async (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const [label] = JSON.parse(searchParams.get('filters') ?? '{}').label ?? [];
@@ -46,6 +49,7 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
       '/nodes': nodes,
     };
     if (request.method === 'GET') return response.end(JSON.stringify(Reflect.get(lists, pathname)));
+    if (onUnansweredRequest) return onUnansweredRequest();
     if (attemptsWithoutLeader-- > 0) return response.writeHead(503).end('{}');
     const credentials = JSON.parse(Buffer.from(String(request.headers['x-registry-auth']), 'base64url').toString());
     created.push({ name: JSON.parse(await text(request)).Name, credentials });
@@ -67,6 +71,20 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
       attemptsWithoutLeader = seconds;
       await this.shiftClock(0);
     },
+    /** Starts the run, and leaves its request unanswered. @returns a function that kills the script */
+    async startAndHang() {
+      await this.shiftClock(0);
+      const { promise: requested, resolve } = Promise.withResolvers<void>();
+      onUnansweredRequest = resolve;
+      const result = this.start();
+      await requested;
+      const pid = Number(await readFile(pidFile, 'utf8'));
+      return async () => {
+        process.kill(pid, 'SIGKILL');
+        await result;
+        onUnansweredRequest = undefined;
+      };
+    },
     async shiftClock(seconds: number) {
       const program = [
         'import sys, time',
@@ -77,7 +95,7 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
       ];
       await made.stub(
         'python3',
-        `shift 2; exec "$(PATH=\${PATH#*:} command -v python3)" -IS -c '${program.join('; ')}' "$@"`,
+        `echo $$ > '${pidFile}'; shift 2; exec "$(PATH=\${PATH#*:} command -v python3)" -IS -c '${program.join('; ')}' "$@"`,
       );
     },
     start(until = Infinity) {
@@ -123,6 +141,29 @@ describe('the document that starts a run', { concurrency: true }, () => {
     assert.equal((await one.start()).abandoned, undefined);
     await one.shiftClock(60);
     assert.deepEqual([(await one.start()).abandoned, one.created], [[RUN], []]);
+  });
+
+  it('gives up an attempt that was killed, but not one that still waits for its answer', async () => {
+    await using one = await manager([TEMPLATE]);
+    const askAfter = async (seconds: number) => {
+      await one.shiftClock(seconds);
+      return (await one.start()).abandoned;
+    };
+    const kill = await one.startAndHang();
+    const whileWaiting = await askAfter(600).finally(kill);
+    assert.deepEqual([whileWaiting, await askAfter(0), await askAfter(60)], [undefined, undefined, [RUN]]);
+    assert.deepEqual(one.created, []);
+  });
+
+  it('can report several abandoned runs in one answer', async () => {
+    const stdout = 'abandoned a\nrefused b abandoned secret\nabandoned c\n';
+    const runner: CommandRunner = {
+      run: async () => new Map([[ME, { kind: 'finished', exitCode: 1, stdout, stderr: '' }]]),
+    };
+    const command = { step: 'start', run: 'a', job: 'a', via: ME, timeoutSeconds: 60, until: Infinity } as const;
+    const { signal } = new AbortController();
+    const { abandoned } = await sendJobBatch(runner, systemClock, { instanceId: ME, commands: [command], signal });
+    assert.deepEqual(abandoned, ['a', 'c']);
   });
 
   it('does nothing when it has expired', async () => {
