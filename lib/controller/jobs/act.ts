@@ -15,8 +15,11 @@ export interface JobBatch {
 export interface JobBatchResult {
   /** Why Docker refused to create a run's service, by the run's name. Such a run will never start. */
   readonly refusals: ReadonlyMap<string, string>;
-  /** The names of the runs whose only attempt is over, and got no answer from the Swarm. @default none */
-  readonly abandoned?: readonly string[];
+  /**
+   * The runs whose only attempt is over without the Swarm's confirmation. Each name leads to Docker's last error, which
+   * is empty if Docker was silent. @default none
+   */
+  readonly abandoned?: ReadonlyMap<string, string>;
   /** Why the batch may not have been carried out. Absent after a success. */
   readonly failure?: string | undefined;
   /** True if the script ran on the machine and ended with an error. Absent if it succeeded, or if no result arrived. */
@@ -38,14 +41,18 @@ export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: J
   const outcomes = await runner.run({ document: 'job-runs', instanceIds: [instanceId], parameters, signal });
   const outcome = outcomes.get(instanceId);
   if (outcome?.kind !== 'finished') return { refusals: new Map(), failure: outcome?.reason ?? 'no command was sent' };
-  const refusals = [...outcome.stdout.matchAll(/^refused (\S+) (.{1,200})/gm)];
-  const abandoned = outcome.stdout.match(/(?<=^abandoned )\S+/gm);
+  const abandoned = readReasons(outcome.stdout, /^abandoned (\S+) ?(.{0,200})/gm);
   return {
-    refusals: new Map(refusals.map(([, run = '', why = '']) => [run, printableLine(why)])),
-    ...(abandoned && { abandoned }),
+    refusals: readReasons(outcome.stdout, /^refused (\S+) (.{1,200})/gm),
+    ...(abandoned.size > 0 && { abandoned }),
     failure: outcome.exitCode === 0 ? undefined : printableLine(outcome.stderr.trim().slice(-300)),
     ...(outcome.exitCode !== 0 && { isReported: true }),
   };
+}
+
+/** @param line captures a run's name, and then the reason */
+function readReasons(stdout: string, line: RegExp): ReadonlyMap<string, string> {
+  return new Map([...stdout.matchAll(line)].map(([, run = '', why = '']) => [run, printableLine(why)]));
 }
 
 function formatCommand(command: JobCommand): string {

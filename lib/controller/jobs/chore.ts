@@ -127,7 +127,7 @@ export class JobChore implements Chore {
       record,
       isBehind: plan.isBehind,
       refusals: new Map(results.flatMap((result) => [...result.refusals])),
-      abandoned: new Set(results.flatMap((result) => result.abandoned ?? [])),
+      abandoned: new Map(results.flatMap((result) => [...(result.abandoned ?? [])])),
       failures: results.flatMap(({ failure }) => failure ?? []),
     };
   }

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from everswarm.background import in_background
-from everswarm.engine import Headers, ask_engine, message_of
+from everswarm.engine import Answer, Headers, ask_engine, message_of
 from everswarm.jobs.swarm_runs import TIMEOUT, ask, is_run, list_runs, read, replicas_of
 from everswarm.registries import credentials_for, registry_of
 from everswarm.swarm import RUN, SCHEDULE, Json
@@ -76,10 +76,10 @@ def mark_of_waiting(name: str) -> Path:
     return ATTEMPTS / f"{name}.waiting"
 
 
-def give_up(name: str) -> None:
+def give_up(name: str, last_error: str = "") -> None:
     """Raises FileNotFoundError if the run's attempt got an answer, or was given up before."""
     mark_of_waiting(name).unlink()
-    mark_of_giving_up(name).touch()
+    mark_of_giving_up(name).write_text(last_error, encoding="utf-8")
 
 
 def give_up_if_killed(name: str) -> None:
@@ -95,6 +95,10 @@ def is_abandoned(name: str) -> bool:
     return mark.exists() and mark.stat().st_mtime < time.time() - SETTLED
 
 
+def describe_error(answer: Answer) -> str:
+    return " ".join(message_of(answer.body).split("desc = ")[-1].split())[:200]
+
+
 def create(spec: Json, header: Headers) -> str:
     """Returns why Docker refuses the service, or nothing. Swarm refuses a name twice, so a repetition is safe."""
     deadline = time.monotonic() + ELECTION
@@ -103,9 +107,10 @@ def create(spec: Json, header: Headers) -> str:
         if answer.status in (201, 409):
             return ""
         if 400 <= answer.status < 500:
-            return " ".join(message_of(answer.body).split("desc = ")[-1].split())[:200]
+            return describe_error(answer)
         if time.monotonic() > deadline:
-            give_up(spec["Name"])
+            # The controller has stopped waiting for this command, so only a repeated command can tell it the error.
+            give_up(spec["Name"], describe_error(answer) if answer.status else "")
             sys.exit(f"everswarm: 1 it is unknown whether {spec['Name']} has started (status {answer.status})")
         time.sleep(1)
 
@@ -144,7 +149,7 @@ def start(items: list[list[str]]) -> None:
         if refusal:
             print("refused", name, refusal, flush=True)
         elif is_abandoned(name):
-            print("abandoned", name, flush=True)
+            print("abandoned", name, mark_of_giving_up(name).read_text(encoding="utf-8"), flush=True)
 
 
 def stop(items: list[list[str]]) -> None:

@@ -37,8 +37,8 @@ export interface JobPlanContext {
   readonly outageSince?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
   readonly refusals: ReadonlyMap<string, string>;
-  /** The runs that their manager had given up before the jobs were listed. @default none */
-  readonly abandoned?: ReadonlySet<string> | undefined;
+  /** The runs that their manager had given up before the jobs were listed, with Docker's error. @default none */
+  readonly abandoned?: ReadonlyMap<string, string> | undefined;
 }
 
 /**
@@ -89,9 +89,16 @@ function updateUnlistedRun(job: string, entry: RunRecord, { now, refusals, aband
   if (claim === undefined) return { due, outcome: 'lost', why: 'its service is gone', startedAt };
   const refusal = refusals.get(runName(job, due));
   if (refusal !== undefined) return { due, outcome: 'failed', why: `Docker refused it: ${refusal}` };
-  if (abandoned?.has(runName(job, due))) return { due, outcome: 'missed', why: 'the Swarm did not answer its start' };
+  const lastError = abandoned?.get(runName(job, due));
+  if (lastError !== undefined) return { due, outcome: 'missed', why: explainAbandonedStart(lastError) };
   if (now <= claim.at + JOB_LIMITS.start + MAX_COMMAND_DURATION) return entry;
   return { due, outcome: 'missed', why: `no start on manager ${claim.via} was seen` };
+}
+
+function explainAbandonedStart(lastError: string): string {
+  return lastError === ''
+    ? 'the Swarm did not answer the request to start it'
+    : `Docker could not start it: ${lastError}`;
 }
 
 function updateListedRun(entry: RunRecord, run: ListedRun, { now, mayAct }: JobPlanContext): RunRecord {

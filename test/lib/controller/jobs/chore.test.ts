@@ -91,12 +91,23 @@ describe('the chore for jobs', () => {
   it('reports an abandoned run as missed at once, but not because another job has one (Safety 26)', async () => {
     const { store, check } = await stage('@hourly');
     const noticesAfter = async (minutes: number, run: string) => {
-      await check(minutes, { answer: { refusals: new Map(), abandoned: [run] } });
+      await check(minutes, { answer: { refusals: new Map(), abandoned: new Map([[run, '']]) } });
       return (await store.unsent()).map(({ notice }) => notice.type);
     };
     assert.deepEqual(await noticesAfter(60, 'backup-202606010100'), []);
     assert.deepEqual(await noticesAfter(62, 'report-202606010100'), ['Job Missed']);
   });
+
+  for (const [lastError, why] of [
+    ['', 'the Swarm did not answer the request to start it'],
+    ['raft: no space left', 'Docker could not start it: raft: no space left'],
+  ] as const) {
+    it(`says why a run was abandoned: ${why}`, async () => {
+      const { store, check } = await stage('@hourly');
+      await check(60, { answer: { refusals: new Map(), abandoned: new Map([['report-202606010100', lastError]]) } });
+      assert.equal((await store.load()).records.jobs?.jobs[0]?.runs[0]?.why, why);
+    });
+  }
 
   it('writes nothing while nothing changes', async () => {
     const { store, check } = await stage('@hourly');

@@ -14,6 +14,7 @@ import { StubMachine } from '../../machine.ts';
 
 const ME = 'i-0000000a';
 const LONG_AGO = '2020-01-01T00:00:00.123456789Z';
+const NO_LEADER = 'rpc error: code = Unknown desc = the swarm has\nno leader';
 const RUN = 'report-202606010100';
 const IMAGE = '123456789012.dkr.ecr.eu-central-1.amazonaws.com/shop:1';
 
@@ -50,7 +51,7 @@ async function manager(services: readonly ReturnType<typeof service>[], tasks: r
     };
     if (request.method === 'GET') return response.end(JSON.stringify(Reflect.get(lists, pathname)));
     if (onUnansweredRequest) return onUnansweredRequest();
-    if (attemptsWithoutLeader-- > 0) return response.writeHead(503).end('{}');
+    if (attemptsWithoutLeader-- > 0) return response.writeHead(503).end(JSON.stringify({ message: NO_LEADER }));
     const credentials = JSON.parse(Buffer.from(String(request.headers['x-registry-auth']), 'base64url').toString());
     created.push({ name: JSON.parse(await text(request)).Name, credentials });
     return response.writeHead(status).end('{"message":"rpc error: desc = secret\\nnot found"}');
@@ -140,7 +141,7 @@ describe('the document that starts a run', { concurrency: true }, () => {
     assert.match((await one.start()).failure ?? '', /it is unknown whether/);
     assert.equal((await one.start()).abandoned, undefined);
     await one.shiftClock(60);
-    assert.deepEqual([(await one.start()).abandoned, one.created], [[RUN], []]);
+    assert.deepEqual([(await one.start()).abandoned, one.created], [new Map([[RUN, 'the swarm has no leader']]), []]);
   });
 
   it('gives up an attempt that was killed, but not one that still waits for its answer', async () => {
@@ -151,19 +152,22 @@ describe('the document that starts a run', { concurrency: true }, () => {
     };
     const kill = await one.startAndHang();
     const whileWaiting = await askAfter(600).finally(kill);
-    assert.deepEqual([whileWaiting, await askAfter(0), await askAfter(60)], [undefined, undefined, [RUN]]);
+    assert.deepEqual(
+      [whileWaiting, await askAfter(0), await askAfter(60)],
+      [undefined, undefined, new Map([[RUN, '']])],
+    );
     assert.deepEqual(one.created, []);
   });
 
   it('can report several abandoned runs in one answer', async () => {
-    const stdout = 'abandoned a\nrefused b abandoned secret\nabandoned c\n';
+    const stdout = 'abandoned a\nrefused b abandoned secret\nabandoned c no leader\n';
     const runner: CommandRunner = {
       run: async () => new Map([[ME, { kind: 'finished', exitCode: 1, stdout, stderr: '' }]]),
     };
     const command = { step: 'start', run: 'a', job: 'a', via: ME, timeoutSeconds: 60, until: Infinity } as const;
     const { signal } = new AbortController();
     const { abandoned } = await sendJobBatch(runner, systemClock, { instanceId: ME, commands: [command], signal });
-    assert.deepEqual(abandoned, ['a', 'c']);
+    assert.deepEqual(Object.fromEntries(abandoned ?? []), { a: '', c: 'no leader' });
   });
 
   it('does nothing when it has expired', async () => {
