@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
+import { readFile, utimes } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
@@ -157,6 +157,16 @@ describe('the document that starts a run', { concurrency: true }, () => {
       [undefined, undefined, new Map([[RUN, '']])],
     );
     assert.deepEqual(one.created, []);
+  });
+
+  it('waits for the last request of an attempt, however long ago the attempt began', async () => {
+    await using one = await manager([TEMPLATE]);
+    await one.loseLeader(50);
+    await one.start();
+    const beganAt = new Date(Date.now() - 600_000);
+    await utimes(`${one.made.paths.state}/runs/${RUN}`, beganAt, beganAt);
+    await one.shiftClock(0);
+    assert.equal((await one.start()).abandoned, undefined);
   });
 
   it('can report several abandoned runs in one answer', async () => {
