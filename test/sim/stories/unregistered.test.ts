@@ -117,6 +117,21 @@ describe('the controller restarts an unregistered server', () => {
       await expectCure(world);
     }));
 
+  it('whose engine has restarted after a check had found the previous task registered', () =>
+    expectStory([], async (world) => {
+      createWeb(world);
+      // No check may fall between the two tasks, because a changed list of tasks makes the controller ask anyway.
+      await run(world, 4 * MINUTE + 45 * SECOND);
+      const { swarm, faults } = world.fleet;
+      const node = swarm.nodes().find(({ id }) => id === swarm.tasks()[0]?.nodeId);
+      const machine = (node && world.truth.machineOf(node)) ?? assert.fail('the task has no machine');
+      faults.killEngine(machine);
+      faults.startEngine(machine);
+      assert.ok(await world.clock.run(() => swarm.tasks()[0]?.state === 'restarting', MINUTE));
+      await interruptStarts(world);
+      await expectCure(world);
+    }));
+
   it('with one forced update if Swarm would not replace a stopped task', () =>
     expectStory([], async (world) => {
       await startDuringElection(world, ON_FAILURE);

@@ -23,9 +23,10 @@ export async function registration(script: Script): Promise<Outcome> {
   const [leader] = leaders(world);
   if (engine === undefined || !answers(engine) || !leader) return failed(EXIT.other, 'the engine does not answer');
   const { state } = leader.raft.head;
+  const byReportedId = new Map([...state.tasks.values()].map((task) => [reportedIdOf(task), task]));
   const named = parameter('tasks')
     .split(',')
-    .flatMap((entry) => state.tasks.get(entry.replace(/:.*/, '')) ?? []);
+    .flatMap((entry) => byReportedId.get(entry.replace(/:.*/, '')) ?? []);
   if (step === 'force')
     return await forceUpdates(world, engine, named).then(() => packedReport(script, 'tasks', []), failureOf);
 
@@ -35,7 +36,7 @@ export async function registration(script: Script): Promise<Outcome> {
     return packedReport(
       script,
       'tasks',
-      own.map((task) => JSON.stringify({ id: task.id, verdict: judge(task) })),
+      own.map((task) => JSON.stringify({ id: reportedIdOf(task), verdict: judge(task) })),
     );
   }
   for (const task of own.filter((one) => judge(one) === 'unregistered')) {
@@ -48,6 +49,11 @@ export async function registration(script: Script): Promise<Outcome> {
   return packedReport(script, 'tasks', []);
 }
 
+/** A real task starts only once, so a container that has started again must not inherit the verdict on an earlier one. */
+function reportedIdOf({ id, restarts }: TaskRecord): string {
+  return `${id}${restarts ?? ''}`;
+}
+
 function listTasks(state: SwarmState): readonly string[] {
   const running = [...state.tasks.values()].filter((task) => task.state === 'running');
   const byService = Map.groupBy(running, ({ serviceId }) => serviceId);
@@ -55,7 +61,7 @@ function listTasks(state: SwarmState): readonly string[] {
     const service = state.services.get(task.serviceId);
     if (service === undefined || service.restart === 'none') return [];
     return JSON.stringify({
-      id: task.id,
+      id: reportedIdOf(task),
       service: service.name,
       slot: String(task.slot),
       nodeId: task.nodeId,

@@ -169,6 +169,8 @@ export interface TaskRecord {
   readonly firstCheck?: { readonly passesAt: number; readonly leader: string } | undefined;
   /** True if an election has interrupted its start. It counts as running, but never gets requests. @default false */
   readonly isUnregistered?: boolean | undefined;
+  /** How often it has been `restarting`. Swarm makes a new task each time, but the lab keeps the record. @default 0 */
+  readonly restarts?: number | undefined;
 }
 
 /** True if the service's name and its ports in the routing mesh lead to this task. */

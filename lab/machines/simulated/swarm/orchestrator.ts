@@ -64,6 +64,7 @@ function settleTask(world: World, leader: Participant, task: TaskRecord): void {
             run: node.run,
             firstCheck: undefined,
             isUnregistered: false,
+            restarts: (task.restarts ?? 0) + 1,
           }),
     );
     return;
