@@ -23,12 +23,13 @@ export async function expectServersReachable(world: World): Promise<void> {
   if (untilHealthy > 0) await clock.run(() => violations.length > 0, untilHealthy + 1);
   const listForgotten = () => listUnreachableServers(world).filter((name) => !messageRules.hasReported(name));
   if (listForgotten().length === 0) return;
-  await clock.run(() => violations.length > 0 || listForgotten().length === 0, 2 * MINUTE);
+  const isOver = () => violations.length > 0 || listForgotten().length === 0;
+  await clock.run(isOver, 2 * MINUTE);
+  const updating = world.fleet.swarm.services().filter(({ updater }) => updater !== undefined);
+  await clock.run(isOver, 3 * MINUTE);
   // An unfinished update replaces the task anyway, and no restart could be quicker than the new task's start.
-  const updating = world.fleet.swarm
-    .services()
-    .filter(({ name, updater }) => updater && listForgotten().includes(name));
-  const timeout = 3 * MINUTE + Math.max(0, ...updating.map(({ healthyAfter = 0 }) => healthyAfter));
-  const isOver = await clock.run(() => violations.length > 0 || listForgotten().length === 0, timeout);
-  if (!isOver) world.report('no-forgotten-server', `${listForgotten().join(', ')} gets no requests, and nobody knows`);
+  const startTimes = listForgotten().map((name) => updating.find((one) => one.name === name)?.healthyAfter ?? 0);
+  if (!isOver()) await clock.run(isOver, Math.min(...startTimes));
+  if (!isOver())
+    world.report('no-forgotten-server', `${listForgotten().join(', ')} gets no requests, and nobody knows`);
 }
