@@ -35,6 +35,11 @@ function findIdleFollower(world: World): string {
   );
 }
 
+function findMachineOfFirstTask({ fleet: { swarm }, truth }: World): string {
+  const node = swarm.nodes().find(({ id }) => id === swarm.tasks()[0]?.nodeId);
+  return (node && truth.machineOf(node)) ?? assert.fail('the task has no machine');
+}
+
 /** Cuts a follower off, so that its return forces an election. Ends when the interrupted tasks are healthy. */
 async function interruptStarts(world: World): Promise<void> {
   await run(world, 5 * SECOND);
@@ -107,9 +112,8 @@ describe('the controller restarts an unregistered server', () => {
     expectStory([], async (world) => {
       createWeb(world);
       await run(world, 2 * SECOND);
-      const { swarm, faults } = world.fleet;
-      const node = swarm.nodes().find(({ id }) => id === swarm.tasks()[0]?.nodeId);
-      const machine = (node && world.truth.machineOf(node)) ?? assert.fail('the task has no machine');
+      const { faults } = world.fleet;
+      const machine = findMachineOfFirstTask(world);
       faults.agentOffline(machine);
       await interruptStarts(world);
       await run(world, MINUTE);
@@ -123,8 +127,7 @@ describe('the controller restarts an unregistered server', () => {
       // No check may fall between the two tasks, because a changed list of tasks makes the controller ask anyway.
       await run(world, 4 * MINUTE + 45 * SECOND);
       const { swarm, faults } = world.fleet;
-      const node = swarm.nodes().find(({ id }) => id === swarm.tasks()[0]?.nodeId);
-      const machine = (node && world.truth.machineOf(node)) ?? assert.fail('the task has no machine');
+      const machine = findMachineOfFirstTask(world);
       faults.killEngine(machine);
       faults.startEngine(machine);
       assert.ok(await world.clock.run(() => swarm.tasks()[0]?.state === 'restarting', MINUTE));
