@@ -16,8 +16,8 @@ export interface JobBatchResult {
   /** Why Docker refused to create a run's service, by the run's name. Such a run will never start. */
   readonly refusals: ReadonlyMap<string, string>;
   /**
-   * The runs whose only attempt is over without the Swarm's confirmation. Each name leads to Docker's last error, which
-   * is empty if Docker was silent. @default none
+   * Docker's last error for each run that the manager has stopped trying to start, by the run's name. The error is
+   * empty if Docker didn't answer. @default none
    */
   readonly abandoned?: ReadonlyMap<string, string>;
   /** Why the batch may not have been carried out. Absent after a success. */
@@ -50,7 +50,10 @@ export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: J
   };
 }
 
-/** @param line captures a run's name, and then the reason */
+/**
+ * Reads from the output of `job-runs` why runs did not start, and returns the reasons by the runs' names.
+ * @param line a pattern whose first group is the run's name, and whose second group is the reason
+ */
 function readReasons(stdout: string, line: RegExp): ReadonlyMap<string, string> {
   return new Map([...stdout.matchAll(line)].map(([, run = '', why = '']) => [run, printableLine(why)]));
 }

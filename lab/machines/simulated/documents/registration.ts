@@ -49,7 +49,10 @@ export async function registration(script: Script): Promise<Outcome> {
   return packedReport(script, 'tasks', []);
 }
 
-/** A real task starts only once, so a container that has started again must not inherit the verdict on an earlier one. */
+/**
+ * The task's ID as the controller sees it. The ID changes with each restart, as in a real Swarm, because the controller
+ * doesn't check a task again once it has found that task registered.
+ */
 function reportedIdOf({ id, restarts }: TaskRecord): string {
   return `${id}${restarts ?? ''}`;
 }

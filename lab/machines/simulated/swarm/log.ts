@@ -169,7 +169,10 @@ export interface TaskRecord {
   readonly firstCheck?: { readonly passesAt: number; readonly leader: string } | undefined;
   /** True if an election has interrupted its start. It counts as running, but never gets requests. @default false */
   readonly isUnregistered?: boolean | undefined;
-  /** How often it has been `restarting`. Swarm makes a new task each time, but the lab keeps the record. @default 0 */
+  /**
+   * How often the task has started again because its engine restarted. A real Swarm creates a new task each time, but
+   * the lab keeps this record. @default 0
+   */
   readonly restarts?: number | undefined;
 }
 

@@ -37,7 +37,10 @@ export interface JobPlanContext {
   readonly outageSince?: Timestamp | undefined;
   /** Why Docker refused to create a run's service, by the run's name. */
   readonly refusals: ReadonlyMap<string, string>;
-  /** The runs that their manager had given up before the jobs were listed, with Docker's error. @default none */
+  /**
+   * Docker's last error for each run that a manager has stopped trying to start, by the run's name. The manager stopped
+   * before the jobs were listed, so a run that is missing from that list will never start. @default none
+   */
   readonly abandoned?: ReadonlyMap<string, string> | undefined;
 }
 
