@@ -95,6 +95,8 @@ export const LAUNCH = z.object({
   lastError: z.string().optional(),
   /** True if EC2 refused the last launch because of its AMI, which may be gone. */
   refusedImage: z.boolean().optional(),
+  /** Another AMI, which EC2 refused earlier in this series of refused launches. */
+  earlierRefusedImageId: z.string().optional(),
   search: TYPE_SEARCH.optional(),
   /** The ID of the EBS volume that the controller has created to replace the one in the launch request. */
   madeVolumeId: z.string().optional(),

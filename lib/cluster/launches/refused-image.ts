@@ -1,8 +1,12 @@
-import type { Records } from '../records.ts';
+import type { LaunchRecord, Records } from '../records.ts';
 
-/** True if EC2 refused to launch this AMI in the newest launch for any of the group's fixed IP addresses or zones. */
+/** The AMI that EC2 has last refused for the launch's IP address or zone, unless a machine has worked there since. */
+export function findRefusedImage(launch: LaunchRecord): string | undefined {
+  if (launch.refusedImage === true) return launch.request.imageId;
+  return launch.confirmedAt === undefined ? launch.earlierRefusedImageId : undefined;
+}
+
+/** True if EC2 refused this AMI in the latest attempts for any of the group's fixed IP addresses or zones. */
 export function wasImageRefused({ launches }: Pick<Records, 'launches'>, group: string, imageId: string): boolean {
-  return [...launches.values()].some(
-    (launch) => launch.group === group && launch.refusedImage === true && launch.request.imageId === imageId,
-  );
+  return [...launches.values()].some((launch) => launch.group === group && findRefusedImage(launch) === imageId);
 }

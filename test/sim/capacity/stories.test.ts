@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { withdrawImage } from '../../../lab/region/ec2/images.ts';
 import { terminate } from '../../../lab/region/ec2/lifecycle.ts';
 import { variants } from '../../support/variants.ts';
 import { publishAll, refreshByHand } from '../amis/new-amis.ts';
@@ -110,6 +111,23 @@ describe('EC2 lacks the instance type', () => {
       assert.ok(await isWholeWithin(world, 5 * MINUTE));
       assert.deepEqual([typesOf(world), (await lastLaunch(world))?.failures], [[FIRST, FIRST, SOLD_OUT].join(), 0]);
     }));
+
+  it('a paused group whose previous AMI is gone takes the new AMI with a fallback type', () =>
+    play(
+      async (world) => {
+        const newer = publishAll(world);
+        await refreshByHand(world, newer);
+        for (const group of ['managers', 'workers']) {
+          const hash = world.truth.desiredHash(group) ?? assert.fail();
+          await world.store.setRolloutPause(group, { hash, by: 'a person', reason: 'a test', at: world.clock.now() });
+        }
+        for (const former of newer.keys()) withdrawImage(world.region.internals.ec2, former);
+        loseMachines(world, running(world).filter(isWorker));
+        await run(world, 4 * MINUTE);
+        assert.deepEqual(liveTypes(world), [FIRST, SPARE]);
+      },
+      withFallbackTypes(specOf(1, 1)),
+    ));
 
   it('machines of a fallback type whose boots fail still park their slot', () =>
     play(async (world) => {

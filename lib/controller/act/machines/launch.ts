@@ -17,6 +17,7 @@ import { SECOND, type Timestamp } from '../../../base/time.ts';
 import { namesToTakeOver } from '../../../cluster/disks/reserved-names.ts';
 import { chooseNextFallback, recordRefusal } from '../../../cluster/launches/fallback.ts';
 import { addLaunchRemedy, countLaunchFailure } from '../../../cluster/launches/launch-remedies.ts';
+import { findRefusedImage } from '../../../cluster/launches/refused-image.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
 import type { LaunchAction } from '../../plan/action.ts';
@@ -94,6 +95,7 @@ function createLaunchRecord(action: LaunchAction, context: ActContext): LaunchRe
       ...(action.failedMachines !== undefined && { failedMachines: action.failedMachines }),
       lastError: undefined,
       ...(action.fallback && { search: action.fallback.search }),
+      ...rememberRefusedImage(previous, action, request.imageId),
       earlier: action.order.kind === 'subnet' ? listRecentLaunches(previous, context.clock.now()) : [],
     };
   } catch (error) {
@@ -102,6 +104,20 @@ function createLaunchRecord(action: LaunchAction, context: ActContext): LaunchRe
     }
     throw error;
   }
+}
+
+/**
+ * Keeps an AMI's refusal in mind while EC2 refuses the launches with another AMI too, for example for lack of capacity.
+ * Otherwise the controller would return to the refused AMI, and alternate between both without a pause (Safety 9).
+ */
+function rememberRefusedImage(
+  previous: LaunchRecord | undefined,
+  { fallback }: LaunchAction,
+  imageId: string,
+): Pick<LaunchRecord, 'earlierRefusedImageId'> {
+  if (previous === undefined || (previous.state !== 'failed' && fallback === undefined)) return {};
+  const refused = findRefusedImage(previous);
+  return refused === undefined || refused === imageId ? {} : { earlierRefusedImageId: refused };
 }
 
 /**

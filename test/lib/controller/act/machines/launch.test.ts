@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { LeaseLostError } from '../../../../../lib/aws/store/store.ts';
 import { judgeLaunchOutcome } from '../../../../../lib/cluster/launches/launches.ts';
+import { wasImageRefused } from '../../../../../lib/cluster/launches/refused-image.ts';
 import { LIMITS } from '../../../../../lib/cluster/limits.ts';
 import { performAction } from '../../../../../lib/controller/act/perform.ts';
 import { NOW } from '../../../../support/cluster.ts';
@@ -137,6 +138,27 @@ describe('launch', () => {
     for (const code of ['InvalidAMIID.NotFound', 'InvalidAMIID.Unavailable', 'AuthFailure'])
       assert.equal((await refusedWith(awsError(code))).record.refusedImage, true, code);
     assert.equal((await refusedWith(awsError('VcpuLimitExceeded'))).record.refusedImage, undefined);
+  });
+
+  it('remembers a refused image until EC2 has launched a machine with another one', async () => {
+    let isSoldOut = true;
+    const it = await actor({
+      ec2: () => {
+        if (isSoldOut) throw awsError('InsufficientInstanceCapacity', 500);
+        return launched('i-1');
+      },
+    });
+    const { record } = await refusedWith(awsError('InvalidAMIID.NotFound'));
+    const { store, lease } = await it.context();
+    await store.put(lease, 'launches', { ...record, request: { ...record.request, imageId: 'ami-gone' } });
+    const isRememberedAfter = async (generation: number) => {
+      await it.clock.advance(1000);
+      await performAction({ ...addressed, generation }, await it.context());
+      return wasImageRefused((await it.store.load()).records, 'managers', 'ami-gone');
+    };
+    assert.deepEqual([await isRememberedAfter(2), await isRememberedAfter(3)], [true, true]);
+    isSoldOut = false;
+    assert.deepEqual([await isRememberedAfter(4), await isRememberedAfter(5)], [true, false]);
   });
 
   it('says what to do about an exceeded quota', async () => {
