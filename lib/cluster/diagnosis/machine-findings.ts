@@ -8,7 +8,7 @@ import { counted } from '../../base/text/words.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
 import type { Cluster } from '../cluster.ts';
 import { type FullManagerDisk, findFullDisksOfManagers } from '../disks/fullness.ts';
-import { isOutdated } from '../groups/groups.ts';
+import { type Group, isOutdated, sortedLogicalIdsOf } from '../groups/groups.ts';
 import { isBeingRemoved, isInService } from '../groups/in-service.ts';
 import { findLaunchRemedy, parseLaunchErrorCode } from '../launches/launch-remedies.ts';
 import { findLaunchError } from '../launches/launches.ts';
@@ -116,10 +116,12 @@ function describeLaunchError({ slot, failures, request }: LaunchRecord, error: s
   return `${failed}, because EC2 has no ${request.instanceType} available there (${parseLaunchErrorCode(error)}).`;
 }
 
+const isForLogicalId = ({ slot, request }: LaunchRecord) => slot === request.tags[TAG.logicalId];
+
 function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): PossibleFinding {
   const { slot, group, failures } = record;
   const error = findLaunchError(record, facts.cluster.instancesById);
-  const hasLogicalId = slot === record.request.tags[TAG.logicalId];
+  const hasLogicalId = isForLogicalId(record);
   const failedBoot = facts.failedBoots?.find(({ subject }) => subject === (hasLogicalId ? slot : group));
   const effect = `The group ${group} gets no new machine until a launch succeeds.`;
   const outage = hasLogicalId ? describeOutage(facts, slot) : { effect, symptoms: listDisplacedServiceSymptoms(facts) };
@@ -137,14 +139,23 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
   };
 }
 
+/** True if the group still declares the IP address that the launch was for, or still has no fixed addresses. */
+function isStillDeclared({ spec }: Group, record: LaunchRecord): boolean {
+  return isForLogicalId(record)
+    ? sortedLogicalIdsOf(spec).includes(record.slot)
+    : spec.allocation.kind !== 'logicalIds';
+}
+
 /**
  * True if a failed launch is still a problem to report: launches have kept failing, or the group needs a new machine.
  * The record alone doesn't show that, because it stays after the group has got a machine in another zone, or no longer
  * needs one.
  */
-function isStillFailing(cluster: Cluster, { group: name, failures, confirmedAt }: LaunchRecord): boolean {
-  const group = cluster.groups.find((candidate) => candidate.name === name);
+function isStillFailing(cluster: Cluster, record: LaunchRecord): boolean {
+  const { failures, confirmedAt } = record;
+  const group = cluster.groups.find((candidate) => candidate.name === record.group);
   if (failures === 0 || confirmedAt !== undefined || group === undefined) return false;
+  if (!isStillDeclared(group, record)) return false;
   const working = cluster.machines.filter((machine) => machine.group === group && isInService(cluster, machine));
   const isRollingOut = group.pause === undefined && working.some(isOutdated);
   return failures >= LIMITS.failuresToPark || working.length < machineCount(group.spec) || isRollingOut;

@@ -95,8 +95,9 @@ function findObstacleWithoutQuorum(
   const { instance, health, group } = machine;
   if (instance === undefined || health === undefined) return heldBy;
   if (listRules(facts, [group.name]).includes('outage-checks')) return 'outage-checks';
-  if (findOngoingOutage(cluster)?.instanceId === instance.id) return undefined;
-  if (hasFailedHost(cluster, machine)) return cluster.managerIds.declared.size === 1 ? heldBy : 'host-failed';
+  const isOnlyManager = cluster.managerIds.declared.size === 1;
+  if (isOnlyManager && findOngoingOutage(cluster)?.instanceId === instance.id) return undefined;
+  if (hasFailedHost(cluster, machine)) return isOnlyManager ? heldBy : 'host-failed';
   if (health.kind === 'blank') return heldBy ?? 'no-quorum';
   const suspicion = cluster.records.suspicions.get(instance.id);
   if (health.kind !== 'broken' || suspicion?.restartedAt === undefined || heldBy === 'others-unhealthy') return heldBy;
@@ -191,16 +192,21 @@ function adviseOnBlockedWork(facts: DiagnosisFacts, { subject, symptoms }: Clust
   return silentHome === undefined ? undefined : askToFollow('silent', silentHome);
 }
 
+function adviseOnLostQuorum(facts: DiagnosisFacts): FindingStep | undefined {
+  const { cluster } = facts;
+  if (cluster.records.recovery === undefined) return adviseOnObstacles(cluster, listQuorumObstacles(facts));
+  // A recovery repairs no manager but the survivor, and all other work waits for it.
+  const rule = listRules(facts, [...cluster.managerIds.all]).find(isBlocking);
+  return rule === undefined ? undefined : askToFollow(rule, 'the recovery');
+}
+
 /** Says what a person must do about a problem that is usually the controller's, if the controller has no next step. */
 export function findStepForPerson(facts: DiagnosisFacts, finding: ClusterFinding): FindingStep | undefined {
   const { cluster } = facts;
-  const { recovery } = cluster.records;
-  if (finding.symptoms.includes(SYMPTOM.quorum)) {
-    if (recovery === undefined) return adviseOnObstacles(cluster, listQuorumObstacles(facts));
-    // A recovery repairs no manager but the survivor, and all other work waits for it.
-    const rule = listRules(facts, [...cluster.managerIds.all]).find(isBlocking);
-    return rule === undefined ? undefined : askToFollow(rule, 'the recovery');
-  }
+  if (finding.symptoms.includes(SYMPTOM.quorum)) return adviseOnLostQuorum(facts);
   const down = listDeclaredMachines(cluster).filter(({ name }) => finding.symptoms.includes(SYMPTOM.machine(name)));
-  return down.length > 0 ? adviseOnObstacles(cluster, listObstacles(facts, down)) : adviseOnBlockedWork(facts, finding);
+  const step =
+    down.length > 0 ? adviseOnObstacles(cluster, listObstacles(facts, down)) : adviseOnBlockedWork(facts, finding);
+  // No work on the Swarm finishes without a quorum, so what blocks the quorum blocks this work too.
+  return step ?? (hasLostQuorum(cluster) ? adviseOnLostQuorum(facts) : undefined);
 }

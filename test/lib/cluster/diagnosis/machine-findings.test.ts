@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { TAG } from '../../../../lib/base/names.ts';
+import { Cluster } from '../../../../lib/cluster/cluster.ts';
+import { diagnoseCluster } from '../../../../lib/cluster/diagnosis/diagnose.ts';
+import type { HeldAction } from '../../../../lib/cluster/diagnosis/facts.ts';
+import { findFailingLaunches } from '../../../../lib/cluster/diagnosis/machine-findings.ts';
+import { slotOfZone } from '../../../../lib/cluster/groups/groups.ts';
+import { LIMITS } from '../../../../lib/cluster/limits.ts';
+import {
+  changeGroup,
+  instanceOf,
+  MANAGER_IPS,
+  planInput,
+  type TestCluster,
+  terminate,
+  wholeCluster,
+} from '../../../support/cluster.ts';
+import { M1, M2, M3, W1 } from '../../controller/plan/planned.ts';
+import { changeLaunch, stopEngines } from '../../controller/plan/worlds.ts';
+
+function listFailing(cluster: TestCluster) {
+  const facts = { cluster: new Cluster(planInput(cluster)), held: [], services: [], lost: [] };
+  return findFailingLaunches(facts).map(({ subject }) => subject);
+}
+
+/** The launches before this machine have failed, and it has not been healthy yet. @returns its slot */
+function failBefore(cluster: TestCluster, id: string, failures: number = LIMITS.failuresToPark): string {
+  const { logicalId, group = '', zone } = instanceOf(cluster, id);
+  const slot = logicalId ?? slotOfZone(group, zone);
+  const { request } = cluster.records.launches.get(slot) ?? assert.fail();
+  const tags = { ...request.tags, ...(logicalId !== undefined && { [TAG.logicalId]: logicalId }) };
+  changeLaunch(cluster, slot, {
+    failures,
+    confirmedAt: undefined,
+    request: { ...request, tags },
+  });
+  return slot;
+}
+
+describe('failed launches', () => {
+  it('are no problem once their IP address has left the group', () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, M3);
+    terminate(cluster, M3);
+    assert.deepEqual(listFailing(cluster), [slot]);
+    changeGroup(cluster, 'managers', { allocation: { kind: 'logicalIds', logicalIds: MANAGER_IPS.slice(0, 1) } });
+    assert.deepEqual(listFailing(cluster), []);
+  });
+
+  it('are no problem once their group has fixed IP addresses instead of a size', () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1);
+    assert.deepEqual(listFailing(cluster), [slot]);
+    changeGroup(cluster, 'workers', { allocation: { kind: 'logicalIds', logicalIds: ['10.42.0.100'] } });
+    assert.deepEqual(listFailing(cluster), []);
+  });
+});
+
+describe('without a quorum', () => {
+  const advise = (cluster: TestCluster, held: HeldAction[], subject: string) => {
+    const findings = diagnoseCluster({ cluster: new Cluster(planInput(cluster)), held, services: [], lost: [] });
+    return findings.find((finding) => finding.subject === subject)?.nextStep ?? assert.fail();
+  };
+  const hold = (rule: string, subject: string) => ({ rule, subject, reason: 'a test' });
+
+  it("a worker's failed launch needs a person only if the managers do", () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1, 1);
+    stopEngines(cluster, M1, M2, M3);
+    assert.equal(advise(cluster, [], slot).by, 'controller');
+    const parked = MANAGER_IPS.map((ip) => hold('parked', ip));
+    assert.match(advise(cluster, parked, slot).text, /can't continue with 10.42.0.10 .*held-parked/);
+  });
+
+  it('the planned outage of a manager that is no longer the only one excuses no hold', () => {
+    const cluster = wholeCluster();
+    const [first = '', ...others] = MANAGER_IPS;
+    stopEngines(cluster, M1, M2, M3);
+    cluster.records.outage = { logicalId: first, instanceId: M1, hash: 'old', consent: 'order', at: cluster.now };
+    const held = [hold('no-quorum', first), ...others.map((ip) => hold('others-unhealthy', ip))];
+    assert.equal(advise(cluster, held, new Cluster(planInput(cluster)).name).by, 'person');
+  });
+});
