@@ -28,13 +28,18 @@ export async function hunt(bug: PlantedBug, limit: number, mixture: 'own' | 'dra
   const seeds = new Set([likely, ...Array.from({ length: limit }, (_, index) => index + 1)]);
   for (const [index, seed] of [...seeds].entries()) {
     const violations = await run(bug, seed, bug.plant(), faults);
-    const violation = violations.find(({ rule }) => bug.caughtBy.includes(rule));
-    for (const { rule } of violations) if (!bug.caughtBy.includes(rule)) others.set(rule, (others.get(rule) ?? 0) + 1);
+    const violation = violations.find(({ rule }) => reveals(rule, bug));
+    for (const { rule } of violations) if (!reveals(rule, bug)) others.set(rule, (others.get(rule) ?? 0) + 1);
     if (violation === undefined || (await run(bug, seed, {}, faults)).length > 0) continue;
     const milliseconds = performance.now() - began;
     return { bug, seeds: index + 1, caught: { seed, violation }, others, milliseconds };
   }
   return { bug, seeds: limit, caught: undefined, others, milliseconds: performance.now() - began };
+}
+
+/** A run ends at its first violation. If `status` promises a repair that never comes, that precedes `whole-again`. */
+function reveals(rule: string, { caughtBy }: PlantedBug): boolean {
+  return caughtBy.includes(rule) || (rule === 'reassurance-is-true' && caughtBy.includes('whole-again'));
 }
 
 async function run(

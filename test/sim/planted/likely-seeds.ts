@@ -3,13 +3,13 @@
  * entry only costs time: the test's table shows the seed that found each bug.
  */
 export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
-  'acts-after-the-lease-is-lost': 2,
+  'acts-after-the-lease-is-lost': 3,
   'any-list-is-read-on': 3,
   'any-machine-speaks-for-a-task': 4,
   'anybody-splits-the-swarm': 2,
   'bad-spec-stored': 2,
   'dead-nodes-stay': 3,
-  'deletes-volumes': 2,
+  'deletes-volumes': 3,
   'drains-the-last-task': 3,
   'ended-on-one-look': 5,
   'ends-with-open-requests': 5,
@@ -23,7 +23,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   'keeps-old-rules': 6,
   'known-by-label': 12,
   'lease-without-fence': 5,
-  'lost-wake-up': 20,
+  'lost-wake-up': 4,
   'moves-without-checks': 6,
   'newest-list-wins': 8,
   'no-quorum-check': 30,
