@@ -16,7 +16,11 @@ import { shortList } from '../../../base/text/few.ts';
 import { SECOND, type Timestamp } from '../../../base/time.ts';
 import { namesToTakeOver } from '../../../cluster/disks/reserved-names.ts';
 import { chooseNextFallback, recordRefusal } from '../../../cluster/launches/fallback.ts';
-import { addLaunchRemedy, countLaunchFailure } from '../../../cluster/launches/launch-remedies.ts';
+import {
+  addLaunchRemedy,
+  countLaunchFailure,
+  isTransientLaunchError,
+} from '../../../cluster/launches/launch-remedies.ts';
 import { findRefusedImage } from '../../../cluster/launches/refused-image.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
@@ -107,16 +111,18 @@ function createLaunchRecord(action: LaunchAction, context: ActContext): LaunchRe
 }
 
 /**
- * Keeps an AMI's refusal in mind while EC2 refuses the launches with another AMI too, for example for lack of capacity.
- * Otherwise the controller would return to the refused AMI, and alternate between both without a pause (Safety 9).
+ * Keeps an AMI's refusal in mind while launches with another AMI only meet transient errors, such as a lack of capacity.
+ * Otherwise the controller would alternate between both AMIs without a pause (Safety 9). After any other failure, the
+ * refused AMI gets another try, because it may be back.
  */
 function rememberRefusedImage(
   previous: LaunchRecord | undefined,
   { fallback }: LaunchAction,
   imageId: string,
 ): Pick<LaunchRecord, 'earlierRefusedImageId'> {
-  if (previous === undefined || (previous.state !== 'failed' && fallback === undefined)) return {};
-  const refused = findRefusedImage(previous);
+  if (previous === undefined) return {};
+  const isKept = previous.refusedImage === true || fallback !== undefined || isTransientLaunchError(previous.lastError);
+  const refused = isKept ? findRefusedImage(previous) : undefined;
   return refused === undefined || refused === imageId ? {} : { earlierRefusedImageId: refused };
 }
 

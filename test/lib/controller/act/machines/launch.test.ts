@@ -30,6 +30,38 @@ async function refusedWith(error: Error) {
   return { outcome, record, ...it };
 }
 
+describe('the refusal of an AMI', () => {
+  async function launchAfter(change: object, action: object = {}) {
+    const acting = await actor({ ec2: () => launched('i-1') });
+    const { record } = await refusedWith(awsError('InvalidAMIID.NotFound'));
+    const { store, lease } = await acting.context();
+    await store.put(lease, 'launches', { ...record, ...change });
+    await performAction({ ...addressed, generation: 2, ...action }, await acting.context());
+    const isRefused = async (imageId: string) => wasImageRefused((await store.load()).records, 'managers', imageId);
+    return { acting, isRefused, imageId: record.request.imageId };
+  }
+  const remembering = { refusedImage: undefined, earlierRefusedImageId: 'ami-gone' };
+
+  it('lasts through a search whose machine EC2 has ended, until a machine works', async () => {
+    const fallback = { instanceType: 't4g.medium', search: { failures: 0, refusals: [] } };
+    const ended = { ...remembering, state: 'launched', lastError: undefined };
+    const { acting, isRefused } = await launchAfter(ended, { fallback });
+    assert.equal(await isRefused('ami-gone'), true);
+    await performAction({ kind: 'confirmLaunch', slot: SLOT, generation: 2, reason: 'a test' }, await acting.context());
+    assert.equal(await isRefused('ami-gone'), false);
+  });
+
+  it('ends when the other AMI meets an error that lasts', async () => {
+    const { isRefused } = await launchAfter({ ...remembering, lastError: 'OptInRequired: accept the terms' });
+    assert.equal(await isRefused('ami-gone'), false);
+  });
+
+  it('ends when EC2 launches that AMI', async () => {
+    const { isRefused, imageId } = await launchAfter({});
+    assert.equal(await isRefused(imageId), false);
+  });
+});
+
 describe('launch', () => {
   it('records the intent, acts, and records the effect', async () => {
     const states: (string | undefined)[] = [];
