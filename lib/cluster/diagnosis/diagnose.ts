@@ -7,9 +7,10 @@
 import { findPause, findSilentController, findStoppedCluster } from './controller-findings.ts';
 import type { DiagnosisFacts, FindingSource, PossibleFinding } from './facts.ts';
 import { findFailedHost } from './failed-host-findings.ts';
-import type { ClusterFinding } from './finding.ts';
+import { type ClusterFinding, SYMPTOM } from './finding.ts';
 import { findControllerHolds, findHeldMachines, findSwarmHolds, findVolumeHolds } from './hold-findings.ts';
 import { findDownMachines, findFailingLaunches, findFullManagerDisks, findStartFaults } from './machine-findings.ts';
+import { hasLostQuorum } from './machine-states.ts';
 import { findStepForPerson } from './obstacles.ts';
 import { findFailedReleases } from './release-findings.ts';
 import { findAmisOnTrial, findBadAmis, findFailedRollouts } from './rollout-findings.ts';
@@ -61,14 +62,29 @@ export function diagnoseCluster(facts: DiagnosisFacts): readonly ClusterFinding[
   const stop = findings.find(({ kind }) => kind === 'cluster-stopped');
   const stoppages = [...findSilentController(facts), ...(stop === undefined ? findPause(facts) : [])];
   const [stoppage = stop] = stoppages;
-  // "You need not do anything" is true only if the controller runs and has a next step. A running rollback of a release
-  // needs no controller.
+  // "You need not do anything" is true only if the controller runs and has a next step.
   const withCorrectedAdvice = findings.map((finding) =>
-    finding.nextStep.by === 'controller' && finding.kind !== 'release-failed'
+    countsOnController(finding)
       ? { ...finding, nextStep: stoppage?.nextStep ?? findStepForPerson(facts, finding) ?? finding.nextStep }
       : finding,
   );
-  return [...withCorrectedAdvice, ...stoppages];
+  return [...(hasLostQuorum(facts.cluster) ? deferToQuorum(withCorrectedAdvice) : withCorrectedAdvice), ...stoppages];
+}
+
+/** A running rollback of a release needs no controller. */
+const countsOnController = ({ kind, nextStep }: ClusterFinding) =>
+  nextStep.by === 'controller' && kind !== 'release-failed';
+
+const isAboutQuorum = ({ symptoms }: ClusterFinding) => symptoms.includes(SYMPTOM.quorum);
+
+/** Without a quorum, no other work finishes. So if the quorum needs a person, that work gets the same advice. */
+function deferToQuorum(findings: readonly ClusterFinding[]): readonly ClusterFinding[] {
+  // An election is only a warning, because it ends by itself.
+  const cause = findings.find((one) => isAboutQuorum(one) && one.severity === 'error' && one.nextStep.by === 'person');
+  if (cause === undefined) return findings;
+  return findings.map((one) =>
+    countsOnController(one) && !isAboutQuorum(one) ? { ...one, nextStep: cause.nextStep } : one,
+  );
 }
 
 /**

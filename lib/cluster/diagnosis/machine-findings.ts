@@ -1,7 +1,6 @@
 /** Diagnoses problems of single machines, and of machines that can't be launched. */
 
 import { isTypeCapacityCode } from '../../base/capacity-codes.ts';
-import { TAG } from '../../base/names.ts';
 import { bytesInWords } from '../../base/text/bytes.ts';
 import { shortList } from '../../base/text/few.ts';
 import { counted } from '../../base/text/words.ts';
@@ -116,7 +115,7 @@ function describeLaunchError({ slot, failures, request }: LaunchRecord, error: s
   return `${failed}, because EC2 has no ${request.instanceType} available there (${parseLaunchErrorCode(error)}).`;
 }
 
-const isForLogicalId = ({ slot, request }: LaunchRecord) => slot === request.tags[TAG.logicalId];
+const isForLogicalId = ({ request }: LaunchRecord) => request.placement.kind === 'interface';
 
 function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): PossibleFinding {
   const { slot, group, failures } = record;

@@ -192,21 +192,16 @@ function adviseOnBlockedWork(facts: DiagnosisFacts, { subject, symptoms }: Clust
   return silentHome === undefined ? undefined : askToFollow('silent', silentHome);
 }
 
-function adviseOnLostQuorum(facts: DiagnosisFacts): FindingStep | undefined {
-  const { cluster } = facts;
-  if (cluster.records.recovery === undefined) return adviseOnObstacles(cluster, listQuorumObstacles(facts));
-  // A recovery repairs no manager but the survivor, and all other work waits for it.
-  const rule = listRules(facts, [...cluster.managerIds.all]).find(isBlocking);
-  return rule === undefined ? undefined : askToFollow(rule, 'the recovery');
-}
-
 /** Says what a person must do about a problem that is usually the controller's, if the controller has no next step. */
 export function findStepForPerson(facts: DiagnosisFacts, finding: ClusterFinding): FindingStep | undefined {
   const { cluster } = facts;
-  if (finding.symptoms.includes(SYMPTOM.quorum)) return adviseOnLostQuorum(facts);
+  const { recovery } = cluster.records;
+  if (finding.symptoms.includes(SYMPTOM.quorum)) {
+    if (recovery === undefined) return adviseOnObstacles(cluster, listQuorumObstacles(facts));
+    // A recovery repairs no manager but the survivor, and all other work waits for it.
+    const rule = listRules(facts, [...cluster.managerIds.all]).find(isBlocking);
+    return rule === undefined ? undefined : askToFollow(rule, 'the recovery');
+  }
   const down = listDeclaredMachines(cluster).filter(({ name }) => finding.symptoms.includes(SYMPTOM.machine(name)));
-  const step =
-    down.length > 0 ? adviseOnObstacles(cluster, listObstacles(facts, down)) : adviseOnBlockedWork(facts, finding);
-  // No work on the Swarm finishes without a quorum, so what blocks the quorum blocks this work too.
-  return step ?? (hasLostQuorum(cluster) ? adviseOnLostQuorum(facts) : undefined);
+  return down.length > 0 ? adviseOnObstacles(cluster, listObstacles(facts, down)) : adviseOnBlockedWork(facts, finding);
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { TAG } from '../../../../lib/base/names.ts';
 import { Cluster } from '../../../../lib/cluster/cluster.ts';
 import { diagnoseCluster } from '../../../../lib/cluster/diagnosis/diagnose.ts';
 import type { HeldAction } from '../../../../lib/cluster/diagnosis/facts.ts';
@@ -8,10 +7,12 @@ import { findFailingLaunches } from '../../../../lib/cluster/diagnosis/machine-f
 import { slotOfZone } from '../../../../lib/cluster/groups/groups.ts';
 import { LIMITS } from '../../../../lib/cluster/limits.ts';
 import {
+  answered,
   changeGroup,
   instanceOf,
   MANAGER_IPS,
   planInput,
+  probeOf,
   type TestCluster,
   terminate,
   wholeCluster,
@@ -28,13 +29,7 @@ function listFailing(cluster: TestCluster) {
 function failBefore(cluster: TestCluster, id: string, failures: number = LIMITS.failuresToPark): string {
   const { logicalId, group = '', zone } = instanceOf(cluster, id);
   const slot = logicalId ?? slotOfZone(group, zone);
-  const { request } = cluster.records.launches.get(slot) ?? assert.fail();
-  const tags = { ...request.tags, ...(logicalId !== undefined && { [TAG.logicalId]: logicalId }) };
-  changeLaunch(cluster, slot, {
-    failures,
-    confirmedAt: undefined,
-    request: { ...request, tags },
-  });
+  changeLaunch(cluster, slot, { failures, confirmedAt: undefined });
   return slot;
 }
 
@@ -57,14 +52,30 @@ describe('failed launches', () => {
   });
 });
 
-describe('without a quorum', () => {
+describe('the advice to do nothing', () => {
   const advise = (cluster: TestCluster, held: HeldAction[], subject: string) => {
     const findings = diagnoseCluster({ cluster: new Cluster(planInput(cluster)), held, services: [], lost: [] });
     return findings.find((finding) => finding.subject === subject)?.nextStep ?? assert.fail();
   };
   const hold = (rule: string, subject: string) => ({ rule, subject, reason: 'a test' });
 
-  it("a worker's failed launch needs a person only if the managers do", () => {
+  it("stays for a worker's failed launch while the quorum holds, although a manager needs a person", () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1, 1);
+    terminate(cluster, W1);
+    terminate(cluster, M3);
+    assert.equal(advise(cluster, [hold('parked', MANAGER_IPS[2] ?? '')], slot).by, 'controller');
+  });
+
+  it("stays for a worker's failed launch during an election", () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1, 1);
+    for (const id of [M1, M2, M3]) cluster.probes?.set(id, answered(probeOf(instanceOf(cluster, id))));
+    assert.match(advise(cluster, [], new Cluster(planInput(cluster)).name).text, /An election takes/);
+    assert.equal(advise(cluster, [], slot).by, 'controller');
+  });
+
+  it("ends for a worker's failed launch once the lost quorum needs a person", () => {
     const cluster = wholeCluster();
     const slot = failBefore(cluster, W1, 1);
     stopEngines(cluster, M1, M2, M3);
@@ -73,7 +84,15 @@ describe('without a quorum', () => {
     assert.match(advise(cluster, parked, slot).text, /can't continue with 10.42.0.10 .*held-parked/);
   });
 
-  it('the planned outage of a manager that is no longer the only one excuses no hold', () => {
+  it('gives way to the advice for the cause of the lost quorum', () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1, 1);
+    stopEngines(cluster, M1, M2, M3);
+    const lost = MANAGER_IPS.map((ip) => hold('volume-lost', ip));
+    assert.equal(advise(cluster, lost, slot).command, 'everswarm rescue restore');
+  });
+
+  it('ends for a held manager whose outage was planned while it was the only one', () => {
     const cluster = wholeCluster();
     const [first = '', ...others] = MANAGER_IPS;
     stopEngines(cluster, M1, M2, M3);
