@@ -71,7 +71,10 @@ export function diagnoseCluster(facts: DiagnosisFacts): readonly ClusterFinding[
   return [...(hasLostQuorum(facts.cluster) ? deferToQuorum(withCorrectedAdvice) : withCorrectedAdvice), ...stoppages];
 }
 
-/** A running rollback of a release needs no controller. */
+/**
+ * True if the finding advises waiting for the controller. A failed release also advises waiting while it is rolled
+ * back, but that rollback needs no controller.
+ */
 const countsOnController = ({ kind, nextStep }: ClusterFinding) =>
   nextStep.by === 'controller' && kind !== 'release-failed';
 

@@ -95,9 +95,9 @@ function findObstacleWithoutQuorum(
   const { instance, health, group } = machine;
   if (instance === undefined || health === undefined) return heldBy;
   if (listRules(facts, [group.name]).includes('outage-checks')) return 'outage-checks';
-  const isOnlyManager = cluster.managerIds.declared.size === 1;
-  if (isOnlyManager && findOngoingOutage(cluster)?.instanceId === instance.id) return undefined;
-  if (hasFailedHost(cluster, machine)) return isOnlyManager ? heldBy : 'host-failed';
+  const hasOneManager = cluster.managerIds.declared.size === 1;
+  if (hasOneManager && findOngoingOutage(cluster)?.instanceId === instance.id) return undefined;
+  if (hasFailedHost(cluster, machine)) return hasOneManager ? heldBy : 'host-failed';
   if (health.kind === 'blank') return heldBy ?? 'no-quorum';
   const suspicion = cluster.records.suspicions.get(instance.id);
   if (health.kind !== 'broken' || suspicion?.restartedAt === undefined || heldBy === 'others-unhealthy') return heldBy;
