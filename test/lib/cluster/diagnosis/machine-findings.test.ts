@@ -92,6 +92,15 @@ describe('the advice to do nothing', () => {
     assert.equal(advise(cluster, lost, slot).command, 'everswarm rescue restore');
   });
 
+  it('is the only advice that a lost quorum replaces, so a refused launch keeps its own remedy', () => {
+    const cluster = wholeCluster();
+    const slot = failBefore(cluster, W1, 1);
+    changeLaunch(cluster, slot, { state: 'failed', lastError: 'VcpuLimitExceeded: too many vCPUs' });
+    stopEngines(cluster, M1, M2, M3);
+    const lost = MANAGER_IPS.map((ip) => hold('volume-lost', ip));
+    assert.match(advise(cluster, lost, slot).text, /Raise the vCPU quota/);
+  });
+
   it('ends for a held manager whose outage was planned while it was the only one', () => {
     const cluster = wholeCluster();
     const [first = '', ...others] = MANAGER_IPS;
