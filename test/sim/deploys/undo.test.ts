@@ -31,6 +31,7 @@ describe('the undo of `deploy --rollback`', () => {
     const { said, web } = await story([deploy(CRASHES, '--no-wait'), outage], { hasStep: true });
     assert.deepEqual(web, ['app:1']);
     assert.match(said(1), /~ web image app:3-answers-503 → app:1/);
+    assert.doesNotMatch(said(1), /\(release 2\)/);
   });
 });
 
