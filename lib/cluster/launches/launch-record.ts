@@ -95,7 +95,7 @@ export const LAUNCH = z.object({
   lastError: z.string().optional(),
   /** True if EC2 refused the last launch because of its AMI, which may be gone. */
   refusedImage: z.boolean().optional(),
-  /** An AMI that EC2 refused for this slot before the last launch, which used another AMI. */
+  /** An AMI that EC2 refused for this IP address or zone before the last launch, which used another AMI. */
   earlierRefusedImageId: z.string().optional(),
   search: TYPE_SEARCH.optional(),
   /** The ID of the EBS volume that the controller has created to replace the one in the launch request. */
