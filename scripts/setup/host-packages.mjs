@@ -2,12 +2,14 @@
 import { spawnSync } from 'node:child_process';
 import { describePackages, findMissingPackages } from './package-list.mjs';
 import { findMissingPrivilege, mayFallBack } from './privileges.mjs';
-import { hasPrograms } from './programs.mjs';
+import { findProgram, hasPrograms } from './programs.mjs';
 import { SetupError } from './setup-error.mjs';
 
 /** @import { HostPackage, Purpose } from './package-list.mjs' */
 
 const MAX_SHOWN_LINES = 15;
+/** Every system with apt has this program. */
+const FLOCK = '/usr/bin/flock';
 
 /**
  * Installs missing packages where apt works. Elsewhere, says what is missing and why.
@@ -55,7 +57,10 @@ function isOffered(name) {
  * @param {string[]} words
  */
 function runQuietly(program, ...words) {
-  const { status, error, stdout, stderr } = spawnSync(program, words, {
+  // Test files install side by side, and a second apt would fail instead of waiting. All clones share the file of
+  // apt-get, so it serves as the lock. With --close, a service that apt starts doesn't inherit the lock.
+  const locked = ['--close', findProgram('apt-get') ?? FLOCK, program, ...words];
+  const { status, error, stdout, stderr } = spawnSync(FLOCK, locked, {
     encoding: 'utf8',
     maxBuffer: Number.POSITIVE_INFINITY,
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -18,13 +18,14 @@ const CONTAINER = {
   'new-java': `echo 'openjdk version "21.0.8"' >&2`,
 };
 
+const asRoot = (code: string) => ['--input-type=module', '--eval', `process.getuid = () => 0; ${code}`];
+
 /** Runs code as root on a computer that has only these programs. */
 async function runOn(programs: Record<string, string>, code: string, env = {}) {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-setup-'));
   const scripts = Object.entries(programs).map(([name, script]) => [name, `#!/bin/sh\n${script}\n`]);
   await writeFiles(folder.path, Object.fromEntries(scripts));
-  const words = ['--input-type=module', '--eval', `process.getuid = () => 0; ${code}`];
-  return spawnSync(process.execPath, words, {
+  return spawnSync(process.execPath, asRoot(code), {
     cwd: ROOT,
     encoding: 'utf8',
     env: { PATH: folder.path, HOME: folder.path, ...env },
@@ -38,6 +39,15 @@ describe('root in a container without privileges', { skip: process.platform !== 
     const { status, stdout, stderr } = await runOn(CONTAINER, SET_UP);
     assert.deepEqual([status, stderr], [0, '']);
     assert.match(stdout, /^setup: apt-get install default-jre-headless \([^)]+\)\n$/);
+  });
+
+  it('gets its packages in two set-ups at once, although apt refuses to run twice', async () => {
+    const exclusive = `/bin/mkdir "$HOME/lock" || exit 100; /bin/sleep 0.5; ${CONTAINER['apt-get']}; /bin/rmdir "$HOME/lock"`;
+    const words = JSON.stringify(asRoot(SET_UP));
+    const start = `(await import('node:child_process')).spawn(process.execPath, ${words}, { stdio: 'inherit' });`;
+    const { stdout, stderr } = await runOn({ ...CONTAINER, 'apt-get': exclusive }, start.repeat(2));
+    assert.equal(stderr, '');
+    assert.match(stdout, /apt-get install default-jre-headless/);
   });
 
   it('sees why apt fails, and continues like an ordinary user', async () => {
