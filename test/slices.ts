@@ -1,5 +1,5 @@
 // Divides the third tier into slices, of which each night runs one. A slice has one topic, so that it can also follow a
-// change of that topic, and should take about one CPU hour. `--verbose` prints the cost of each file.
+// change of that topic, and should take at most one CPU hour. `--verbose` prints the cost of each file.
 
 /** A file belongs to the first slice with a pattern for its path. */
 const PATTERNS = {
