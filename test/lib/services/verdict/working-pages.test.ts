@@ -82,6 +82,15 @@ describe('a page that worked before a release', () => {
     });
   }
 
+  it('is named without its query, which may have a token', async () => {
+    const run = await createSite();
+    const labels = { 'everswarm.health': '/up?token=hidden' };
+    await run('deploy shop', 200, labels);
+    const { said } = await run('deploy shop', 500, labels);
+    assert.match(said, /GET \/up for shop.example.com/);
+    assert.doesNotMatch(said, /hidden/);
+  });
+
   it('passes with a note if its redirects never end', async () => {
     const run = await createSite('/1');
     const { exit, said } = await run('deploy shop', 302);
