@@ -52,6 +52,12 @@ describe('the address of a service', () => {
     assert.deepEqual(problemOf({ port: '70' }, ports), ['web everswarm.port: 70']);
   });
 
+  it("has the lowest published port if Swarm publishes the container's port twice", () => {
+    const ports = [8080, 80].map((published) => ({ target: 3000, published, mode: 'ingress' }) as const);
+    const { addresses, problems } = assignServiceAddresses([addressed('web', {}, ports)], undefined, undefined);
+    assert.deepEqual([addresses[0]?.port, problems], [80, []]);
+  });
+
   it('needs a TCP port on every machine', () => {
     assert.deepEqual(problemOf({}, []), ['web ports: ']);
     assert.deepEqual(problemOf({}, [{ target: 80, published: 80, mode: 'host' }]), ['web ports: 80 with mode: host']);
