@@ -24,6 +24,15 @@ describe('no service starts on empty storage beside its data', () => {
     await isRefused('deploy shop', file({ web2: WEB }));
   });
 
+  it('a renamed app is recognised by the command of its newest deployment', async () => {
+    const { passes, isRefused } = await openStack();
+    const app = (command: string) => ({ build: '.', restart: 'always', command: [command] });
+    const volumes = ['data:/app/media'];
+    for (const command of ['serve-old', 'serve'])
+      await passes('deploy shop', file({ web: { ...app(command), volumes } }));
+    assert.match(await isRefused('deploy shop --prune', file({ web2: app('serve') })), /--skip shop_data/);
+  });
+
   it('`remove` gives no way around a moved mount, a new volume, PGDATA or a new major version', async () => {
     const { passes, isRefused } = await openStack();
     await passes('deploy shop', file({ db: DB }));
