@@ -4,6 +4,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { withoutPrograms } from '../support/computer.ts';
 import { writeFiles } from '../templates/everswarm/resources/python.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -32,7 +33,9 @@ async function runOn(programs: Record<string, string>, code: string, env = {}) {
   });
 }
 
-describe('root in a container without privileges', { skip: process.platform !== 'linux' && 'needs Linux' }, () => {
+const skip = process.platform === 'linux' ? withoutPrograms('apt-get', 'flock') : 'needs Linux';
+
+describe('root in a container without privileges', { skip }, () => {
   const offline = { ...CONTAINER, 'apt-get': 'echo "E: Failed to fetch" >&2; exit 100' };
 
   it("gets the Java that its system offers, nothing for real machines, and none of apt's output", async () => {
