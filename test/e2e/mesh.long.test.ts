@@ -32,6 +32,24 @@ const CREATE_MIGRATION = `
 docker service create --detach --network data --name migrate --constraint node.role==worker --restart-condition none \\
   busybox:latest nc db 5432`;
 const FIND_MIGRATION = 'docker ps --all --quiet --filter name=migrate';
+const READ_MIGRATION = `
+until ${FIND_MIGRATION} --filter status=exited | grep -q .; do sleep 0.2; done
+docker logs "$(${FIND_MIGRATION})" 2>&1`;
+
+/**
+ * A manager still lists a network whose last task has left it, and for up to a minute keeps the file of that network's
+ * namespace. The engine doesn't know of this copy of such a file, so the file stays for the whole test.
+ */
+const LEAVE_NAMESPACE_FILE = `
+file=/run/docker/netns/lb_$(docker network create --driver overlay left | cut -c 1-9)
+touch "$file"
+echo "$file"`;
+const MIGRATE_ON_MANAGER = `
+docker network create --driver overlay orders
+docker service create --quiet --network orders --name orders-db --constraint node.role==manager --init busybox:latest \\
+  nc -ll -p 5432 -e echo connected
+docker service create --detach --network orders --name migrate-orders --constraint node.role==manager \\
+  --restart-condition none busybox:latest nc orders-db 5432`;
 
 const signalMesh = (signal: string) => `systemctl kill --signal ${signal} everswarm-lab-mesh`;
 
@@ -82,7 +100,16 @@ echo "$failed of $((calls > 20))"`;
       } finally {
         await swarm.succeed(WORKER, signalMesh('CONT'));
       }
-      await swarm.succeed(WORKER, `until ${FIND_MIGRATION} --filter status=exited | grep -q .; do sleep 0.2; done`);
-      assert.equal(await swarm.succeed(WORKER, `docker logs "$(${FIND_MIGRATION})" 2>&1`), 'connected');
+      assert.equal(await swarm.succeed(WORKER, READ_MIGRATION), 'connected');
+    });
+
+    it('is reached on a new network just after another network has left the machine', async () => {
+      const file = await swarm.succeed(MANAGER, LEAVE_NAMESPACE_FILE);
+      try {
+        await swarm.succeed(MANAGER, MIGRATE_ON_MANAGER);
+        assert.equal(await swarm.succeed(MANAGER, READ_MIGRATION), 'connected');
+      } finally {
+        await swarm.succeed(MANAGER, `rm ${file}`);
+      }
     });
   });

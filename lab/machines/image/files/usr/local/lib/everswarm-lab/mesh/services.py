@@ -49,7 +49,8 @@ def networks(engine, known):
     found = {}
     for one in sorted(engine.read(f"/networks?filters={overlay}"), key=lambda one: one["Ingress"]):
         path = f"{NAMESPACES}/{'ingress_sbox' if one['Ingress'] else 'lb_' + one['Id'][:9]}"
-        if os.path.exists(path):
+        # When a network's last task leaves, the engine unmounts the namespace, but keeps its file for up to a minute.
+        if os.path.ismount(path):
             # The engine may have made the namespace again.
             key = one["Id"], os.stat(path).st_ino
             found[key] = known.get(key) or Network(one["Id"], one["Ingress"], path)
