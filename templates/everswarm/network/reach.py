@@ -31,9 +31,14 @@ MOST_ADDRESSES = 10
 MOST_MESH_ADDRESSES = 300
 
 
+def is_namespace(path: str) -> bool:
+    """When a network's last task leaves, Docker unmounts its namespaces, but keeps their files for up to a minute."""
+    return os.path.ismount(path)
+
+
 def remote_addresses(namespaces: str, network: Json) -> list[str]:
     """Docker writes a lasting entry for each address on another machine into the namespace of the network."""
-    for namespace in glob.glob(os.path.join(namespaces, f"*-{network['Id'][:8]}*")):
+    for namespace in filter(is_namespace, glob.glob(os.path.join(namespaces, f"*-{network['Id'][:8]}*"))):
         entries = run_in(namespace, "ip", "-json", "neighbour", "show", "nud", "permanent")
         addresses = [one["dst"] for one in entries if one["dev"].startswith("vxlan") and ":" not in one["dst"]]
         most = MOST_MESH_ADDRESSES if network.get("Ingress") else MOST_ADDRESSES
@@ -64,7 +69,7 @@ def reached(attempts: dict[socket.socket, str]) -> set[str]:
 def main() -> None:
     namespaces = sys.argv[2]
     networks = read_engine("/networks", 5, filters={"driver": ["overlay"]})
-    here = [network for network in networks if os.path.exists(own_namespace(namespaces, network))]
+    here = [network for network in networks if is_namespace(own_namespace(namespaces, network))]
     shared: set[str] = set()
     attempts: dict[socket.socket, str] = {}
     with contextlib.ExitStack() as streams:
