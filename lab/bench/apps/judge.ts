@@ -51,12 +51,19 @@ export class Judge {
     await inLanes(this.trials, (trial) => trial.underCompose(COMPOSE_FOLDER));
   }
 
+  /**
+   * The projects that may lose no request come first, and take turns with their releases. Beside three other
+   * deployments on two cores, a server or Docker's news of a task can be 15 s late, which no release could prevent.
+   */
   async deployAndUpdate(): Promise<void> {
-    await inLanes(this.trials, async (trial) => {
-      await trial.deploy();
-      await trial.deployAgain();
-      await trial.update();
-      await trial.crash();
+    const { seamless = [], others = [] } = Object.groupBy(this.trials, ({ app }) =>
+      app.isSeamless ? 'seamless' : 'others',
+    );
+    await inLanes(seamless, deployAndRepeat);
+    for (const trial of seamless) await releaseGoodAndBad(trial);
+    await inLanes(others, async (trial) => {
+      await deployAndRepeat(trial);
+      await releaseGoodAndBad(trial);
     });
   }
 
@@ -86,4 +93,14 @@ export class Judge {
     await Promise.all(instanceIds.map((id) => stage.kill(id)));
     await waitUntilWhole(stage, what, progress);
   }
+}
+
+async function deployAndRepeat(trial: Trial): Promise<void> {
+  await trial.deploy();
+  await trial.deployAgain();
+}
+
+async function releaseGoodAndBad(trial: Trial): Promise<void> {
+  await trial.update();
+  await trial.crash();
 }

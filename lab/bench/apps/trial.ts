@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClaimError } from '../../demo/progress.ts';
 import { run } from '../../machines/real/run.ts';
-import { type Requests, SteadyClient } from '../addresses/steady-client.ts';
+import { describeRequests, type Requests, SteadyClient } from '../addresses/steady-client.ts';
 import type { Bench } from '../data/play.ts';
 import { type Ended, outcomeOf, Project } from '../data/project.ts';
 import { Score } from '../data/score.ts';
@@ -191,14 +191,15 @@ export class Trial {
     await eventually(AFTER_DEPLOY_SECONDS, () => this.#expect(this.#visitor, 'first', 'release-2'));
     if (client === undefined) return;
 
-    const { sent, failures } = await client.stop();
+    const requests = await client.stop();
+    const { sent, failures } = requests;
     for (const warning of listTrueOutages(transcript, failures)) this.#trueWarnings.add(warning);
     const isAnnounced = announcesPause({ stdout, transcript: this.#transcript }, server ?? '');
     this.failedRequests.set(column, `${failures.length} of ${sent}${isAnnounced ? ', announced' : ''}`);
     if (isSeamless && isAnnounced) this.#score.falseAlarms.push(`the plan announces a pause of ${server}`);
     if (sent > 0 && (failures.length === 0 || (isAnnounced && !isSeamless))) return;
-    const reasons = [...new Set(failures.map(({ why }) => why))].join(', ');
-    throw new ClaimError(isSeamless ? 'no request fails' : 'the plan announces the pause', `${reasons}\n${transcript}`);
+    const claim = isSeamless ? 'no request fails' : 'the plan announces the pause';
+    throw new ClaimError(claim, `${describeRequests(requests)}\n${transcript}`);
   }
 
   async #expectSingletons(): Promise<void> {
