@@ -52,8 +52,8 @@ export class Judge {
   }
 
   /**
-   * The projects that may lose no request come first, and take turns with their releases. Beside three other
-   * deployments on two cores, a server or Docker's news of a task can be 15 s late, which no release could prevent.
+   * The projects that may lose no request come first, and take turns with their releases. All machines share this
+   * computer's processors, so beside other deployments, a failed request wouldn't show that the release is at fault.
    */
   async deployAndUpdate(): Promise<void> {
     const { seamless = [], others = [] } = Object.groupBy(this.trials, ({ app }) =>
