@@ -23,14 +23,14 @@ const CALLS = {
   'through a published port of another machine': `curl --silent --max-time 3 http://${MANAGER}:8080`,
 } as const;
 
-/** The worker doesn't have this network until the migration comes, which tries only once to reach its database. */
-const CREATE_DATABASE = `
-docker network create --driver overlay data
-docker service create --quiet --network data --name db --constraint node.role==manager --init busybox:latest \\
-  nc -ll -p 5432 -e echo connected`;
-const CREATE_MIGRATION = `
-docker service create --detach --network data --name migrate --constraint node.role==worker --restart-condition none \\
-  busybox:latest nc db 5432`;
+const createDatabase = (network: string) => `
+docker network create --driver overlay ${network}
+docker service create --quiet --network ${network} --name ${network}-db --constraint node.role==manager --init \\
+  busybox:latest nc -ll -p 5432 -e echo connected`;
+/** The migration tries only once to reach its database. A worker doesn't have the network until the migration comes. */
+const createMigration = (network: string, role: 'manager' | 'worker') => `
+docker service create --detach --network ${network} --name migrate-${network} --constraint node.role==${role} \\
+  --restart-condition none busybox:latest nc ${network}-db 5432`;
 const FIND_MIGRATION = 'docker ps --all --quiet --filter name=migrate';
 const READ_MIGRATION = `
 until ${FIND_MIGRATION} --filter status=exited | grep -q .; do sleep 0.2; done
@@ -44,12 +44,6 @@ const LEAVE_NAMESPACE_FILE = `
 file=/run/docker/netns/lb_$(docker network create --driver overlay left | cut -c 1-9)
 touch "$file"
 echo "$file"`;
-const MIGRATE_ON_MANAGER = `
-docker network create --driver overlay orders
-docker service create --quiet --network orders --name orders-db --constraint node.role==manager --init busybox:latest \\
-  nc -ll -p 5432 -e echo connected
-docker service create --detach --network orders --name migrate-orders --constraint node.role==manager \\
-  --restart-condition none busybox:latest nc orders-db 5432`;
 
 const signalMesh = (signal: string) => `systemctl kill --signal ${signal} everswarm-lab-mesh`;
 
@@ -91,10 +85,10 @@ echo "$failed of $((calls > 20))"`;
     }
 
     it("is reached by a new container's first connection, even if the lab's mesh is slow", async () => {
-      await swarm.succeed(MANAGER, CREATE_DATABASE);
+      await swarm.succeed(MANAGER, createDatabase('data'));
       await swarm.succeed(WORKER, signalMesh('STOP'));
       try {
-        await swarm.succeed(MANAGER, CREATE_MIGRATION);
+        await swarm.succeed(MANAGER, createMigration('data', 'worker'));
         // A connection fails if nobody has answered its ARP requests for three seconds.
         await swarm.succeed(WORKER, `until ${FIND_MIGRATION} | grep -q .; do sleep 0.2; done; sleep 8`);
       } finally {
@@ -106,7 +100,8 @@ echo "$failed of $((calls > 20))"`;
     it('is reached on a new network just after another network has left the machine', async () => {
       const file = await swarm.succeed(MANAGER, LEAVE_NAMESPACE_FILE);
       try {
-        await swarm.succeed(MANAGER, MIGRATE_ON_MANAGER);
+        await swarm.succeed(MANAGER, createDatabase('orders'));
+        await swarm.succeed(MANAGER, createMigration('orders', 'manager'));
         assert.equal(await swarm.succeed(MANAGER, READ_MIGRATION), 'connected');
       } finally {
         await swarm.succeed(MANAGER, `rm ${file}`);
