@@ -28,3 +28,8 @@ export function withoutSocketIterators(): string | false {
   const { status } = spawnSync('unshare', ['--net', 'test', '-r', '/sys/kernel/btf/vmlinux']);
   return unless(status === 0, "root's rights on a kernel with BTF");
 }
+
+/** Only root may listen on port 80, and only Linux has further loopback addresses without any setup. */
+export function withoutPort80(): string | false {
+  return unless(process.platform === 'linux' && process.getuid?.() === 0, "root's rights on Linux");
+}
