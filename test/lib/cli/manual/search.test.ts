@@ -30,6 +30,10 @@ describe('the search in the manual', () => {
     'run without domain': 'addresses#run-without-a-domain',
     'command not found': 'install#command-not-found-or-eacces-from-npm',
     'uploads disappear after deploy': 'troubleshooting#files-or-rows-have-disappeared',
+    'run a nightly job': 'jobs#cron-jobs',
+    'delete everything stop paying': 'cluster#remove-a-cluster',
+    'get alerted site down': 'notifications#get-a-message-when-something-breaks',
+    'app keeps restarting': 'troubleshooting#a-service-does-not-start-or-keeps-crashing',
   })) {
     it(`answers "${question}" within three results`, () => {
       const places = placesOf(question).slice(0, 3);
