@@ -38,7 +38,7 @@ export interface FirstStartImage {
 
 const WITH_NEW_PASSWORD = "IDENTIFIED BY 'NEW_PASSWORD'";
 
-/** Each server rejects the other's statement. */
+/** How an account changes its own password. MariaDB needs the function `PASSWORD()`, which MySQL 8 rejects. */
 const SET_OWN_PASSWORD = {
   mariadb: "SET PASSWORD = PASSWORD('NEW_PASSWORD');",
   mysql: "SET PASSWORD = 'NEW_PASSWORD';",
