@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { PGDATA, POSTGRES_15_AND_17, supply } from '../../lab/bench/data/images/images.ts';
 import { Project } from '../../lab/bench/data/project.ts';
 import { Score } from '../../lab/bench/data/score.ts';
-import { runEverswarm } from '../../lab/cli/run-everswarm.ts';
 import { DEFAULT_DOCKER } from '../../lab/machines/image/recipe.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { deployedCluster } from './deployed-cluster.ts';
@@ -107,53 +106,26 @@ describe('what real engines tell about data', { skip: await unfitHost(), concurr
     assert.equal(await project.exec('files', 'tail -1 /docs/dump'), '100000');
   });
 
-  it('PostgreSQL 15 is not stopped for 17, and the steps of the manual lead there and back', async () => {
+  // `data-recipes.long.test.ts` follows the manual's steps for the upgrade that this refusal advises.
+  it('PostgreSQL 15 is not stopped for 17', async () => {
     const project = projectOf('shop');
     const changes = "--change 'ENV PG_MAJOR=17' --change 'ENV PATH=/conda/bin:/bin'";
     await on('managers', `docker commit ${changes} "$(docker create postgres:15)" postgres:17`);
-    const write = (version: number, volume: string, replicas: number) => {
+    const write = (version: number) => {
       const db = {
         image: `postgres:${version}`,
         environment: { POSTGRES_USER: 'shop' },
-        volumes: [`${volume}:${PGDATA}`],
+        volumes: [`data:${PGDATA}`],
         healthcheck: { test: 'pg_isready -h 127.0.0.1', interval: '2s' },
       };
-      const deploy = { ...QUICK, replicas, placement: { constraints: ['node.role==manager'] } };
-      return project.commit(compose({ db, web: { ...SLEEPS, image: 'busybox', deploy } }, { [volume]: SMALL }));
+      return project.commit(compose({ db }, { data: SMALL }));
     };
-    const sql = (query: string) => project.exec('db', `psql -U shop -Atc "${query}"`);
-    const state = () => sql("select left(current_setting('server_version'), 2), count(*) from orders");
-    await write(15, 'data', 1);
+    await write(15);
     await expect(0, project, 'deploy --yes');
-    await sql('create table orders as select generate_series(1, 1000) id');
 
-    await write(17, 'data', 1);
+    await write(17);
     const tasks = await project.tasks();
     assert.match(await expect(2, project, 'deploy --yes'), /PostgreSQL 17, which can't open the data of version 15/);
     assert.equal(await project.tasks(), tasks);
-
-    const manual = await readFile(new URL('../../docs/apps/volumes.md', import.meta.url), 'utf8');
-    const section = manual.split('\n## ').find((one) => one.startsWith('Upgrade a database')) ?? '';
-    const commands = section.replaceAll('guestbook', 'shop').match(/(?<=^ *everswarm ).+/gm) ?? [];
-    assert.equal(commands.length, 6, 'the manual has other steps than this test follows');
-    const [stop, dump, change, load, start, back] = commands;
-    const follow = async (command = '') => {
-      if (!command.startsWith('exec ')) return void (await expect(0, project, `${command} --yes`));
-      const around = { ...get().stage.lab.state, cwd: project.folder };
-      const { code, stderr } = await runEverswarm(command.split(' '), around);
-      assert.equal(code, 0, stderr);
-    };
-    await follow(stop);
-    await follow(dump);
-    await write(17, 'data17', 0);
-    await follow(change);
-    await follow(load);
-    await write(17, 'data17', 1);
-    await follow(start);
-    assert.equal(await state(), '17|1000');
-
-    await write(15, 'data', 1);
-    await follow(back);
-    assert.equal(await state(), '15|1000');
   });
 });
