@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import type { CommandExample, KnownCommand, OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf, TITLES } from './commands.ts';
-import { wrapAfterLead, wrapList } from './terminal/layout.ts';
+import { wrapAdvice, wrapAfterLead, wrapList } from './terminal/layout.ts';
 import { FORMATS, type Terminal } from './terminal/terminal.ts';
 import { hintForCommand, suggestOption } from './typos.ts';
 
@@ -88,7 +88,7 @@ function configureTypoHints(command: Command, name: string, options: readonly Op
       const [, kind, word = ''] = /^error: unknown (command|option) '(.*)'/.exec(text) ?? [];
       const option = kind === 'option' ? suggestOption(word, [...options, ...GLOBAL_OPTIONS]) : undefined;
       const hint = kind === 'command' ? hintForCommand(word, name) : option && `Did you mean ${option}?`;
-      const hintLines = hint ? wrapAfterLead('', hint, command.configureOutput().getErrHelpWidth?.()) : [];
+      const hintLines = hint ? wrapAdvice('', hint, command.configureOutput().getErrHelpWidth?.()) : [];
       write([text.trimEnd(), ...hintLines].join('\n'));
     },
   });

@@ -50,6 +50,19 @@ const GUESS_HINTS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
+/** Words of `GUESS_HINTS` that mean something else after `cluster` or `machine`. */
+const HINTS_IN_GROUPS: ReadonlyMap<string, string> = new Map([
+  [
+    'machine destroy',
+    '`everswarm machine replace MACHINE` replaces one machine with a new one. To have fewer workers, run ' +
+      '`everswarm cluster scale GROUP=NUMBER`.',
+  ],
+  [
+    'cluster update',
+    'To apply a change of swarm.yaml, run `npx cdk deploy`. To update Everswarm, see `everswarm docs updates`.',
+  ],
+]);
+
 /**
  * The hint for an unknown command, or `undefined` if no command is similar.
  * @param parent the command that was typed before the unknown word
@@ -61,7 +74,7 @@ export function hintForCommand(word: string, parent: string): string | undefined
   // A command outside the typed group is shown in full, because "Did you mean status?" doesn't help after `cluster status`.
   const leavesGroup = parent !== '' && !suggestion?.startsWith(`${parent} `);
   const question = suggestion && `Did you mean ${leavesGroup ? `\`everswarm ${suggestion}\`` : suggestion}?`;
-  return composeHint ?? guessHint ?? question;
+  return composeHint ?? HINTS_IN_GROUPS.get(`${parent} ${word}`) ?? guessHint ?? question;
 }
 
 /**
