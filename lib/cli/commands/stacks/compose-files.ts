@@ -45,8 +45,8 @@ export const MAKE_PUBLIC_OPTION = {
 } as const;
 
 export const SKIP_OPTION = {
-  flags: '--skip <volume>',
-  what: "continue without this volume's or file's data; use it only if a refusal or warning names it",
+  flags: '--skip <name>',
+  what: 'override the refusal or warning that names this volume, file or health check; this can give up data',
   repeatable: true,
 } as const;
 
