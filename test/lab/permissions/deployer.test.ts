@@ -7,6 +7,7 @@ import { locateCluster } from '../../../lib/operate/locate.ts';
 import { startPass } from '../../../lib/operate/reconcile-now.ts';
 import { readSituation } from '../../../lib/operate/situation.ts';
 import { readVolumeFacts } from '../../../lib/services/disks/read-facts.ts';
+import { readStepOutput } from '../../../lib/services/swarm/session-steps.ts';
 import { stackOf } from '../../lib/infra/constructs/synth.ts';
 import { createDeployedWorld } from './deployed-world.ts';
 import { pushImage } from './images-check.ts';
@@ -75,10 +76,9 @@ describe('a role with grantDeploy', () => {
       const order = { document, instanceIds: [manager], deliverySeconds: 10, waitSeconds: 20 };
       const outcomes = await operator.run({ ...order, parameters: { session: '0'.repeat(32), step } });
       const outcome = outcomes.get(manager);
-      assert.match(
-        outcome?.kind === 'finished' ? outcome.stderr : `${outcome?.kind}`,
-        /simulated machines have no Docker/,
-      );
+      // With another code, a command would retry for minutes.
+      const refusal = { code: 'CommandRefused', message: /simulated machines have no Docker/ };
+      assert.throws(() => readStepOutput(manager, outcome), refusal);
     }
   };
   const usesTable = () =>

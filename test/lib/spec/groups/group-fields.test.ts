@@ -79,6 +79,12 @@ it('the plan lists each change, and says that it replaces machines exactly if it
   }
 });
 
+it('the plan announces no replacement for a parameter that changes nothing on the machines', () => {
+  const change = { parameters: { unused: 1 } };
+  assert.equal(hashWith(change), hashWith({}));
+  assert.deepEqual(planChange(change), []);
+});
+
 it('a new row of the table is enough for the hash and the plan', (t) => {
   const unchanged = hashWith({});
   t.after(() => Reflect.deleteProperty(GROUP_FIELD_RULES, 'newField'));

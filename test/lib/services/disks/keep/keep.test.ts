@@ -148,6 +148,13 @@ describe('keeping a local volume', () => {
     }
   });
 
+  it("continues the orders of a service's two volumes, although the options fit only the named one", async () => {
+    const orders = [ORDER, { ...ORDER, volume: 'shop_logs', sizeGiB: 10 }];
+    const facts = factsWith({ orders: new Map(orders.map((order) => [order.volume, order])) });
+    const { plan } = swarmWith([specOf('db', [mount('shop_data'), mount('shop_logs')])]);
+    assert.deepEqual((await plan({ sizeGiB: 30 }, facts)).open, orders);
+  });
+
   it('serves a new stack whose name a local volume blocks', async () => {
     const obstacle = { step: '', reason: '', at: 0, localOn: [`i-${SECOND}`] };
     const records = recordsOf({ shop_data: FIRST }, { state: 'wanted', diskId: undefined, obstacle });
