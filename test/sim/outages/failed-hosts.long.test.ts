@@ -192,12 +192,14 @@ describe('without a quorum, managers whose hosts have failed', () => {
 
   for (const call of ['RunInstances', 'CreateSnapshot']) {
     it(`stay, and ask for a person without repeating that, until ${call} is allowed`, async () => {
-      const { world, managers, answers, ended, failHosts, pass, read, expectQuorum } = await startManagers(3);
+      const { world, managers, answers, ended, failHosts, pass, read, expect, expectQuorum } = await startManagers(3);
       answers.set(call, refuse);
       failHosts(...managers.slice(0, 2));
-      await pass(20);
+      // The disk counts as stranded 15 minutes after the controller has seen EC2's report, which takes up to 6 minutes.
+      await expect(22, () => world.outlets.mails.some((mail) => mail.includes('volume db_data')));
       const mails = [...world.outlets.mails];
-      assert.match(mails.join(), /UnauthorizedOperation/);
+      assert.equal(mails.length, 2, 'one mail for the refusal, and one for the disk');
+      for (const mail of mails) assert.match(mail, /UnauthorizedOperation/);
       assert.doesNotMatch(mails.join(), /Wait for EC2/);
       await pass(16);
       assert.deepEqual([ended, world.outlets.mails], [[], mails]);
