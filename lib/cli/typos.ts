@@ -26,7 +26,10 @@ const COMPOSE_HINTS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Words that people try, also after `cluster` or `machine`, for work that has another name or no command here. */
+/**
+ * Hints for commands that people try, but that have another name here or don't exist. The hint for a single word also
+ * applies after `cluster` or `machine`, unless the two words have their own entry.
+ */
 const GUESS_HINTS: ReadonlyMap<string, string> = new Map([
   [
     'destroy',
@@ -48,10 +51,6 @@ const GUESS_HINTS: ReadonlyMap<string, string> = new Map([
     'To update your app, run `everswarm deploy`. To give the machines the newest AMI, run ' +
       '`everswarm machine refresh`. To update Everswarm, see `everswarm docs updates`.',
   ],
-]);
-
-/** Words of `GUESS_HINTS` that mean something else after `cluster` or `machine`. */
-const HINTS_IN_GROUPS: ReadonlyMap<string, string> = new Map([
   [
     'machine destroy',
     '`everswarm machine replace MACHINE` replaces one machine with a new one. To have fewer workers, run ' +
@@ -69,12 +68,13 @@ const HINTS_IN_GROUPS: ReadonlyMap<string, string> = new Map([
  */
 export function hintForCommand(word: string, parent: string): string | undefined {
   const composeHint = parent === '' ? COMPOSE_HINTS.get(word) : undefined;
-  const guessHint = ['', 'cluster', 'machine'].includes(parent) ? GUESS_HINTS.get(word) : undefined;
+  const takesGuessHints = ['', 'cluster', 'machine'].includes(parent);
+  const guessHint = takesGuessHints ? (GUESS_HINTS.get(`${parent} ${word}`) ?? GUESS_HINTS.get(word)) : undefined;
   const suggestion = suggestCommand(word, parent);
   // A command outside the typed group is shown in full, because "Did you mean status?" doesn't help after `cluster status`.
   const leavesGroup = parent !== '' && !suggestion?.startsWith(`${parent} `);
   const question = suggestion && `Did you mean ${leavesGroup ? `\`everswarm ${suggestion}\`` : suggestion}?`;
-  return composeHint ?? HINTS_IN_GROUPS.get(`${parent} ${word}`) ?? guessHint ?? question;
+  return composeHint ?? guessHint ?? question;
 }
 
 /**
