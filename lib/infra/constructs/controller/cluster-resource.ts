@@ -110,9 +110,10 @@ export class SwarmDeployment extends Construct {
     this.resource.node.addDependency(...needed);
   }
 
-  /** Makes CloudFormation create this part after the Swarm, and delete the part before it. */
+  /** Makes CloudFormation create the given construct after the Swarm, and delete it before the Swarm. */
   runsBefore(part: Construct): void {
-    // Naming the function and its role too would repeat them in each resource, and the template's size is limited.
+    // A dependency on this whole construct would also list its Lambda function and role in every dependent resource,
+    // such as each alarm, and the template's size is limited.
     part.node.addDependency(this.resource);
   }
 }
