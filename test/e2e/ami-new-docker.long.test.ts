@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { after, before, describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureImage } from '../../lab/machines/image/image.ts';
 import { DEFAULT_CACHE_DIRECTORY } from '../../lab/machines/real/fleet.ts';
@@ -84,10 +84,12 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
   const { get, lastTests } = deployedCluster('ami-docker', 'recent', SPEC);
   let folder: ServiceFolder;
   let earlier: { openFiles: number; starts: readonly string[] };
-  const moves = { from: 0, to: 0 };
+  let imageId: string;
+  let moves: { from: number; to: number };
 
   const docker = (...words: string[]) => get().stage.engines.onLeader(['docker', ...words]);
   const readVersion = async () => (await docker('version', '--format', '{{.Server.Version}}')).trim();
+  const hasNewerDocker = async () => Number.parseInt(await readVersion(), 10) >= 28;
   const readTimes = async (file: string) => (await folder.readInContainers('shop_store', file)).map(Number);
   const readStarts = () => folder.readInContainers('parts_files', '/srv/uploads/starts');
 
@@ -106,6 +108,24 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
   /** The controller is left to its own schedule, because additional wake-ups would shorten the job's gap. */
   async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
     await get().progress.until(what, 1_500, async () => (await isTrue().catch(() => false)) || sleep(3_000, undefined));
+  }
+
+  async function hasPassedTrial(group: string): Promise<boolean> {
+    const trial = (await get().stage.store.load()).records.imageChecks?.get(group)?.trial;
+    return trial?.imageId === imageId && trial.baseline === undefined;
+  }
+
+  /** Reports what the controller has done meanwhile, also after a failure. @returns all events, oldest first */
+  async function showingEvents(test: TestContext, work: () => Promise<void>) {
+    const since = Date.now();
+    const readEvents = async () => (await get().stage.store.events(200)).toReversed();
+    try {
+      await work();
+    } finally {
+      for (const { at, name, reason } of await readEvents())
+        if (at >= since) test.diagnostic(`${Math.round((at - since) / 1000)} s ${name}: ${reason}`);
+    }
+    return await readEvents();
   }
 
   before(async () => {
@@ -135,30 +155,30 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
     assert.ok(earlier.openFiles > 1024 && earlier.starts.length > 0);
   });
 
-  it('moves the worker, and then replaces the machine', async (test) => {
-    const { store } = get().stage;
-    const since = Date.now();
-    const imageId = await publishNextMonth(get(), 'managers', { docker: 'newest' });
-    const hasPassedTrial = async () => {
-      const trial = (await store.load()).records.imageChecks?.get('managers')?.trial;
-      return trial?.imageId === imageId && trial.baseline === undefined;
-    };
-    try {
-      await until('the machine has a newer Docker', async () => Number.parseInt(await readVersion(), 10) >= 28);
+  // The refresh takes about 15 minutes, which is longer than the runner waits for one test.
+  it('tries the AMI on the worker machine first', async (test) => {
+    await showingEvents(test, async () => {
+      imageId = await publishNextMonth(get(), 'managers', { docker: 'newest' });
+      await until("the workers' trial is over", () => hasPassedTrial('workers'));
+    });
+    assert.match(await readVersion(), /^26\./);
+  });
+
+  it('moves the slow worker, and then replaces the manager', async (test) => {
+    const events = await showingEvents(test, async () => {
+      await until('the machine has a newer Docker', hasNewerDocker);
       const replacedAt = Date.now() / 1000;
       await until('the job runs again', async () => (await readTimes('/data/runs')).some((at) => at > replacedAt));
-      await until('the trial is over', hasPassedTrial);
-    } finally {
-      const events = (await store.events(200)).filter(({ at }) => at >= since).reverse();
-      for (const { at, name, reason } of events) {
-        test.diagnostic(`${Math.round((at - since) / 1000)} s ${name}: ${reason}`);
-        // The manager is replaced last, so the last events of these kinds are about the manager.
-        if (name === 'moveServices') moves.from = at / 1000;
-        if (name === 'drainNodes') moves.to = at / 1000;
-      }
-    }
+    });
+    // The manager is replaced last, so the last events of these kinds are about the manager.
+    const findLast = (kind: string) => events.findLast(({ name }) => name === kind) ?? assert.fail(`no event ${kind}`);
+    moves = { from: findLast('moveServices').at / 1000, to: findLast('drainNodes').at / 1000 };
+  });
+
+  it("keeps the new Docker after the manager's trial", async (test) => {
+    await showingEvents(test, () => until('the trial is over', () => hasPassedTrial('managers')));
     test.diagnostic(`the machine has Docker ${await readVersion()}`);
-    assert.ok(Number.parseInt(await readVersion(), 10) >= 28, 'the previous AMI is back');
+    assert.ok(await hasNewerDocker(), 'the previous AMI is back');
   });
 
   it('keeps the job running while the worker stops, and fails no run', async (test) => {
