@@ -4,6 +4,7 @@ import type { Stack } from '../../../lab/cloudformation/stack/stack.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import { templateOf } from '../../lib/infra/constructs/synth.ts';
 import { checkAgents } from './agent-check.ts';
+import { checkBlockedAccess } from './blocked-access-check.ts';
 import { createDeployedWorld, type DeployedWorld } from './deployed-world.ts';
 import { createFunctionCheck, type FunctionCheck } from './function-check.ts';
 import { checkPulling } from './images-check.ts';
@@ -54,6 +55,8 @@ describe('every permission in the template', () => {
     assert.equal(whole.failure, undefined);
     const { world, roles } = await deployed();
     assert.equal((await runLifecycle(world, roles, MANY)).failure, undefined);
+    const blocked = await deployed();
+    assert.equal(await checkBlockedAccess(blocked.world, blocked.roles, SPEC), undefined);
     storeCheck = await createStoreCheck(world0.directory, tableIn(stack0));
     functionCheck = await createFunctionCheck(world0.permissions, stack0);
     for (const kind of ['reconcile', 'deployment'] as const) {
@@ -110,6 +113,10 @@ describe('every permission in the template', () => {
     }
     if (statement.role === protection0.role && service !== 'logs') {
       return await withoutIn(world0, statement, action, () => checkProtection(world0, protection0, stack0));
+    }
+    if (action?.includes('BlockPublicAccess')) {
+      const { world, roles } = await deployed();
+      return await withoutIn(world, statement, action, () => checkBlockedAccess(world, roles, SPEC));
     }
     switch (service) {
       case 'dynamodb':
