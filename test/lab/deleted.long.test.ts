@@ -69,8 +69,10 @@ describe('`cdk deploy --revert-drift` brings back what a person deleted:', () =>
     const { code, said } = await cdk('deploy', '--require-approval', 'never', '--app', from, '--revert-drift');
     assert.equal(code, 0, said);
   };
+  // A running controller that loses its role can't give its lease back. The repair then begins with the first scheduled
+  // run after the lease has ended, which can be 95 s away.
   const until = async (holds: () => boolean | Promise<boolean>) => {
-    for (let look = 0; look < 450 && !(await holds()); look += 1) await sleep(200);
+    for (let look = 0; look < 600 && !(await holds()); look += 1) await sleep(200);
   };
 
   for (const round of ROUNDS) {
