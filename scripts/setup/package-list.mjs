@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hasJava, hasPrograms } from './programs.mjs';
 
 /**
- * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'browser' | 'guests' | 'windows'} Purpose
+ * @typedef {'lab' | 'machines' | 'tests' | 'checks' | 'browser' | 'pictures' | 'guests' | 'windows'} Purpose
  * `machines` are the lab's real machines, `checks` the linter and the type check, and `guests` the tests in QEMU.
  *
  * @typedef {object} HostPackage
@@ -52,6 +52,7 @@ const PACKAGES = {
     withPrograms('shellcheck', "checks the machines' scripts"),
   ],
   browser: [withPrograms('chromium', 'tests the dashboard in a browser')],
+  pictures: [withPrograms('webp', "compresses the manual's pictures", ['cwebp'])],
   checks: [withPrograms('flake8', 'lints Python'), withPrograms('mypy', 'checks the types of Python')],
   windows: [withPrograms('wine', 'runs Node.js for Windows')],
   guests: [

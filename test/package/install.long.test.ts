@@ -77,11 +77,6 @@ describe('the package in an empty project', () => {
     );
   });
 
-  it('has at most 5 MB, because each update adds it to the Git history of a project', async () => {
-    const { length } = readFileSync((await packedPackage()).tarball);
-    assert.ok(length <= 5 * 2 ** 20, `${length} bytes`);
-  });
-
   it('has every file that its pages link to', () => {
     const links = files
       .filter((path) => path.endsWith('.md') && !path.startsWith('dist/'))

@@ -38,6 +38,11 @@ describe('the packed package', () => {
     assert.equal(code, 0, stderr);
   });
 
+  it('has at most 5 MB, because each update adds it to the Git history of a project', async () => {
+    const { length } = readFileSync((await packedPackage()).tarball);
+    assert.ok(length <= 5 * 2 ** 20, `${length} bytes`);
+  });
+
   it('depends on exactly the packages that its unbundled code and its types import', () => {
     const { dependencies, peerDependencies } = readManifest(unpacked);
     const entries = ['lib/index.js', 'lib/index.d.ts', 'bin/installed-app.js'].map((file) =>

@@ -2,12 +2,14 @@
  * `npm run demo:picture` draws the three pictures of the manual. It deploys the guestbook, cuts the power of the
  * database's machine, and waits for the data. A run that fails changes no picture. Needs real engines, so root on Linux.
  */
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { CreateHostedZoneCommand } from '@aws-sdk/client-route-53';
 import { clusterKey } from '../../../lib/aws/store/keys.ts';
 import { recordKey } from '../../../lib/aws/store/record-kinds.ts';
+import { ensureHostPackages } from '../../../scripts/setup/host-packages.mjs';
 import { withLab } from '../../bench/with-lab.ts';
 import { backup } from '../../cli/backup.ts';
 import { LAB_CREDENTIALS } from '../../cli/credentials.ts';
@@ -64,8 +66,13 @@ async function record(directory: string, lab: Lab): Promise<void> {
   );
 
   await writeFile(join(DOCS, 'repair.svg'), terminalPicture(TITLE, [...written, ...killed, ...repair, ...read]));
-  await writeFile(join(DOCS, 'images/console-healing.png'), healing);
-  await writeFile(join(DOCS, 'images/console-whole.png'), whole);
+  await writeFile(join(DOCS, 'images/console-healing.webp'), convertToWebp(healing));
+  await writeFile(join(DOCS, 'images/console-whole.webp'), convertToWebp(whole));
+}
+
+/** The pictures are in the package. This lossless form has a third of the size of Chromium's PNG or WebP. */
+function convertToWebp(png: Buffer): Buffer {
+  return execFileSync('cwebp', ['-quiet', '-lossless', '-z', '9', '-o', '-', '--', '-'], { input: png });
 }
 
 function specOf(zone: string): string {
@@ -129,6 +136,7 @@ async function readEntryAgain(guestbook: Guestbook): Promise<readonly string[]> 
   return [prompt(`curl ${GUESTBOOK_URL}`, 'a new machine, the same data'), painted('green', page)];
 }
 
+ensureHostPackages(['pictures']);
 // Without EC2's delays, the repair can end before the dashboard has loaded.
 const settings = { ...EC2_DELAYS, terminatesDeadInstances: false };
 await withLab({ name: NAME, docker: DEFAULT_DOCKER, settings }, progress, record);

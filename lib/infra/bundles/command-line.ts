@@ -8,7 +8,7 @@ const LEFT_OUT = ['pac-proxy-agent', 'kerberos', 'bufferutil', 'utf-8-validate']
 
 /**
  * Bundles the command line into `main.js`, which only `bin/run-bundle.ts` can run, and its launcher into `everswarm.js`.
- * They are not minified, so the stack trace of a bug names our functions.
+ * They keep the names in their code, so the stack trace of a bug names our functions.
  * @param root the repository
  * @returns the source files whose code is in the bundles, relative to `root`
  */
@@ -35,6 +35,9 @@ export function bundleCommandLine(root: string, outdir: string): readonly string
       format: 'iife',
       globalName: 'program',
       target: 'node20',
+      minifyWhitespace: true,
+      // Node.js prints the line of an uncaught error, so lines must stay short.
+      lineLimit: 120,
       supported: { 'dynamic-import': false },
       define: { 'import.meta.url': 'bundleUrl' },
       banner: { js: '(function (require, bundleUrl) {"use strict";' },
