@@ -110,9 +110,13 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
     await get().progress.until(what, 1_500, async () => (await isTrue().catch(() => false)) || sleep(3_000, undefined));
   }
 
-  async function hasPassedTrial(group: string): Promise<boolean> {
-    const trial = (await get().stage.store.load()).records.imageChecks?.get(group)?.trial;
-    return trial?.imageId === imageId && trial.baseline === undefined;
+  async function awaitPassedTrial(group: string): Promise<void> {
+    const readTrial = async () => (await get().stage.store.load()).records.imageChecks?.get(group)?.trial;
+    await until(`the trial of the ${group} is over`, async () => {
+      const trial = await readTrial();
+      return trial?.imageId === imageId && trial.baseline === undefined;
+    });
+    assert.equal((await readTrial())?.failure, undefined);
   }
 
   /** Reports what the controller has done meanwhile, also after a failure. @returns all events, oldest first */
@@ -159,7 +163,7 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
   it('tries the AMI on the worker machine first', async (test) => {
     await showingEvents(test, async () => {
       imageId = await publishNextMonth(get(), 'managers', { docker: 'newest' });
-      await until("the workers' trial is over", () => hasPassedTrial('workers'));
+      await awaitPassedTrial('workers');
     });
     assert.match(await readVersion(), /^26\./);
   });
@@ -176,7 +180,7 @@ describe('a refresh from Docker 26 to the newest Docker', { skip: await unfitHos
   });
 
   it("keeps the new Docker after the manager's trial", async (test) => {
-    await showingEvents(test, () => until('the trial is over', () => hasPassedTrial('managers')));
+    await showingEvents(test, () => awaitPassedTrial('managers'));
     test.diagnostic(`the machine has Docker ${await readVersion()}`);
     assert.ok(await hasNewerDocker(), 'the previous AMI is back');
   });
