@@ -4,13 +4,13 @@ import type { DeployedWorld } from './deployed-world.ts';
 import type { Roles } from './roles.ts';
 import { startTestCluster } from './test-cluster.ts';
 
-/** Deploys into an account with VPC Block Public Access. Returns the deployment's answer if it doesn't name that cause. */
+/** Deploys into an account with VPC Block Public Access. Returns an answer that doesn't name that cause. */
 export async function checkBlockedAccess(
   world: DeployedWorld,
   roles: Roles,
   spec: ClusterSpec,
 ): Promise<string | undefined> {
-  world.region.settings.publicAccessBlock = 'block-ingress';
+  Object.assign(world.region.settings, { publicAccessBlock: 'block-ingress' });
   const cluster = await startTestCluster(world, roles, spec.cluster);
   cluster.setFunctionTime(6 * MINUTE);
   await cluster.request('Create', spec);
