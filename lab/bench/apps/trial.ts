@@ -253,8 +253,12 @@ export class Trial {
     return new Visitor(this.#bench.stage, { host: this.#host, port: this.app.port, balancer: this.#balancer });
   }
 
+  get #fileOptions(): readonly string[] {
+    return this.#files.flatMap((file) => ['-f', file]);
+  }
+
   async #deploy(): Promise<Ended> {
-    const ended = await this.project.deploy(...this.#files.flatMap((file) => ['-f', file]));
+    const ended = await this.project.deploy(...this.#fileOptions);
     const warnings = ended.transcript.match(/^warning: .*/gm) ?? [];
     this.#score.falseAlarms.push(...(outcomeOf(ended) === 'refused' ? [ended.transcript] : warnings));
     return ended;
@@ -264,11 +268,13 @@ export class Trial {
   async #giveAddress(): Promise<void> {
     const { web, isWarned } = this.app;
     if (web === undefined || this.#balancer === undefined) return;
+    this.#files.push('address.yaml');
+    // The file exists from the first deployment on, because a plan rightly warns if it reads other files.
+    await this.project.commit({ 'address.yaml': 'services: {}\n' });
     const lines = isWarned
-      ? linesOfWarning(await this.project.deploy())
+      ? linesOfWarning(await this.project.deploy(...this.#fileOptions))
       : `services: { ${web}: { deploy: { labels: { everswarm.host: ${this.#host} } } } }\n`;
     await this.project.commit({ 'address.yaml': lines });
-    this.#files.push('address.yaml');
   }
 
   async #store(word: string, seconds: number, visitor = this.#visitor): Promise<void> {
