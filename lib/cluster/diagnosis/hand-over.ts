@@ -13,12 +13,20 @@ export interface HandOverVerdict {
 
 /** Notes who has the next step for a service that people know to be down. */
 function noteNextActor(service: WatchedService, cause: ClusterFinding | undefined, now: Timestamp): WatchedService {
-  const { needsPersonSince = now, ...rest } = service;
+  const { needsPersonSince = now, isLeftToRollback, ...rest } = service;
   if (service.toldAt === undefined) return service;
-  if (cause?.nextStep.by === 'controller') return { ...rest, isLeftToController: true };
+  const isLeftToController = cause?.nextStep.by === 'controller';
+  const dependsOnRollback = cause?.kind === 'release-failed' && (isLeftToController || isLeftToRollback === true);
+  const noted = dependsOnRollback ? { ...rest, isLeftToRollback: true } : rest;
+  if (isLeftToController) return { ...noted, isLeftToController };
   // After `Service Down`, `checks` counts the checks in which the service has worked.
   const isFailing = cause !== undefined && service.checks === undefined;
-  return service.isLeftToController && isFailing ? { ...rest, needsPersonSince } : rest;
+  return service.isLeftToController && isFailing ? { ...noted, needsPersonSince } : noted;
+}
+
+function handOver(service: WatchedService): WatchedService {
+  const { isLeftToController: _controller, isLeftToRollback: _rollback, needsPersonSince: _since, ...rest } = service;
+  return rest;
 }
 
 export function judgeHandOvers(
@@ -31,9 +39,8 @@ export function judgeHandOvers(
   // After a repair, a service needs time to start. After a failed rollback, the command has already waited for that.
   const isDueWithin = (margin: Milliseconds) => (service: WatchedService) =>
     service.needsPersonSince !== undefined &&
-    (findCause(service)?.kind === 'release-failed' || now + margin - service.needsPersonSince >= ALERT_TIMES.calm);
+    (service.isLeftToRollback === true || now + margin - service.needsPersonSince >= ALERT_TIMES.calm);
   const stillDown = services.some(isDueWithin(0)) ? services.filter(isDueWithin(ALERT_TIMES.together)) : [];
-  const handOver = ({ isLeftToController: _, needsPersonSince: __, ...service }: WatchedService) => service;
   return {
     services: services.map((service) => (stillDown.includes(service) ? handOver(service) : service)),
     stillDown,

@@ -39,6 +39,8 @@ const WATCHED_SERVICE = z.object({
   wanted: count.optional(),
   /** True if people may have last heard that they need not do anything about this service. */
   isLeftToController: z.boolean().optional(),
+  /** True if such a service has waited for a rollback, and has neither worked nor had another cause since. */
+  isLeftToRollback: z.boolean().optional(),
   /** Since when such a service has needed a person after all. */
   needsPersonSince: time.optional(),
   /** When the event `Service Down` named the service. `undefined` while the trouble may still end by itself. */

@@ -73,6 +73,24 @@ export const APP_DAYS: readonly BadDay[] = [
     follow: releaseWhatWorks,
   },
   {
+    name: 'a site works after its rollback, and fails again before the message that it is back',
+    spec: ONE,
+    async spoil(world) {
+      const { clock, outlets } = world;
+      await failRelease(world, { rollback: 'written' });
+      await clock.advance(9 * MINUTE);
+      assert.match(outlets.mails.join(), /A rollback is running/);
+      fixWeb(world);
+      await clock.advance(2.5 * MINUTE);
+      breakWeb(world);
+      await clock.advance(2 * MINUTE);
+      assert.doesNotMatch(outlets.mails.join(), /no longer down|you need to act/, 'it may only be starting');
+    },
+    cause: /Release 2 of shop has failed.*The rollback has failed too/,
+    nextStep: /everswarm deploy shop/,
+    follow: releaseWhatWorks,
+  },
+  {
     name: 'a health check fails, and the server exits with 0 when it is stopped',
     spec: ONE,
     async spoil(world, team) {
