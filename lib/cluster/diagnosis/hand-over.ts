@@ -11,6 +11,9 @@ export interface HandOverVerdict {
   readonly stillDown: readonly WatchedService[];
 }
 
+/** After `Service Down`, `checks` counts the checks in which the service has worked. */
+const isFailingNow = ({ checks }: WatchedService): boolean => checks === undefined;
+
 /** Notes who has the next step for a service that people know to be down. */
 function noteNextActor(service: WatchedService, cause: ClusterFinding | undefined, now: Timestamp): WatchedService {
   const { needsPersonSince = now, isLeftToRollback, ...rest } = service;
@@ -19,9 +22,9 @@ function noteNextActor(service: WatchedService, cause: ClusterFinding | undefine
   const dependsOnRollback = cause?.kind === 'release-failed' && (isLeftToController || isLeftToRollback === true);
   const noted = dependsOnRollback ? { ...rest, isLeftToRollback: true } : rest;
   if (isLeftToController) return { ...noted, isLeftToController };
-  // After `Service Down`, `checks` counts the checks in which the service has worked.
-  const isFailing = cause !== undefined && service.checks === undefined;
-  return service.isLeftToController && isFailing ? { ...noted, needsPersonSince } : noted;
+  // The time also runs between the crashes of a slow loop, because each single crash is too short.
+  const needsPerson = cause !== undefined && (isFailingNow(service) || service.needsPersonSince !== undefined);
+  return service.isLeftToController && needsPerson ? { ...noted, needsPersonSince } : noted;
 }
 
 function handOver(service: WatchedService): WatchedService {
@@ -39,6 +42,7 @@ export function judgeHandOvers(
   // After a repair, a service needs time to start. After a failed rollback, the command has already waited for that.
   const isDueWithin = (margin: Milliseconds) => (service: WatchedService) =>
     service.needsPersonSince !== undefined &&
+    isFailingNow(service) &&
     (service.isLeftToRollback === true || now + margin - service.needsPersonSince >= ALERT_TIMES.calm);
   const stillDown = services.some(isDueWithin(0)) ? services.filter(isDueWithin(ALERT_TIMES.together)) : [];
   return {

@@ -73,6 +73,21 @@ export const APP_DAYS: readonly BadDay[] = [
     follow: releaseWhatWorks,
   },
   {
+    name: 'a site crashes only every 100 seconds after a failed rollback',
+    spec: ONE,
+    async spoil(world) {
+      await failRelease(world, { rollback: 'written' });
+      await world.clock.advance(4 * MINUTE);
+      assert.match(world.outlets.mails.join(), /A rollback is running/);
+      void world.fleet.swarm.crashService(viaLeader(world), WEB, 100_000);
+      await world.clock.advance(2 * MINUTE);
+      await logRelease(world, { rollback: 'failed' });
+    },
+    cause: /Release 2 of shop has failed.*The rollback has failed too/,
+    nextStep: /everswarm deploy shop/,
+    follow: releaseWhatWorks,
+  },
+  {
     name: 'a site works after its rollback, and fails again before the message that it is back',
     spec: ONE,
     async spoil(world) {

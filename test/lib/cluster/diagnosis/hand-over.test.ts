@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { MINUTE } from '../../../../lib/base/time.ts';
 import { type ClusterFinding, SYMPTOM } from '../../../../lib/cluster/diagnosis/finding.ts';
 import { judgeHandOvers } from '../../../../lib/cluster/diagnosis/hand-over.ts';
-import type { WatchedService } from '../../../../lib/cluster/services/records.ts';
+import { WATCH, type WatchedService } from '../../../../lib/cluster/services/records.ts';
 
 function cause(kind: string, by: 'controller' | 'person'): ClusterFinding {
   const words = { subject: 'shop', cause: 'A cause.', effect: 'An effect.', nextStep: { by, text: 'A step.' } };
@@ -31,7 +31,7 @@ function listCallsToAct(...story: readonly (keyof typeof CHECKS)[]): readonly nu
     const checked = watched.map((service) => ({ ...service, checks }));
     const { services, stillDown } = judgeHandOvers(checked, findings, minute * MINUTE);
     if (stillDown.length > 0) minutes.push(minute);
-    watched = services;
+    watched = WATCH.parse({ services }).services;
   }
   return minutes;
 }
@@ -48,6 +48,12 @@ describe('the call for a person after all', () => {
     assert.deepEqual(listCallsToAct('rollback', 'betweenCrashes', 'failedRelease'), [2]);
   });
 
+  it('comes in a slow crash loop, at the first crash after three minutes', () => {
+    const loop = ['failedRelease', 'betweenCrashes', 'failedRelease', 'betweenCrashes', 'failedRelease'] as const;
+    assert.deepEqual(listCallsToAct('rollback', 'works', ...loop), [6]);
+    assert.deepEqual(listCallsToAct('rollback', 'repair', ...loop), [6]);
+  });
+
   it('leaves a service three minutes to start after a repair, even if a release has failed before', () => {
     assert.deepEqual(listCallsToAct('rollback', 'repair', 'failedRelease', 'failedRelease', 'works'), []);
     assert.deepEqual(listCallsToAct('rollback', 'repair', ...STAYS_DOWN), [5]);
@@ -57,6 +63,10 @@ describe('the call for a person after all', () => {
   it('does not blame a rollback for a short pause after the service has worked', () => {
     assert.deepEqual(listCallsToAct('rollback', 'works', 'failedRelease', 'repair', 'failedRelease', 'works'), []);
     assert.deepEqual(listCallsToAct('rollback', 'works', ...STAYS_DOWN), [5]);
+  });
+
+  it('waits if the release no longer explains the trouble', () => {
+    assert.deepEqual(listCallsToAct('rollback', 'down', 'down', 'works'), []);
   });
 
   it('does not come if people were never told to wait', () => {
