@@ -22,8 +22,8 @@ function noteNextActor(service: WatchedService, cause: ClusterFinding | undefine
   const dependsOnRollback = cause?.kind === 'release-failed' && (isLeftToController || isLeftToRollback === true);
   const noted = dependsOnRollback ? { ...rest, isLeftToRollback: true } : rest;
   if (isLeftToController) return { ...noted, isLeftToController };
-  // The time also runs between the crashes of a slow loop, because each single crash is too short.
-  const needsPerson = cause !== undefined && (isFailingNow(service) || service.needsPersonSince !== undefined);
+  // The time runs until the service counts as back, because each single outage of a flapping service is too short.
+  const needsPerson = service.needsPersonSince !== undefined || (cause !== undefined && isFailingNow(service));
   return service.isLeftToController && needsPerson ? { ...noted, needsPersonSince } : noted;
 }
 

@@ -88,6 +88,30 @@ export const APP_DAYS: readonly BadDay[] = [
     follow: releaseWhatWorks,
   },
   {
+    name: 'a site keeps going up and down after a failed rollback',
+    spec: ONE,
+    async spoil(world) {
+      const { clock, outlets } = world;
+      await failRelease(world, { rollback: 'written' });
+      await clock.advance(4 * MINUTE);
+      assert.match(outlets.mails.join(), /A rollback is running/);
+      fixWeb(world);
+      await clock.advance(2 * MINUTE);
+      await logRelease(world, { rollback: 'failed' });
+      for (let round = 0; round < 4; round += 1) {
+        breakWeb(world);
+        await clock.advance(1.5 * MINUTE);
+        fixWeb(world);
+        await clock.advance(2 * MINUTE);
+      }
+      assert.match(outlets.mails.join(), /you need to act/);
+      breakWeb(world);
+    },
+    cause: /Release 2 of shop has failed.*The rollback has failed too/,
+    nextStep: /everswarm deploy shop/,
+    follow: releaseWhatWorks,
+  },
+  {
     name: 'a site works after its rollback, and fails again before the message that it is back',
     spec: ONE,
     async spoil(world) {

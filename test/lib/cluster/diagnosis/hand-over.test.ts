@@ -54,6 +54,22 @@ describe('the call for a person after all', () => {
     assert.deepEqual(listCallsToAct('rollback', 'repair', ...loop), [6]);
   });
 
+  it('comes if the service keeps going down again before it counts as back', () => {
+    assert.deepEqual(
+      listCallsToAct('rollback', 'works', 'failedRelease', 'works', 'failedRelease', 'works', 'failedRelease'),
+      [6],
+    );
+    assert.deepEqual(listCallsToAct('repair', 'down', 'works', 'works', 'down', 'works', 'down'), [4]);
+  });
+
+  it('counts the three minutes from the first failure, and again after each repair', () => {
+    assert.deepEqual(
+      listCallsToAct('repair', 'betweenCrashes', 'betweenCrashes', 'betweenCrashes', 'failedRelease', 'works'),
+      [],
+    );
+    assert.deepEqual(listCallsToAct('repair', 'down', 'works', 'works', 'repair', 'down', 'down', 'works'), []);
+  });
+
   it('leaves a service three minutes to start after a repair, even if a release has failed before', () => {
     assert.deepEqual(listCallsToAct('rollback', 'repair', 'failedRelease', 'failedRelease', 'works'), []);
     assert.deepEqual(listCallsToAct('rollback', 'repair', ...STAYS_DOWN), [5]);
