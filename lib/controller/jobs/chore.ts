@@ -112,6 +112,8 @@ export class JobChore implements Chore {
       refusals,
       abandoned,
       oldestStray: findOldestStrayLaunch(cluster),
+      // Don't use the newest pass here: a manager may have started its run after the list, and been terminated since.
+      terminated: new Set(cluster.instances.filter(({ state }) => state === 'terminated').map(({ id }) => id)),
     };
     const newest = context.readNewestPass?.() ?? { cluster, waits: [] };
     const maintenance = {
@@ -152,8 +154,8 @@ export class JobChore implements Chore {
       if (command.step === 'start') return command.via;
       return command.step === 'stop' ? cluster.swarm.machines.get(command.nodeId) : via;
     };
-    // A run stays claimed for a manager that has ended, until the run counts as missed. Commands to that manager would
-    // fail for minutes, and `status` would blame its SSM agent.
+    // A run stays claimed for a manager that is stopped or shutting down. Commands to that manager would fail for
+    // minutes, and `status` would blame its SSM agent.
     const isGone = (instanceId: string) => {
       const instance = cluster.instancesById.get(instanceId);
       return instance !== undefined && !isLive(instance);

@@ -14,6 +14,7 @@ import {
   isCutOff,
   jobStory,
   losesLeader,
+  losesStarter,
   pauses,
   REPORT,
 } from './stories.ts';
@@ -34,6 +35,10 @@ describe('a job on a schedule', () => {
   it('runs although an election begins just before its start', () => holds(losesLeader(20_000, { runs: EACH_MINUTE })));
   it('misses only one run if the Swarm is silent for longer', () =>
     holds(losesLeader(70_000, { runs: EACH_MINUTE.slice(1), messages: ['Job Missed: report missed'] })));
+  it('misses only one run if the manager dies that is to start it', () =>
+    holds(losesStarter('before', { runs: EACH_MINUTE.slice(1), messages: ['Job Missed: report missed'] })));
+  it('misses no run if that manager dies just after the start', () =>
+    holds(losesStarter('after', { runs: EACH_MINUTE })));
 
   it('causes one message if its schedule is wrong, and no further call once it is removed', () =>
     holds(

@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+import { powerCut } from '../../../lab/region/ec2/lifecycle.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import type { Overrides } from '../overrides.ts';
 import { run, runScenario, type Scenario } from '../planted/scenario.ts';
@@ -148,6 +150,31 @@ export function losesLeader(duration: number, expected: Expected): Scenario {
     await office.untilBlind('12:09:55');
   };
   return jobStory(expected, play, { spec: specOf(3, 0) });
+}
+
+/** The machine of the manager that is to start the first run of a job dies, just before or just after that start. */
+export function losesStarter(when: 'before' | 'after', expected: Expected): Scenario {
+  return (seed, overrides) => {
+    let kill: ((instanceId: string) => Promise<void>) | undefined;
+    const play = async (office: Office) => {
+      const { region, truth } = office.world;
+      kill = (instanceId) => powerCut(region.internals.ec2, truth.instance(instanceId) ?? assert.fail());
+      office.deploy({ ...REPORT, expression: '* * * * *', work: { lasts: 1_000, exitCode: 0 } });
+      await office.untilBlind('12:09:55');
+    };
+    const jobs: Overrides['jobs'] = (real) => ({
+      ...real,
+      async send(batch) {
+        const once = kill;
+        kill = undefined;
+        if (when === 'before') void once?.(batch.instanceId);
+        const result = await real.send(batch);
+        if (when === 'after') void once?.(batch.instanceId);
+        return result;
+      },
+    });
+    return jobStory(expected, play, { spec: specOf(3, 0), jobs })(seed, overrides);
+  };
 }
 
 export const withoutJobs = jobStory({ runs: [] }, (office) => office.until('12:04:30'));

@@ -42,6 +42,11 @@ export interface JobPlanContext {
    * before the jobs were listed, so a run that is missing from that list will never start. @default none
    */
   readonly abandoned?: ReadonlyMap<string, string> | undefined;
+  /**
+   * The IDs of the instances that were terminated before the jobs were listed. They can't start a run after that list.
+   * @default none
+   */
+  readonly terminated?: ReadonlySet<string> | undefined;
 }
 
 /**
@@ -87,13 +92,17 @@ export function followRuns(
   return [...followed, ...adopted].sort((a, b) => b.due - a.due);
 }
 
-function updateUnlistedRun(job: string, entry: RunRecord, { now, refusals, abandoned }: JobPlanContext): RunRecord {
+function updateUnlistedRun(job: string, entry: RunRecord, context: JobPlanContext): RunRecord {
+  const { now, refusals, abandoned, terminated, oldestStray = Infinity } = context;
   const { due, claim, startedAt } = entry;
   if (claim === undefined) return { due, outcome: 'lost', why: 'its service is gone', startedAt };
   const refusal = refusals.get(runName(job, due));
   if (refusal !== undefined) return { due, outcome: 'failed', why: `Docker refused it: ${refusal}` };
   const lastError = abandoned?.get(runName(job, due));
   if (lastError !== undefined) return { due, outcome: 'missed', why: explainAbandonedStart(lastError) };
+  // A restored Swarm may have forgotten a run that still lasts on a machine without a node.
+  if (terminated?.has(claim.via) && oldestStray > claim.at)
+    return { due, outcome: 'missed', why: `manager ${claim.via}, which was to start it, was terminated` };
   if (now <= claim.at + JOB_LIMITS.start + MAX_COMMAND_DURATION) return entry;
   return { due, outcome: 'missed', why: `no start on manager ${claim.via} was seen` };
 }

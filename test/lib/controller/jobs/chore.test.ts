@@ -16,6 +16,8 @@ interface Check {
   readonly answer?: JobBatchResult;
   /** Milliseconds for which Lambda freezes the function after the manager has answered. */
   readonly frozenFor?: number;
+  /** The instances that the repair loop sees after the manager has answered. */
+  readonly newest?: readonly object[];
 }
 
 async function stage(schedule: string) {
@@ -28,7 +30,7 @@ async function stage(schedule: string) {
   const scene = new Scene(schedule);
   const sent: string[] = [];
   const instancesById = new Map<string, { state: string }>();
-  async function check(minutes: number, { records, mayAct = () => true, answer, frozenFor = 0 }: Check = {}) {
+  async function check(minutes: number, { records, mayAct = () => true, answer, frozenFor = 0, newest }: Check = {}) {
     now = at(minutes);
     const chore = new JobChore({
       store,
@@ -50,11 +52,14 @@ async function stage(schedule: string) {
     const cluster: ClusterWithQuorum = Object({
       records: records ?? (await store.load()).records,
       swarm,
-      instances: [],
+      instances: [...instancesById].map(([id, instance]) => ({ id, ...instance })),
       instancesById,
+      committed: { spec: { groups: {} } },
     });
     const list = { services: [], total: 0, hasAllSuspects: true };
-    await chore.run({ cluster, list, via: 'i-1', signal: new AbortController().signal, mayAct: async () => mayAct() });
+    const readNewestPass = () => newest && { cluster: Object({ ...cluster, instances: newest }), waits: [] };
+    const { signal } = new AbortController();
+    await chore.run({ cluster, list, via: 'i-1', signal, mayAct: async () => mayAct(), readNewestPass });
   }
   await check(0.5);
   return { store, scene, sent, check, instancesById };
@@ -83,9 +88,26 @@ describe('the chore for jobs', () => {
     const { sent, check, instancesById } = await stage('1 0 * * *');
     const answer = { refusals: new Map(), failure: 'its SSM agent is not registered' };
     for (const minutes of [1, 2]) await assert.rejects(check(minutes, { answer }));
-    instancesById.set('i-1', { state: 'terminated' });
+    instancesById.set('i-1', { state: 'shutting-down' });
     await check(3, { answer });
     assert.deepEqual(sent, ['start on i-1 when starting', 'start on i-1 when starting']);
+  });
+
+  it('gives up a start only if its own manager was terminated before the jobs were listed (Safety 26)', async () => {
+    const { store, check, instancesById } = await stage('@hourly');
+    const outcomeAfter = async (minutes: number, more: Check = {}) => {
+      await check(minutes, { answer: { refusals: new Map() }, ...more });
+      return (await store.load()).records.jobs?.jobs[0]?.runs[0]?.outcome;
+    };
+    await outcomeAfter(60);
+    instancesById.set('i-2', { state: 'terminated' });
+    for (const state of ['shutting-down', 'stopping', 'stopped']) {
+      instancesById.set('i-1', { state });
+      assert.equal(await outcomeAfter(61), 'starting', state);
+    }
+    assert.equal(await outcomeAfter(62, { newest: [{ id: 'i-1', state: 'terminated' }] }), 'starting');
+    instancesById.set('i-1', { state: 'terminated' });
+    assert.equal(await outcomeAfter(63), 'missed');
   });
 
   it('reports an abandoned run as missed at once, but not because another job has one (Safety 26)', async () => {

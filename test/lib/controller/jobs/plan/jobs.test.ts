@@ -104,6 +104,17 @@ describe('a claimed run', () => {
     assert.deepEqual(scene.history, ['3 missed', '6 missed', '9 starting']);
   });
 
+  it('is missed once its manager is terminated, unless it may last on an older machine without a node', () => {
+    const scene = new Scene('* * * * *');
+    scene.plan(1.1);
+    const afterTermination = { via: 'i-2', terminated: new Set(['i-1']) };
+    scene.plan(2.1, { ...afterTermination, oldestStray: at(0) });
+    assert.deepEqual(scene.history, ['1 starting']);
+    scene.plan(2.2, { ...afterTermination, oldestStray: at(2) });
+    assert.deepEqual(scene.history, ['1 missed', '2 starting']);
+    assert.deepEqual(scene.told, ['1 missed: manager i-1, which was to start it, was terminated']);
+  });
+
   it('has failed if Docker refuses it', () => {
     const scene = new Scene('@hourly');
     scene.plan(1);
