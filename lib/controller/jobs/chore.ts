@@ -112,7 +112,8 @@ export class JobChore implements Chore {
       refusals,
       abandoned,
       oldestStray: findOldestStrayLaunch(cluster),
-      // Don't use the newest pass here: a manager may have started its run after the list, and been terminated since.
+      // `cluster` was read before the jobs were listed, and `readNewestPass` may be later. With the later state, a run
+      // would falsely count as missed if its manager started it after the listing, and was then terminated.
       terminated: new Set(cluster.instances.filter(({ state }) => state === 'terminated').map(({ id }) => id)),
     };
     const newest = context.readNewestPass?.() ?? { cluster, waits: [] };
@@ -154,8 +155,8 @@ export class JobChore implements Chore {
       if (command.step === 'start') return command.via;
       return command.step === 'stop' ? cluster.swarm.machines.get(command.nodeId) : via;
     };
-    // A run stays claimed for a manager that is stopped or shutting down. Commands to that manager would fail for
-    // minutes, and `status` would blame its SSM agent.
+    // The plan may still ask a manager that no longer runs to start a job's run. Skip such a manager, because commands
+    // to it would fail for minutes, and `status` would blame its SSM agent.
     const isGone = (instanceId: string) => {
       const instance = cluster.instancesById.get(instanceId);
       return instance !== undefined && !isLive(instance);

@@ -100,7 +100,8 @@ function updateUnlistedRun(job: string, entry: RunRecord, context: JobPlanContex
   if (refusal !== undefined) return { due, outcome: 'failed', why: `Docker refused it: ${refusal}` };
   const lastError = abandoned?.get(runName(job, due));
   if (lastError !== undefined) return { due, outcome: 'missed', why: explainAbandonedStart(lastError) };
-  // A restored Swarm may have forgotten a run that still lasts on a machine without a node.
+  // A terminated manager can no longer start the run. But keep waiting while a machine older than the claim is outside
+  // the Swarm: after a restore from a backup, the run may be going on there unseen, and the next run would overlap.
   if (terminated?.has(claim.via) && oldestStray > claim.at)
     return { due, outcome: 'missed', why: `manager ${claim.via}, which was to start it, was terminated` };
   if (now <= claim.at + JOB_LIMITS.start + MAX_COMMAND_DURATION) return entry;
