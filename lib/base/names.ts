@@ -136,6 +136,9 @@ export const JOB_LABELS = {
 /** The label in which Docker writes the stack's name on all services, networks and other parts of a stack. */
 export const STACK_LABEL = 'com.docker.stack.namespace';
 
+/** Matches the names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
+export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
+
 /** The label on the service of a job's run. Its value is the name of the job. */
 export const RUN_LABEL = 'everswarm.job';
 

@@ -6,7 +6,7 @@ import { decodeBytes } from '../../spec/read/text-file.ts';
 import type { CliWorld } from '../command-context.ts';
 import { readCdkSettings, readRecordedLocations } from '../init/cdk-settings.ts';
 import { readJson } from '../init/json-text.ts';
-import { COMPOSE_KEY } from './compose-record.ts';
+import { mentionsComposeRecord } from './compose-record.ts';
 
 export type ProjectSearchTools = Pick<CliWorld, 'readFile' | 'inspect'>;
 
@@ -73,7 +73,7 @@ async function readProjectIn(
     const exists = (await listNames(files, folder)).includes('cdk.json');
     return exists ? { kind: 'unreadable', folder, problem: `can't read ${path} (${cdkJson.code})` } : undefined;
   }
-  const hasRecord = readRecordedLocations(cdkJson, path).length > 0 || cdkJson.includes(COMPOSE_KEY);
+  const hasRecord = readRecordedLocations(cdkJson, path).length > 0 || mentionsComposeRecord(cdkJson);
   const json = readJson(cdkJson);
   if (json === undefined) return { kind: 'unreadable', folder, cdkJson, problem: `${path} is not valid JSON` };
   // A record shows that the file is the cluster's, also if `app` is a command that the user has written.

@@ -46,6 +46,12 @@ export interface SourceOptions {
 
 /** The Compose files that a person has chosen, and how to read them. */
 export interface ComposeFiles extends ProjectOptions {
+  /**
+   * Why these Compose files are read: the command names them with `-f`, or `cdk.json` records them for this very stack.
+   * `default` is everything else: a default name, COMPOSE_FILE, or the record of the project's first stack.
+   * @default 'default'
+   */
+  readonly chosenBy?: 'option' | 'ownRecord' | 'default';
   /** Notes that tell the person how the files were chosen. @default none */
   readonly notes?: readonly Note[];
   /** The credentials that sign the command's requests. @default the keys in `environment`, unless it names a profile */

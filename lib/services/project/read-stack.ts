@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { STACK_LABEL } from '../../base/names.ts';
+import { STACK_LABEL, STACK_NAME } from '../../base/names.ts';
 import { isRemark, noteText } from '../../base/text/remarks.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Bundle, bundleProject } from '../compose/bundle.ts';
@@ -18,8 +18,7 @@ import { findExternalObjects } from './externals.ts';
 import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
 import { maskBundle } from './secrets/mask-files.ts';
 
-/** Matches the names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
-export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
+export { STACK_NAME };
 
 /**
  * What the translation of the Compose files may need to look up in AWS: which volumes have a disk or a backup, and how

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { FileTooLargeError } from '../../../base/text/file-size.ts';
+import { identifyProject } from '../../../services/commands/own-stacks.ts';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import { DEFAULT_COMPOSE_FILES } from '../../../services/model/compose-options.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
@@ -10,7 +11,14 @@ import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { createLocalInspector } from '../../system/inspect-local.ts';
 import { printNotes } from '../../terminal/output.ts';
-import { createComposeSearch, findComposeFiles } from './find-compose-files.ts';
+import {
+  type ComposeSearch,
+  createComposeSearch,
+  type FoundFiles,
+  findComposeFiles,
+  listRecordedStacks,
+  type TypedComposeOptions,
+} from './find-compose-files.ts';
 
 export const COMPOSE_OPTIONS = [
   {
@@ -54,7 +62,11 @@ export const SKIP_OPTION = {
 const NAMES = z.array(z.string().min(1)).default([]);
 const CHOICE = z.object({ file: NAMES, composeProfile: NAMES, envFile: NAMES, cluster: z.string().optional() });
 
-/** Finds the Compose files that the user chose. @throws CliError */
+/**
+ * Finds the Compose files that the user chose. The first operand is the stack, so without options the result is what
+ * `cdk.json` records for that stack.
+ * @throws CliError
+ */
 export async function resolveComposeFiles(world: CliWorld, args: TypedArguments): Promise<ComposeFiles> {
   const { file, composeProfile: profiles, envFile: envFiles, cluster } = parseOptions(args, CHOICE);
   if (cluster !== undefined && /\.ya?ml$/i.test(cluster)) {
@@ -62,9 +74,39 @@ export async function resolveComposeFiles(world: CliWorld, args: TypedArguments)
     throw new CliError(EXIT.usage, `-c ${cluster} is a file, not a cluster`, remedy);
   }
   const disk = createLocalFileReader(world);
-  const typed = { files: file, envFiles, profiles };
-  const { files: paths, chosenBy: _, ...found } = await findComposeFiles(typed, createComposeSearch(world, disk));
-  return { ...disk, ...found, paths, environment: world.variables, marksOf: world.marksOf, stack: args.operands[0] };
+  const typed = { files: file, envFiles, profiles, stack: args.operands[0] };
+  const { files: paths, ...found } = await findFilesOfStack(typed, createComposeSearch(world, disk));
+  return { ...disk, ...found, paths, environment: world.variables, marksOf: world.marksOf };
+}
+
+/** Finds the files for the typed stack, or for the stack that the files name, and says whether they are its own. */
+async function findFilesOfStack(
+  typed: TypedComposeOptions,
+  search: ComposeSearch,
+): Promise<Omit<FoundFiles, 'chosenBy'> & Pick<ComposeFiles, 'chosenBy' | 'stack'>> {
+  const { stack } = typed;
+  const found = await findComposeFiles(typed, search);
+  if (found.chosenBy === 'option') return { ...found, stack, chosenBy: 'option' };
+  if (found.chosenBy === 'stackRecord') return { ...found, stack, chosenBy: 'ownRecord' };
+  const recordedStacks = await listRecordedStacks(search);
+  const isRecord = found.chosenBy === 'record';
+  const needsName = stack === undefined ? recordedStacks.length > 0 : isRecord;
+  const named = needsName ? await findNameOfStack(found, search) : undefined;
+  // COMPOSE_PROJECT_NAME can name a further stack too, which must not get the files of the first stack.
+  if (stack === undefined && named !== undefined && recordedStacks.includes(named))
+    return await findFilesOfStack({ ...typed, stack: named }, search);
+  const isFirstStack = stack === undefined || stack === named;
+  return { ...found, stack, chosenBy: isRecord && isFirstStack ? 'ownRecord' : 'default' };
+}
+
+/** Finds the name that the files give their stack. Mistakes in the files are left to the command that reads them. */
+async function findNameOfStack({ files, envFiles }: FoundFiles, search: ComposeSearch): Promise<string | undefined> {
+  try {
+    return (await identifyProject({ ...search, paths: files, envFiles })).stack;
+  } catch (error) {
+    if (error instanceof SpecError) return undefined;
+    throw error;
+  }
 }
 
 /**

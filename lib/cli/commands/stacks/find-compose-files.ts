@@ -14,19 +14,27 @@ import { CliError } from '../../cli-error.ts';
 import type { CliWorld } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readJson } from '../../init/json-text.ts';
-import { COMPOSE_KEY, ComposeRecordError, readComposeRecord } from '../../project/compose-record.ts';
+import {
+  COMPOSE_KEY,
+  ComposeRecordError,
+  NO_COMPOSE_RECORDS,
+  readComposeRecords,
+  STACKS_KEY,
+} from '../../project/compose-record.ts';
 import { findProject } from '../../project/find-project.ts';
 
 export class NoComposeFileError extends CliError {}
 
-/** What the user has typed for `-f`, `--env-file` and `--compose-profile`. */
-export type TypedComposeOptions = Record<keyof ComposeOptions, readonly string[]>;
+/** What the user has typed for `-f`, `--env-file` and `--compose-profile`, and as the name of the stack. */
+export interface TypedComposeOptions extends Record<keyof ComposeOptions, readonly string[]> {
+  readonly stack?: string | undefined;
+}
 
 export const NO_COMPOSE_OPTIONS: TypedComposeOptions = { files: [], envFiles: [], profiles: [] };
 
 export interface FoundFiles extends ComposeOptions, Pick<ProjectOptions, 'areEnvFilesRecorded'> {
-  /** What has chosen the Compose files: `-f`, the record in `cdk.json`, COMPOSE_FILE, or a default name. */
-  readonly chosenBy: 'option' | 'record' | 'variable' | 'name';
+  /** What has chosen the Compose files: `-f`, the first or a further stack's record, COMPOSE_FILE, or a default name. */
+  readonly chosenBy: 'option' | 'record' | 'stackRecord' | 'variable' | 'name';
   /** Notes about files that the user may expect to be read, and about the use of the record. */
   readonly notes: readonly Note[];
 }
@@ -58,12 +66,17 @@ export function createComposeSearch(world: CliWorld, disk: Pick<ComposeSearch, '
  * gets nothing from the project's record, so that staging never gets the env file of production.
  * @throws NoComposeFileError, ComposeRecordError
  */
-export async function findComposeFiles(typed: TypedComposeOptions, search: ComposeSearch): Promise<FoundFiles> {
+export async function findComposeFiles(
+  { stack, ...typed }: TypedComposeOptions,
+  search: ComposeSearch,
+): Promise<FoundFiles> {
   const [first, ...others] = typed.files;
   if (first !== undefined) return { ...typed, files: [first, ...others], chosenBy: 'option', notes: [] };
   const local = await readFolderChoice(typed, search);
   const cdkJson = await search.findCdkJson();
-  const record = cdkJson && readComposeRecord(cdkJson.text, cdkJson.path);
+  const records = cdkJson ? readComposeRecords(cdkJson.text, cdkJson.path) : NO_COMPOSE_RECORDS;
+  const ownRecord = stack === undefined ? undefined : records.stacks.get(stack);
+  const record = ownRecord ?? records.first;
   if (cdkJson === undefined || record === undefined) {
     const found = await chooseWithoutRecord(typed, local, search);
     return { ...found, notes: [...describeLostRecord(cdkJson), ...found.notes] };
@@ -72,12 +85,13 @@ export async function findComposeFiles(typed: TypedComposeOptions, search: Compo
   const folders = { from: resolve(search.folder, dirname(cdkJson.path)), to: search.folder };
   const recorded = mapComposePaths(record, (path) => rebaseLocalPath(path, folders));
   const rival = findRivalOfRecord(recorded, local, { ...search, isSubfolder: folders.from !== folders.to });
-  if (rival !== undefined) {
+  // The name of a recorded stack says more about what the user means than a variable or the current folder does.
+  if (rival !== undefined && ownRecord === undefined) {
     const found = await chooseWithoutRecord(typed, local, search);
     const unused = `${rival}, so this command uses none of the options that ${cdkJson.path} records`;
     return { ...found, notes: [`${unused}: ${formatComposeOptions(recorded)}`, ...found.notes] };
   }
-  await assertRecordedFilesExist(recorded, cdkJson, search);
+  await assertRecordedFilesExist(recorded, { ...cdkJson, key: ownRecord ? STACKS_KEY : COMPOSE_KEY }, search);
   const used = {
     files: recorded.files,
     envFiles: typed.envFiles.length > 0 ? [] : recorded.envFiles,
@@ -88,12 +102,21 @@ export async function findComposeFiles(typed: TypedComposeOptions, search: Compo
     envFiles: [...used.envFiles, ...typed.envFiles],
     profiles: [...used.profiles, ...typed.profiles],
     areEnvFilesRecorded: used.envFiles.length > 0,
-    chosenBy: 'record',
+    chosenBy: ownRecord ? 'stackRecord' : 'record',
     notes: [
-      remark('filesAreRecorded', `using ${formatComposeOptions(used)}, as ${cdkJson.path} records`),
+      remark(
+        'filesAreRecorded',
+        `using ${formatComposeOptions(used)}, as ${cdkJson.path} records${ownRecord ? ` for ${stack}` : ''}`,
+      ),
       ...describeUnreadVariable(used.files, local, search),
     ],
   };
+}
+
+/** Lists the further stacks that the project records. @throws ComposeRecordError */
+export async function listRecordedStacks(search: ComposeSearch): Promise<readonly string[]> {
+  const cdkJson = await search.findCdkJson();
+  return cdkJson === undefined ? [] : [...readComposeRecords(cdkJson.text, cdkJson.path).stacks.keys()];
 }
 
 /** What the command's folder and variables offer if there is neither `-f` nor a record. */
@@ -169,12 +192,16 @@ function describeLostRecord(cdkJson: CdkJsonFile | undefined): readonly string[]
 }
 
 /** An env file is not checked here, because it may be stored in Secrets Manager. */
-async function assertRecordedFilesExist({ files }: ComposeOptions, cdkJson: CdkJsonFile, search: ComposeSearch) {
+async function assertRecordedFilesExist(
+  { files }: ComposeOptions,
+  cdkJson: CdkJsonFile & { readonly key: string },
+  search: ComposeSearch,
+) {
   for (const path of files) {
     if ((await search.read(resolve(search.folder, path))) !== undefined) continue;
     throw new ComposeRecordError(
       `${cdkJson.path} records the Compose file ${path}, but there is no such file`,
-      `Restore the file, correct its name under "${COMPOSE_KEY}"`,
+      `Restore the file, correct its name under "${cdkJson.key}"`,
     );
   }
 }

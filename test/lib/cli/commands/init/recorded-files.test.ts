@@ -8,7 +8,7 @@ import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
 import {
   COMPOSE_KEY,
   ComposeRecordError,
-  readComposeRecord,
+  readComposeRecords,
   withComposeRecord,
 } from '../../../../../lib/cli/project/compose-record.ts';
 import { formatComposeOptions } from '../../../../../lib/services/model/compose-options.ts';
@@ -179,13 +179,15 @@ describe('a record that somebody has edited', () => {
     const name = fc.stringMatching(/^[\w ./$'"é-]{1,9}$/);
     const options = fc.record({ files: fc.tuple(name, name), envFiles: fc.array(name), profiles: fc.array(name) });
     await fc.assert(
-      fc.property(options, (one) => assert.deepEqual(readComposeRecord(withComposeRecord('{}', one), ''), { ...one })),
+      fc.property(options, (one) =>
+        assert.deepEqual(readComposeRecords(withComposeRecord('{}', one), '').first, { ...one }),
+      ),
     );
     const field = fc.constantFrom('files', 'envFiles', 'profiles', 'other');
     await fc.assert(
       fc.property(fc.oneof(fc.jsonValue(), fc.dictionary(field, fc.jsonValue())), (value) => {
         try {
-          assert.ok(readComposeRecord(settings(value), 'cdk.json')?.files[0]);
+          assert.ok(readComposeRecords(settings(value), 'cdk.json').first?.files[0]);
         } catch (error) {
           assert.ok(error instanceof ComposeRecordError, String(error));
         }
