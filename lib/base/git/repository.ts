@@ -1,6 +1,6 @@
 /** Asks Git about many paths of one repository with few processes, because each process costs about 10 ms of CPU. */
 import { statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type CheckedOutFile, createCheckoutReader } from './checkout.ts';
 import { listWithGit, runGitForResult } from './run-git.ts';
@@ -42,16 +42,31 @@ export function openGitRepository(folder: string): GitRepository {
 }
 
 /**
+ * Lists the folders from `folder`, which need not exist yet, up to the top of its repository. Returns `undefined`
+ * outside a repository. Like Git, the search stays on one file system.
+ */
+export function listFoldersToRepositoryTop(folder: string): readonly string[] | undefined {
+  const folders: string[] = [];
+  let device: number | undefined;
+  for (let current = folder; current !== folders.at(-1); current = dirname(current)) {
+    const currentDevice = statOf(current)?.dev;
+    device ??= currentDevice;
+    if (currentDevice !== device) break;
+    folders.push(current);
+    if (statOf(join(current, '.git')) !== undefined) return folders;
+  }
+  return undefined;
+}
+
+/**
  * Finds the folder in which Git is asked about the paths of `folder`: the top of their repository, or the project if
- * that comes first, because the rest of a large repository is of no interest. Like Git, it stays on one file system.
+ * that comes first, because the rest of a large repository is of no interest.
  */
 export function findFolderToAskGit(folder: string, project: string): string {
-  const device = statOf(folder)?.dev;
-  for (let current = folder; statOf(current)?.dev === device; current = dirname(current)) {
-    if (current === project || statOf(join(current, '.git')) !== undefined) return current;
-    if (current === dirname(current)) break;
-  }
-  return folder;
+  const folders = listFoldersToRepositoryTop(folder);
+  // Outside a repository, all paths of the project share one question, so that only one Git process fails.
+  if (folders === undefined) return `${folder}${sep}`.startsWith(`${project}${sep}`) ? project : folder;
+  return folders.includes(project) ? project : (folders.at(-1) ?? folder);
 }
 
 function statOf(path: string) {

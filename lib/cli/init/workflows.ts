@@ -1,8 +1,9 @@
 import { globSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { type Document, isAlias, isCollection, isNode, LineCounter, parseDocument } from 'yaml';
 import * as z from 'zod';
 import { EverswarmError } from '../../base/errors.ts';
+import { listFoldersToRepositoryTop } from '../../base/git/repository.ts';
 import { NODE_VERSION } from '../../base/require-node.js';
 import { printable } from '../../base/text/printable.ts';
 import type { ProjectFolder } from './folder.ts';
@@ -36,7 +37,8 @@ interface OldNode {
  * have any version, because they test or build the user's app.
  */
 export function describeOldNodeInWorkflows(folder: ProjectFolder): readonly string[] {
-  const root = findRepository(folder);
+  // GitHub looks for workflows at the top of the repository.
+  const root = listFoldersToRepositoryTop(folder.path)?.at(-1) ?? folder.path;
   const read = (path: string) => readIfText(folder, join(root, path));
   const files = globSync('.github/workflows/*.{yml,yaml}', { cwd: root }).sort();
   return files.flatMap((file) => {
@@ -106,14 +108,6 @@ function resolveVariable(text: string, { env, strategy }: WorkflowJob): string {
  */
 function isOld(version: string): boolean {
   return /^lts\/[a-k]/i.test(version) || Number(/^[v^~>= ]*(\d+)/.exec(version)?.[1]) < NODE_VERSION;
-}
-
-/** Returns the repository's top folder, where GitHub looks for workflows, or the project's folder outside Git. */
-function findRepository({ path, has }: ProjectFolder): string {
-  for (let at = path; at !== dirname(at); at = dirname(at)) {
-    if (has(join(at, '.git'))) return at;
-  }
-  return path;
 }
 
 /** A file that can't be read gives no note, because advice on a workflow must not stop `init`. */

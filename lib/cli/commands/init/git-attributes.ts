@@ -1,4 +1,5 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { listFoldersToRepositoryTop } from '../../../base/git/repository.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
 import { lineEndOf } from '../../init/lines.ts';
 import type { ProjectFileChange } from '../../init/project-files.ts';
@@ -34,9 +35,6 @@ export async function planGitAttributes(
 
 /** Whether the folder is in a repository, and no folder above it has rules that a new file would override. */
 function mayHaveOwnAttributes({ path, has }: ProjectFolder): boolean {
-  for (let at = path; at !== dirname(at); at = dirname(at)) {
-    if (at !== path && has(join(at, PATH))) return false;
-    if (has(join(at, '.git'))) return true;
-  }
-  return false;
+  const folders = listFoldersToRepositoryTop(path);
+  return folders !== undefined && !folders.slice(1).some((above) => has(join(above, PATH)));
 }
