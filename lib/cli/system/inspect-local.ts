@@ -1,4 +1,14 @@
-import { accessSync, constants, type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  type Dirent,
+  openSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { compareText } from '../../base/text/text-order.ts';
 import type { LocalEntry, LocalFiles } from '../../services/compose/local-files.ts';
 import { CliError } from '../cli-error.ts';
@@ -33,7 +43,11 @@ async function inspectWith(askGit: AskGit, path: string): Promise<LocalEntry | u
       names: contents?.map(({ name }) => name).sort(compareText),
       folders: (contents ?? []).flatMap((one) => (one.isDirectory() ? [one.name] : [])).sort(compareText),
     } as const;
-    return { ...entry, git: (project) => askGit(entry, project) };
+    return {
+      ...entry,
+      git: (project) => askGit(entry, project),
+      readStart: (length) => readStart(path, Math.min(length, stats.size)),
+    };
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR' || error.code === 'ELOOP') return undefined;
@@ -41,6 +55,19 @@ async function inspectWith(askGit: AskGit, path: string): Promise<LocalEntry | u
     // folder.
     if (error.code === 'EACCES') return { kind: 'folder', mode: 0, bytes: 0, realPath: path, names: undefined };
     throw new CliError(EXIT.usage, `can't read ${path}: ${error.message}`, 'Check the path and its permissions.');
+  }
+}
+
+function readStart(path: string, length: number): Uint8Array | undefined {
+  try {
+    const descriptor = openSync(path, 'r');
+    using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
+    const buffer = Buffer.allocUnsafe(length);
+    return buffer.subarray(0, readSync(descriptor, buffer));
+  } catch (error) {
+    // Docker runs as the same user, so it can't copy a file that is unreadable, locked or gone either.
+    if (error instanceof Error && 'code' in error) return undefined;
+    throw error;
   }
 }
 

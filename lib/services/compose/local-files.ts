@@ -94,6 +94,8 @@ export interface LocalEntry {
   readonly names: readonly string[] | undefined;
   /** Those of `names` that are folders, and not symbolic links to folders. @default none */
   readonly folders?: readonly string[];
+  /** Reads at most the first `length` bytes of a file of any size. Returns `undefined` if the file is unreadable. */
+  readStart?(length: number): Uint8Array | undefined;
   /** Asks Git about the file or folder. Returns `undefined` outside a Git repository. */
   git?(project: string): Promise<GitFacts | undefined>;
 }

@@ -1,6 +1,7 @@
 /**
  * A leak is a secret that would reach a service or an image by accident. A deployment with a leak is refused, unless
- * `x-everswarm` allows it. If the running stack has the leak already, it is only a warning.
+ * `x-everswarm` allows it. If the running stack has the leak already, it is only a warning, unless an evident secret
+ * would get into one more image.
  */
 
 import { shortHash } from '../../base/text/text-hash.ts';
@@ -25,6 +26,10 @@ export interface RunningStack {
   readonly kept: readonly ReleaseRecord[];
 }
 
+const ROTATE =
+  'If an earlier build had this file, the running image has it too. Then rotate the secrets in the file, and delete ' +
+  'the old images (`everswarm docs secrets`)';
+
 export function hasNewLeaks({ results }: Bundle): boolean {
   return results.leaks?.some(isLeakRefused) === true;
 }
@@ -40,13 +45,16 @@ export function judgeLeaks(bundle: Bundle, { services, kept: releases }: Running
     const name = `${bundle.stack}_${leak.service}`;
     const spec = services.find((one) => nameOf(one) === name)?.Spec;
     if (spec === undefined || leak.isIn?.(spec) === false) return false;
-    return (!leak.isOfBuild || isBuiltFor(imageOf(spec), name)) && mayHaveBeenSent(leak, releases);
+    if (leak.isOfBuild && !isBuiltFor(imageOf(spec), name)) return false;
+    // The records can't rule out a secret in an image, because earlier versions of Everswarm looked for fewer files.
+    return leak.isSecretInImage || mayHaveBeenSent(leak, releases);
   });
   const leaks = all.map((leak): JudgedLeak => {
     const isDeployed = deployedLeaks.some((one) =>
       leak.isFile ? hashLeakName(one) === hashLeakName(leak) : one === leak,
     );
-    return isLeakRefused(leak) && isDeployed ? { ...leak, state: 'running' } : leak;
+    if (!isLeakRefused(leak) || !isDeployed) return leak;
+    return leak.isSecretInImage ? { ...leak, found: `${leak.found}. ${ROTATE}` } : { ...leak, state: 'running' };
   });
   const judged = { ...bundle, results: { ...bundle.results, leaks } };
   return { ...judged, warnings: [...bundle.warnings, ...reportLeaks(judged, ({ isOfBuild }) => !isOfBuild)] };
@@ -77,21 +85,18 @@ const hashLeakName = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBui
  * Lists hashes of the names of the possible secrets (leaks) that each service gets, to store with the release. The
  * service's definition can't show what its image contains, and adding a label would change each service.
  */
-export function recordSentLeaks({
-  tree,
-  results,
-}: Bundle): Pick<ReleaseMetadata, 'sent' | 'hasSearchedSubfolders' | 'hasSearchedStandalone'> {
+export function recordSentLeaks({ tree, results }: Bundle): Pick<ReleaseMetadata, 'sent'> {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
   const listLeakHashes = (name: string) => [
     ...new Set(sent.filter(({ service }) => service === name).map(hashLeakName)),
   ];
   const hashes = Object.fromEntries(servicesOfTree(tree).map(([name]) => [name, listLeakHashes(name)]));
-  return { sent: hashes, hasSearchedSubfolders: true, hasSearchedStandalone: true };
+  return { sent: hashes };
 }
 
 /**
  * Whether an earlier release may already have sent this secret (leak) to the service. Earlier versions of Everswarm did
- * not record that, or not for each kind of file, so their releases may have sent anything.
+ * not record that, so their releases may have sent anything.
  */
 function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
@@ -102,7 +107,7 @@ function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolea
       undoneFrom = metadata.from;
       continue;
     }
-    const sent = findRecordAbout(leak, metadata);
+    const sent = metadata?.sent;
     if (sent === undefined) return true;
     const sentHashes = Object.hasOwn(sent, leak.service) ? sent[leak.service] : undefined;
     if (sentHashes?.includes(hashLeakName(leak))) return true;
@@ -113,13 +118,4 @@ function mayHaveBeenSent(leak: Leak, releases: readonly ReleaseRecord[]): boolea
     isRecorded ||= sentHashes !== undefined;
   }
   return !isRecorded;
-}
-
-/** Returns what a release has sent, or `undefined` if the release didn't look for this kind of secret. */
-function findRecordAbout(
-  { isNested, isStandalone }: Leak,
-  metadata: ReleaseMetadata | undefined,
-): ReleaseMetadata['sent'] {
-  if (isStandalone && !metadata?.hasSearchedStandalone) return undefined;
-  return isNested && !metadata?.hasSearchedSubfolders ? undefined : metadata?.sent;
 }

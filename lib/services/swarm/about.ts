@@ -167,10 +167,6 @@ export const RELEASE_METADATA = z.object({
    * project. Each entry is a hash of the item's name. Earlier versions of Everswarm don't record this field.
    */
   sent: z.record(z.string(), z.array(z.string())).optional(),
-  /** True if `sent` also covers the `.env` files in the subfolders of build contexts, which Everswarm 0.4.0 left out. */
-  hasSearchedSubfolders: z.boolean().optional(),
-  /** True if `sent` also covers the files in the `standalone` output of Next.js, which Everswarm 0.5.0 left out. */
-  hasSearchedStandalone: z.boolean().optional(),
 });
 export type ReleaseMetadata = z.output<typeof RELEASE_METADATA>;
 

@@ -92,6 +92,7 @@ export function describeFilesTakenFromBuilds(taken: readonly FileTakenFromBuild[
     return [
       `${ignoreFile} now keeps ${lines} out of your images. That holds for \`docker compose\`, too.`,
       ...[...Map.groupBy(envFiles, ({ path }) => path)].flatMap(([path, uses]) => adviseEnvFile(path, uses)),
+      'If you have pushed images with such a file before, rotate its secrets.',
       envFiles.length === 0
         ? 'If your app or its build reads secrets from there, see `everswarm docs secrets`.'
         : 'A build that reads such a file, as Vite and Next.js do, now needs `build.args` or `build.secrets` instead ' +

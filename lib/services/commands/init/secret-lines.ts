@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { readBuilds } from '../../compose/build/read-builds.ts';
 import { type ContextFolder, isGivenToBuild, isNamedByDockerfile, reachesImage } from '../../compose/leaks/contexts.ts';
-import type { CopiedSecret } from '../../compose/leaks/copied-secrets.ts';
+import { asksGit, type CopiedSecret } from '../../compose/leaks/copied-secrets.ts';
 import { findPathsAllowedToSend, readBuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { findProjectTree } from '../../compose/leaks/project-tree.ts';
 import {
@@ -16,20 +16,18 @@ import { formatDockerignoreLine } from '../../compose/mounts/evidence/ignore-fil
 import { findPathOrigin } from '../../compose/mounts/gather.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import type { TreeFields } from '../../compose/values/tree.ts';
+import { findNeededSecrets } from './needed-files.ts';
 import { announceStandaloneRefusal, findNeededStandaloneFiles } from './standalone-files.ts';
 
 /** The lines to add to each ignore file, by the file's path from the project's folder. */
 export type IgnoreLines = ReadonlyMap<string, readonly string[]>;
 
-/** A Dockerfile that runs one of these Git commands needs `.git` in its build context. */
-const ASKS_GIT = /\bgit\s+(describe|rev-parse|rev-list|log|show|submodule)\b/;
-
 /**
  * Chooses the lines for `.gitignore` and `.dockerignore` that keep secrets out of Git and of images. A file gets no
- * line if Git tracks it, if a Dockerfile names it, or if the Compose file sends it to the cluster. Nor does it get one
+ * line if Git tracks it, if the build or the app needs it, or if the Compose file sends it. Nor does it get one
  * in `.dockerignore` if only an earlier stage gets it, because that stage may read its settings.
  * @param root the folder in which `init` writes
- * @returns the lines, and a note for each file that gets no line although Next.js copies it into an image
+ * @returns the lines, and a note for each file that gets no line although it reaches an image
  */
 export async function chooseIgnoreLines(
   tree: TreeFields,
@@ -47,9 +45,12 @@ export async function chooseIgnoreLines(
     if (relativePath) lines.set(relativePath, [...new Set(lines.get(relativePath)).add(line)]);
   };
   const contexts = copies.flatMap((one) => one.contexts);
+  const needed = (await findNeededSecrets(copies, { tree, files })).filter(({ path }) => !sent.has(path));
   const isNeeded = (path: string): boolean =>
-    sent.has(path) || contexts.some((one) => isNamedByDockerfile(one, pathBelow(one.path, path) ?? '/'));
-  const asksGit = copies.some(({ dockerfile }) => ASKS_GIT.test(dockerfile));
+    sent.has(path) ||
+    needed.some((one) => one.path === path) ||
+    contexts.some((one) => isNamedByDockerfile(one, pathBelow(one.path, path) ?? '/'));
+  const needsGit = copies.some(({ dockerfile }) => asksGit(dockerfile));
   const dockerignore = `${normalizeMountPath(root)}/.dockerignore`;
   const governed = contexts.filter(({ ignoreFile }) => ignoreFile.path === dockerignore);
   for (const file of await listPrivateFiles(tree, files)) {
@@ -59,10 +60,10 @@ export async function chooseIgnoreLines(
     if (!isNeeded(file.path) && !isLeftToBuilds(file, governed))
       add(dockerignore, formatDockerignoreLine(relativePath));
   }
-  if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`)) add(dockerignore, '.git');
+  if (!needsGit && !isNeeded(`${normalizeMountPath(root)}/.git`)) add(dockerignore, '.git');
   const kept = (await findNeededStandaloneFiles(copies, files)).filter(({ path }) => !sent.has(path));
   const mayBeRead = ({ path, staysInStage, isStandalone }: CopiedSecret): boolean => {
-    if (posix.basename(path) === '.git') return asksGit;
+    if (posix.basename(path) === '.git') return needsGit;
     return isStandalone ? kept.some((one) => one.path === path) : staysInStage;
   };
   for (const secret of copies.flatMap(({ secrets }) => secrets)) {
@@ -71,7 +72,8 @@ export async function chooseIgnoreLines(
   const refused = kept.filter(
     ({ ignoreFile, line }) => !lines.get(pathBelow(normalizeMountPath(root), ignoreFile) ?? '')?.includes(line),
   );
-  return { lines, notes: refused.map((file) => announceStandaloneRefusal(file, files)) };
+  const notes = [...refused.map((file) => announceStandaloneRefusal(file, files)), ...needed.map(({ note }) => note)];
+  return { lines, notes };
 }
 
 /**

@@ -4,9 +4,9 @@ import type { LocalFiles } from '../local-files.ts';
 import { formatDockerignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { isLeftover } from '../mounts/hints.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
+import type { ContextSearch } from './context-search.ts';
 import { type ContextFolder, isGivenToBuild, isNamedByDockerfile, reachesImage } from './contexts.ts';
 import type { FileInBuild } from './copied-secrets.ts';
-import type { ContextSearch } from './env-files.ts';
 
 /**
  * A file of variables that a build gets from this computer, and that Git doesn't track. Tools such as Vite and Next.js

@@ -2,10 +2,12 @@ import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { formatDockerignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { normalizeMountPath, pathBelow } from '../mounts/paths.ts';
+import type { ContextSearch } from './context-search.ts';
 import { type ContextFolder, isCopied, isNamedByDockerfile, reachesImage } from './contexts.ts';
-import type { ContextSearch } from './env-files.ts';
 import type { SecretFile } from './secret-files.ts';
+import { type FileTargets, findFileTargets } from './stages.ts';
 import { isInStandaloneOutput } from './standalone-output.ts';
+import type { SecretKind } from './untracked/kinds.ts';
 
 /** A file that is not in Git, and that a build gets. */
 export interface FileInBuild {
@@ -27,11 +29,24 @@ export interface FileInBuild {
 }
 
 /** A file with secrets that is not in Git, and that a build copies. */
-export interface CopiedSecret extends FileInBuild, Omit<SecretFile, 'path'> {
+export interface CopiedSecret extends FileInBuild, Pick<SecretFile, 'isEvident'> {
+  readonly kind: SecretFile['kind'] | SecretKind;
+  readonly targets: FileTargets;
   /** Whether no `COPY` brings the file itself into the image, but Next.js does so with its `standalone` output. */
   readonly isStandalone: boolean;
 }
 
+/** Whether a file is a key, a login, a dump or a database that the Compose files don't declare as a secret. */
+export function isFoundByContent({ kind }: CopiedSecret): boolean {
+  return !['stack', 'app', 'other', 'token', 'history'].includes(kind);
+}
+
+/** Whether a Dockerfile runs a Git command that needs `.git` in the build context. */
+export function asksGit(dockerfile: string): boolean {
+  return /^[^#\n]*\bgit\s+(describe|rev-parse|rev-list|log|show|submodule)\b/m.test(dockerfile);
+}
+
+/** @param secrets the files that are known to have secrets. The context is searched for further ones. */
 export async function findCopiedSecrets(
   context: ContextFolder,
   secrets: readonly SecretFile[],
@@ -42,7 +57,13 @@ export async function findCopiedSecrets(
   }: { readonly dockerfile: string; readonly files: LocalFiles; readonly search: ContextSearch },
 ): Promise<readonly CopiedSecret[]> {
   const copied = new Map<string, CopiedSecret>();
-  for (const { path, kind, isNested } of secrets) {
+  const locate = (file: string) => ({
+    path: posix.join(context.path, file),
+    ignoreFile: context.ignoreFile.path,
+    line: formatDockerignoreLine(file),
+    targets: findFileTargets(context.moves ?? [], context.name, file),
+  });
+  for (const { path, kind, isEvident } of secrets) {
     const entry = await files.inspect(path);
     const file = entry && pathBelow(context.realPath, normalizeMountPath(entry.realPath));
     if (!file || !isCopied(context, file) || (await search.isTracked(context, file))) continue;
@@ -50,15 +71,18 @@ export async function findCopiedSecrets(
     if (copied.has(reportedPath)) continue;
     const staysInStage = !reachesImage(context, file);
     copied.set(reportedPath, {
+      ...locate(reportedPath),
       kind,
-      isNested,
-      path: posix.join(context.path, reportedPath),
-      ignoreFile: context.ignoreFile.path,
-      line: formatDockerignoreLine(reportedPath),
+      isEvident,
       isNamed: isNamedByDockerfile(context, file),
       staysInStage,
       isStandalone: staysInStage && (await isInStandaloneOutput(posix.join(context.path, file), dockerfile, files)),
     });
+  }
+  for (const { file, kind } of await search.listSecrets(context)) {
+    const found = { ...locate(file), kind, isNamed: isNamedByDockerfile(context, file) };
+    const known = copied.get(file) ?? { ...found, staysInStage: false, isStandalone: false };
+    copied.set(file, { ...known, isEvident: true });
   }
   return [...copied.values()];
 }

@@ -7,8 +7,8 @@ import { parseMountEntry } from '../mounts/binds.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
 import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import { fieldAt, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
+import type { ContextSearch } from './context-search.ts';
 import { type ContextFolder, reachesImage } from './contexts.ts';
-import type { ContextSearch } from './env-files.ts';
 import { readTextAt, secretValuesIn } from './secret-files.ts';
 import { isInStandaloneOutput } from './standalone-output.ts';
 

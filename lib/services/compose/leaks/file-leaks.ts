@@ -9,12 +9,13 @@ import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
 import { type BuildSettingsFile, findBuildSettings } from './build-settings.ts';
+import { ContextSearch, isEnvFileName } from './context-search.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
-import { type CopiedSecret, type FileInBuild, findCopiedSecrets } from './copied-secrets.ts';
-import { ContextSearch, isEnvFileName } from './env-files.ts';
+import { asksGit, type CopiedSecret, type FileInBuild, findCopiedSecrets, isFoundByContent } from './copied-secrets.ts';
 import { findExcludedEnvFiles } from './excluded-env-files.ts';
 import type { Leak, ReportedBuildSettings } from './leak.ts';
 import { describeOutsidePath, findProjectTree, type ProjectTree } from './project-tree.ts';
+import { describeSafeWay } from './safe-ways.ts';
 import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
 import { listOutgoingFiles } from './sent-files.ts';
 
@@ -31,6 +32,11 @@ interface LeakSearch {
    * Returns the name that an `x-everswarm` line uses for an absolute path. @param typed the path in the Compose files
    */
   nameOf(path: string, typed?: string): string;
+}
+
+interface SearchedProject extends LeakSearch {
+  readonly tree: TreeFields;
+  readonly builds: readonly BuildCopies[];
 }
 
 interface FoundFiles {
@@ -58,7 +64,7 @@ export const fileLeaks: Required<Translation<FoundFiles>> = {
     };
     const leaks = await findFilesOutsideProject(tree, search);
     const copies = await readBuildCopies(tree, builds, search);
-    for (const found of copies) leaks.push(...(await findLeaksOfBuild(found, tree, search)));
+    for (const found of copies) leaks.push(...(await findLeaksOfBuild(found, { ...search, tree, builds: copies })));
     return {
       leaks,
       buildSettings: copies.flatMap((found) => reportBuildSettings(found, tree, search)),
@@ -119,6 +125,8 @@ async function findFilesOutsideProject(
 
 export interface BuildCopies {
   readonly build: ServiceBuild;
+  /** The services that run the build's image. */
+  readonly services: readonly string[];
   /** The text of the Dockerfile. It is empty if this computer doesn't have the file. */
   readonly dockerfile: string;
   readonly contexts: readonly ContextFolder[];
@@ -157,7 +165,8 @@ export async function readBuildCopies(
         settings.push(...(await findBuildSettings({ build, dockerfile, context, envFiles }, search, files)));
         excluded.push(...(await findExcludedEnvFiles(context, search, { build, builds, dockerfile, tree, files })));
       }
-      return { build, dockerfile, contexts, secrets, settings, excluded };
+      const services = [...builds].flatMap(([name, { owner }]) => (owner === build.owner ? [name] : []));
+      return { build, services, dockerfile, contexts, secrets, settings, excluded };
     }),
   );
 }
@@ -166,6 +175,12 @@ const WHY_SENSITIVE = {
   stack: 'has secrets of the stack and is not in Git',
   app: 'has secrets and is not in Git',
   other: 'seems to have secrets and is not in Git',
+  key: 'has a private key and is not in Git',
+  registry: 'has the login for a registry of packages and is not in Git',
+  credentials: 'has credentials and is not in Git',
+  settings: 'has a password or a token and is not in Git',
+  dump: 'is a dump or a backup and is not in Git',
+  database: 'is a database and is not in Git',
   token: 'has credentials in its file `config`',
   history: 'has each file that was ever committed',
 } as const;
@@ -183,8 +198,25 @@ function describeCopiedSecret({ kind, staysInStage, isStandalone }: CopiedSecret
   return isStandalone ? IN_STANDALONE_OUTPUT : IN_STAGE;
 }
 
-function isDoubtful({ kind, staysInStage, isStandalone }: CopiedSecret): boolean {
-  return !isStandalone && (staysInStage || kind === 'other' || kind === 'history');
+function isDoubtful({ kind, staysInStage, isStandalone, isEvident }: CopiedSecret): boolean {
+  return !isStandalone && (staysInStage || kind === 'history' || (kind === 'other' && !isEvident));
+}
+
+/** What to do about `.git` if the Dockerfile runs Git, so that a line in `.dockerignore` would break the build. */
+const IF_BUILD_ASKS_GIT = {
+  history: 'a Dockerfile that runs Git in an earlier stage, and leaves `.git` there',
+  token:
+    "a checkout without credentials, such as that of GitHub's `actions/checkout` with `persist-credentials: false`",
+} as const;
+
+function adviseOnSecret(secret: CopiedSecret, copies: BuildCopies, facts: SearchedProject): readonly string[] {
+  const { kind, staysInStage, isStandalone } = secret;
+  const { build, dockerfile } = copies;
+  if ((kind === 'history' || kind === 'token') && asksGit(dockerfile)) return [IF_BUILD_ASKS_GIT[kind]];
+  // The server in a standalone output reads the file while it runs, so the advice must cover that as well.
+  const advice = adviseOnFile({ ...secret, staysInStage: staysInStage && !isStandalone }, build.owner, facts);
+  if (!isFoundByContent(secret)) return advice;
+  return [...advice, ...describeSafeWay(secret, facts.builds, facts.origin.folder)];
 }
 
 /** Says how to keep a file out of a build without losing its variables. The first sentence completes "Use …". */
@@ -226,12 +258,9 @@ function reportBuildSettings(
   }));
 }
 
-async function findLeaksOfBuild(
-  { build, contexts, secrets }: BuildCopies,
-  tree: TreeFields,
-  search: LeakSearch,
-): Promise<Leak[]> {
-  const { files, project, nameOf } = search;
+async function findLeaksOfBuild(copies: BuildCopies, search: SearchedProject): Promise<Leak[]> {
+  const { build, contexts, secrets, dockerfile } = copies;
+  const { files, project, nameOf, tree } = search;
   const { owner: service, place, recipe } = build;
   const path = ['services', service, 'build'];
   const createLeak = (name: string, found: string, remedy: string): Leak => ({
@@ -245,17 +274,13 @@ async function findLeaksOfBuild(
     found,
     remedy,
   });
-  const leaks: Leak[] = [];
-  for (const secret of secrets) {
-    const { isNested, staysInStage, isStandalone } = secret;
-    // The server in a standalone output reads the file while it runs, so the advice must cover that as well.
-    const advice = adviseOnFile({ ...secret, staysInStage: staysInStage && !isStandalone }, service, {
-      ...search,
-      tree,
+  const leaks = secrets
+    .filter(({ kind, staysInStage }) => !(kind === 'history' && staysInStage && asksGit(dockerfile)))
+    .map((secret): Leak => {
+      const advice = adviseOnSecret(secret, copies, search);
+      const leak = createLeak(nameOf(secret.path), describeCopiedSecret(secret), advice.join('. '));
+      return { ...leak, isDoubtful: isDoubtful(secret), isSecretInImage: secret.isEvident && !isDoubtful(secret) };
     });
-    const leak = createLeak(nameOf(secret.path), describeCopiedSecret(secret), advice.join('. '));
-    leaks.push({ ...leak, isNested, isStandalone, isDoubtful: isDoubtful(secret) });
-  }
   for (const { name, path: folder, realPath, taken } of contexts) {
     const found = describeOutsidePath(project, folder, realPath);
     // A build context above the project's folder is no leak if the Dockerfile copies only the project's own files from

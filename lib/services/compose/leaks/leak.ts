@@ -44,15 +44,10 @@ export interface Leak extends ComposeProblem {
    */
   readonly isDoubtful?: boolean;
   /**
-   * Whether the secret is a file in a subfolder of a build context, which a release has recorded only if it has
-   * `hasSearchedSubfolders`. @default false
+   * Whether an evident secret would get into an image. That is refused even if the running stack has the secret,
+   * because each further image is one more copy. @default false
    */
-  readonly isNested?: boolean | undefined;
-  /**
-   * Whether the secret is a file in the `standalone` output of Next.js, which a release has recorded only if it has
-   * `hasSearchedStandalone`. @default false
-   */
-  readonly isStandalone?: boolean;
+  readonly isSecretInImage?: boolean;
   /**
    * The value that the error suggests for the line `x-everswarm NAME: …`, with which the user can allow the upload.
    * @default send
@@ -110,8 +105,9 @@ export function describeLeakWarnings(leaks: readonly JudgedLeak[] = []): readonl
   return [...warnings.values()];
 }
 
-function explainWarning({ state, isDoubtful, isOfBuild }: JudgedLeak): readonly string[] {
+function explainWarning({ state, isDoubtful, isOfBuild, isSecretInImage }: JudgedLeak): readonly string[] {
   if (isDoubtful) return [];
+  if (isSecretInImage) return ['`deploy` refuses to build that image'];
   if (state === 'new') return ['`deploy` refuses that, unless the stack has it already'];
   const running = '`deploy` allows that only because the running stack does the same already';
   return isOfBuild ? [running, 'For its old images, see `everswarm docs secrets`'] : [running];

@@ -4,8 +4,9 @@ import type { LocalFiles } from '../local-files.ts';
 import { hasBarePassword, looksSecret } from '../mounts/hints.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
 import { fieldAt, fieldsOf, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
-import { isEnvFileName } from './env-files.ts';
-import { isBrowserVariable } from './secret-values.ts';
+import { isEnvFileName } from './context-search.ts';
+import { hasSecretName, isBrowserVariable } from './secret-values.ts';
+import { hasKnownToken } from './untracked/kinds.ts';
 
 /** A file of this computer that should not get into an image. */
 export interface SecretFile {
@@ -20,8 +21,11 @@ export interface SecretFile {
    * - `history`: it is a Git repository without credentials, which still has each file that was ever committed.
    */
   readonly kind: 'stack' | 'app' | 'other' | 'token' | 'history';
-  /** Whether the file is refused only since Everswarm searches subfolders, so that older releases didn't record it. */
-  readonly isNested?: boolean | undefined;
+  /**
+   * Whether the file evidently has a secret. A `.env` with only settings is kept out of new images as a precaution, but
+   * it doesn't stop a stack that has the file already.
+   */
+  readonly isEvident: boolean;
 }
 
 /**
@@ -68,19 +72,24 @@ export async function findSecretFiles(
   const secretFiles = named
     .filter((path, at) => (secrets.includes(path) ? /\S/ : /^[ \t]*[^#\s]/m).test(texts[at] ?? ''))
     .filter((path) => !hasOnlyBrowserVariables(texts[named.indexOf(path)] ?? ''))
-    .map((path): SecretFile => ({ path, kind: 'stack' }));
+    .map((path): SecretFile => {
+      const isEvident = secrets.includes(path) || hasEvidentSecret(texts[named.indexOf(path)] ?? '');
+      return { path, kind: 'stack', isEvident };
+    });
   const neighbours: string[] = [];
   for (const folder of new Set([...folders, ...named.map((path) => posix.dirname(path))])) {
     const names = ((await files.inspect(folder))?.names ?? []).filter(isEnvFileName);
     neighbours.push(...names.map((name) => posix.join(folder, name)));
   }
   for (const path of new Set([...neighbours, ...envFiles].filter((candidate) => !named.includes(candidate)))) {
-    const kind = classifyEnvFile(posix.basename(path), await readTextAt(path, files), texts);
-    if (kind !== undefined) secretFiles.push({ path, kind, isNested: kind === 'app' || !neighbours.includes(path) });
+    const text = await readTextAt(path, files);
+    const kind = classifyEnvFile(posix.basename(path), text, texts);
+    if (kind !== undefined) secretFiles.push({ path, kind, isEvident: hasEvidentSecret(text) });
   }
   for (const path of new Set(folders.map((folder) => posix.join(folder, '.git/config')))) {
     const text = await readTextAt(path, files);
-    if (text !== '') secretFiles.push({ path, kind: CREDENTIALS.test(text) ? 'token' : 'history' });
+    const isEvident = CREDENTIALS.test(text);
+    if (text !== '') secretFiles.push({ path, kind: isEvident ? 'token' : 'history', isEvident });
   }
   return secretFiles;
 }
@@ -103,6 +112,19 @@ function classifyEnvFile(name: string, text: string, namedTexts: readonly string
     value.length >= MIN_SECRET_LENGTH && namedTexts.some((named) => named.includes(value));
   if (values.some(isInNamedFile)) return 'stack';
   return name === '.env' ? 'app' : 'other';
+}
+
+/** A value of this length is no switch, number or duration, as that of `TOKEN_LIFETIME` is. */
+const MIN_TOKEN_LENGTH = 16;
+
+function hasEvidentSecret(text: string): boolean {
+  return text.split(/[\r\n]+/).some((line) => {
+    const [value] = secretValuesIn(line);
+    if (value === undefined || /^(true|false|null|\$\{.*\})$/i.test(value)) return false;
+    const [name = ''] = listVariableNames(line);
+    const isLong = value.length >= MIN_TOKEN_LENGTH && !/_(URL|URI|FILE|PATH)$/.test(name);
+    return hasSecretName(name) || isLong || hasBarePassword(Buffer.from(value));
+  });
 }
 
 /** Whether a file has variables, and each of them is public because a build puts it into web pages. */
@@ -129,6 +151,7 @@ export function secretValuesIn(text: string): readonly string[] {
     const pair = Buffer.from(`${name}=${value}`);
     // A password in a URL is a secret under every name, as in `PUBLIC_DATABASE_URL`.
     if (isBrowserVariable(name)) return hasBarePassword(pair) ? [value] : [];
+    if (hasKnownToken(value)) return [value];
     return /_KEY$|_PASS$|_DSN$/i.test(name) || looksSecret('', pair) || hasBarePassword(pair) ? [value] : [];
   });
 }

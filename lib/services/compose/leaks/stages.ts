@@ -19,6 +19,32 @@ export function reachesStage(moves: readonly StageCopy[], context: string | unde
   return createFileTracker(context, file)(moves).length > 0;
 }
 
+/** Where a file of a build context lies in a Dockerfile's stages. A path is `undefined` if it is unknown. */
+export interface FileTargets {
+  /** The path in the earliest stage that has the file, which is usually the stage that installs packages. */
+  readonly first: string | undefined;
+  /** The path in the image. */
+  readonly last: string | undefined;
+}
+
+export function findFileTargets(moves: readonly StageCopy[], context: string | undefined, file: string): FileTargets {
+  const placesIn = createFileTracker(context, file);
+  const findEarliest = (stage: readonly StageCopy[]): readonly StageCopy[] => {
+    const earlier = stage.find((move) => move.stage !== undefined && placesIn(move.stage).length > 0)?.stage;
+    return earlier === undefined ? stage : findEarliest(earlier);
+  };
+  const choosePlace = (stage: readonly StageCopy[]): string | undefined => {
+    const places = placesIn(stage).filter((place) => place !== ANYWHERE);
+    // `COPY key.pem /etc/tls.pem` renames the file, while `COPY key.pem /etc` keeps its name.
+    const extension = posix.extname(file);
+    const candidates = places.filter((place) =>
+      extension === '' ? place.endsWith(`/${posix.basename(file)}`) : place.endsWith(extension),
+    );
+    return candidates.toSorted((one, other) => one.length - other.length)[0];
+  };
+  return { first: choosePlace(findEarliest(moves)), last: choosePlace(moves) };
+}
+
 /**
  * Whether a copy from one stage to another asks for a file of a build context by its name, or by a pattern such as
  * `.env*`. A copy of a folder such as `.next` doesn't count, because the earlier stage usually builds that folder.

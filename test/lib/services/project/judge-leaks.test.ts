@@ -65,64 +65,34 @@ describe('a leak without a line', () => {
 
 describe('a secret that a build copies', () => {
   const BUILT = `123456789012.dkr.ecr.eu-west-1.amazonaws.com/everswarm/demo:shop_web@sha256:${'0'.repeat(64)}`;
-  /** Everswarm 0.4.0 recorded what it had found, but searched no subfolders. */
-  const WITHOUT_SUBFOLDERS = { sent: { web: [] } };
+  const RUNNING = [service('web', { image: BUILT })];
 
-  async function judge(file: string, releases: readonly Release[], services = [service('web', { image: BUILT })]) {
+  async function judge(files: Readonly<Record<string, string>>, releases: readonly Release[], services = RUNNING) {
     const compose = 'services: { web: { build: . }, worker: { build: . } }';
-    using folder = folderWith({ 'compose.yaml': compose, Dockerfile: 'FROM scratch\nCOPY . .', [file]: 'TOKEN=abc' });
+    using folder = folderWith({ 'compose.yaml': compose, Dockerfile: 'FROM scratch\nCOPY . .', ...files });
     const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), { services, kept: keptOf(releases) });
     const warnings = reportLeaks(bundle, () => true);
-    return {
-      counts: { errors: bundle.problems.all.length, warnings: warnings.length },
-      record: recordSentLeaks(bundle),
-    };
+    const errors = bundle.problems.all.map(({ found }) => (/rotate the secrets/.test(found) ? 'rotate' : 'refused'));
+    return [...errors, ...warnings.map(() => 'warned')];
   }
-  const [REFUSED, WARNED] = [
-    { errors: 1, warnings: 0 },
-    { errors: 0, warnings: 1 },
-  ];
 
-  it('stays a warning in a subfolder if the last release did not search there', async () => {
-    const first = await judge('apps/api/.env', [WITHOUT_SUBFOLDERS]);
-    assert.deepEqual(first.counts, WARNED);
-    assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, first.record])).counts, WARNED);
-    assert.deepEqual((await judge('apps/other/.env', [WITHOUT_SUBFOLDERS, first.record])).counts, REFUSED);
+  it('is refused once for all builds of a running stack, which is told to rotate the secret', async () => {
+    for (const file of ['.env', 'apps/api/.env', '.env.production', 'config/master.key']) {
+      for (const releases of [[], [EARLIER_VERSION], [CLEAN]]) {
+        assert.deepEqual(await judge({ [file]: 'TOKEN=abc' }, releases), ['rotate'], file);
+      }
+    }
   });
 
-  it("stays a warning at the top of a service's own context, where 0.4.0 warned and recorded nothing", async () => {
-    using folder = folderWith({
-      'compose.yaml': 'services: { web: { build: api } }',
-      'api/Dockerfile': 'FROM scratch\nCOPY . .',
-      'api/.env': 'TOKEN=abc',
-    });
-    const running = { services: [service('web', { image: BUILT })], kept: keptOf([WITHOUT_SUBFOLDERS]) };
-    const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), running);
-    assert.deepEqual({ warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length }, WARNED);
+  it('needs no rotation if the stack runs no image that `deploy` has built', async () => {
+    for (const services of [[], [service('web', { image: 'nginx' })]]) {
+      assert.deepEqual(await judge({ 'apps/api/.env': 'TOKEN=abc' }, [], services), ['refused']);
+    }
   });
 
-  it('stays a warning in the standalone output of a stack that 0.5.0 has deployed, and only there', async () => {
-    using folder = folderWith({
-      'compose.yaml': 'services: { web: { build: . } }',
-      Dockerfile: 'FROM node AS build\nCOPY . /src\nFROM node\nCOPY --from=build /src/.next/standalone /app',
-      'next.config.js': '',
-      '.env': 'TOKEN=abc',
-    });
-    const services = [service('web', { image: BUILT })];
-    const judgeAfter = async (...releases: readonly Release[]) => {
-      const bundle = judgeLeaks(await bundleStack(localFilesIn(folder.path)), { services, kept: keptOf(releases) });
-      const counts = { warnings: reportLeaks(bundle, () => true).length, errors: bundle.problems.all.length };
-      return { counts, record: recordSentLeaks(bundle) };
-    };
-    const first = await judgeAfter({ sent: { web: [] }, hasSearchedSubfolders: true });
-    assert.deepEqual(first.counts, WARNED);
-    assert.deepEqual((await judgeAfter(first.record)).counts, WARNED);
-    assert.deepEqual((await judgeAfter(first.record, CLEAN)).counts, REFUSED);
-  });
-
-  it('is refused once for all builds if the stack is known not to have it', async () => {
-    assert.deepEqual((await judge('apps/api/.env', [], [])).counts, REFUSED);
-    assert.deepEqual((await judge('apps/api/.env', [WITHOUT_SUBFOLDERS, CLEAN])).counts, REFUSED);
-    assert.deepEqual((await judge('.env', [WITHOUT_SUBFOLDERS])).counts, REFUSED);
+  it('stays a warning for a running stack if its `.env` has only settings', async () => {
+    const files = { '.env': 'PORT=80\nTOKEN_LIFETIME=3600' };
+    assert.deepEqual(await judge(files, [EARLIER_VERSION]), ['warned']);
+    assert.deepEqual(await judge(files, [CLEAN]), ['refused']);
   });
 });

@@ -242,10 +242,16 @@ describe('a build that copies a file with secrets', () => {
     }
   });
 
-  it('gets a warning if the service runs such an image', async () => {
-    const { said, calls } = await deploy(LEAKING, { running: { a: built('a', OLD) } });
-    assert.equal(calls.length, 1);
-    assert.match(said, /warning: services\.a\.build: \.\/app\.env has secrets .* Use the line `app\.env`/);
+  it('is refused also if the service runs such an image, whose secret must be rotated', async () => {
+    const { exit, said, calls } = await deploy(LEAKING, { running: { a: built('a', OLD) }, docker });
+    assert.deepEqual([exit, calls], [2, []], said);
+    assert.match(said, /app\.env" has secrets .* rotate the secrets in the file.* Use the line `app\.env`/);
+  });
+
+  it('is no matter with --no-build', async () => {
+    const running = { a: built('a', OLD) };
+    const { exit, said, images } = await deploy(LEAKING, { running }, '--no-build');
+    assert.deepEqual([exit === 2, images, said.includes('app.env')], [false, running, false], said);
   });
 
   it('is no matter if the image is pulled', async () => {

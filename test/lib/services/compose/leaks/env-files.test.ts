@@ -86,7 +86,7 @@ describe('a file of variables in a subfolder', () => {
       ...{ 'c/.env.production': 'DB_PASSWORD=own', 'd/.env': PUBLIC, 'e/.env.example': SECRET, 'f/.env': 'PORT=80' },
       'g/.env': 'VITE_CLIENT_SECRET=own',
     });
-    assert.deepEqual([refused, warned], [['./a/.env.old', './b/.env', './g/.env'], ['./c/.env.production']]);
+    assert.deepEqual([refused, warned], [['./a/.env.old', './b/.env', './c/.env.production', './g/.env'], []]);
     assert.match(text, /the line `b\/\.env` at the end of \.dockerignore.*`env_file: b\/\.env`.*`build\.args`/);
   });
 
@@ -211,7 +211,7 @@ describe('a file of variables in a subfolder', () => {
     const { refused } = await findIn({ ...localFilesIn(folder.path), inspect });
     assert.deepEqual(refused, ['./src/apps/vendor/.env']);
     assert.deepEqual(
-      seen.filter((path) => skipped.includes(path) || path.includes('loop')),
+      seen.filter((path) => skipped.includes(path) || path.includes('loop/')),
       [],
     );
   });

@@ -89,14 +89,14 @@ secrets: { key: { file: key.txt }, npm: { file: .npmrc } }`;
     }
   });
 
-  it("is refused for another file with the stack's password, and doubtful for other passwords", async () => {
+  it('is refused for another file with a password, and doubtful for a setting that is only named like one', async () => {
     using folder = folderWith({
       ...{ ...APP, '.dockerignore': '.env', '.env': 'DB_PASSWORD=long-password' },
       ...{ '.env.old': 'export PASSWORD="long-password"', '.env.production': 'DB=postgres://shop:pw@db/shop' },
-      ...{ '.env.example': 'PASSWORD=change-me', '.env.local': 'PORT=80' },
+      ...{ '.env.example': 'PASSWORD=change-me', '.env.local': 'PORT=80', '.env.live': 'TOKEN_LIFETIME=60' },
     });
     const { refused, doubtful } = await leaksIn(folder.path);
-    assert.deepEqual([refused, doubtful], [['./.env.old'], ['./.env.production']]);
+    assert.deepEqual([refused, doubtful], [['./.env.old', './.env.production'], ['./.env.live']]);
   });
 
   it('is refused for .git only if that has credentials', async () => {
@@ -111,6 +111,22 @@ secrets: { key: { file: key.txt }, npm: { file: .npmrc } }`;
       const { refused, doubtful, remedies } = await leaksIn(folder.path);
       assert.deepEqual([refused, doubtful], isLeakRefused ? [['./.git'], []] : [[], ['./.git']]);
       assert.match(remedies, /^the line `\.git` at the end of \.dockerignore/);
+    }
+  });
+
+  it('is not told to exclude .git if the Dockerfile runs Git', async () => {
+    const stage = 'FROM golang AS build\nCOPY . /src\nRUN git describe > /version';
+    for (const [last, settings, advice] of [
+      ['FROM scratch\nCOPY --from=build /version /', '', /^$/],
+      ['', '', /^a Dockerfile that runs Git in an earlier stage/],
+      ['', '[http]\n\textraheader = AUTHORIZATION: basic abc', /^a checkout without credentials/],
+    ] as const) {
+      using folder = folderWith({ ...APP, Dockerfile: `${stage}\n${last}` });
+      folder.track('.');
+      appendFileSync(join(folder.path, '.git/config'), settings);
+      const { remedies } = await leaksIn(folder.path);
+      assert.match(remedies, advice);
+      assert.doesNotMatch(remedies, /dockerignore/);
     }
   });
 
