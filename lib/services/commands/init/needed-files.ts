@@ -4,12 +4,13 @@
  */
 
 import { posix, resolve } from 'node:path';
-import { ContextSearch, isEnvFileName } from '../../compose/leaks/context-search.ts';
+import { ContextSearch } from '../../compose/leaks/context-search.ts';
 import type { ContextFolder } from '../../compose/leaks/contexts.ts';
 import { type CopiedSecret, isFoundByContent } from '../../compose/leaks/copied-secrets.ts';
 import type { BuildCopies } from '../../compose/leaks/file-leaks.ts';
 import { describeSafeWay, selectBuildsWith } from '../../compose/leaks/safe-ways.ts';
 import { listEnvAndSecretFiles, readTextAt } from '../../compose/leaks/secret-files.ts';
+import { isEnvFileName } from '../../compose/leaks/untracked/kinds.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { parseMountEntry } from '../../compose/mounts/binds.ts';
 import { guessFolderContent, isHandWritten } from '../../compose/mounts/hints.ts';
@@ -48,8 +49,9 @@ export async function findNeededSecrets(
 /** Rails, Laravel Passport and Streamlit read these files although no file of the project names them. */
 const KEY_OF_RAILS = /\/config\/(master|credentials\/(?!development|test)\w+)\.key$/;
 const READ_BY_CONVENTION = /\/(oauth-private\.key|config\/secrets\.yml|\.streamlit\/secrets\.toml)$/;
-/** Matches settings that production doesn't read, and those that Laravel has cached. */
-const OTHER_SETTINGS = /[/._-](dev|development|test|testing)[._-][^/]*$|compose[^/]*$|\/bootstrap\/cache\//i;
+/** Matches settings that production doesn't read, those of tools such as `.vscode`, and those that Laravel has cached. */
+const OTHER_SETTINGS =
+  /[/._-](dev|development|test|testing)[._-][^/]*$|compose[^/]*$|\/\.\w[^/]*\/|\/bootstrap\/cache\//i;
 /** The code names the database in which it stores its data, but creates the file if it is missing. */
 const WORKING_DATABASE = /^(db|database|data|app|site|dev|development|test|local|prod|production)[._-]/i;
 
@@ -60,16 +62,25 @@ function isNeeded(
 ): boolean {
   const { kind, path } = secret;
   const name = posix.basename(path);
-  const isMentioned = (text: string): boolean => [...sources].some(([at, one]) => at !== path && one.includes(text));
+  const mention = createMentionPattern(path);
+  const isMentioned = (): boolean => [...sources].some(([source, text]) => source !== path && mention.test(text));
   if (secret.isNamed || kind === 'registry') return true;
   if (isMounted(path, build, project)) return false;
   if (KEY_OF_RAILS.test(path)) return !hasRailsKeyVariable(sources);
-  if (build.dockerfile.replace(/^[ \t]*#.*/gm, '').includes(name)) return true;
+  if (mention.test(build.dockerfile.replace(/^[ \t]*#.*/gm, ''))) return true;
   if (build.contexts.some((context) => isInCopiedSettings(secret, context))) return true;
+  if (READ_BY_CONVENTION.test(path)) return true;
   if (kind === 'dump') return false;
-  if (kind === 'database') return !WORKING_DATABASE.test(name) && isMentioned(name);
+  if (kind === 'database') return !WORKING_DATABASE.test(name) && isMentioned();
   if (kind === 'settings') return !OTHER_SETTINGS.test(`/${pathFromFolder(project.files.folder, path)}`);
-  return READ_BY_CONVENTION.test(path) || isMentioned(name);
+  return isMentioned();
+}
+
+/** Matches a file's name in a text. A name that is a plain word, as in `.aws/credentials`, needs its folder. */
+function createMentionPattern(path: string): RegExp {
+  const isWord = /^[a-z]+$/i.test(posix.basename(path));
+  const name = isWord ? path.split('/').slice(-2).join('/') : posix.basename(path);
+  return new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(?![\\w-]|\\.\\w)`);
 }
 
 /** Whether the Compose files or a file of variables give Rails its key, so that Rails doesn't read the key's file. */
@@ -129,8 +140,8 @@ function announceRefusal(secret: CopiedSecret, copies: readonly BuildCopies[], f
   const owners = selectBuildsWith(secret, copies).map(({ build }) => build.owner);
   const exclude = `add the line \`${secret.line}\` to ${pathFromFolder(folder, secret.ignoreFile)}`;
   const sentences = [
-    `\`deploy\` refuses to build ${owners.join(', ')} with ${name}, because the file is not in Git, and every machine can ` +
-      'read the image',
+    `\`deploy\` refuses to build ${owners.join(', ')} with ${name}, because the file is not in Git, ` +
+      'and every machine can read the image',
     `The file is not excluded yet, because the ${secret.kind === 'registry' ? 'build' : 'app'} seems to need it`,
     ...describeSafeWay(secret, copies, folder),
     secret.isNamed ? `Finally, take the file out of the Dockerfile, and ${exclude}` : `Finally, ${exclude}`,

@@ -12,17 +12,13 @@ import { type ContextFolder, isGivenToBuild, reachesImage } from './contexts.ts'
 import { isHomeOfTool, isNamedForOutput, isNamedForPackages, listsPackages } from './untracked/folders.ts';
 import {
   classifySecret,
+  isEnvFileName,
   marksDatabaseFolder,
   maySecretBeIn,
   SEARCHED_BYTES,
   type SecretKind,
   type SecretVerdict,
 } from './untracked/kinds.ts';
-
-const ENV_FILE_NAME = /^\.env|\.env$/;
-const EXAMPLE = /example|sample|template|\.dist$/i;
-
-export const isEnvFileName = (name: string): boolean => ENV_FILE_NAME.test(name) && !EXAMPLE.test(name);
 
 /** A folder from which a build may get files. */
 interface SearchedFolder {

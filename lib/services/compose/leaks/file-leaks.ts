@@ -9,7 +9,7 @@ import type { ExcludedEnvFile, ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
 import { type BuildSettingsFile, findBuildSettings } from './build-settings.ts';
-import { ContextSearch, isEnvFileName } from './context-search.ts';
+import { ContextSearch } from './context-search.ts';
 import { type ContextFolder, findContextFolders } from './contexts.ts';
 import { asksGit, type CopiedSecret, type FileInBuild, findCopiedSecrets, isFoundByContent } from './copied-secrets.ts';
 import { findExcludedEnvFiles } from './excluded-env-files.ts';
@@ -18,6 +18,7 @@ import { describeOutsidePath, findProjectTree, type ProjectTree } from './projec
 import { describeSafeWay } from './safe-ways.ts';
 import { findSecretFiles, listEnvAndSecretFiles } from './secret-files.ts';
 import { listOutgoingFiles } from './sent-files.ts';
+import { isEnvFileName } from './untracked/kinds.ts';
 
 interface LeakSearch {
   readonly files: LocalFiles;

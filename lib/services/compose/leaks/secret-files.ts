@@ -4,9 +4,8 @@ import type { LocalFiles } from '../local-files.ts';
 import { hasBarePassword, looksSecret } from '../mounts/hints.ts';
 import { normalizeMountPath } from '../mounts/paths.ts';
 import { fieldAt, fieldsOf, itemsOf, servicesOfTree, type TreeFields, textOf } from '../values/tree.ts';
-import { isEnvFileName } from './context-search.ts';
 import { hasSecretName, isBrowserVariable } from './secret-values.ts';
-import { hasKnownToken } from './untracked/kinds.ts';
+import { hasKnownToken, isEnvFileName } from './untracked/kinds.ts';
 
 /** A file of this computer that should not get into an image. */
 export interface SecretFile {

@@ -1,4 +1,4 @@
-/** Follows a file through the copies between the stages of a Dockerfile. What a `RUN` does with it stays unknown. */
+/** Follows a file through the copies between the stages of a Dockerfile. Of a `RUN`, only a plain `rm` is known. */
 
 import { posix } from 'node:path';
 import type { StageCopy } from '../mounts/evidence/dockerfile.ts';
@@ -16,7 +16,7 @@ const MAX_PLACES = 100;
  * @param file the file's path below its context
  */
 export function reachesStage(moves: readonly StageCopy[], context: string | undefined, file: string): boolean {
-  return createFileTracker(context, file)(moves).length > 0;
+  return createFileTracker(context, file)(moves).stored.length > 0;
 }
 
 /** Where a file of a build context lies in a Dockerfile's stages. A path is `undefined` if it is unknown. */
@@ -30,11 +30,11 @@ export interface FileTargets {
 export function findFileTargets(moves: readonly StageCopy[], context: string | undefined, file: string): FileTargets {
   const placesIn = createFileTracker(context, file);
   const findEarliest = (stage: readonly StageCopy[]): readonly StageCopy[] => {
-    const earlier = stage.find((move) => move.stage !== undefined && placesIn(move.stage).length > 0)?.stage;
+    const earlier = stage.find((move) => move.stage !== undefined && placesIn(move.stage).stored.length > 0)?.stage;
     return earlier === undefined ? stage : findEarliest(earlier);
   };
   const choosePlace = (stage: readonly StageCopy[]): string | undefined => {
-    const places = placesIn(stage).filter((place) => place !== ANYWHERE);
+    const places = placesIn(stage).stored.filter((place) => place !== ANYWHERE);
     // `COPY key.pem /etc/tls.pem` renames the file, while `COPY key.pem /etc` keeps its name.
     const extension = posix.extname(file);
     const candidates = places.filter((place) =>
@@ -55,7 +55,7 @@ export function isNamedBetweenStages(moves: readonly StageCopy[], context: strin
   for (const { stage = [] } of copies) for (const copy of stage) copies.add(copy);
   return [...copies].some(({ stage, from }) => {
     if (stage === undefined || !matchesName(posix.basename(from), posix.basename(file))) return false;
-    return placesIn(stage).some((place) => place === ANYWHERE || matchesPath(from, place));
+    return placesIn(stage).visible.some((place) => place === ANYWHERE || matchesPath(from, place));
   });
 }
 
@@ -67,25 +67,49 @@ function matchesPath(pattern: string, place: string): boolean {
   return createIgnoreMatcher([pattern.replace(/^[!#]/, '[$&]')])(place.slice(1));
 }
 
-/** Creates a function that lists the paths at which a stage may have the file. */
+/** The paths at which a stage may have a file. */
+interface FilePlaces {
+  /** The paths in any of the stage's layers. An image keeps a file that a later layer has removed. */
+  readonly stored: readonly string[];
+  /** The paths that are left at the stage's end, from which `COPY --from` can take the file. */
+  readonly visible: readonly string[];
+}
+
+/** Creates a function that finds the paths at which a stage may have the file. */
 function createFileTracker(context: string | undefined, file: string) {
-  const pathsByStage = new Map<readonly StageCopy[], readonly string[]>();
-  const placesIn = (stage: readonly StageCopy[]): readonly string[] => {
-    const sourcesOf = (move: StageCopy): readonly string[] => {
-      if (move.stage) return placesIn(move.stage);
-      return move.context === context ? [`/${file}`] : [];
-    };
-    const places = pathsByStage.get(stage) ?? [
-      ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => findPathsAfterCopy(one, move)))),
-    ];
-    const limited = places.length > MAX_PLACES ? [ANYWHERE] : places;
-    pathsByStage.set(stage, limited);
-    return limited;
+  const placesByStage = new Map<readonly StageCopy[], FilePlaces>();
+  const follow = (move: StageCopy): FilePlaces => {
+    if (move.stage && move.isBase) return placesIn(move.stage);
+    const inContext = move.context === context ? [`/${file}`] : [];
+    const sources = move.stage ? placesIn(move.stage).visible : inContext;
+    const places = sources.flatMap((source) => findPathsAfterCopy(source, move));
+    return { stored: places, visible: places };
   };
+  const apply = (before: FilePlaces, move: StageCopy): FilePlaces => {
+    const { stored, visible } = follow(move);
+    const isLeft = (place: string): boolean => !move.removed.some((pattern) => removes(pattern, place));
+    return {
+      stored: limitPlaces([...before.stored, ...stored]),
+      visible: limitPlaces([...before.visible, ...visible]).filter(isLeft),
+    };
+  };
+  const placesIn = (stage: readonly StageCopy[]): FilePlaces =>
+    placesByStage.getOrInsertComputed(stage, () => stage.reduce(apply, { stored: [], visible: [] }));
   return placesIn;
 }
 
-function findPathsAfterCopy(place: string, { from, to }: StageCopy): readonly string[] {
+function limitPlaces(places: readonly string[]): readonly string[] {
+  const distinct = [...new Set(places)];
+  return distinct.length > MAX_PLACES ? [ANYWHERE] : distinct;
+}
+
+/** Whether `rm` removes a file. In a shell, a name that begins with a wildcard matches no hidden file. */
+function removes(pattern: string, place: string): boolean {
+  const sparesHidden = /\/[*?]/.test(pattern) && place.includes('/.');
+  return place !== ANYWHERE && !sparesHidden && matchesPath(pattern.slice(1), place);
+}
+
+function findPathsAfterCopy(place: string, { from, to, isToFolder }: StageCopy): readonly string[] {
   if (place === ANYWHERE) return [ANYWHERE];
   const rest = pathBelow(`/${from}`, place);
   if (rest === undefined && !matchesPath(from, place)) return [];
@@ -93,6 +117,7 @@ function findPathsAfterCopy(place: string, { from, to }: StageCopy): readonly st
   if (rest) return [posix.join(to, rest)];
   // Returns all paths that the file may have after this `COPY`: its target can be the file's new name or its folder,
   // and a pattern may match a folder above the file.
-  const parts = place.split('/');
-  return parts.map((_, index) => posix.join(to, ...parts.slice(index + 1)));
+  const parts = rest === '' ? [posix.basename(place)] : place.split('/').slice(1);
+  const inFolder = parts.map((_, index) => posix.join(to, ...parts.slice(index)));
+  return isToFolder ? inFolder : [...inFolder, to];
 }

@@ -25,13 +25,17 @@ export interface SecretVerdict {
 /** How many bytes of a file are searched. Keys and logins are shorter, and dumps show what they are at their start. */
 export const SEARCHED_BYTES = 32_768;
 
+const EXAMPLE_NAME = /example|sample|template|\.dist$/i;
+
+export const isEnvFileName = (name: string): boolean => /^\.env|\.env$/.test(name) && !EXAMPLE_NAME.test(name);
+
 const MEDIA = 'png|jpe?g|gif|webp|avif|heic|ico|svg|pdf|mp[34]|mov|webm|wav|ogg|woff2?|[ot]tf|eot';
 const COMPILED = 'pyc|class|o|a|so|dll|pdb|exe|jar|war|wasm|map|mo|beam';
 const NEVER_SECRET = new RegExp(`\\.(${MEDIA}|${COMPILED}|css|scss|html?|log|lock|pub|enc|gpg|age)$`, 'i');
 /** Rails makes these secrets for development, and the other files are caches of Windows and of coverage.py. */
 const HARMLESS = /(^|\/)(tmp\/(local|development)_secret\.txt|(eh)?thumbs\.db|\.coverage(\.[^/]*)?)$/i;
 const SETTINGS_NAME = /config|settings|secret|credential|^(env|keys?|local|prod(uction)?|auth|db|database)\./i;
-const SETTINGS_FORMAT = /\.(ya?ml|toml|ini|cfg|cnf|conf|properties|tfvars(\.json)?)$/i;
+const SETTINGS_FORMAT = /\.(ya?ml|toml|ini|cfg|cnf|conf|properties|vars|flaskenv)$/i;
 
 /** Whether a file is worth reading. Most untracked files are pictures or code, and there can be many of those. */
 export function maySecretBeIn(path: string): boolean {
@@ -117,7 +121,6 @@ function classifyDump({ path, name, bytes, text }: FileStart): SecretVerdict | u
   return /\.(sql|jsonl?|csv)$/i.test(name) ? ifIgnored : undefined;
 }
 
-const EXAMPLE_NAME = /example|sample|template|\.dist$/i;
 const OF_REGISTRY =
   /(^|\/)(\.npmrc|\.yarnrc(\.yml)?|\.?bunfig\.toml|auth\.json|nuget\.config|[._]netrc|pip\.(conf|ini)|gradle\.properties|\.bundle\/config|\.m2\/settings\.xml|\.cargo\/credentials(\.toml)?)$/i;
 const OF_OTHER_TOOL =
@@ -128,7 +131,8 @@ const NAMED_FOR_ONE_PLACE = /(^|[._-])(prod|production|live|local)[._-]/i;
 
 function classifyLogin(file: FileStart): SecretVerdict | undefined {
   const { path, name, text } = file;
-  if (EXAMPLE_NAME.test(name)) return undefined;
+  // Files of variables have their own rules, which know the variables that are meant for browsers.
+  if (EXAMPLE_NAME.test(name) || isEnvFileName(name)) return undefined;
   if (OF_REGISTRY.test(path)) {
     return REGISTRY_LOGIN.test(text) || hasPassword(file) ? { kind: 'registry', needsIgnoring: false } : undefined;
   }
@@ -146,8 +150,7 @@ function isFileOfCredentials(file: FileStart): boolean {
   const { path, name, text } = file;
   if (ALWAYS_CREDENTIALS.test(name)) return true;
   if (OF_OTHER_TOOL.test(path)) return hasPassword(file);
-  // Files of variables have their own rules, which know the variables that are meant for browsers.
-  if (isCode(name) || PUBLIC_KEY_NAME.test(name) || /^\.env|\.env$/.test(name)) return false;
+  if (isCode(name) || PUBLIC_KEY_NAME.test(name)) return false;
   const isNamedForSecrets =
     looksSecret(name, new Uint8Array()) || /[_-]key(\.txt)?$|(^|\/)\.?secrets\/[^/]+$/i.test(path);
   return isNamedForSecrets && (SINGLE_WORD.test(text) || hasPassword(file));

@@ -34,6 +34,12 @@ export interface StageCopy extends Pick<CopySource, 'context' | 'from'> {
   readonly stage: readonly StageCopy[] | undefined;
   /** The path in the stage to which the files are copied, or `undefined` if the Dockerfile doesn't say. */
   readonly to: string | undefined;
+  /** Whether `to` is written as a folder, as in `./`, so that it can't be a file's new name. */
+  readonly isToFolder?: boolean;
+  /** Whether this is the stage's `FROM`, which takes over all layers, and so also the files that were removed. */
+  readonly isBase?: boolean;
+  /** The paths and patterns that `RUN rm` removes after this copy, and before the stage's next copy. */
+  readonly removed: string[];
 }
 
 /** What a Dockerfile says about its image. */
@@ -128,6 +134,7 @@ export function readDockerfile(
     if (stage === undefined) continue;
     const instruction = { line, keyword, typed, words };
     recordCopySources(stage, instruction, stages);
+    if (keyword === 'RUN') stage.moves.at(-1)?.removed.push(...findRemovedPaths(stage, words));
     recordStart(stage, instruction);
     recordInstructionEffect(stage, instruction, stages);
   }
@@ -180,7 +187,7 @@ function createStage([image = '', , name]: readonly string[], stages: readonly S
     copies: [...base.copies],
     volumes: [...base.volumes],
     taken: new Set(parent?.taken ?? [{ context: image, from: '', excluded: [] }]),
-    moves: [{ context: image, stage: parent?.moves, from: '', to: '/' }],
+    moves: [{ context: image, stage: parent?.moves, from: '', to: '/', isBase: true, removed: [] }],
     name: name?.toLowerCase(),
     hasOwnCommand: false,
     recorded: { taken: new Set(), copies: new Set() },
@@ -197,12 +204,26 @@ function recordCopySources(stage: Stage, { line, keyword, typed, words }: Instru
       stage.taken.add(copySource);
   }
   const isTargetUnknown = keyword === 'ONBUILD' || line.includes('--parents');
+  const isToFolder = /(^\.|\/\.?)$/.test(words.at(-1) ?? '');
   for (const copySource of findCopySources(keyword, typed, stage.variables)) {
     const source = findStage(copySource.context, stages);
     const to = isTargetUnknown ? undefined : resolveInStage(stage, words.at(-1));
     if (source === undefined) stage.taken.add(copySource);
-    if (source !== stage) stage.moves.push({ ...copySource, stage: source?.moves, to });
+    if (source !== stage) stage.moves.push({ ...copySource, stage: source?.moves, to, isToFolder, removed: [] });
   }
+}
+
+/** Lists the paths that a `RUN` certainly removes. A command in a condition, or after a `cd`, is not understood. */
+function findRemovedPaths(stage: Stage, words: readonly string[]): readonly string[] {
+  const script = words.join(' ');
+  if (/\|\||\b(if|case|while)\s/.test(script)) return [];
+  const commands = script.split(/&&|;/).map((command) => command.trim().split(' '));
+  const firstChange = commands.findIndex(([program]) => program === 'cd');
+  return commands
+    .slice(0, firstChange === -1 ? undefined : firstChange)
+    .flatMap(([program, ...paths]) => (program === 'rm' ? paths : []))
+    .filter((path) => /^[^-~]/.test(path))
+    .flatMap((path) => resolveInStage(stage, path) ?? []);
 }
 
 function recordStart(stage: Stage, { keyword, typed }: Instruction): void {

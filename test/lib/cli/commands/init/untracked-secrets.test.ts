@@ -27,9 +27,17 @@ describe('init, for secrets that would reach an image', () => {
   it('excludes those that nothing in the image reads', async () => {
     const secrets = {
       ...{ 'deploy.pem': KEY, 'production.sql': DUMP, 'db.sqlite3': SQLITE, 'infra/terraform.tfstate': '{}' },
+      ...{
+        '.aws/credentials': 'aws_secret_access_key = made-up-4711',
+        '.vscode/settings.local.json': '"password": "made-up"',
+      },
       ...{ 'config/credentials/development.key': HEX, 'pg/PG_VERSION': '18' },
     };
-    const others = { 'deploy.sh': 'ssh -i deploy.pem', 'README.md': 'deploy.pem', 'settings.py': "'db.sqlite3'" };
+    const others = {
+      'deploy.sh': 'ssh -i deploy.pem',
+      'README.md': 'deploy.pem',
+      'settings.py': "'db.sqlite3', 'old-deploy.pem', credentials",
+    };
     const { excluded, announced, said } = await initWith(secrets, others);
     assert.deepEqual([excluded, announced], [Object.keys(secrets).slice(0, -1), []]);
     assert.match(said, /now keeps .*deploy\.pem.*\bpg\b.* rotate its secrets/);

@@ -76,6 +76,7 @@ export const LAYOUTS: Readonly<Record<string, Layout>> = {
       '.yarnrc.yml': `npmAuthToken: "\${NPM_TOKEN}"`,
       'packages/ui/.npmrc': `always-auth=true\n//npm.example.com/:_authToken=\${NPM_TOKEN}`,
       '.vercel/project.json': '{ "projectId": "prj_4711" }',
+      'local.env': 'NEXT_PUBLIC_API_KEY=made-up-4711',
       'public/Thumbs.db': 'pictures',
       'certificates/ca.pem': CERTIFICATE,
     },

@@ -67,6 +67,25 @@ describe('a key that Git does not track', () => {
     }
   });
 
+  it('passes if an earlier stage removes it, but not if a layer of the image keeps it', async () => {
+    const TAKE = 'FROM node\nCOPY --from=build /app /app';
+    for (const [steps, last, isIn] of [
+      ['COPY . .\nRUN npm ci && rm -f .npmrc', TAKE, false],
+      ['COPY package.json .npmrc ./\nRUN npm ci; \\\n rm /app/.npm*', TAKE, false],
+      ['COPY .npmrc .npmrc\nFROM build AS next\nRUN rm .npmrc', 'FROM node\nCOPY --from=next /app /', false],
+      ['COPY . .\nRUN rm .npmrc', '', true],
+      ['COPY . .\nRUN rm .npmrc', 'FROM build', true],
+      ['COPY .npmrc .\nRUN rm .npmrc\nCOPY . .', TAKE, true],
+      ['COPY . .\nRUN rm -rf *', TAKE, true],
+      ['COPY . .\nRUN cd /root && rm .npmrc', TAKE, true],
+      ['COPY . .\nRUN if test -n "$CI"; then true; rm .npmrc; fi', TAKE, true],
+    ] as const) {
+      const Dockerfile = `FROM node AS build\nWORKDIR /app\n${steps}\n${last}`;
+      const { refused } = await judgeFiles({ Dockerfile, '.npmrc': NPMRC });
+      assert.deepEqual(refused, isIn ? ['.npmrc'] : [], Dockerfile);
+    }
+  });
+
   it('is refused before its first commit, and passes once its own repository tracks it', async () => {
     using folder = folderWith({ ...APP, 'a.pem': KEY, 'b.pem': KEY, 'module/a.pem': KEY, 'module/b.pem': KEY });
     folder.track('.', 'a.pem');
