@@ -142,6 +142,8 @@ export interface CommandContext {
    */
   place(): Promise<ClusterLocation>;
   connect(): Promise<ClusterConnection>;
+  /** A command about one stack sets that stack here, so that each command in its output names the stack. */
+  readonly subject: { stack: string | undefined };
   /** Sets the lines that are printed after the command's error. Only the first call counts. */
   endWith(lines: readonly string[]): void;
 }

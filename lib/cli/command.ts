@@ -64,6 +64,8 @@ export interface Operand {
   readonly choices?: readonly string[];
   /** Whether another program's command line begins at this operand. All later options belong to that program. */
   readonly isCommand?: boolean;
+  /** Whether this optional operand stands before the others, so the command itself must find out if it was typed. */
+  readonly isLeading?: boolean;
 }
 
 export interface OptionDefinition {

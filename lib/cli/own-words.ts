@@ -46,7 +46,9 @@ export function separateWords(
 ): SeparatedArguments {
   const { name, last } = findTypedCommand(words, globalOptions);
   const definition = definitions.find((candidate) => candidate.name === name);
-  const before = definition?.operands?.findIndex(({ isCommand = false }) => isCommand) ?? -1;
+  const before = (definition?.operands ?? [])
+    .filter(({ isLeading }) => !isLeading)
+    .findIndex(({ isCommand }) => isCommand);
   if (definition === undefined || before === -1) return { definition, words };
   const options = [...globalOptions, ...(definition.options ?? [])];
   let at = last;

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import type { CommandExample, KnownCommand, OptionDefinition } from './command.ts';
+import type { CommandExample, KnownCommand, Operand, OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf, TITLES } from './commands.ts';
 import { wrapAdvice, wrapAfterLead, wrapList } from './terminal/layout.ts';
 import { FORMATS, type Terminal } from './terminal/terminal.ts';
@@ -102,13 +102,24 @@ export function sentence(summary: string): string {
 function addDefinition(command: Command, definition: KnownCommand, columns: number): Command {
   const { name, operands = [], options = [], changes, examples = [] } = definition;
   const allOptions = changes ? [...options, YES_OPTION] : options;
-  for (const { syntax, what, choices } of operands) {
-    const argument = command.createArgument(syntax, what);
-    command.addArgument(choices === undefined ? argument : argument.choices([...choices]));
-  }
+  addOperands(command, operands);
   for (const option of allOptions) command.addOption(createOption(option));
   configureTypoHints(command, name, allOptions);
   return command.addHelpText('after', () => formatExamples(examples, columns));
+}
+
+function addOperands(command: Command, operands: readonly Operand[]): void {
+  const all = operands.map(({ syntax, what, choices }) => {
+    const argument = command.createArgument(syntax, what);
+    return choices === undefined ? argument : argument.choices([...choices]);
+  });
+  const [leading, others] = operands[0]?.isLeading ? [all[0], all.slice(1)] : [undefined, all];
+  for (const argument of others) command.addArgument(argument);
+  if (leading === undefined) return;
+  // Commander knows optional operands only at the end. It merely counts them, so only its help needs the true order.
+  if (!others.at(-1)?.variadic) command.addArgument(leading);
+  command.usage(['[options]', ...operands.map(({ syntax }) => syntax)].join(' '));
+  command.configureHelp({ ...command.configureHelp(), visibleArguments: () => all });
 }
 
 function createOption({ flags, what, choices, repeatable = false, isHabit = false }: OptionDefinition): Option {

@@ -18,6 +18,7 @@ import type {
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explainError } from './explain.ts';
 import { describeNeededPolicy, withPolicyNames } from './needed-policy.ts';
+import { CommandSubject, withCompleteCommands } from './printed-commands.ts';
 import { chooseCluster } from './project/choose-cluster.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
@@ -40,10 +41,12 @@ type LiveWorld = CliWorld & { readonly live: LiveProgress };
 
 /** Runs the command that the parser has chosen, prints its error, and returns its exit code. */
 export async function runCommand(
-  world: LiveWorld,
+  plainWorld: LiveWorld,
   command: CommandDefinition & Pick<CommandTitle, 'name'>,
   typed: TypedArguments,
 ): Promise<number> {
+  const subject = new CommandSubject(command.name, typed);
+  const world = { ...plainWorld, terminal: withCompleteCommands(plainWorld.terminal, subject) };
   const mask = new Mask();
   const notifyWaiting = (reason: string) => note(world, mask.hide(`Waiting for the Swarm: ${reason}`));
   using timeouts = new ManagerTimeouts(world.clock, findTimeout(command, typed), notifyWaiting);
@@ -65,7 +68,7 @@ export async function runCommand(
     lastLines ??= lines;
   };
   try {
-    return await command.run({ ...createContext({ ...world, connect }, typed, mask), endWith }, typed);
+    return await command.run({ ...createContext({ ...world, connect }, typed, mask), endWith, subject }, typed);
   } catch (thrown) {
     // An item that another version has written is not damaged, so nobody must be told to fix it or to restore the table.
     const error =
@@ -116,7 +119,7 @@ function createContext(
   { live, ...world }: LiveWorld,
   args: TypedArguments,
   mask: Mask,
-): Omit<CommandContext, 'endWith'> {
+): Omit<CommandContext, 'endWith' | 'subject'> {
   const { output, yes, verbose, cluster, region, profile } = parseOptions(args, GLOBALS);
   const locate = async () => {
     const { location, warnings } = await chooseCluster(world, { cluster, region, profile });

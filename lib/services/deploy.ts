@@ -8,6 +8,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { readMachines } from '../operate/situation.ts';
 import { beginBuild } from './build/begin-build.ts';
 import { createBundleBuilder } from './build/build-images.ts';
+import { formatStackOnCluster } from './model/dialogue.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import type { PlannedDeployment } from './model/planned.ts';
@@ -85,7 +86,7 @@ async function deployFiles(
   const buildAndPlan = async () => planDeployment(deployment, await build(), { ...options, probe: probeVersion });
   if (isDryRun) return await showDryRun(deployment, await buildAndPlan());
 
-  const question = `Deploy this to ${deployment.operator.cluster}?`;
+  const question = `Deploy this to ${formatStackOnCluster(files.bundle.stack, deployment.operator.cluster)}?`;
   const planAndVisit = async () => withWorkingPages(deployment, await buildAndPlan());
   const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout });
 

@@ -8,6 +8,7 @@ import { OperateError } from '../operate/errors.ts';
 import { findTransitiveDependencies } from './compose/order/needs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, REPLICAS, replicasOf, serviceModeOf, withNamedNetworks } from './docker/spec-parts.ts';
+import { formatStackOnCluster } from './model/dialogue.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import type { PlanIntent, StackPlanInput } from './model/plan-input.ts';
@@ -68,7 +69,7 @@ export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip'> 
  */
 export async function restartOrScale(connected: DeployContext, change: RunningChange): Promise<DeployOutcome> {
   const verb = chooseCommand(change) === 'restart' ? 'Restart' : 'Scale';
-  const question = `${verb} this on ${connected.operator.cluster}?`;
+  const question = `${verb} this in ${formatStackOnCluster(change.stack, connected.operator.cluster)}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
   using release = holdRelease(connected, planned, {

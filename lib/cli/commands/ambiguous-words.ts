@@ -134,7 +134,7 @@ export async function assertDeployMeansStack(
   files: ComposeFiles,
 ): Promise<void> {
   const name = files.stack;
-  if (name === undefined || args.options['newStack'] === true) return;
+  if (name === undefined || files.chosenBy === 'ownRecord' || args.options['newStack'] === true) return;
   const project = await identifyProjectWithService(files, name);
   if (project === undefined || [project.stack, project.rivalName].includes(name)) return;
   if (await isRecordedStack(context, name)) return;

@@ -3,6 +3,7 @@ import { shortList } from '../../base/text/few.ts';
 import { activeWarnings } from '../resources/warnings.ts';
 import { CAUSES_IN_APP, chooseServiceCommand } from '../services/causes.ts';
 import { seemToShareStack } from '../services/scaled-to-zero.ts';
+import { formatStackOperand } from '../services/stack-of-service.ts';
 import { isUnregisteredCause } from '../services/unregistered.ts';
 import {
   type DiagnosedService,
@@ -13,14 +14,18 @@ import {
 } from './facts.ts';
 import { askToRun, type FindingStep, SYMPTOM, toSentence } from './finding.ts';
 
-const UNDO = 'If a release has caused this, undo it with `everswarm rollback`.';
-const UNDO_WITH_DISK =
-  'If a release has caused this, deploy a corrected version. ' +
-  "`everswarm rollback` helps only if no new image has converted the service's data.";
+function adviseUndoing(service: string, hasDisk: boolean): string {
+  const rollback = `\`everswarm rollback ${formatStackOperand(service)}\``;
+  if (!hasDisk) return `If a release has caused this, undo it with ${rollback}.`;
+  return (
+    'If a release has caused this, deploy a corrected version. ' +
+    `${rollback} helps only if no new image has converted the service's data.`
+  );
+}
 
 export function chooseServiceStep(service: DiagnosedService, hasDisk = false): FindingStep {
   const step = (words: (command: string) => string) => askToRun(chooseServiceCommand(service), words);
-  const undo = hasDisk ? UNDO_WITH_DISK : UNDO;
+  const undo = adviseUndoing(service.name, hasDisk);
   switch (service.cause) {
     case 'unhealthy':
       return step((command) => `Read the health check's last output with ${command}. ${undo}`);

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster.ts';
 import { type Disk, volumeSubject } from '../disks/disks.ts';
 import { filesLeft, isAlmostFull, percentUsed } from '../disks/fullness.ts';
 import { judgeDiskOffer } from '../disks/offer.ts';
+import { formatStackOperand } from '../services/stack-of-service.ts';
 import {
   type DiagnosisFacts,
   type FindingSource,
@@ -83,9 +84,7 @@ export const findAwaitedDisks: FindingSource = (facts) =>
 /** Names the stack, because a mail's reader may have several. */
 function formatDeployCommand(cluster: Cluster, volume: string): string {
   const [user = ''] = findVolumeUsers(cluster, [volume]);
-  const [stack, ...rest] = user.split('_');
-  // A wrong name would deploy a second stack, so the stack of `shop_eu_db` is left to the project's folder.
-  return rest.length === 1 ? `everswarm deploy ${stack}` : 'everswarm deploy';
+  return `everswarm deploy ${formatStackOperand(user)}`;
 }
 
 /** How full a volume's disk must be, in percent, to count as the cause when a service that uses the volume fails. */

@@ -1,3 +1,5 @@
+import { formatStackOperand } from './stack-of-service.ts';
+
 /**
  * The reasons why a service doesn't work, as far as a manager's list of services shows. Advice depends on the cause,
  * and never on the words of `why`. DynamoDB stores these names, so never rename one.
@@ -44,7 +46,7 @@ export function chooseServiceCommand({ name, cause }: { readonly name: string; r
       return `everswarm restart ${name}`;
     case 'run-cut':
       // `restart` refuses a service that runs once, but `deploy` repeats a run that has not succeeded.
-      return 'everswarm deploy';
+      return `everswarm deploy ${formatStackOperand(name)}`;
     case 'proxy':
       return 'everswarm doctor';
     case 'exits':

@@ -51,6 +51,12 @@ export function hasVolume(situation: DiskSituation, volume: string): boolean {
   return collectKnownVolumes(situation).has(volume) || localVolume(situation.cluster, volume) !== undefined;
 }
 
+/** Whether any volume has the prefix that Docker gives the volumes of this stack. */
+export function hasVolumesOfStack(situation: DiskSituation, stack: string): boolean {
+  const local = surveyLocalData(situation.cluster).volumes.map(({ volume }) => volume);
+  return [...collectKnownVolumes(situation), ...local].some((volume) => volume.startsWith(`${stack}_`));
+}
+
 /**
  * The names of the volumes whose data is on an EBS disk, including disks that an earlier deployment of the cluster has
  * left.

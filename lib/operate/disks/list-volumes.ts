@@ -69,9 +69,14 @@ export interface BackedUpVolume {
 }
 
 /** Collects what `everswarm volumes` shows, for all volumes or for the one that `only` names. */
-export function listVolumes(situation: DiskSituation & DiskBackups, ownPrices: OwnPrices, only?: string): VolumeList {
+export function listVolumes(
+  situation: DiskSituation & DiskBackups,
+  ownPrices: OwnPrices,
+  only?: string | { readonly stack: string },
+): VolumeList {
   const { cluster, plan, here, copies } = situation;
-  const isListed = (name: string) => only === undefined || name === only;
+  const isListed = (name: string) =>
+    typeof only === 'object' ? name.startsWith(`${only.stack}_`) : only === undefined || name === only;
   const computeDiskPrice = (disk: { readonly sizeGiB: number }) => diskPrice(disk, undefined, ownPrices).disk;
   const volumes = buildVolumeOverviews(cluster, collectPlanNotes(plan))
     .filter(({ name }) => isListed(name))

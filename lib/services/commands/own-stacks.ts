@@ -44,12 +44,16 @@ export async function identifyProject({
 }
 
 /**
- * Lists the stacks that were deployed from a project, and the stack that `deploy` would change.
+ * Lists the stacks that were deployed from a project, and the stacks that `deploy` would change by their names.
  * @param project `own`: the identifiers of the project's folder, which are compared with those that each deployment has
- * stored
+ * stored. `recorded`: the further stacks in `cdk.json`
  */
 export function findStacksOfProject(
-  project: { readonly stack: string | undefined; readonly own: OriginMarks | undefined },
+  project: {
+    readonly stack: string | undefined;
+    readonly recorded?: readonly string[];
+    readonly own: OriginMarks | undefined;
+  },
   { projects }: ServicesRead,
 ): readonly string[] {
   const { own: localMarks } = project;
@@ -64,6 +68,7 @@ export function findStacksOfProject(
     );
     const isOther =
       compareWithLocal(marks).length > 0 && compareWithLocal(marks).every((verdict) => verdict === 'other');
-    return isCertain || (stack === project.stack && !isOther) ? [stack] : [];
+    const isNamedHere = stack === project.stack || project.recorded?.includes(stack);
+    return isCertain || (isNamedHere && !isOther) ? [stack] : [];
   });
 }

@@ -100,3 +100,8 @@ export interface VolumeNews {
 
 /** Sentences that a terminal may wrap. */
 export const paragraph = (text: string): DialogueMessage => ({ kind: 'text', lead: '', text });
+
+/** Names the stack for a question. `init` names the cluster after the first stack, so the cluster alone would mislead. */
+export function formatStackOnCluster(stack: string, cluster: string): string {
+  return stack === cluster ? stack : `${stack} on ${cluster}`;
+}

@@ -67,7 +67,7 @@ describe('a rollback after other events', () => {
   it('runs again what a restored disk lacks, after a snapshot, and no seed', async () => {
     const { said, dataOf } = await story([deploy(2), FROM_BACKUP, 'deploy shop', 'deploy shop']);
     assert.deepEqual(dataOf().work, ['seed', 'app:1', 'app:2']);
-    assert.match(said(1), /the next `everswarm deploy` runs these again: shop_seed, shop_migrate/);
+    assert.match(said(1), /the next `everswarm deploy shop` runs these again: shop_seed, shop_migrate/);
     assert.match(said(2), /because shop_data was restored.* a snapshot of shop_data, before migrate runs/);
     assert.match(said(3), /nothing to change/);
   });

@@ -9,7 +9,8 @@ import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
 import { assertRollbackMeansStack } from '../ambiguous-words.ts';
-import { chooseStackToChange, resolveVolumeName } from '../services/project.ts';
+import { chooseStackToChange } from '../services/project.ts';
+import { resolveVolumeName } from '../services/short-names.ts';
 import { MAKE_PUBLIC_OPTION, SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { createDeployTools } from '../stacks/dialogue.ts';
 import { printOutcome } from '../stacks/outcome.ts';
@@ -36,7 +37,9 @@ export const rollback: CommandDefinition = {
     'With --restore, a volume returns to its snapshot from before the undone releases. ' +
       "That needs an operator's rights, and loses the newer writes. The newer disk is kept.",
   ],
-  operands: [{ syntax: '[stack]', what: "the stack's name [that of your project]" }],
+  operands: [
+    { syntax: '[stack]', what: 'with several stacks, --yes and --restore need it [the stack of a bare `deploy`]' },
+  ],
   options: [
     { flags: '--earlier', what: 'skip the deployment that ran before a failed one' },
     { flags: '--to <release>', what: 'a number from `everswarm releases`' },
@@ -68,7 +71,8 @@ export const rollback: CommandDefinition = {
     }
     const choosesRelease = options.earlier || options.to !== undefined;
     if (VERSION.test(typed ?? '') && !choosesRelease) await assertRollbackMeansStack(context, args);
-    return await runStackRollback(context, typed ?? (await chooseStackToChange(context)), options);
+    const needsName = context.yes || options.restore.length > 0;
+    return await runStackRollback(context, typed ?? (await chooseStackToChange(context, { needsName })), options);
   },
 };
 
@@ -89,13 +93,14 @@ export const rollbackSpec: CommandDefinition = {
 type RollbackFlags = z.output<typeof OPTIONS>;
 
 async function runStackRollback(context: CommandContext, stack: string, flags: RollbackFlags): Promise<number> {
+  context.subject.stack = stack;
   const { earlier, to, skip, makePublic, restore, backup, wait, timeout } = flags;
   if (earlier && to !== undefined) {
     throw new CliError(EXIT.usage, '--earlier and --to both choose a release', 'Use one of them.');
   }
   const waitOptions = parseWaitOptions(wait, timeout, '30m');
   const volumes: string[] = [];
-  for (const name of restore) volumes.push(await resolveVolumeName(context, name));
+  for (const name of restore) volumes.push(await resolveVolumeName(context, name, { stack }));
   const options = {
     stack,
     earlier,

@@ -1,3 +1,4 @@
+import { STACK_NAME } from '../../../base/names.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { proposeScale } from '../../../operate/change/scale.ts';
 import { OperateError } from '../../../operate/errors.ts';
@@ -8,6 +9,7 @@ import { type CommandDefinition, parseOptions, type TypedArguments } from '../..
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { assertScaleMeansGroups } from '../ambiguous-words.ts';
+import { LEADING_STACK, nameInStack } from '../services/short-names.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { changeServices } from '../stacks/restart.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
@@ -21,7 +23,10 @@ export const scale: CommandDefinition = {
     'The name of a group of machines means `everswarm cluster scale`. ' +
       'If a service has that name too, `scale` refuses, and prints both commands.',
   ],
-  operands: [{ syntax: '<name=number...>', what: 'services with their number of replicas, or groups of machines' }],
+  operands: [
+    LEADING_STACK,
+    { syntax: '<name=number...>', what: 'services with their number of replicas, or groups of machines' },
+  ],
   options: [
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the tasks or machines run" },
@@ -34,14 +39,19 @@ export const scale: CommandDefinition = {
     { line: 'scale guestbook_worker=0 -y', what: 'stop a service, without a question' },
   ],
   async run(context, args) {
+    const [first = '', ...others] = args.operands;
+    if (STACK_NAME.test(first) && others[0]?.includes('=')) {
+      const operands = others.map((word) => nameInStack(first, word));
+      return await changeServices(context, args, parseSizes({ ...args, operands }));
+    }
     const numbers = parseSizes(args);
     const { committed } = await loadSpecAndRecords((await context.connect()).operator);
     const groups = [...numbers.keys()].filter((name) => Object.hasOwn(committed.spec.groups, name));
     if (groups.length > 0) await assertScaleMeansGroups(context, args, { numbers, groups });
     if (groups.length === numbers.size) return await changeGroups(context, args);
     if (groups.length > 0) {
-      const others = [...numbers.keys()].filter((name) => !groups.includes(name)).join(', ');
-      const message = `${groups.join(', ')} names machines, and ${others} does not`;
+      const services = [...numbers.keys()].filter((name) => !groups.includes(name)).join(', ');
+      const message = `${groups.join(', ')} names machines, and ${services} does not`;
       throw new OperateError('UnknownGroup', message, 'Scale groups and services in separate commands.');
     }
     return await changeServices(context, args, numbers).catch((error: unknown) => {

@@ -63,19 +63,9 @@ export async function openProject(
   options: InitOptions,
 ): Promise<ComposeProject> {
   const inFolder = (path: string): string => resolve(folder.path, path);
-  const readWith = (texts: TextsByPath) => async (path: string) => {
-    const name = relative(folder.path, inFolder(path));
-    const text = texts.get(name);
-    if (text !== undefined) return Buffer.from(text);
-    return await world.readFile(inFolder(path)).catch((error: unknown) => {
-      if (error instanceof FileTooLargeError) throw error;
-      throw new InitError(`can't read ${name}: ${errorMessage(error)}`, 'Check the path and its permissions.');
-    });
-  };
-  const inspect = world.inspect ?? createLocalInspector();
-  const local = { environment: world.variables, read: readWith(new Map()), inspect };
-  const findCdkJson = async () => ({ path: 'cdk.json', text: folder.read('cdk.json') ?? '{}' });
-  const search = { ...local, folder: folder.path, findCdkJson };
+  const readWith = (texts: TextsByPath) => createFolderReader(world, folder, texts);
+  const search = createFolderSearch(world, folder);
+  const local = { environment: search.environment, read: search.read, inspect: search.inspect };
   const found = await findFilesToSetUp(options, folder, search);
   const chosen = toProjectPaths(found, folder);
   const path = relative(folder.path, inFolder(found.files[0]));
@@ -109,6 +99,31 @@ export async function openProject(
     record: hasOptions && !options.update ? chosen : undefined,
     formatDeployOptions: () => formatOptionsUnlessDefault(chosen, folder, search),
     notes: [...project.notes, ...fileNotes.flatMap((note) => (isRemark(note) ? [] : `${note}.`))],
+  };
+}
+
+/** Prepares the search for Compose files in the folder that `init` sets up, which needn't be the working directory. */
+export function createFolderSearch(world: CliWorld, folder: ProjectFolder): ComposeSearch {
+  return {
+    environment: world.variables,
+    read: createFolderReader(world, folder, new Map()),
+    inspect: world.inspect ?? createLocalInspector(),
+    folder: folder.path,
+    findCdkJson: async () => ({ path: 'cdk.json', text: folder.read('cdk.json') ?? '{}' }),
+  };
+}
+
+/** @param texts the files that are read as if they had these texts */
+function createFolderReader(world: CliWorld, folder: ProjectFolder, texts: TextsByPath): ComposeSearch['read'] {
+  return async (path) => {
+    const absolute = resolve(folder.path, path);
+    const name = relative(folder.path, absolute);
+    const text = texts.get(name);
+    if (text !== undefined) return Buffer.from(text);
+    return await world.readFile(absolute).catch((error: unknown) => {
+      if (error instanceof FileTooLargeError) throw error;
+      throw new InitError(`can't read ${name}: ${errorMessage(error)}`, 'Check the path and its permissions.');
+    });
   };
 }
 

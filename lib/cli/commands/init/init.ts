@@ -42,6 +42,7 @@ import { confirmFileChanges } from './agree.ts';
 import { caddyFiles, findObstacleToCaddy, parseEditedSpec } from './caddy-choice.ts';
 import { planComposeFileChanges } from './compose-change.ts';
 import { type ComposeProject, openProject } from './compose-project.ts';
+import { recordFurtherStack } from './further-stack.ts';
 import { planGitAttributes } from './git-attributes.ts';
 import { createInterviewer, createPersonAsker } from './interview.ts';
 import { chooseLocation } from './location.ts';
@@ -57,6 +58,7 @@ export const init: CommandDefinition = {
     'With credentials, it checks the account: its plan, the bootstrap, the quotas, the instance type and the domain.',
     'It records the Region and the account in cdk.json. A project that exists gets that record only after a question.',
     'It also records -f, --env-file and --compose-profile there, for later commands. --update never changes those.',
+    'In a project that is set up, --stack with another name only records those options for that further stack.',
     'Each question has an option. With --yes or without a terminal, it takes the defaults.',
     "Alerts go to Git's user.email. If Git has no such address, or a no-reply address, --yes needs --email.",
     'Without a certificate, it writes a load balancer only after a yes or --plain-http. A later --domain adds one.',
@@ -73,13 +75,13 @@ export const init: CommandDefinition = {
       what: 'HTTPS on one machine, without a load balancer',
     },
     { line: 'init --domain guestbook.example.com --zone Z0123456789ABC', what: 'answer two of the questions' },
+    { line: 'init --stack staging -f compose.yaml -f staging.yaml', what: 'record the files for `deploy staging`' },
   ],
   async run(context, typed) {
     try {
-      print(
-        context,
-        describeInitOutcome(context, await setUp(context, typed.operands[0], parseOptions(typed, OPTIONS))),
-      );
+      const [folder, options] = [typed.operands[0], parseOptions(typed, OPTIONS)];
+      const furtherStack = await recordFurtherStack(context, folder, options);
+      print(context, furtherStack ?? describeInitOutcome(context, await setUp(context, folder, options)));
       return EXIT.done;
     } catch (error) {
       throw error instanceof InitError ? new CliError(EXIT.failed, error.message, error.remedy) : error;

@@ -61,7 +61,10 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     what: `${Object.keys(PROCESSORS).join(' or ')} [that of this computer if it builds images, or arm64]`,
   },
   { flags: '--machines <number>', what: 'one machine, or three or more [3; 1 if your quota of vCPUs is too low]' },
-  { flags: '--stack <name>', what: "the stack's name, if the Compose file has none [as in `docker compose`]" },
+  {
+    flags: '--stack <name>',
+    what: "the first stack's name if the Compose file has none, or a further stack [as in `docker compose`]",
+  },
   ...COMPOSE_OPTIONS,
   { flags: '--package <source>', what: 'install Everswarm from this packed file or Git address [a copy of this one]' },
   { flags: '--update', what: 'give the project a copy of this Everswarm, and keep the earlier copies' },

@@ -8,7 +8,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { keepDrawing } from '../../terminal/keep-drawing.ts';
 import { print } from '../../terminal/output.ts';
 import { topLines } from '../../views/top-view.ts';
-import { resolveServiceName } from '../services/project.ts';
+import { joinStackAndName, LEADING_STACK, MAY_MEAN_MAIN_STACK, resolveServiceName } from '../services/short-names.ts';
 
 const OPTIONS = z.object({ watch: z.boolean().default(false) });
 
@@ -18,7 +18,7 @@ export const top: CommandDefinition = {
       'file. Memory is counted as by `docker stats`.',
     'It names burstable machines, such as t4g.small, that are busy enough to pay for CPU credits.',
   ],
-  operands: [{ syntax: '[name]', what: 'a stack or a service' }],
+  operands: [LEADING_STACK, { syntax: '[name]', what: 'a stack or a service' }],
   options: [{ flags: '-w, --watch', what: 'keep refreshing until interrupted' }],
   examples: [
     { line: 'top', what: 'show all services and machines' },
@@ -28,8 +28,8 @@ export const top: CommandDefinition = {
   ],
   async run(context, args) {
     const { watch } = parseOptions(args, OPTIONS);
-    const [typed] = args.operands;
-    const name = typed === undefined ? undefined : await resolveServiceName(context, typed);
+    const typed = joinStackAndName(args.operands);
+    const name = typed === undefined ? undefined : await resolveServiceName(context, typed, MAY_MEAN_MAIN_STACK);
     const { paint, terminal } = context;
     const { operator, region } = await context.connect();
     const read = () => readUsage(operator, name === undefined ? undefined : (all) => chooseServices(all, name));

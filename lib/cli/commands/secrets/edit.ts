@@ -20,7 +20,9 @@ export const edit: CommandDefinition = {
     const { live, world, terminal } = context;
     const outcome = await editSecretFile(await openSecretStore(context, args), args.operands[1], {
       edit: (key, content) => live.aside(() => editPrivately({ name: basename(key), content }, world.variables)),
-      confirm: terminal.mayAsk ? (question) => confirm({ terminal, yes: false }, question) : undefined,
+      confirm: terminal.mayAsk
+        ? (question) => confirm({ terminal, yes: false }, `${args.operands[0]}: ${question}`)
+        : undefined,
     });
     return printChange(context, outcome);
   },

@@ -34,7 +34,11 @@ export const importCommand: CommandDefinition = {
     const args = await withStack(context, typed);
     const store = await openSecretStore(context, args);
     const names = args.operands.slice(1);
-    const outcome = await importSecretFiles(store, { names, as, declinedOf: (keys) => askWhichToSkip(context, keys) });
+    const outcome = await importSecretFiles(store, {
+      names,
+      as,
+      declinedOf: (keys) => askWhichToSkip(context, store.stack, keys),
+    });
     return printChange(context, outcome);
   },
 };
@@ -47,11 +51,15 @@ const MAX_QUESTIONS = 10;
  * because `deploy` then uses the stored file instead of every later version in the project.
  * @throws CliError
  */
-async function askWhichToSkip({ terminal, yes }: CommandContext, keys: readonly string[]): Promise<readonly string[]> {
+async function askWhichToSkip(
+  { terminal, yes }: CommandContext,
+  stack: string,
+  keys: readonly string[],
+): Promise<readonly string[]> {
   if (yes || keys.length > MAX_QUESTIONS) return keys;
   const declined: string[] = [];
   for (const key of keys) {
-    const answer = await terminal.ask(`A service gets ${key}, which Git ignores. Store it, too? [y/N] `);
+    const answer = await terminal.ask(`A service of ${stack} gets ${key}, which Git ignores. Store it, too? [y/N] `);
     if (answer === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
     if (!/^y(es)?$/i.test(answer?.trim() ?? '')) declined.push(key);
   }

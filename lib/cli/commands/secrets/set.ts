@@ -40,13 +40,17 @@ export const set: CommandDefinition = {
       throw new CliError(EXIT.usage, `it is unclear whether ${stack} is the name of a stack or of a variable`, remedy);
     }
     const store = await openSecretStore(context, args);
-    const secret = { name, chosen: parseOptions(args, IN).in, readValue: () => readValue(context, name) };
+    const secret = {
+      name,
+      chosen: parseOptions(args, IN).in,
+      readValue: () => readValue(context, `${name} of ${stack}`),
+    };
     return printChange(context, await setSecret(store, secret));
   },
 };
 
-async function readValue({ terminal, world }: CommandContext, name: string): Promise<Uint8Array> {
-  const typed = await terminal.ask(`${name} (not shown): `, true);
+async function readValue({ terminal, world }: CommandContext, subject: string): Promise<Uint8Array> {
+  const typed = await terminal.ask(`${subject} (not shown): `, true);
   if (typed === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
   return typed === undefined ? await world.readInput() : Buffer.from(typed);
 }

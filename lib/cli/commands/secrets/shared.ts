@@ -64,6 +64,7 @@ export function openSecretStore(context: CommandContext, args: TypedArguments): 
       }
     },
   };
+  context.subject.stack = args.operands[0];
   return openStackSecrets(tools, args.operands[0] ?? '');
 }
 

@@ -1,14 +1,15 @@
 import * as z from 'zod';
+import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { EXIT } from '../../exit-codes.ts';
 import {
   CONTAINER_OPERANDS,
   CONTAINER_OPTIONS,
   EXIT_CANNOT_RUN,
-  parseContainerCommand,
+  readContainerCommand,
   TASK_OPTION,
   withOwnStreams,
 } from './in-container.ts';
-import { resolveServiceName } from './project.ts';
 
 const OPTIONS = z.object({ task: z.string().optional(), index: z.string().default('') });
 
@@ -26,16 +27,18 @@ export const exec: CommandDefinition = {
   ],
   examples: [
     { line: 'exec guestbook_web sh', what: 'open a shell' },
+    { line: 'exec staging web sh', what: 'open a shell in the service web of the stack staging' },
     { line: 'exec --task 2 guestbook_web cat /etc/hosts', what: 'choose a task' },
     { line: 'exec --stdout guestbook.sql guestbook_db pg_dump -U guestbook', what: 'save the output here' },
     { line: 'exec --stdin query.sql guestbook_db psql -U guestbook', what: 'send a file' },
   ],
   failure: EXIT_CANNOT_RUN,
   async run(context, args) {
-    const command = parseContainerCommand(args, context.world);
+    const command = await readContainerCommand(context, args);
+    if (command.command.length === 0)
+      throw new CliError(EXIT.usage, `the command to run in ${command.service} is missing`, 'Add one, such as sh.');
     const { index, task = index } = parseOptions(args, OPTIONS);
     const { containers } = await context.connect();
-    const service = await resolveServiceName(context, command.service);
-    return await withOwnStreams(context, args, (streams) => containers.execute({ ...command, service, task }, streams));
+    return await withOwnStreams(context, args, (streams) => containers.execute({ ...command, task }, streams));
   },
 };

@@ -9,7 +9,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { type ListeningPort, listenOnLoopback, type PortPair, readPortPair } from '../../system/loopback.ts';
 import { print } from '../../terminal/output.ts';
 import { SERVICE_OPERAND, TASK_OPTION } from './in-container.ts';
-import { resolveServiceName } from './project.ts';
+import { LEADING_STACK, NEEDS_STACK_NAME, nameInStack, resolveServiceName } from './short-names.ts';
 
 const OPTIONS = z.object({ task: z.string().default('') });
 
@@ -19,7 +19,7 @@ export const forward: CommandDefinition = {
       'published port, and you need no SSH key or plugin.',
     'When the task ends, its connections end. New ones reach the next task.',
   ],
-  operands: [SERVICE_OPERAND, { syntax: '<port...>', what: "the container's port, or LOCAL:CONTAINER" }],
+  operands: [LEADING_STACK, SERVICE_OPERAND, { syntax: '<port...>', what: "the container's port, or LOCAL:CONTAINER" }],
   options: [TASK_OPTION],
   examples: [
     { line: 'forward guestbook_db 5432', what: 'then: psql -h localhost' },
@@ -28,9 +28,10 @@ export const forward: CommandDefinition = {
   ],
   async run(context, args) {
     const { task } = parseOptions(args, OPTIONS);
-    const [typed = '', ...words] = args.operands;
-    const ports = words.map(readPortPair);
-    const service = await resolveServiceName(context, typed);
+    const [first = '', second = '', ...others] = args.operands;
+    const hasStack = others.length > 0 && /^[a-z]/i.test(second);
+    const ports = (hasStack ? others : [second, ...others]).map(readPortPair);
+    const service = hasStack ? nameInStack(first, second) : await resolveServiceName(context, first, NEEDS_STACK_NAME);
     const { operator } = await context.connect();
     await forwardPorts(context, { service, ports, open: () => openTunnel(operator, { service, task }) });
     return EXIT.done;

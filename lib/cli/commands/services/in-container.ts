@@ -8,6 +8,7 @@ import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { withInputFile, withOutputFile } from '../../terminal/file-streams.ts';
 import { OutputClosedError } from '../../terminal/own-streams.ts';
+import { LEADING_STACK, resolveServiceBeforeCommand } from './short-names.ts';
 
 /**
  * The exit code of `exec` and `run` if Everswarm itself fails to run the user's command in the container. Otherwise
@@ -26,6 +27,7 @@ export const TASK_OPTION: OptionDefinition = {
 };
 
 export const CONTAINER_OPERANDS: readonly Operand[] = [
+  LEADING_STACK,
   SERVICE_OPERAND,
   { syntax: '<command...>', what: 'the command and its own options', isCommand: true },
 ];
@@ -50,23 +52,26 @@ const OPTIONS = z.object({
   stdout: z.string().optional(),
 });
 
-/** Reads the options and operands of `exec` and `run`. @throws CliError `usage` */
-export function parseContainerCommand(
-  args: TypedArguments,
-  { variables }: Pick<CliWorld, 'variables'>,
-): ContainerCommand {
+/** Reads the options and operands of `exec` and `run`, and finds the service. @throws CliError `usage`, OperateError */
+export async function readContainerCommand(context: CommandContext, args: TypedArguments): Promise<ContainerCommand> {
   const { env, user, workdir } = parseOptions(args, OPTIONS);
-  const [service = '', ...command] = args.operands;
   if (workdir !== '' && !workdir.startsWith('/')) {
     throw new CliError(EXIT.usage, `--workdir is ${workdir}`, 'Use a path in the container that begins with /.');
   }
-  return {
-    service,
-    command,
-    env: env.flatMap((assignment) => resolveVariable(assignment, variables)),
-    user,
-    directory: workdir,
-  };
+  const variables = env.flatMap((assignment) => resolveVariable(assignment, context.world.variables));
+  const { service, hasStack } = await resolveServiceBeforeCommand(context, args.operands);
+  const command = hasStack ? readCommandAfterStack(args.operands) : args.operands.slice(1);
+  return { service, command, env: variables, user, directory: workdir };
+}
+
+/** The parser has taken the service after a stack for the command's first word, and so has read no option after it. */
+function readCommandAfterStack([stack, service, ...words]: readonly string[]): readonly string[] {
+  const [first = ''] = words;
+  if (first === '--') return words.slice(1);
+  if (!first.startsWith('-')) return words;
+  const remedy =
+    `Put Everswarm's options before ${stack}. ` + `If the container's command begins with ${first}, put -- before it.`;
+  throw new CliError(EXIT.usage, `the option ${first} comes after "${stack} ${service}"`, remedy);
 }
 
 /** The exit code that shells report for a program that wrote to a closed pipe. */

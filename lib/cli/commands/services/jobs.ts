@@ -11,7 +11,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { jobLines, jobListLines } from '../../views/services/jobs-view.ts';
-import { expandServiceName } from './project.ts';
+import { expandServiceName, joinStackAndName, LEADING_STACK } from './short-names.ts';
 
 const HOW_TO_DECLARE_JOB = 'A service with the label everswarm.schedule is one: see `everswarm docs jobs`.';
 
@@ -20,20 +20,20 @@ export const jobs: CommandDefinition = {
     "A job is a service with the label `everswarm.schedule`. Its times are in the job's own time zone.",
     '`everswarm logs` shows the output of its runs, and `everswarm run` tries it now.',
   ],
-  operands: [{ syntax: '[name]', what: 'a stack or a job' }],
+  operands: [LEADING_STACK, { syntax: '[name]', what: 'a stack or a job' }],
   examples: [
     { line: 'jobs', what: 'show all jobs, each with its last three runs' },
     { line: 'jobs guestbook_report', what: 'show the last ten runs of a job, and why they went wrong' },
   ],
   async run(context, args) {
-    const [name] = args.operands;
+    const name = joinStackAndName(args.operands);
     const { terminal, paint } = context;
     const { operator } = await context.connect();
     const read = await readAllServices(operator);
     const { records } = await loadSpecAndRecords(operator);
     const all = createJobOverviews(read, records.jobs);
     const chosen =
-      name === undefined ? all : chooseJobs(all, read.services, await expandServiceName(context.world, read, name));
+      name === undefined ? all : chooseJobs(all, read.services, await expandServiceName(context.world, read, { name }));
     const [first, ...others] = chosen;
     const viewOptions = { paint, columns: terminal.columns, now: read.at };
     const lines = (): readonly string[] => {

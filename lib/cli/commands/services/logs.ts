@@ -25,7 +25,8 @@ import {
   pollAndPrintLogs,
   printUnseenLines,
 } from './log-lines.ts';
-import { expandServiceName, findOnlyProjectStack } from './project.ts';
+import { findMainStack } from './project.ts';
+import { applyLeadingStack, expandServiceName, LEADING_STACK, MAY_MEAN_MAIN_STACK } from './short-names.ts';
 
 const OPTIONS = z.object({
   follow: z.boolean().default(false),
@@ -46,7 +47,7 @@ export const logs: CommandDefinition = {
     'With `--since`, it also reads those of former machines from CloudWatch, if the spec declares `logs: cloudwatch`.',
     'For a job, it shows what its last runs wrote.',
   ],
-  operands: [{ syntax: '[name...]', what: "services, or a stack [this project's stack]" }],
+  operands: [LEADING_STACK, { syntax: '[name...]', what: 'services, or a stack [the stack of a bare `deploy`]' }],
   options: [
     { flags: '-f, --follow', what: 'keep printing new lines until interrupted' },
     { flags: '--since <time>', what: 'show only the last 30s, 15m, 2h or 3d' },
@@ -57,6 +58,7 @@ export const logs: CommandDefinition = {
   examples: [
     { line: 'logs guestbook_web', what: 'show the newest lines' },
     { line: 'logs --follow', what: "watch all services of this directory's project" },
+    { line: 'logs staging web', what: 'show those of the service web of the stack staging' },
     { line: 'logs web --since 2d', what: 'include machines that are gone' },
     { line: 'logs web --follow', what: 'print lines as they come' },
   ],
@@ -104,8 +106,11 @@ async function chooseLogSources(
   read: ServicesRead,
   typed: readonly string[],
 ): Promise<readonly ServiceState[]> {
-  const names = typed.length > 0 ? typed : [await findOnlyProjectStack(world, read)];
-  const fullNames = await Promise.all(names.map((name) => expandServiceName(world, read, name)));
+  const names =
+    typed.length > 0
+      ? await applyLeadingStack(world, read, typed)
+      : [await findMainStack(world, read, MAY_MEAN_MAIN_STACK)];
+  const fullNames = await Promise.all(names.map((name) => expandServiceName(world, read, { name })));
   const findByName = (name: string) =>
     read.runs.find((run) => run.name === name) ?? chooseServices(read.services, name);
   return [...new Set(fullNames.flatMap(findByName))];

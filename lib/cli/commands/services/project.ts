@@ -1,7 +1,5 @@
 import { resolve } from 'node:path';
 import { FileTooLargeError } from '../../../base/text/file-size.ts';
-import { hasVolume, readDiskSituation } from '../../../operate/disks/disk-situation.ts';
-import { OperateError } from '../../../operate/errors.ts';
 import { readAllServices } from '../../../services/commands/all-services.ts';
 import { findStacksOfProject, identifyProject, type ProjectIdentity } from '../../../services/commands/own-stacks.ts';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
@@ -14,13 +12,14 @@ import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { ComposeRecordError } from '../../project/compose-record.ts';
 import { createLocalFileReader } from '../stacks/compose-files.ts';
-import { createComposeSearch, findComposeFiles, NO_COMPOSE_OPTIONS } from '../stacks/find-compose-files.ts';
+import {
+  createComposeSearch,
+  findComposeFiles,
+  listRecordedStacks,
+  NO_COMPOSE_OPTIONS,
+} from '../stacks/find-compose-files.ts';
 
-/**
- * This file finds the stack of the Compose project in the current directory, and expands the short names of its
- * services and volumes. For example, in the guestbook's folder users may type `web` for `guestbook_web`. A name that is
- * already complete is never changed.
- */
+/** This file finds the stacks of the Compose project in the current directory, and the one that a command means. */
 
 /**
  * Identifies the Compose project in this directory. Returns `undefined` if its Compose files are missing or can't be
@@ -53,30 +52,77 @@ async function refuseBrokenRecord(world: CliWorld): Promise<void> {
   }
 }
 
-/** The stacks that were deployed from this directory's project, and the one that `deploy` would change. */
-export async function listCurrentProjectStacks(world: CliWorld, read: ServicesRead): Promise<readonly string[]> {
+/** The stacks of the project in this directory. */
+export interface ProjectStacks {
+  /** The stacks that run, and were deployed from this project. */
+  readonly running: readonly string[];
+  /** The further stacks that `cdk.json` records, also if they don't run. */
+  readonly recorded: readonly string[];
+  /**
+   * The running stack that a command without a name means: that of a bare `deploy`, or else the project's only stack.
+   * A further stack that `cdk.json` records never takes the place of the first.
+   */
+  readonly main: string | undefined;
+}
+
+export async function readProjectStacks(world: CliWorld, read: ServicesRead): Promise<ProjectStacks> {
   return await findProjectStacks(await identifyCurrentProject(world), world, read);
 }
 
-async function findProjectStacks(project: ProjectIdentity | undefined, world: CliWorld, read: ServicesRead) {
+async function findProjectStacks(
+  project: ProjectIdentity | undefined,
+  world: CliWorld,
+  read: ServicesRead,
+): Promise<ProjectStacks> {
   const own = await world.marksOf?.(project?.folder ?? resolve());
-  return findStacksOfProject({ stack: project?.stack, own }, read);
+  const recorded = await listFurtherStacks(world);
+  const running = findStacksOfProject({ stack: project?.stack, recorded, own }, read);
+  const only = running.length === 1 ? running.find((stack) => !recorded.includes(stack)) : undefined;
+  return { running, recorded, main: running.find((stack) => stack === project?.stack) ?? only };
+}
+
+/** Lists the further stacks that `cdk.json` records. A subfolder with a Compose file of its own is another app. */
+export async function listFurtherStacks(world: CliWorld): Promise<readonly string[]> {
+  const search = createComposeSearch(world, createLocalFileReader(world));
+  try {
+    const recorded = await listRecordedStacks(search);
+    if (recorded.length === 0 || (await search.findCdkJson())?.path === 'cdk.json') return recorded;
+    return (await findComposeFiles(NO_COMPOSE_OPTIONS, search)).chosenBy === 'record' ? recorded : [];
+  } catch (error) {
+    if (error instanceof CliError || error instanceof FileTooLargeError) return [];
+    throw error;
+  }
+}
+
+/** Whether a command that must not guess could mean more than one stack. */
+export function hasSeveralStacks({ running, main }: ProjectStacks): boolean {
+  return running.some((stack) => stack !== main);
+}
+
+/** Whether a command may mean the project's main stack although there are others. */
+export interface NameRule {
+  /**
+   * Set if nobody would notice a wrong guess in time, because the command asks no question, or if the command discards
+   * data. In a project with several stacks, the user must then name one.
+   */
+  readonly needsName: boolean;
+}
+
+function createSeveralStacksError(stacks: readonly string[]): CliError {
+  return new CliError(EXIT.usage, 'this project has several stacks', `Name one: ${stacks.join(', ')}.`);
 }
 
 /**
- * Returns the only stack that was deployed from the project in this directory, for a command in which the user has
- * named no stack.
- * @throws CliError `usage` if the project has no stack, or several
+ * Returns the running stack of this directory's project, for a command in which the user has named no stack.
+ * @throws CliError `usage` if the project has no stack, or if several could be meant
  */
-export async function findOnlyProjectStack(world: CliWorld, read: ServicesRead): Promise<string> {
-  const projectStacks = await listCurrentProjectStacks(world, read);
-  const [only] = projectStacks;
-  if (only !== undefined && projectStacks.length === 1) return only;
-  if (only === undefined) await refuseBrokenRecord(world);
-  const message =
-    projectStacks.length > 1 ? 'several stacks come from this project' : 'no stack comes from this directory';
-  const stacks = (projectStacks.length > 1 ? projectStacks : [...read.projects.keys()]).join(', ') || 'none';
-  throw new CliError(EXIT.usage, message, `Name a service or a stack. The stacks are: ${stacks}.`);
+export async function findMainStack(world: CliWorld, read: ServicesRead, { needsName }: NameRule): Promise<string> {
+  const stacks = await readProjectStacks(world, read);
+  if (stacks.main !== undefined && !(needsName && hasSeveralStacks(stacks))) return stacks.main;
+  if (stacks.running.length > 0) throw createSeveralStacksError(stacks.running);
+  await refuseBrokenRecord(world);
+  const remedy = `Name a service or a stack. The stacks are: ${[...read.projects.keys()].join(', ') || 'none'}.`;
+  throw new CliError(EXIT.usage, 'no stack comes from this directory', remedy);
 }
 
 /** Refuses to guess the stack if the Compose file and COMPOSE_PROJECT_NAME give it different names. */
@@ -97,7 +143,7 @@ export async function assertStackIsMeant(world: CliWorld, stack: string): Promis
   if (project?.stack === stack) refuseConflictingStackName(project);
 }
 
-interface StackChoice {
+interface StackChoice extends Partial<NameRule> {
   /** The Compose files that the user chose. @default the files in this directory */
   readonly files?: ComposeFiles | undefined;
   /** Whether the command can run before the stack's first deployment. @default false */
@@ -112,14 +158,14 @@ interface StackChoice {
 
 /**
  * Returns the stack of this directory's project, for a command that changes a stack and in which the user has named
- * none. It throws if several stacks could be meant. The candidates are the stacks that were deployed from this project.
- * The stack that `deploy` would create now is a candidate too if the Compose files name it, or if `mayBeNew` is set, so
- * this is stricter than `findOnlyProjectStack`.
+ * none. The candidates are the stacks that were deployed from this project. The stack that `deploy` would create now is
+ * a candidate too if the Compose files name it, or if `mayBeNew` is set, so this is stricter than `findMainStack`. It
+ * throws if there are several, unless `needsName` is `false` and the stack of a bare `deploy` runs.
  * @throws CliError `usage`
  */
 export async function chooseStackToChange(
   { world, connect }: CommandContext,
-  { files, mayBeNew = false, onlyReads = false }: StackChoice = {},
+  { files, mayBeNew = false, onlyReads = false, needsName = true }: StackChoice = {},
 ): Promise<string> {
   const project = await identifyCurrentProject(world, files);
   if (project === undefined || !STACK_NAME.test(project.stack)) {
@@ -128,65 +174,15 @@ export async function chooseStackToChange(
   }
   if (!onlyReads) refuseConflictingStackName(project);
   const read = await readAllServices((await connect()).operator);
-  const projectStacks = await findProjectStacks(project, world, read);
-  const includesNextDeployment = projectStacks.length === 0 || mayBeNew || project.isNamed;
+  const { running, recorded, main } = await findProjectStacks(project, world, read);
+  if (!needsName && main === project.stack) return main;
+  const includesNextDeployment = (main === undefined && running.length < 2) || mayBeNew || project.isNamed;
   const [only = project.stack, ...others] = new Set([
-    ...projectStacks,
+    ...running,
     ...(includesNextDeployment ? [project.stack] : []),
+    ...(mayBeNew ? recorded : []),
   ]);
-  if (others.length > 0) {
-    throw new CliError(EXIT.usage, 'this project has several stacks', `Name one: ${[only, ...others].join(', ')}.`);
-  }
-  if (projectStacks.length > 0 || !read.projects.has(only)) return only;
+  if (others.length > 0) throw createSeveralStacksError([only, ...others]);
+  if (running.length > 0 || !read.projects.has(only)) return only;
   throw new CliError(EXIT.usage, `the stack ${only} came from another project`, 'Name the stack that you mean.');
-}
-
-/** Expands a short name such as `web` to this project's `guestbook_web`, if several stacks have such a service. */
-export async function expandServiceName(world: CliWorld, read: ServicesRead, name: string): Promise<string> {
-  if (read.projects.has(name) || read.services.some((service) => service.name === name)) return name;
-  const matchingServices = read.services.filter((service) => service.name === `${service.stack}_${name}`);
-  const stacks = matchingServices.length > 1 ? await listCurrentProjectStacks(world, read) : [];
-  const [only, ...others] = matchingServices.filter(({ stack }) => stack !== undefined && stacks.includes(stack));
-  return only !== undefined && others.length === 0 ? only.name : name;
-}
-
-/**
- * Turns a service's short name such as `web` into its full name such as `guestbook_web`. If the Compose files in this
- * directory can't have such a service, the name is returned as it is, which saves a request to the cluster.
- */
-export async function resolveServiceName({ world, connect }: CommandContext, name: string): Promise<string> {
-  if (!(await identifyCurrentProject(world))?.mayHave(name)) return name;
-  return await expandServiceName(world, await readAllServices((await connect()).operator), name);
-}
-
-/**
- * Turns a short name that the user has typed into its full name by prepending the stack of this directory's project.
- * For example, the volume `data` becomes `guestbook_data`, and the folder `web:/uploads` becomes `guestbook_web:/uploads`.
- * @throws OperateError `UnknownVolume` if several stacks of the project have that name
- */
-export async function resolveVolumeName({ world, connect, terminal }: CommandContext, name: string): Promise<string> {
-  const project = await identifyCurrentProject(world);
-  if (project === undefined || name.startsWith(`${project.stack}_`)) return name;
-  const { operator } = await connect();
-  const [shortName = '', ...path] = name.split(':');
-  const situation = path.length > 0 ? undefined : await readDiskSituation(operator);
-  if (situation !== undefined && hasVolume(situation, name)) return name;
-  const read = await readAllServices(operator);
-  const exists = (full: string) =>
-    situation === undefined ? read.services.some((service) => service.name === full) : hasVolume(situation, full);
-  if (exists(shortName)) return name;
-  // The stack that the Compose file names, if the Swarm doesn't have it now. It is searched for the volume too, because
-  // the volumes of a removed stack still exist.
-  const removedStacks = read.projects.has(project.stack) ? [] : [project.stack];
-  const stacks = [...(await listCurrentProjectStacks(world, read)), ...removedStacks];
-  const fullNames = stacks.flatMap((stack) => (exists(`${stack}_${shortName}`) ? [`${stack}_${name}`] : []));
-  if (fullNames.length > 1) {
-    throw new OperateError(
-      'UnknownVolume',
-      `several stacks of this project have ${name}`,
-      `Choose one: ${fullNames.join(', ')}.`,
-    );
-  }
-  if (fullNames[0] !== undefined) terminal.note(`info: ${name} is ${fullNames[0]}`);
-  return fullNames[0] ?? name;
 }

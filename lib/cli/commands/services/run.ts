@@ -6,11 +6,11 @@ import { printWarnings } from '../../terminal/output.ts';
 import {
   CONTAINER_OPTIONS,
   EXIT_CANNOT_RUN,
-  parseContainerCommand,
+  readContainerCommand,
   SERVICE_OPERAND,
   withOwnStreams,
 } from './in-container.ts';
-import { resolveServiceName } from './project.ts';
+import { LEADING_STACK } from './short-names.ts';
 
 export const run: CommandDefinition = {
   detail: [
@@ -21,6 +21,7 @@ export const run: CommandDefinition = {
     `The exit code is the command's. It is ${EXIT_CANNOT_RUN} if Everswarm could not run it.`,
   ],
   operands: [
+    LEADING_STACK,
     SERVICE_OPERAND,
     { syntax: '[command...]', what: "the command and its own options [a job's own command]", isCommand: true },
   ],
@@ -33,8 +34,7 @@ export const run: CommandDefinition = {
   ],
   failure: EXIT_CANNOT_RUN,
   async run(context, args) {
-    const containerCommand = parseContainerCommand(args, context.world);
-    const typed = { ...containerCommand, service: await resolveServiceName(context, containerCommand.service) };
+    const typed = await readContainerCommand(context, args);
     const { containers, operator } = await context.connect();
     const command = typed.command.length > 0 ? typed : { ...typed, ...(await readJobCommand(operator, typed.service)) };
     const waiting = (reason: string): void => context.terminal.note(`waiting: ${reason}`);

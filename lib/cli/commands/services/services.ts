@@ -33,7 +33,8 @@ import { quotedLines } from '../../views/services/failure-view.ts';
 import { newestLines } from '../../views/services/releases-view.ts';
 import { scalingLines } from '../../views/services/scaling-view.ts';
 import { warningLines } from '../../views/services/warnings-view.ts';
-import { expandServiceName, listCurrentProjectStacks } from './project.ts';
+import { readProjectStacks } from './project.ts';
+import { expandServiceName, joinStackAndName, LEADING_STACK } from './short-names.ts';
 
 export const services: CommandDefinition = {
   detail: [
@@ -42,24 +43,24 @@ export const services: CommandDefinition = {
     'If the replicas of a service follow its CPU, it says why their number is what it is.',
     'It exits with 3 if a service has fewer tasks than it should have, or one that gets no requests.',
   ],
-  operands: [{ syntax: '[name]', what: 'a stack or a service' }],
+  operands: [LEADING_STACK, { syntax: '[name]', what: 'a stack or a service' }],
   examples: [
     { line: 'services', what: 'show all services' },
     { line: 'services guestbook', what: 'show those of a stack' },
     { line: 'services guestbook_web', what: 'show the tasks of a service, and why tasks failed' },
   ],
-  run: (context, { operands: [name] }) => showServices(context, name, false),
+  run: (context, { operands }) => showServices(context, joinStackAndName(operands), false),
 };
 
 export const ps: CommandDefinition = {
   ...services,
-  operands: [{ syntax: '[name]', what: "a stack or a service [this project's stacks; elsewhere all]" }],
+  operands: [LEADING_STACK, { syntax: '[name]', what: "a stack or a service [this project's stacks; elsewhere all]" }],
   options: [{ flags: '-a, --all', what: 'show the services of all stacks' }],
   examples: [
     { line: 'ps', what: "show the services of this directory's project" },
     { line: 'ps web', what: 'show the tasks of a service, and why tasks failed' },
   ],
-  run: (context, { operands: [name], options }) => showServices(context, name, options['all'] !== true),
+  run: (context, { operands, options }) => showServices(context, joinStackAndName(operands), options['all'] !== true),
 };
 
 /**
@@ -80,10 +81,12 @@ async function showServices(
     { cluster, reads: [stateRequest(), releasesRequest()] },
   );
   const { services: all, runs, addressed, at } = read;
-  const projectStacks = name === undefined && isProjectOnly ? await listCurrentProjectStacks(context.world, read) : [];
+  const projectStacks =
+    name === undefined && isProjectOnly ? (await readProjectStacks(context.world, read)).running : [];
   const listed =
     projectStacks.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && projectStacks.includes(stack));
-  const chosen = name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, name));
+  const chosen =
+    name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, { name }));
   const [only] = chosen;
   const names = new Set(chosen.map((service) => service.name));
   const isSingleService = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { STACK_NAME } from '../../../base/names.ts';
 import { FileTooLargeError } from '../../../base/text/file-size.ts';
 import { identifyProject } from '../../../services/commands/own-stacks.ts';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
@@ -38,7 +39,7 @@ export const COMPOSE_OPTIONS = [
 
 export const STACK_OPERAND = {
   syntax: '[stack]',
-  what: "the stack's name [as in the Compose file, or the name of its folder]",
+  what: "the stack's name, also one that `init` recorded [as in the Compose file, or the name of its folder]",
 } as const;
 
 export const VERBOSE_OPTION = {
@@ -91,7 +92,9 @@ async function findFilesOfStack(
   const recordedStacks = await listRecordedStacks(search);
   const isRecord = found.chosenBy === 'record';
   const needsName = stack === undefined ? recordedStacks.length > 0 : isRecord;
-  const named = needsName ? await findNameOfStack(found, search) : undefined;
+  const named = needsName
+    ? await findNameOfStack({ ...search, paths: found.files, envFiles: found.envFiles })
+    : undefined;
   // COMPOSE_PROJECT_NAME can name a further stack too, which must not get the files of the first stack.
   if (stack === undefined && named !== undefined && recordedStacks.includes(named))
     return await findFilesOfStack({ ...typed, stack: named }, search);
@@ -100,9 +103,10 @@ async function findFilesOfStack(
 }
 
 /** Finds the name that the files give their stack. Mistakes in the files are left to the command that reads them. */
-async function findNameOfStack({ files, envFiles }: FoundFiles, search: ComposeSearch): Promise<string | undefined> {
+async function findNameOfStack(files: Omit<ComposeFiles, 'stack'>): Promise<string | undefined> {
   try {
-    return (await identifyProject({ ...search, paths: files, envFiles })).stack;
+    const { stack } = await identifyProject({ ...files, inspect: files.inspect ?? createLocalInspector() });
+    return STACK_NAME.test(stack) ? stack : undefined;
   } catch (error) {
     if (error instanceof SpecError) return undefined;
     throw error;
@@ -110,14 +114,16 @@ async function findNameOfStack({ files, envFiles }: FoundFiles, search: ComposeS
 }
 
 /**
- * Runs a command's steps, and names the files that were not read before the mistakes that their absence may cause.
- * Without mistakes, the steps print those notes among their own.
+ * Runs a command's steps for the stack of these files, and names the files that were not read before the mistakes
+ * that their absence may cause. Without mistakes, the steps print those notes among their own.
  */
 export async function withNotesBeforeMistakes<T>(
   context: CommandContext,
-  { notes = [] }: Pick<ComposeFiles, 'notes'>,
+  files: ComposeFiles,
   steps: () => Promise<T>,
 ): Promise<T> {
+  const { notes = [], stack = await findNameOfStack(files) } = files;
+  context.subject.stack = stack;
   try {
     return await steps();
   } catch (error) {

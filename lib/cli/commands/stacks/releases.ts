@@ -15,6 +15,7 @@ export const releases: CommandDefinition = {
   examples: [{ line: 'releases guestbook', what: 'find the number for `everswarm rollback guestbook --to`' }],
   async run(context, args) {
     const [stack] = args.operands;
+    context.subject.stack = stack;
     const { operator } = await context.connect();
     const all = await withSession(operator, async (session) => {
       const listedReleases = await listReleases(session, stack);

@@ -45,6 +45,7 @@ export const remove: CommandDefinition = {
       );
     }
     const stack = args.operands[0] ?? (await chooseStackToChange(context));
+    context.subject.stack = stack;
     const { ifRunning, deleteDisposable, makePublic } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (ifRunning && (await isSwarmHalted(operator))) return reportHalted(context, stack);

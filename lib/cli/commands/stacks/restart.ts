@@ -9,7 +9,15 @@ import { type CommandDefinition, parseOptions, type TypedArguments } from '../..
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
-import { assertStackIsMeant, findOnlyProjectStack, listCurrentProjectStacks } from '../services/project.ts';
+import {
+  assertStackIsMeant,
+  findMainStack,
+  hasSeveralStacks,
+  type NameRule,
+  type ProjectStacks,
+  readProjectStacks,
+} from '../services/project.ts';
+import { applyLeadingStack, findProjectService, LEADING_STACK } from '../services/short-names.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from './compose-files.ts';
 import { createDeployTools } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
@@ -28,7 +36,7 @@ export const restart: CommandDefinition = {
     'As `deploy` does, it waits for another release, shows a plan, asks, and exits with 1 if the new tasks fail.',
     'For a whole stack, it leaves out jobs and what runs only once.',
   ],
-  operands: [{ syntax: '[name...]', what: "services, or a stack [this project's stack]" }],
+  operands: [LEADING_STACK, { syntax: '[name...]', what: 'services, or a stack [the stack of a bare `deploy`]' }],
   options: [
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the new tasks run" },
@@ -59,20 +67,21 @@ export async function changeServices(
 async function applyServiceChanges(
   context: CommandContext,
   args: TypedArguments,
-  requested: ReadonlyMap<string, RestartOrReplicas>,
+  typed: ReadonlyMap<string, RestartOrReplicas>,
 ) {
   const { wait, timeout, skip } = parseOptions(args, OPTIONS);
   const waitOptions = parseWaitOptions(wait, timeout, '10m');
   await using deployment = await openDeployment(createDeployTools(context));
   const read = await readServices(deployment.session);
-  const projectStacks = await listCurrentProjectStacks(context.world, read);
-  const stackToRestart = requested.size === 0 ? await findOnlyProjectStack(context.world, read) : undefined;
+  const project = { ...(await readProjectStacks(context.world, read)), needsName: context.yes };
+  const requested = await withLeadingStack(context, read, typed);
+  const stackToRestart = requested.size === 0 ? await findMainStack(context.world, read, project) : undefined;
   const chosen = [
     ...read.services.flatMap((service) =>
       stackToRestart && service.stack === stackToRestart ? [[service, 'restart'] as const] : [],
     ),
     ...[...requested].flatMap(([name, requestedChange]) =>
-      findNamedServices(read, projectStacks, [name, requestedChange]).map((match) => [match, requestedChange] as const),
+      findNamedServices(read, project, [name, requestedChange]).map((match) => [match, requestedChange] as const),
     ),
   ];
   const wishes = new Map<string, RestartOrReplicas>();
@@ -82,6 +91,7 @@ async function applyServiceChanges(
     wishes.set(name, requestedChange);
   }
   const stack = findCommonStack(chosen.map(([service]) => service));
+  context.subject.stack = stack;
   const namesStack = [...requested.keys()].some((name) => name === stack || wishes.has(name));
   if (!namesStack) await assertStackIsMeant(context.world, stack);
   const isWholeStack =
@@ -90,22 +100,31 @@ async function applyServiceChanges(
   return await restartOrScale(deployment, { stack, wishes, isWholeStack, skip, ...waitOptions });
 }
 
+/** Reads `restart staging web` as `restart staging_web`. `scale` has done that already, because a stack has no number. */
+async function withLeadingStack(
+  { world }: CommandContext,
+  read: ServicesRead,
+  typed: ReadonlyMap<string, RestartOrReplicas>,
+): Promise<ReadonlyMap<string, RestartOrReplicas>> {
+  if (!typed.values().every((change) => change === 'restart')) return typed;
+  return new Map((await applyLeadingStack(world, read, [...typed.keys()])).map((name) => [name, 'restart']));
+}
+
 /**
  * Finds the services that the user means by a name, which can be a stack, a service's full name, or a short name such
  * as `web`. In the folder of a deployed project, a short name matches only that project's services, so that another
  * project's `web` is never changed by mistake.
  */
 function findNamedServices(
-  { services }: ServicesRead,
-  projectStacks: readonly string[],
+  read: ServicesRead,
+  project: ProjectStacks & NameRule,
   [name, requestedChange]: readonly [string, RestartOrReplicas],
 ): readonly ServiceState[] {
-  const matchesShortName = (service: ServiceState) => service.name === `${service.stack}_${name}`;
-  const projectServices = services.filter(
-    (service) => matchesShortName(service) && projectStacks.some((stack) => stack === service.stack),
-  );
+  const { services } = read;
   const isFullName = services.some((service) => service.name === name);
-  if (projectServices.length === 1 && !isFullName) return projectServices;
+  const choosesStack = requestedChange === 'restart' && hasSeveralStacks(project) && project.running.includes(name);
+  const own = isFullName || choosesStack ? undefined : findProjectService(read, project, { ...project, name });
+  if (own !== undefined) return [own];
   const matches = chooseServices(services, name);
   const [first] = matches;
   if (first === undefined || isFullName) return matches;
@@ -117,9 +136,9 @@ function findNamedServices(
       `Name a service, e.g. \`everswarm scale ${first.name}=${requestedChange}\`.`,
     );
   }
-  if (projectStacks.length === 0) return matches;
+  if (project.running.length === 0) return matches;
   const remedy = `For the one of another project, use its full name: ${first.name}.`;
-  throw new CliError(EXIT.usage, `${projectStacks.join(', ')} has no service "${name}"`, remedy);
+  throw new CliError(EXIT.usage, `${project.running.join(', ')} has no service "${name}"`, remedy);
 }
 
 function findCommonStack(services: readonly ServiceState[]): string {

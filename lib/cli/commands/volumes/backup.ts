@@ -1,11 +1,11 @@
 import { backUpVolume } from '../../../services/back-up-volume.ts';
-import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
+import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { FOLLOW } from '../change/carry-out.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, resolveVolumeOperands } from '../services/short-names.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { TIMEOUT_OPTION, VOLUME_OPERAND } from './orders.ts';
 
@@ -15,12 +15,12 @@ export const backupCommand: CommandDefinition = {
     'AWS needs minutes to complete it, or hours for much new data. Only a restore must wait for that.',
     'It is neither locked nor copied to another Region: `lock` and `copyTo` protect only the scheduled backups.',
   ],
-  operands: [VOLUME_OPERAND],
+  operands: [LEADING_STACK, VOLUME_OPERAND],
   options: [{ flags: '--no-wait', what: "don't wait until the backup is complete" }, TIMEOUT_OPTION],
   changes: true,
   examples: [{ line: 'volumes backup guestbook_data', what: 'take a backup before a risky change' }],
   async run(context, args) {
-    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const volume = await resolveVolumeOperands(context, args.operands, { needsName: context.yes });
     const options = parseOptions(args, FOLLOW);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();

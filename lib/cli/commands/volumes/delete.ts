@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { deleteVolume } from '../../../services/delete-volume.ts';
-import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
+import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, NEEDS_STACK_NAME, resolveVolumeOperands } from '../services/short-names.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { ORDER, ORDER_EXITS, TIMEOUT_OPTION, UNDO_OPTION, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
@@ -17,7 +17,7 @@ export const deleteCommand: CommandDefinition = {
       'If you interrupt it, run it again.',
     "It needs your own permissions to delete volumes and to take and tag snapshots. The controller doesn't have them.",
   ],
-  operands: [VOLUME_OPERAND],
+  operands: [LEADING_STACK, VOLUME_OPERAND],
   options: [
     { flags: '--disk <id>', what: 'delete only this disk, which the volume no longer has' },
     TIMEOUT_OPTION,
@@ -29,7 +29,7 @@ export const deleteCommand: CommandDefinition = {
     { line: 'volumes delete guestbook_data --disk vol-0a1b2c3d4e5f60718', what: 'delete the disk that a restore left' },
   ],
   async run(context, args) {
-    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const volume = await resolveVolumeOperands(context, args.operands, NEEDS_STACK_NAME);
     const options = parseOptions(args, OPTIONS);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();

@@ -12,7 +12,7 @@ import { parseTimeout } from '../../option-values.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { note, print } from '../../terminal/output.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, resolveVolumeList } from '../services/short-names.ts';
 import { SKIP_OPTION } from '../stacks/compose-files.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { parseDiskSize } from './disk-size.ts';
@@ -33,6 +33,7 @@ export const keepCommand: CommandDefinition = {
     'If you interrupt it, run it again to continue.',
   ],
   operands: [
+    LEADING_STACK,
     { syntax: '<volume...>', what: 'its name, or folders of one service, such as guestbook_web:/app/uploads' },
   ],
   options: [
@@ -55,8 +56,7 @@ export const keepCommand: CommandDefinition = {
       throw new CliError(EXIT.usage, '--from and --empty contradict each other', 'Use one of them.');
     }
     const sizeGiB = size === undefined ? undefined : parseDiskSize('--size', size);
-    const operands: string[] = [];
-    for (const typed of args.operands) operands.push(await resolveVolumeName(context, typed));
+    const operands = await resolveVolumeList(context, args.operands, { needsName: context.yes || chosen.empty });
     const named = operands.join(' and ');
     const verb = operands.length === 1 ? 'has a disk' : 'have disks';
     if (undo && (operands.length > 1 || named.includes(':'))) {

@@ -1,13 +1,19 @@
 import * as z from 'zod';
 import { readDiskBackups } from '../../../aws/ec2/disk-backups.ts';
-import { localVolume, readDiskSituation, refuseUnknownVolume } from '../../../operate/disks/disk-situation.ts';
+import {
+  hasVolume,
+  hasVolumesOfStack,
+  localVolume,
+  readDiskSituation,
+  refuseUnknownVolume,
+} from '../../../operate/disks/disk-situation.ts';
 import { listVolumes } from '../../../operate/disks/list-volumes.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { readCustomPrices } from '../../system/own-prices.ts';
 import { print } from '../../terminal/output.ts';
 import { volumeDetailLines, volumeListLines } from '../../views/services/volumes-view.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, MAY_MEAN_MAIN_STACK, resolveVolumeOperands } from '../services/short-names.ts';
 
 const OPTIONS = z.object({ all: z.boolean().default(false) });
 
@@ -16,7 +22,7 @@ export const listCommand: CommandDefinition = {
     'The list has the home, use, newest backup, lock, copy and price of each volume, and what it waits for.',
     'It also has local volumes, whose data ends with their machine, and the disks and backups that no volume uses.',
   ],
-  operands: [{ syntax: '[volume]', what: 'show this one, with its disks and backups' }],
+  operands: [LEADING_STACK, { syntax: '[name]', what: 'a stack, or one volume to show with its disks and backups' }],
   options: [{ flags: '--all', what: 'also list the older hourly backups and snapshots of releases' }],
   examples: [
     { line: 'volumes', what: 'list all volumes' },
@@ -24,16 +30,20 @@ export const listCommand: CommandDefinition = {
   ],
   async run(context, args) {
     const { all } = parseOptions(args, OPTIONS);
-    const [typed] = args.operands;
-    const volume = typed === undefined ? undefined : await resolveVolumeName(context, typed);
+    const { operands } = args;
+    const name =
+      operands.length === 0 ? undefined : await resolveVolumeOperands(context, operands, MAY_MEAN_MAIN_STACK);
     const { paint, terminal, world } = context;
     const customPrices = readCustomPrices(world);
     const { operator } = await context.connect();
     const situation = await readDiskSituation(operator);
+    const stack =
+      name !== undefined && !hasVolume(situation, name) && hasVolumesOfStack(situation, name) ? name : undefined;
+    const volume = stack === undefined ? name : undefined;
     if (volume !== undefined && localVolume(situation.cluster, volume) === undefined)
       refuseUnknownVolume(situation, volume);
     const backups = await readDiskBackups(operator.aws, situation.cluster.committed.spec, situation.snapshots);
-    const list = listVolumes({ ...situation, ...backups }, customPrices, volume);
+    const list = listVolumes({ ...situation, ...backups }, customPrices, stack === undefined ? volume : { stack });
     const viewOptions = { paint, columns: terminal.columns, now: situation.cluster.now, all };
     print(context, {
       data: list,

@@ -5,7 +5,7 @@ import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { print } from '../../terminal/output.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, resolveVolumeOperands } from '../services/short-names.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
@@ -16,7 +16,7 @@ export const moveCommand: CommandDefinition = {
     'Its services stop until the data is there. Volumes that share a service with it move too.',
     'Within a zone, the disk itself moves. To another zone, a snapshot carries the data.',
   ],
-  operands: [VOLUME_OPERAND, { syntax: '[home]', what: 'a logical ID that runs services' }],
+  operands: [LEADING_STACK, VOLUME_OPERAND, { syntax: '[home]', what: 'a logical ID that runs services' }],
   options: [
     {
       flags: '--from-backup',
@@ -31,9 +31,12 @@ export const moveCommand: CommandDefinition = {
     { line: 'volumes move guestbook_data 10.42.1.10 --from-backup', what: 'run it elsewhere while its zone is down' },
   ],
   async run(context, args) {
-    const [typed = '', to] = args.operands;
-    const volume = await resolveVolumeName(context, typed);
     const { fromBackup, undo, wait, timeout } = parseOptions(args, OPTIONS);
+    const { operands } = args;
+    // A home is an IP address, and only `--undo` does without one.
+    const hasStack = operands.length > 2 || (undo && /^[a-z]/i.test(operands[1] ?? ''));
+    const [names, to] = hasStack ? [operands.slice(0, 2), operands[2]] : [operands.slice(0, 1), operands[1]];
+    const volume = await resolveVolumeOperands(context, names, { needsName: context.yes || fromBackup });
     if (undo) return undoOrders(context, (await context.connect()).operator, { volume, command: 'move' });
     if (to === undefined) {
       const remedy = `Name a logical ID from \`everswarm status\`, e.g. \`everswarm volumes move ${volume} 10.42.1.10\`.`;

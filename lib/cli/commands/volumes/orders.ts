@@ -60,7 +60,10 @@ export async function undoOrders(
 ): Promise<ExitCode> {
   const orders = ordersToWithdraw((await loadSpecAndRecords(operator)).records, volume, command);
   for (const order of orders) note(context, `${order.volume}: ${order.by} asked to ${describeDiskOrder(order)}.`);
-  await confirm(context, orders.length === 1 ? 'Withdraw this order?' : 'Withdraw these orders?');
+  await confirm(
+    context,
+    `Withdraw the order${orders.length === 1 ? '' : 's'} about ${orders.map((order) => order.volume).join(', ')}?`,
+  );
   const withdrawn = await withdrawDiskOrders(operator, orders);
   const isWithdrawn = (name: string) => withdrawn.some((withdrawnOrder) => withdrawnOrder.volume === name);
   const messages = orders.map(({ volume: name }) =>

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { restoreVolume } from '../../../services/restore-volume.ts';
 import { CliError } from '../../cli-error.ts';
-import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
+import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
-import { resolveVolumeName } from '../services/project.ts';
+import { LEADING_STACK, NEEDS_STACK_NAME, resolveVolumeName, resolveVolumeOperands } from '../services/short-names.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
@@ -17,7 +17,7 @@ export const restoreCommand: CommandDefinition = {
       'Its present disk is kept, so --disk undoes a restore.',
     'It also works for a deleted volume. After `cdk destroy` and a new deployment, it takes the disk that was left.',
   ],
-  operands: [VOLUME_OPERAND],
+  operands: [LEADING_STACK, VOLUME_OPERAND],
   options: [
     { flags: '--backup <id>', what: 'the snapshot, as `everswarm volumes NAME` lists it [the newest]' },
     { flags: '--disk <id>', what: 'a disk that the volume had, instead of a backup' },
@@ -39,9 +39,9 @@ export const restoreCommand: CommandDefinition = {
     },
   ],
   async run(context, args) {
-    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const volume = await resolveVolumeOperands(context, args.operands, NEEDS_STACK_NAME);
     const { backup, disk, from: typed, to, undo, wait, timeout } = parseOptions(args, OPTIONS);
-    const from = typed === undefined ? undefined : await resolveVolumeName(context, typed);
+    const from = typed === undefined ? undefined : await resolveVolumeName(context, typed, NEEDS_STACK_NAME);
     if (disk !== undefined && (backup ?? from) !== undefined) {
       const other = backup === undefined ? '--from' : '--backup';
       throw new CliError(EXIT.usage, `both ${other} and --disk are given`, 'Use one of them.');

@@ -5,6 +5,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Group, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
 import { imageExpiry } from '../../../cluster/groups/image-refresh.ts';
 import { adviseAnotherAmi, findCurrentImageCheck, isOldAmi, parameterOf } from '../../../cluster/groups/stale-amis.ts';
+import { formatStackOperand } from '../../../cluster/services/stack-of-service.ts';
 import type { MissingImage } from '../../../controller/observe/impact.ts';
 import { canReplaceMachines } from '../../../controller/plan/disruption-budget.ts';
 import { refreshWindowOf } from '../../../spec/settings/disks.ts';
@@ -130,7 +131,7 @@ function describeMissingImage({ service, image, isRefused }: MissingImage): Find
     what: `${cause}, so ${service} can't start on a new machine after a repair`,
     remedy: isRefused
       ? 'Store a new access token in the secret that `registries` in swarm.yaml names.'
-      : 'If `deploy` builds this image, run `everswarm deploy`, which pushes the image again. ' +
-        'Otherwise push the image, or deploy a tag that exists.',
+      : `If \`deploy\` builds this image, run \`everswarm deploy ${formatStackOperand(service)}\`, ` +
+        'which pushes the image again. Otherwise push the image, or deploy a tag that exists.',
   };
 }

@@ -88,7 +88,7 @@ const createWarning = (what: string, remedy: string): Finding => ({
 
 function judgeService({ name, stack, role, iamName, rival }: RoleUser, { cluster }: Facts): readonly Finding[] {
   const currentIamName = new Map(Object.entries(cluster.committed.deployment.roles ?? {})).get(role);
-  const deploy = `\`everswarm deploy${stack === undefined ? '' : ` ${stack}`}\``;
+  const deploy = `\`everswarm deploy ${stack ?? 'STACK'}\``;
   const warnOfNoCredentials = (why: string, remedy: string) => [
     createWarning(`${name} gets no credentials: ${why}`, remedy),
   ];
@@ -150,7 +150,8 @@ function judgeFailures({ cluster, answers, roleUsers }: Facts): readonly Finding
     const remedy =
       names?.length === 0
         ? 'No service with this role ran there. Find the container that asks for it with a wrong token.'
-        : 'STS refuses the token. Run `everswarm deploy` again. If that changes nothing, see `everswarm docs roles`.';
+        : 'STS refuses the token. Run `everswarm deploy STACK` again. ' +
+          'If that changes nothing, see `everswarm docs roles`.';
     return [createWarning(what, remedy)];
   });
 }

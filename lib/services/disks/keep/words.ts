@@ -21,9 +21,10 @@ export function describeKeepPlan(plan: KeepPlan, facts: VolumeFacts): VolumePlan
   const specs = users.map((user) => ({ name: user.name, ...buildSpecWithDisks(user, plan) }));
   const onlyAside = aside.length > 0 && fresh.length === 0 && !users.some((user) => needsDiskRewrite(user, plan));
   const hasUsers = users.length > 0 && !onlyAside;
-  const questionWithoutStop = onlyAside ? 'Rename the local copies?' : 'Create the disk?';
+  const volumes = wishes.map(({ volume }) => volume).join(', ');
+  const questionWithoutStop = onlyAside ? `Rename the local copies of ${volumes}?` : `Create the disk for ${volumes}?`;
   return {
-    headline: `Keep the data of ${wishes.map(({ volume }) => volume).join(', ')} at ${home.logicalId}.`,
+    headline: `Keep the data of ${volumes} at ${home.logicalId}.`,
     steps: [
       ...open.map((order) => `${order.volume}: continues the order of ${order.by} to ${describeDiskOrder(order)}.`),
       ...describeCopyOut(plan),

@@ -5,6 +5,7 @@ import { pollUntilDecided } from '../../../base/waiting.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { listDisksTaggedWithVolume } from '../../../cluster/disks/disks.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
+import { formatStackOperand } from '../../../cluster/services/stack-of-service.ts';
 import { openOrder, refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
 import {
   type DiskSituation,
@@ -115,7 +116,7 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
     headline: describeHeadline(scope, request.own),
     steps: describeSteps(cluster, scope, spared),
     warnings: listWarnings(cluster, scope),
-    question: isWhole ? `Delete ${volume}?` : `Delete ${only}?`,
+    question: isWhole ? `Delete ${volume}?` : `Delete ${only} of ${volume}?`,
   };
 }
 
@@ -210,8 +211,8 @@ function refuseVolumeInUse(cluster: Cluster, volume: string): void {
     throw new OperateError('NoWorkingManager', problem, 'See `everswarm status`.');
   }
   if (services.length === 0) return;
-  const remedy =
-    'First remove the volume from the Compose file and deploy, or remove the stack with `everswarm remove`.';
+  const remove = `everswarm remove ${formatStackOperand(services[0] ?? '')}`;
+  const remedy = `First remove the volume from the Compose file and deploy, or remove the stack with \`${remove}\`.`;
   throw new OperateError('VolumeInUse', `${volume} is in use by ${services.join(', ')}`, remedy);
 }
 

@@ -7,6 +7,7 @@ import { type Home, listHomes } from '../../../cluster/disks/homes.ts';
 import { DISK_LIMITS, parseDiskConstraint } from '../../../cluster/disks/labels.ts';
 import { describeLocalVolume } from '../../../cluster/disks/local-data.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
+import { formatStackOperand } from '../../../cluster/services/stack-of-service.ts';
 import { refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, diskRecordOf, localVolume, newestBackup } from '../../../operate/disks/disk-situation.ts';
 import { describeDiskBackup } from '../../../operate/disks/in-words.ts';
@@ -115,7 +116,7 @@ export function planDiskSwitch(cluster: Cluster, request: RestoreRequest, next: 
       ? []
       : [
           `No migration runs now. If this data is older than a migration, ` +
-            `the next \`everswarm deploy\` runs these again: ${stepsToRepeat}.`,
+            `the next \`everswarm deploy ${formatStackOperand(runs[0]?.name ?? '')}\` runs these again: ${stepsToRepeat}.`,
         ]),
     ...(present === undefined
       ? []

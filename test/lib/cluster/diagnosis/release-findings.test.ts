@@ -49,7 +49,7 @@ describe('the advice on a crashing service whose release nobody has waited for',
   };
 
   it('begins with a corrected release only if the service has a disk', () => {
-    assert.match(adviseOn('shop_db'), /deploy a corrected version\. `everswarm rollback` helps only if/);
-    assert.match(adviseOn('shop_web'), /undo it with `everswarm rollback`/);
+    assert.match(adviseOn('shop_db'), /deploy a corrected version\. `everswarm rollback shop` helps only if/);
+    assert.match(adviseOn('shop_web'), /undo it with `everswarm rollback shop`/);
   });
 });

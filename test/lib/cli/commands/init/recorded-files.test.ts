@@ -9,6 +9,7 @@ import {
   COMPOSE_KEY,
   ComposeRecordError,
   readComposeRecords,
+  STACKS_KEY,
   withComposeRecord,
 } from '../../../../../lib/cli/project/compose-record.ts';
 import { formatComposeOptions } from '../../../../../lib/services/model/compose-options.ts';
@@ -194,6 +195,74 @@ describe('a record that somebody has edited', () => {
       }),
     );
   });
+});
+
+describe('init --stack in a project that is set up', () => {
+  const STAGING = ['--stack', 'test', '-f', 'staging.yml', '--env-file', 'staging.env'];
+  const stacksIn = (cdkJson: string) => JSON.parse(cdkJson).context[STACKS_KEY];
+
+  it('records a further stack, and changes nothing for the first', async () => {
+    const { setUp, config, read, all, readRecord, cli } = await openRecorded();
+    const { 'cdk.json': _, '.gitignore': __, '.dockerignore': ___, ...others } = all();
+    const { exit, said } = await setUp(...STAGING);
+    assert.equal(exit, 0, said);
+    assert.match(said, /everswarm deploy test {2}/);
+    assert.partialDeepStrictEqual(all(), others);
+    assert.deepEqual(readRecord(), RECORD);
+    assert.deepEqual(stacksIn(read('cdk.json')), { test: { files: ['staging.yml'], envFiles: ['staging.env'] } });
+    assert.match((await setUp('--stack', 'test')).said, /No file has changed/);
+    assert.equal((await setUp()).exit, 0);
+    for (const words of [[], ['pr-1']]) assert.equal((await config(...words)).services, PRODUCTION);
+    assert.equal((await config('test')).services, 'staging=a:staging');
+    assert.equal((await config('test', '-f', 'docker-compose.yml')).services, 'laptop=a:none');
+    process.chdir('src');
+    cli.variables['COMPOSE_FILE'] = '../docker-compose.yml';
+    assert.equal((await config('test')).services, 'staging=a:staging');
+  });
+
+  it("gives it the first stack's Compose files, but never its env files or profiles", async () => {
+    const { setUp, config } = await openRecorded();
+    assert.equal((await setUp('--stack', 'demo')).exit, 0);
+    assert.equal((await config('demo')).services, 'web=a:none');
+  });
+
+  it('also finds it by COMPOSE_PROJECT_NAME', async () => {
+    const cdkJson = { context: { [COMPOSE_KEY]: RECORD, [STACKS_KEY]: { test: { files: ['staging.yml'] } } } };
+    const { config, cli } = await open({ ...FILES, 'cdk.json': JSON.stringify(cdkJson) });
+    cli.variables['COMPOSE_PROJECT_NAME'] = 'test';
+    assert.equal((await config()).services, 'staging=a:none');
+  });
+
+  for (const [words, message] of [
+    [['--stack', 'my stack', '-f', 'staging.yml'], /--stack is "my stack"/],
+    [['--stack', 'test', '-f', 'missing.yml'], /there is no file missing.yml/],
+    [['--stack', 'web'], /web is the name of a service/],
+    [['--stack', 'test', '-f', 'staging.yml', '--domain', 'a.org'], /--domain can't apply to it/],
+  ] as const) {
+    it(`refuses ${words.join(' ')}`, async () => {
+      const { setUp, all } = await openRecorded();
+      const before = all();
+      const { exit, said } = await setUp(...words);
+      assert.notEqual(exit, 0);
+      assert.match(said, message);
+      assert.deepEqual(all(), before);
+    });
+  }
+
+  for (const [context, message] of [
+    [{ [STACKS_KEY]: { test: { files: 'a.yml' } } }, /everswarm:stacks > test > files is "a.yml"/],
+    [{ [STACKS_KEY]: { files: ['a.yml'] } }, /Use { "staging": /],
+    [{ [STACKS_KEY]: { 'a b': { files: ['a.yml'] } } }, /"a b", which can't be the name of a stack/],
+    [{ [STACKS_KEY]: { test: { files: ['gone.yml'] } } }, /records the Compose file gone.yml/],
+    [{ 'everswarm:stack': { test: { files: ['a.yml'] } } }, /as "everswarm:stacks"/],
+  ] as const) {
+    it(`never falls back to the files of the first stack: ${message.source}`, async () => {
+      const cdkJson = JSON.stringify({ context: { [COMPOSE_KEY]: RECORD, ...context } });
+      const { exit, said } = await (await open({ ...FILES, 'cdk.json': cdkJson })).config('test');
+      assert.equal(exit, 2);
+      assert.match(said, message);
+    });
+  }
 });
 
 describe('printed options', () => {

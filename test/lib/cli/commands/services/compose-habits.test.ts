@@ -192,12 +192,25 @@ describe("in a project's folder", () => {
     }
   });
 
-  it('nothing is guessed if several stacks come from the project', async () => {
+  it('`logs` means the stack of a bare `deploy` if several stacks come from the project', async () => {
     const { said } = await folderWith({ shop: HERE, staging: HERE });
-    for (const line of ['logs web', 'restart web -y', 'scale web=2 -y']) {
-      assert.match(await said(line), /Choose one: shop_web, staging_web/, line);
+    for (const [line, ...services] of [
+      ['logs', 'shop_web', 'shop_db'],
+      ['logs web', 'shop_web'],
+      ['logs staging', 'staging_web', 'staging_db'],
+      ['logs staging web', 'staging_web'],
+      ['logs staging shop_web', 'staging_web', 'shop_web', 'staging_db'],
+    ] as const) {
+      assert.deepEqual((await said(line)).match(/\w+(?=\.1@)/g)?.toSorted(), services.toSorted(), line);
     }
-    for (const line of ['logs', 'restart -y']) assert.match(await said(line), /several stacks come from this project/);
+  });
+
+  it('nothing is guessed if none of several stacks is that of a bare `deploy`', async () => {
+    const { said } = await folderWith({ prod: HERE, staging: HERE });
+    for (const line of ['logs web', 'restart web', 'restart web -y', 'scale web=2 -y']) {
+      assert.match(await said(line), /Choose one: prod_web, staging_web/, line);
+    }
+    for (const line of ['logs', 'restart', 'rollback']) assert.match(await said(line), /Name one: prod, staging/, line);
   });
 
   it('the stack of another project with the same name does not count', async () => {

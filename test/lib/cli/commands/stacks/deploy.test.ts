@@ -42,7 +42,7 @@ describe('everswarm deploy', () => {
       'note: old runs, but is not in the files; --prune removes it',
       'note: the tasks of api may all run in one zone; to spread them, add to deploy.placement: ' +
         'preferences: [{ spread: node.labels.zone }]',
-      'Deploy this to demo? [y/N] ',
+      'Deploy this to shop on demo? [y/N] ',
       'web: 0 of 1 running',
       'web: 1 of 1 running',
       'shop runs after 7 s.',

@@ -114,7 +114,7 @@ describe('a failed deployment', () => {
       '  See `everswarm ps shop` and `everswarm logs shop_web`.',
       '',
       'This command created web. Swarm rolled web back.',
-      'Fix the cause, and run `everswarm deploy` again.',
+      'Fix the cause, and run `everswarm deploy shop` again.',
     ]);
   });
 

@@ -120,7 +120,7 @@ describe('a release step', () => {
       'error: web: ./migrate --all ended with exit code 4',
       '',
       'This command created db. It did not change web. It started the release step of web, whose changes to the data stay.',
-      'Fix the cause, and run `everswarm deploy` again.',
+      'Fix the cause, and run `everswarm deploy shop` again.',
     ]);
   });
 

@@ -123,7 +123,7 @@ describe('everswarm rollback and the data', () => {
 
   it('refuses a role that may only deploy, and a volume without a snapshot, before any change', async () => {
     const it = await createWorld();
-    assert.match((await it.said(60_000, 'rollback', 'shop', '--restore', 'data')).text, /Did you mean shop_data\?/);
+    assert.match((await it.said(60_000, 'rollback', 'shop', '--restore', 'shop_dat')).text, /Did you mean shop_data\?/);
     it.store.setDiskOrder = () => Promise.reject(awsError('AccessDeniedException'));
     const { exit, text } = await it.said(60_000, ...RESTORE);
     assert.match(text, /permission denied: .*You need the IAM policy everswarm-demo-[\w-]+-operate/);
