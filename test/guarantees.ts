@@ -111,4 +111,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     tests: ['stands in front of every step', 'the refresh ends no manager'],
   },
   47: { tests: ['ends a connection whose other end has vanished', 'keeps the timers that the app or its sysctls'] },
+  48: { tests: ['a variable that had a value', 'a plan that reads other files than the running release'] },
 };

@@ -77,6 +77,8 @@ export interface CliWorld {
   readonly commitOf?: (folder: string) => Promise<string | undefined>;
   /** Asks Git how far a folder's checkout is behind a commit. @default that is unknown */
   readonly countCommitsBehind?: (folder: string, commit: string) => Promise<number | undefined>;
+  /** Asks Git for the last commits before a folder's checkout. @default they are unknown */
+  readonly listAncestors?: (folder: string) => Promise<readonly string[]>;
   /** The variables of the environment. */
   readonly variables: Readonly<Record<string, string | undefined>>;
   /**

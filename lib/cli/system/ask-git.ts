@@ -113,3 +113,19 @@ export async function countCommitsBehind(folder: string, commit: string): Promis
   const [ahead, behind] = counts?.trim().split('\t').map(Number) ?? [];
   return ahead === 0 ? behind : undefined;
 }
+
+/** How many commits before a release's commit are recorded, for checkouts that have not fetched that commit yet. */
+const MAX_ANCESTORS = 30;
+
+/** Lists the short IDs of the commits before the checkout's. The raw format names a parent even in a shallow clone. */
+export async function listAncestors(folder: string): Promise<readonly string[]> {
+  const log = await runGit(folder, [
+    'log',
+    '--pretty=raw',
+    '--no-show-signature',
+    `--max-count=${MAX_ANCESTORS}`,
+    'HEAD',
+    '--',
+  ]);
+  return [...new Set(log?.match(/(?<=^parent )[0-9a-f]{7}/gm))];
+}

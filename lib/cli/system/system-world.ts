@@ -42,6 +42,7 @@ export function systemWorld(version: string): CliWorld {
     marksOf: async (folder) => (await import('./ask-git.ts')).readOriginMarks(folder),
     commitOf: async (folder) => (await import('./ask-git.ts')).readProjectCommit(folder),
     countCommitsBehind: async (folder, commit) => (await import('./ask-git.ts')).countCommitsBehind(folder, commit),
+    listAncestors: async (folder) => (await import('./ask-git.ts')).listAncestors(folder),
     variables: process.env,
     readInput: async (isWanted) => (process.stdin.isTTY && !isWanted ? new Uint8Array() : await buffer(process.stdin)),
     ownStreams,

@@ -7,7 +7,7 @@ import type { DeployTools } from '../model/tools.ts';
 import { hasNewLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
 import { buildsWithLocalValues } from '../project/secrets/check-source.ts';
-import { buildLacksValues } from '../rules/settings/keep-variable-values.ts';
+import { buildLacksValues } from '../rules/accidents/lost-values.ts';
 import { listEligiblePlatforms } from '../rules/updates/check-processor.ts';
 import { buildAll } from './build-all.ts';
 import { type BuildMode, isAlwaysBuilt } from './build-or-pull.ts';

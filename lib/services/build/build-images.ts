@@ -6,13 +6,10 @@ import type { ServiceBuilds } from '../compose/results.ts';
 import { readVolumeFacts } from '../disks/read-facts.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { DeployContext, DeployTools } from '../model/tools.ts';
-import { createRefusalHandler } from '../plan/checks/other-files.ts';
 import { readPreviousReading } from '../plan/lookups/read-inventory.ts';
-import { toPlannedServices } from '../plan/plan-answer.ts';
 import { readDeployInput } from '../plan/read-input.ts';
 import { reportLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
-import { findValuesLostByBuild } from '../rules/settings/keep-variable-values.ts';
 import { listRunningContainers } from '../swarm/look.ts';
 import type { BegunBuild } from './begin-build.ts';
 import { describeBuildSource } from './build-all.ts';
@@ -61,8 +58,7 @@ async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise
   const checkBuilds = createBuildChecker(bundle, deployment);
   if (mode !== 'none') await checkBuilds([...builds.values()].filter((one) => isAlwaysBuilt(one, mode)));
   const input = await readDeployInput(deployment, bundle, options);
-  const onRefusal = createRefusalHandler(deployment.person, options.files);
-  const survey = await surveyStack(session, bundle, { input, builds, mode, uri: repository?.uri, onRefusal });
+  const survey = await surveyStack(session, bundle, { input, builds, mode, uri: repository?.uri });
   const { needs } = survey;
   if (mode === 'none') return withImages(bundle, findRunningImages(bundle, needs));
   const notes = [...bundle.notes, ...describePulledImages(builds, needs)];
@@ -71,9 +67,6 @@ async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise
   const warnings = [...bundle.warnings, ...(await checkBuilds([...needs, ...jobs].map((one) => one.build)))];
   reportProblems(bundle, findPlatformProblems(needs));
   const built = new Set(needs.map(({ service }) => service));
-  for (const { name, current } of toPlannedServices(bundle, survey.answer)) {
-    if (built.has(name)) reportProblems(bundle, findValuesLostByBuild(name, bundle.results, current));
-  }
   assertNoProblems(bundle.problems);
   if (options.isDryRun) {
     const placeholderImage = `${repository?.uri ?? bundle.stack}:${NOT_BUILT}`;

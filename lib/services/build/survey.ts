@@ -8,7 +8,6 @@ import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts'
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { FindImage, StackPlanInput } from '../model/plan-input.ts';
 import { withIntent } from '../model/plan-input.ts';
-import type { RefusalHandler } from '../plan/checks/other-files.ts';
 import { predictEngineQuestions } from '../plan/evidence.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure, toPlannedServices } from '../plan/plan-answer.ts';
 import { askForWrites, planOrRefuse } from '../plan/plan-stack.ts';
@@ -45,7 +44,6 @@ export interface SurveyOptions {
   readonly mode: BuildMode;
   /** The URI of the cluster's ECR repository; `undefined` if the SSM parameter that names it was deleted. */
   readonly uri: string | undefined;
-  readonly onRefusal: RefusalHandler;
 }
 
 /**
@@ -136,7 +134,11 @@ export function predictQuestionsAfterBuild(
  * doesn't count as missing.
  */
 async function planBeforeBuild(session: ManagerSession, bundle: Bundle, options: SurveyOptions): Promise<PlanAnswer> {
-  const input = withIntent(options.input, { isBeforeBuild: true });
+  const { builds, mode } = options;
+  const toBuild = [...builds]
+    .filter(([, build]) => mode !== 'none' && isAlwaysBuilt(build, mode))
+    .map(([name]) => name);
+  const input = withIntent(options.input, { isBeforeBuild: true, toBuild: new Set(toBuild) });
   const answer = await askForWrites(session, bundle, input);
   const buildable = [...options.builds.keys()].map((name) =>
     imageOf(findPlannedService(answer, bundle.stack, name).spec),
@@ -144,7 +146,7 @@ async function planBeforeBuild(session: ManagerSession, bundle: Bundle, options:
   const findImage: FindImage = async (image, machines) =>
     buildable.includes(image) ? undefined : input.lookups.findImage(image, machines);
   const lookups = { ...input.lookups, findImage };
-  await planOrRefuse(bundle, answer, { ...input, lookups }).catch((error: unknown) => options.onRefusal(error, answer));
+  await planOrRefuse(bundle, answer, { ...input, lookups });
   return answer;
 }
 

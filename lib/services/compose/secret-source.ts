@@ -10,6 +10,8 @@ export interface SecretSource {
   readonly stored: { readonly of: string; readonly version: number } | undefined;
   /** The files of this computer from which the deployment takes secrets. */
   readonly local: readonly LocalSecrets[];
+  /** The stored files from which the deployment takes secrets. @default none */
+  readonly fromStore?: readonly LocalSecrets[];
 }
 
 /** A file from which the Compose files take secrets. */

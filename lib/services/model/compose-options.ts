@@ -1,4 +1,4 @@
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
 import { portableShellWord } from '../../base/text/shell-words.ts';
 import { STANDARD_INPUT } from '../compose/read/parse-files.ts';
 
@@ -36,6 +36,15 @@ export function rebaseLocalPath(path: string, { from, to }: Readonly<Record<'fro
 
 export function haveSamePaths(some: readonly string[], others: readonly string[]): boolean {
   return some.length === others.length && some.every((path, index) => path === others[index]);
+}
+
+/** Naming the `.env` beside the first Compose file reads the same file as naming none. */
+function listEnvFilesRead({ files, envFiles }: ComposeOptions): readonly string[] {
+  return envFiles.length > 0 ? envFiles : [posix.join(posix.dirname(files[0]), '.env')];
+}
+
+export function readSameFiles(one: ComposeOptions, other: ComposeOptions): boolean {
+  return haveSamePaths(one.files, other.files) && haveSamePaths(listEnvFilesRead(one), listEnvFilesRead(other));
 }
 
 /** Writes the options as a user can paste them into a shell. */

@@ -36,6 +36,8 @@ export interface DeployOptions extends SourceOptions, WaitOptions, AccessOptions
   readonly commit: string | undefined;
   /** Counts by how many commits the project's checkout is behind another commit. @default that is unknown */
   readonly countCommitsBehind?: ((commit: string) => Promise<number | undefined>) | undefined;
+  /** The short IDs of the last commits before `commit`. Git is asked while the command connects. @default unknown */
+  readonly ancestors?: Promise<readonly string[]> | undefined;
 }
 
 export interface SourceOptions {

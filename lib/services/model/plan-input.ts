@@ -4,20 +4,24 @@ import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ClusterSpec, IngressDeployment, IngressSpec } from '../../spec/spec.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
+import type { PlanAnswer } from '../swarm/answers.ts';
 import type { AskEngines, EngineQuestion } from '../swarm/look.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 import type { RegionCopies, StackInventory } from './inventory.ts';
-import type { StackPlan } from './stack-plan.ts';
+import type { SettingFacts } from './setting-facts.ts';
+import type { PlanSource, StackPlan } from './stack-plan.ts';
 import type { VolumeFacts } from './volume-facts.ts';
 
 /**
- * All that is needed to plan a deployment, besides the services themselves. No field is optional, so no caller can skip
- * a check by omission.
+ * All that is needed to plan a deployment, besides the services themselves. Only the facts of `deploy` are optional, so
+ * no caller can skip a check by omission.
  */
 export interface StackPlanInput {
   readonly intent: PlanIntent;
   readonly cluster: ClusterFacts;
   readonly lookups: PlanLookups;
+  /** Only `deploy` reads these facts, because the other commands take no settings from this computer. */
+  readonly readSettings?: (answer: PlanAnswer, intent: PlanIntent) => Promise<SettingFacts>;
 }
 
 /** Only `deploy` has Compose files. `undo` is the automatic rollback of `deploy --rollback`. */
@@ -53,6 +57,8 @@ export interface PlanIntent {
    * the machines about the data in their containers, and is never carried out.
    */
   readonly isBeforeBuild: boolean;
+  /** Before the build: the services that are sure to be built. @default none */
+  readonly toBuild?: ReadonlySet<string>;
   /** The plan that the person has approved, if the new plan only covers its remaining changes. */
   readonly approved: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
 }
@@ -87,6 +93,8 @@ export interface PlanLookups {
   readonly lookAhead: (questions: readonly EngineQuestion[]) => void;
   readonly findImage: FindImage;
   readonly findRole: FindRole;
+  /** Finds the services whose running database accepts the other login that a plan gives it. */
+  readonly tryLogins: (source: PlanSource, answer: PlanAnswer) => Promise<ReadonlySet<string>>;
   /** Reads the Docker specs of the services of all stacks. */
   readonly readAllSpecs: () => Promise<readonly ServiceSpec[]>;
   /** Reads the Docker specs of the services that the stack's stored releases have deployed, or tried to. */
@@ -154,7 +162,7 @@ export function createPlanIntent(
 /** Returns the input for planning the same command again, with some of its options (`intent`) changed. */
 export function withIntent(
   input: StackPlanInput,
-  change: Partial<Pick<PlanIntent, 'reruns' | 'isBeforeBuild' | 'approved'>>,
+  change: Partial<Pick<PlanIntent, 'reruns' | 'isBeforeBuild' | 'toBuild' | 'approved'>>,
 ): StackPlanInput {
   return { ...input, intent: { ...input.intent, ...change } };
 }

@@ -95,6 +95,8 @@ export interface StackPlan {
   readonly risks?: readonly string[];
   /** The private hosts that the plan makes public. @default none */
   readonly openedHosts?: readonly string[];
+  /** The settings that may change by accident, which the question before the release names. @default none */
+  readonly askedSettings?: readonly string[];
   readonly evidence?: EngineEvidence;
   /** What the stack owns now, such as its disks and backups, according to records that outlive its services. */
   readonly inventory?: StackInventory;
@@ -171,6 +173,8 @@ export interface PlanSource {
    */
   readonly remarks?: readonly Remark[] | undefined;
   readonly results?: TranslationResults;
+  /** The contents of the secrets and configs, by their file names on the manager. @default none */
+  readonly cargo?: ReadonlyMap<string, Uint8Array>;
 }
 
 export interface StackNow {

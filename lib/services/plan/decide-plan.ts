@@ -7,7 +7,7 @@ import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } fro
 import { findOpenedHosts } from '../rules/access/check-access.ts';
 import { listDataConversions } from '../rules/database/conversions.ts';
 import { findInactiveServices } from '../rules/disks/services.ts';
-import { listRuledProblems, listRuledTexts, type Ruling, ruleOnFindings } from '../rules/effects.ts';
+import { listAskedSettings, listRuledProblems, listRuledTexts, type Ruling, ruleOnFindings } from '../rules/effects.ts';
 import { asWarning, attributeFindings, type Objection, type PlanFindings } from '../rules/findings.ts';
 import { RESULT_STEPS, RULE_STEPS } from '../rules/guarantees.ts';
 import { createInventoryAfterPlan } from '../rules/inventory/next-record.ts';
@@ -80,6 +80,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
   const changed = new Set(changes.map(({ name }) => name));
   const managers = context.nodes.filter(({ role, isReady }) => role === 'manager' && isReady);
   const openedHosts = findOpenedHosts(state);
+  const askedSettings = listAskedSettings(rulings);
   const conversions = listDataConversions(state);
   const plan: StackPlan = {
     stack,
@@ -88,6 +89,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     orphans: running.filter((name) => !written.has(name) && !inactiveServices.has(name)).map(short),
     ...collectMessages(rulings, services, facts),
     ...(openedHosts.length > 0 && { openedHosts }),
+    ...(askedSettings.length > 0 && { askedSettings }),
     ...(conversions.length > 0 && { conversions }),
     evidence: facts.evidence,
     inventory: facts.inventory,
@@ -143,6 +145,8 @@ function createRuleContext(intent: PlanIntent, facts: GatheredFacts, writes: rea
     engine,
     evidence,
     roles,
+    settings: facts.settings,
+    acceptedLogins: facts.acceptedLogins,
   };
 }
 

@@ -2,7 +2,8 @@ import { isUnauthorized } from '../../aws/errors.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { StackInventory } from '../model/inventory.ts';
-import type { ClusterFacts, StackPlanInput } from '../model/plan-input.ts';
+import { type ClusterFacts, isReturnCommand, type PlanIntent, type StackPlanInput } from '../model/plan-input.ts';
+import type { SettingFacts } from '../model/setting-facts.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
@@ -41,6 +42,8 @@ export interface GatheredFacts {
   readonly missingImages: ReadonlySet<string>;
   /** The specs that the stack's stored releases asked for. They are read only if a network is full. */
   readonly released?: readonly ServiceSpec[];
+  readonly settings?: SettingFacts | undefined;
+  readonly acceptedLogins?: ReadonlySet<string> | undefined;
 }
 
 /**
@@ -55,9 +58,11 @@ export async function gatherPlanFacts(
 ): Promise<GatheredFacts> {
   const { intent, cluster, lookups } = input;
   const planned = toPlannedServices(source, answer);
-  const [evidence, storedInventory] = await Promise.all([
+  const [evidence, storedInventory, settings, acceptedLogins] = await Promise.all([
     gatherEvidenceIfNeeded(source, { planned, answer }, input),
     lookups.readInventory(source.stack),
+    intent.approved === undefined ? input.readSettings?.(answer, intent) : undefined,
+    judgesLogins(intent) ? lookups.tryLogins(source, answer) : undefined,
   ]);
   const formerVersions = await readFormerVersions(source.stack, { planned, answer }, input);
   const neighbours = await readNeighbours(source.stack, { planned, answer }, input);
@@ -77,7 +82,14 @@ export async function gatherPlanFacts(
     roles,
     neighbours,
     missingImages,
+    settings,
+    acceptedLogins,
   };
+}
+
+/** A rollback is never refused for a login, so it doesn't wait for a database's answer. */
+function judgesLogins({ command, isBeforeBuild, approved }: PlanIntent): boolean {
+  return !isReturnCommand(command) && !isBeforeBuild && approved === undefined;
 }
 
 async function gatherEvidenceIfNeeded(

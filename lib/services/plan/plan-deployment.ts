@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
+import { shortList } from '../../base/text/few.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { isRestoreDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
-import type { ComposeFiles, DeployOptions } from '../model/options.ts';
+import type { DeployOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import { withIntent } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
@@ -13,12 +15,11 @@ import { recordSentLeaks } from '../project/judge-leaks.ts';
 import { checkSecretsVersion } from '../project/secrets/check-source.ts';
 import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
-import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
-import { numberReleases } from '../swarm/history.ts';
+import { describeVariableSources } from '../rules/accidents/variable-sources.ts';
+import { findRunningDeployment, numberReleases } from '../swarm/history.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
-import { warnOfOlderCommit } from './checks/older-commit.ts';
-import { areFilesNews, createRefusalHandler, relateOptionsToProject, warnOfOtherFiles } from './checks/other-files.ts';
+import { areFilesNews, relateOptionsToProject } from './chosen-files.ts';
 import { inspectTasksEarly } from './inspect-early.ts';
 import { createNextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
@@ -50,12 +51,12 @@ export async function planDeployment(
 async function planRelease(
   deployment: DeployContext,
   { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
-  { skip, rerun, commit, countCommitsBehind, files, undoes, probe }: DeployPlanOptions,
+  { skip, rerun, commit, ancestors, files, undoes, probe }: DeployPlanOptions,
 ): Promise<PlannedDeployment> {
   const { cluster } = input;
   const { order = NO_ORDER } = bundle.results;
   const chosenFiles = await relateOptionsToProject(files);
-  const first = await planWithWarnings(deployment, { bundle, input }, files);
+  const first = await planFiles(deployment, { bundle, input });
   refuseDuringRestore(first.plan.before, cluster.volumes);
   const unchecked = await refuseCopiedVolumes(deployment, first.plan, input);
   const ignoredFileWarnings = await keepIgnoredFiles(first.plan, {
@@ -69,8 +70,7 @@ async function planRelease(
   const runOptions = { past, order, skip, rerun };
   const runs = await planRuns(deployment, first.plan, runOptions);
   const withReruns = withIntent(input, { reruns: runs.again });
-  const { plan, known } =
-    runs.again.size === 0 ? first : await planWithWarnings(deployment, { bundle, input: withReruns }, files);
+  const { plan, known } = runs.again.size === 0 ? first : await planFiles(deployment, { bundle, input: withReruns });
 
   const id = deployment.newId();
   const ending = findAwaitedRunOnceServices(order);
@@ -80,6 +80,10 @@ async function planRelease(
   // first planning, so that it is refused as outdated if another release has begun since then.
   const before = { ...plan.before, kept: first.plan.before.kept };
   const history = numberReleases(before.kept, past.forRelease);
+  const variables = describeVariableSources(bundle.results);
+  const hasNewSources =
+    areFilesNews(history, chosenFiles) ||
+    !isDeepStrictEqual(variables, findRunningDeployment(history)?.about?.variables);
   const release = createNextRelease(before, {
     ...past.forRelease,
     id,
@@ -87,6 +91,8 @@ async function planRelease(
     command: undoes ? 'deploy --rollback' : 'deploy',
     commit,
     composeOptions: chosenFiles.options,
+    variables,
+    ancestors: await ancestors,
     ...recordSentLeaks(bundle),
     mask: deployment.mask,
     changes: plan.changes,
@@ -100,19 +106,17 @@ async function planRelease(
     runs: [...past.forRelease.runs, ...runs.accepted, ...listComingRuns(plan, id, runOptions)],
     text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
     ...hashLastingNotes(plan, deployment.mask),
-    hasNews: past.forRelease.hasNews || runs.accepted.length > 0 || areFilesNews(history, chosenFiles),
+    hasNews: past.forRelease.hasNews || runs.accepted.length > 0 || hasNewSources,
   });
 
   const stopped = findUnfinishedRestore(plan.before);
   const warnings = [
-    ...warnOfOtherFiles(history, chosenFiles),
     ...plan.warnings,
     ...unchecked,
     ...ignoredFileWarnings,
     ...past.warnings,
     ...runs.warnings,
     ...warnOfInterruptedRuns(before, plan.changes),
-    ...(plan.changes.length > 0 ? await warnOfOlderCommit(before, { commit, countCommitsBehind }) : []),
   ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   return {
@@ -126,17 +130,9 @@ async function planRelease(
   };
 }
 
-async function planWithWarnings(
-  { session, person }: DeployContext,
-  { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
-  files: ComposeFiles,
-) {
+async function planFiles({ session }: DeployContext, { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>) {
   const answer = await askForWrites(session, bundle, input);
-  const onRefusal = createRefusalHandler(person, files);
-  const plan = await planOrRefuse(bundle, answer, input).catch((error: unknown) => onRefusal(error, answer));
-  const { known } = answer;
-  const shared = await sharedSecretWarnings(session, { bundle, plan, known });
-  return { plan: { ...plan, warnings: [...shared, ...plan.warnings] }, known };
+  return { plan: await planOrRefuse(bundle, answer, input), known: answer.known };
 }
 
 /** Shows a plan. If it changes anything, this returns only when the person agrees. */
@@ -148,9 +144,13 @@ export async function showAndConfirmPlan(
   const { person, operator, region } = deployment;
   const repeatedNotes = listRepeatedNotes(shown.plan, deployment.mask);
   person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, repeatedNotes });
-  const { changes, openedHosts } = shown.plan;
-  if (changes.length === 0 && shown.stops === undefined && !isRestoreDue(shown.data)) return;
-  await person.confirm(openedHosts ? `This makes ${openedHosts.join(', ')} public. ${question}` : question);
+  const { changes, openedHosts, askedSettings } = shown.plan;
+  const risks = [
+    ...(openedHosts ? [`This makes ${openedHosts.join(', ')} public.`] : []),
+    ...(askedSettings ? [`This changes ${shortList(askedSettings)}, perhaps by accident.`] : []),
+  ];
+  if (changes.length === 0 && !askedSettings && shown.stops === undefined && !isRestoreDue(shown.data)) return;
+  await person.confirm([...risks, question].join(' '));
 }
 
 /** Shows the plan of a dry run. */

@@ -40,9 +40,23 @@ export async function planStack(session: ManagerSession, bundle: Bundle, input: 
  */
 export async function planOrRefuse(bundle: Bundle, answer: PlanAnswer, input: StackPlanInput): Promise<StackPlan> {
   const judged = await planFromWrites(bundle, answer, input);
-  for (const problem of await nameRollbackIfEarlier(judged, input.lookups)) reportProblem(bundle, problem);
+  const problems = await nameRollbackIfEarlier(judged, input.lookups);
+  const isRefused = problems.length + bundle.problems.all.length > 0;
+  for (const problem of [...(isRefused ? listOtherFiles(judged) : []), ...problems]) reportProblem(bundle, problem);
   assertNoProblems(bundle.problems);
   return judged.plan;
+}
+
+/**
+ * Says that a refused plan reads other files than the running release, even if that alone would pass. A forgotten `-f`
+ * may be the cause of the refusal, whose own advice would then mislead.
+ */
+function listOtherFiles({ rulings }: JudgedPlan): readonly ServiceProblem[] {
+  return rulings.flatMap(({ effect, finding }) => {
+    if (effect === 'refuse' || (finding.kind !== 'otherFiles' && finding.kind !== 'chosenFiles')) return [];
+    const { problem } = finding;
+    return { ...problem, remedy: `${problem.remedy}, if the other files cause the problems below` };
+  });
 }
 
 /**

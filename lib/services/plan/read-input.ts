@@ -14,9 +14,11 @@ import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
 import { readStoredReleases } from '../swarm/manager.ts';
 import { readSpecs } from '../swarm/stack-state.ts';
+import { gatherSettingFacts, type SettingOptions } from './gather-settings.ts';
 import { createImageFinder } from './lookups/find-image.ts';
 import { createRoleFinder } from './lookups/find-role.ts';
 import { createInventoryLookups } from './lookups/read-inventory.ts';
+import { findAcceptedLogins } from './lookups/try-logins.ts';
 import { unpackAskedSpecs, unpackPreviousServices } from './record/content.ts';
 
 /** Which facts about the cluster a stack's plan needs. Each kind costs requests, and needs its own IAM rights. */
@@ -30,9 +32,10 @@ interface StackWants {
 /** Reads the planner's input for a deployment of Compose files. */
 export async function readDeployInput(
   deployment: DeployContext,
-  { stack, tree }: Bundle,
-  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'>,
+  bundle: Bundle,
+  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'> & SettingOptions,
 ): Promise<StackPlanInput> {
+  const { stack, tree } = bundle;
   const wants = { addresses: hasServiceWithHost(tree), volumes: hasVolumes(tree), inventoryOf: stack };
   const [input, setback] = await Promise.all([
     readPlanInput(deployment, createPlanIntent('deploy', options), wants),
@@ -42,7 +45,11 @@ export async function readDeployInput(
       readSetback(deployment.operator, stack),
     ),
   ]);
-  return { ...input, cluster: { ...input.cluster, setback } };
+  return {
+    ...input,
+    cluster: { ...input.cluster, setback },
+    readSettings: (answer, intent) => gatherSettingFacts(deployment, { bundle, answer, intent }, options),
+  };
 }
 
 /** Reads what the plan of a stack must know about the cluster. @throws OperateError, AWS's errors */
@@ -84,6 +91,7 @@ function createLookups(deployment: DeployContext, committed: CommittedSpec, { co
     lookAhead: looks.ahead,
     findImage: createImageFinder(operator),
     findRole: createRoleFinder(deployment, committed),
+    tryLogins: (source, answer) => findAcceptedLogins(deployment, source, answer),
     ...createInventoryLookups(deployment, committed.spec),
     readAllSpecs: async () => (await readSpecs(session)).map(({ Spec }) => Spec),
     readReleased: async (stack) => (await readStoredReleases(session, stack, true)).kept.flatMap(unpackAskedSpecs),

@@ -4,6 +4,7 @@
  */
 
 import { type Note, noteText } from '../../base/text/remarks.ts';
+import { shellWord } from '../../base/text/shell-words.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
 import type { ServiceProblem } from '../model/stack-plan.ts';
 import type { Objection, ObjectionKind, PlanFinding, PlanFindings, PlanMessageKind } from './findings.ts';
@@ -13,7 +14,7 @@ type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
 
 /**
  * - `refuse`: the command changes nothing, unless `--skip` overrules the objection.
- * - `ask`: the command continues only if a person will see the warning, and answer a question.
+ * - `ask`: the command continues only if a person will see the warning and answer a question, or with `--skip`.
  * - `leave`: the service stays as it is, and the command continues with the others.
  * - `keep`: as `leave`, unless `--skip` overrules the objection.
  */
@@ -50,11 +51,25 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   opensHost:          ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
   opensDebugger:      ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],
   opensPath:          ['ask',    'leave',  'leave',  'ask',    'refuse', 'refuse'],
+  otherFiles:         ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  chosenFiles:        ['omit',   'omit',   'omit',   'omit',   'omit',   'omit'],
+  endsUrl:            ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
+  olderCommit:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  losesValue:         ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  fallbackSecret:     ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  shellSecret:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  sharedSecret:       ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  rejectedLogin:      ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
 };
 
 /** A finding, and what it does to the command that is being planned. */
 export type Ruling = { readonly finding: PlanFinding } & (
-  | { readonly effect: MessageEffect; readonly text: Note }
+  | {
+      readonly effect: MessageEffect;
+      readonly text: Note;
+      /** The setting that the question before the release must name. */
+      readonly asked?: string | undefined;
+    }
   | { readonly effect: 'refuse'; readonly problem: ServiceProblem }
   | { readonly effect: 'leave'; readonly finding: Objection; readonly service: string; readonly reason: string }
 );
@@ -80,7 +95,8 @@ function ruleOnObjection(finding: Objection, request: Request): Ruling {
     case 'refuse':
       return isOverruled ? overruled : refuse(finding);
     case 'ask':
-      return request.canAsk ? { finding, effect: 'warn', text: warning } : refuse(finding);
+      if (isOverruled) return overruled;
+      return request.canAsk ? { finding, effect: 'warn', text: warning, asked: consent?.setting } : refuse(finding);
     case 'leave':
       return leaveAlone(finding, '');
     case 'keep':
@@ -96,7 +112,7 @@ function refuse(finding: Objection): Ruling {
   const { service, problem, consent } = finding;
   const path = service === undefined ? problem.path : ['services', service, ...problem.path];
   const when = consent?.when ?? 'To continue without that data';
-  const hint = consent === undefined ? '' : `. ${when}, add \`--skip ${consent.volume}\` to the command`;
+  const hint = consent === undefined ? '' : `. ${when}, add \`--skip ${shellWord(consent.volume)}\` to the command`;
   return { finding, effect: 'refuse', problem: { ...problem, path, remedy: `${problem.remedy}${hint}` } };
 }
 
@@ -114,4 +130,9 @@ export function listRuledTexts(rulings: readonly Ruling[], effect: MessageEffect
 /** Lists the reasons to refuse the command. Their paths begin at the top of the Compose files. */
 export function listRuledProblems(rulings: readonly Ruling[]): readonly ServiceProblem[] {
   return rulings.flatMap((ruling) => (ruling.effect === 'refuse' ? ruling.problem : []));
+}
+
+/** Lists the settings that may change by accident, and to which the person has yet to agree. */
+export function listAskedSettings(rulings: readonly Ruling[]): readonly string[] {
+  return [...new Set(rulings.flatMap((ruling) => ('asked' in ruling && ruling.asked) || []))];
 }

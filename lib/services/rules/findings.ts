@@ -25,7 +25,21 @@ export interface PlanMessage extends FindingOrigin {
   readonly text: Note;
 }
 
+/** A setting that would change although nobody has asked for that. The rules are in the folder `accidents`. */
+export type AccidentKind =
+  | 'otherFiles'
+  /** As `otherFiles`, but the user has chosen the files, or they change nothing. */
+  | 'chosenFiles'
+  | 'endsUrl'
+  | 'olderCommit'
+  | 'losesValue'
+  | 'fallbackSecret'
+  | 'shellSecret'
+  | 'sharedSecret'
+  | 'rejectedLogin';
+
 export type ObjectionKind =
+  | AccidentKind
   /** The Compose files probably don't say what their author means. */
   | 'mistakeInFiles'
   | 'cannotStart'
@@ -75,6 +89,8 @@ export interface SkipConsent {
   readonly when?: string | undefined;
   /** What the plan says once the person has agreed. @default nothing */
   readonly warning?: string | undefined;
+  /** What the question before the release calls the setting that changes. @default the question doesn't name it */
+  readonly setting?: string;
 }
 
 /** A line that the plan shows below a service, if it adds or changes that service. */

@@ -16,7 +16,13 @@ import type { PlanCommand } from '../model/plan-input.ts';
 import { checkAccessSpelling, checkVisitors } from './access/check-access.ts';
 import { checkDebuggers } from './access/check-debuggers.ts';
 import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
-import { warnOfLostUrls } from './access/lost-urls.ts';
+import { checkFallbackSecrets } from './accidents/fallback-secrets.ts';
+import { checkLostUrls } from './accidents/lost-urls.ts';
+import { checkLostValues } from './accidents/lost-values.ts';
+import { checkCommit } from './accidents/older-commit.ts';
+import { checkFileList } from './accidents/other-files.ts';
+import { checkSharedSecrets } from './accidents/shared-secrets.ts';
+import { checkShellValues } from './accidents/shell-values.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { checkFilesBelowReturningDisks } from './data/covered-files.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
@@ -46,11 +52,11 @@ import { checkFormerSecrets } from './settings/former-secrets.ts';
 import { checkRoleInFiles, checkRoleMachines, giveRole } from './settings/give-role.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { checkScaling, keepAutoscaledReplicas } from './settings/keep-scaled-replicas.ts';
-import { keepVariableValues } from './settings/keep-variable-values.ts';
 import { keepWholeVolumes } from './settings/keep-whole-volumes.ts';
 import { outlastRepairs } from './settings/outlast-repairs.ts';
 import { passKeepaliveLabel } from './settings/pass-keepalive-label.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
+import { recordVariables } from './settings/record-variables.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { checkSharedVolumes, explainSharing, limitDatabaseToOneTask, suggestSharing } from './shared/judge-sharing.ts';
@@ -103,7 +109,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: passKeepaliveLabel, commands: DEPLOY },
   { adjust: giveRole },
   { check: checkRoleInFiles, commands: DEPLOY },
-  { adjust: keepVariableValues, commands: DEPLOY },
+  { adjust: recordVariables, commands: DEPLOY },
   { adjust: checkSameProject, commands: DEPLOY }, // Safety 29: a folder's name doesn't replace another project
 ];
 
@@ -164,11 +170,23 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { check: checkHealthProgram, commands: DEPLOY, stages: ['shown'] },
 ];
 
+/** Safety 48: no setting changes although nobody has asked for that. `checkDatabase` judges a database's login. */
+const ACCIDENT_STEPS: readonly ResultStep[] = [
+  { checkAll: checkFileList, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkLostUrls, stages: UNTIL_APPROVED },
+  { checkAll: checkCommit, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkLostValues, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkFallbackSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkShellValues, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkSharedSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
+];
+
 /**
  * The final check of every plan. It judges the state that the plan would produce, and not the edit that leads there, so
  * that a change in several steps gets the same verdict as a change in one step.
  */
 export const RESULT_STEPS: readonly ResultStep[] = [
+  ...ACCIDENT_STEPS,
   { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
   { checkAll: checkFilesBelowReturningDisks, commands: ['rollback'], stages: UNTIL_APPROVED }, // Safety 31
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
@@ -180,7 +198,6 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { check: checkWriters, stages: UNTIL_APPROVED }, // Safety 29: who writes to each disk?
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkVisitors, stages: UNTIL_APPROVED }, // Who can reach each host and path?
-  { checkAll: warnOfLostUrls, stages: UNTIL_APPROVED },
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkAmbiguousNames, stages: UNTIL_APPROVED },
   { checkAll: warnOfFailedLookups, stages: UNTIL_APPROVED },

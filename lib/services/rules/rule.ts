@@ -3,6 +3,7 @@ import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { StackInventory } from '../model/inventory.ts';
 import type { ClusterFacts, PlanIntent } from '../model/plan-input.ts';
+import type { SettingFacts } from '../model/setting-facts.ts';
 import type { StackNow, StartWatch } from '../model/stack-plan.ts';
 import type { NodeFacts, SwarmFacts, SwarmInventory } from '../swarm/answers.ts';
 import type { EngineEvidence } from '../swarm/look.ts';
@@ -57,6 +58,10 @@ export interface RuleContext {
   readonly evidence: EngineEvidence;
   /** The IAM roles of swarm.yaml that the services ask for with a label, by name. */
   readonly roles: ReadonlyMap<string, RoleAccess>;
+  /** Only a deployment has these facts, and only until its plan is approved. */
+  readonly settings?: SettingFacts | undefined;
+  /** The services whose running database has accepted the other login that the plan gives it. @default none */
+  readonly acceptedLogins?: ReadonlySet<string> | undefined;
 }
 
 /** Whether the command deploys Compose files. A rollback, a restart and a scaling use stored or running specs instead. */

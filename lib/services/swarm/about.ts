@@ -74,6 +74,25 @@ const COMPOSE_OPTIONS = z.object({
   profiles: z.array(z.string()).readonly(),
 });
 
+/** Where a `${VARIABLE}` got its value. The value itself is not stored. */
+const VARIABLE_SOURCE = z.object({
+  /** A hash of the defaults in the references to the variable. @default no reference has a default */
+  references: z.string().optional(),
+  /** Set if the value came from the shell, and says whether it is a secret. */
+  shell: z.enum(['plain', 'secret']).optional(),
+  /** A hash of the value, if it is part of a service's URL. */
+  inUrl: z.string().optional(),
+});
+export type VariableSource = z.output<typeof VARIABLE_SOURCE>;
+
+const VARIABLE_SOURCES = z.object({
+  /** The variables that had a value other than their default, by name. */
+  values: z.record(z.string(), VARIABLE_SOURCE),
+  /** The names of the secrets in each `env_file`, by the file's path in the project. */
+  secretLines: z.record(z.string(), z.array(z.string())),
+});
+export type VariableSources = z.output<typeof VARIABLE_SOURCES>;
+
 /** What a release says about itself when it begins. */
 export const RELEASE_METADATA = z.object({
   number: z.number().int(),
@@ -123,6 +142,10 @@ export const RELEASE_METADATA = z.object({
   files: z.string().optional(),
   /** For a deployment: its `-f`, `--env-file` and `--compose-profile`, with paths that are relative to the project. */
   composeOptions: COMPOSE_OPTIONS.optional().catch(undefined),
+  /** For a deployment: the short IDs of the last commits before its commit. */
+  ancestors: z.array(z.string()).readonly().optional(),
+  /** For a deployment that has variables: where they came from. */
+  variables: VARIABLE_SOURCES.optional().catch(undefined),
   /** For a deployment: a hash of each of the plan's notes, so that the next deployment doesn't repeat them. */
   notes: z.array(z.string()).optional(),
   /**

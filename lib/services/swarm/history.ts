@@ -76,6 +76,20 @@ export function findStandingRelease(history: readonly NumberedRelease[]): Number
 }
 
 /**
+ * Finds the deployment whose files the stack runs with. A `restart` or a `scale` reads no files, a rollback returns to
+ * those of an earlier deployment, and a deployment that has not succeeded is often the very mistake.
+ */
+export function findRunningDeployment(history: readonly NumberedRelease[]): NumberedRelease | undefined {
+  const releases = history.filter(({ about }) => !about?.isByHand);
+  const counts = ({ about, verdict, end }: NumberedRelease): boolean =>
+    about?.from !== undefined || verdict === 'served' || (end === 'unjudged' && verdict !== 'failed');
+  const release = releases.find(counts) ?? releases[0];
+  const from = release?.about?.from;
+  if (release === undefined || from === undefined) return release;
+  return findRunningDeployment(history.filter(({ number }) => number < Math.min(from, release.number)));
+}
+
+/**
  * Finds the release whose services a later release (`holder`) has replaced; `undefined` if the history no longer has
  * that release.
  */

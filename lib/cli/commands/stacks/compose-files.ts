@@ -56,7 +56,7 @@ export const MAKE_PUBLIC_OPTION = {
 
 export const SKIP_OPTION = {
   flags: '--skip <name>',
-  what: 'override the refusal or warning that names this volume, file, health check or debugger; this can give up data',
+  what: 'override the refusal or warning that names this volume, file, variable or setting; this can give up data',
   repeatable: true,
 } as const;
 

@@ -101,6 +101,7 @@ export const deploy: CommandDefinition = {
       undoes: rollback,
       isDryRun: dryRun,
       commit,
+      ancestors: commit === undefined ? undefined : context.world.listAncestors?.(dirname(files.paths[0])),
       countCommitsBehind: async (other: string) => context.world.countCommitsBehind?.(dirname(files.paths[0]), other),
     };
     const outcome = await withNotesBeforeMistakes(context, files, () =>

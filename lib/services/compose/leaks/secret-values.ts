@@ -58,7 +58,7 @@ export function isSecretVariable(name: string, value: string): boolean {
 }
 
 /** Finds the passwords in a text: in URLs, and in settings such as `password=…`. */
-function findPasswords(text: string): readonly string[] {
+export function findPasswords(text: string): readonly string[] {
   const settings = [...text.matchAll(SETTING)]
     .map(([, name = '', ...forms]) => ({ name, value: forms.join('') }))
     // A setting such as `key` or `token` only counts as a password if its value isn't an ordinary word, because

@@ -3,7 +3,7 @@ import { checkServiceCount } from '../limits.ts';
 import { inspectByReading, type LocalFiles } from '../local-files.ts';
 import { createComposeProblems } from '../problems.ts';
 import { fieldAt, servicesOfTree, type TreeFields, withFields } from '../values/tree.ts';
-import type { Variables } from '../variables/use.ts';
+import { markAsShell, type Variables } from '../variables/use.ts';
 import { loadFiles } from './load.ts';
 import type { OriginMarks, ProjectOrigin } from './origin.ts';
 import {
@@ -142,5 +142,5 @@ export async function readVariables(
   }
   const defaultFile =
     envFiles.length > 0 ? undefined : await readVariablesFile(join(files.folder, '.env'), '.env', files);
-  return withVariables(defaultFile === undefined ? all : [defaultFile], environment, files);
+  return withVariables(defaultFile === undefined ? all : [defaultFile], markAsShell(environment), files);
 }

@@ -24,6 +24,14 @@ export interface VariableUse {
   readonly isBare?: true;
   /** The `env_file` whose line sets the variable. */
   readonly file?: string;
+  /** For a reference such as `${NAME:-word}`: a text that changes whenever its operator or its word does. */
+  readonly form?: string;
+  /** The `word` of `${NAME:-word}`, unless that word refers to other variables. */
+  readonly fallback?: string;
+  /** The name of the shell's variable that has given the value, or has hidden a file's value by being empty. */
+  readonly shell?: string;
+  /** Set for a reference in the variable's own line of a `.env` file, and not in the text itself. */
+  readonly isInherited?: true;
 }
 
 /**
@@ -34,8 +42,8 @@ export const MAX_GAPS_PER_TEXT = 100;
 
 /**
  * Remembers which variables from a file such as `.env` have an incomplete value, as `URL=http://${HOST}` has if `HOST`
- * is unset. For each set of variables, it has a function that returns the references without a value in a variable's
- * line.
+ * is unset. For each set of variables, it has a function that returns the references in a variable's line that have
+ * no value, or a value from the shell.
  */
 const GAPS = new WeakMap<Variables, (name: string) => readonly VariableUse[]>();
 
@@ -44,8 +52,23 @@ const GAPS = new WeakMap<Variables, (name: string) => readonly VariableUse[]>();
  * uses them can be warned. It returns `variables` unchanged.
  */
 export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<string, readonly VariableUse[]>): T {
-  GAPS.set(variables, (name) => (uses.get(name) ?? []).filter(({ gives }) => gives !== 'value'));
+  const matters = ({ gives, fallback, shell }: VariableUse) =>
+    gives === 'value' ? shell !== undefined : fallback !== '';
+  GAPS.set(variables, (name) => (uses.get(name) ?? []).filter(matters).map((use) => ({ ...use, isInherited: true })));
   return variables;
+}
+
+/** For each set of variables, a function that says whether a variable comes from the shell. */
+const SHELLS = new WeakMap<Variables, (name: string) => boolean>();
+
+/** Records that these are the variables of the shell. It returns `variables` unchanged. */
+export function markAsShell(variables: Variables): Variables {
+  SHELLS.set(variables, (name) => valueIn(variables, name) !== undefined);
+  return variables;
+}
+
+export function describeShellSource(variables: Variables, name: string): Pick<VariableUse, 'shell'> {
+  return SHELLS.get(variables)?.(name) ? { shell: name } : {};
 }
 
 /** Merges two sets of variables, so that `over` overrides `under`. */
@@ -54,6 +77,7 @@ export function mergeVariables(under: Variables, over: Variables): Variables {
   const below = GAPS.get(under);
   const above = GAPS.get(over);
   GAPS.set(merged, (name) => (Object.hasOwn(over, name) ? above : below)?.(name) ?? []);
+  SHELLS.set(merged, (name) => SHELLS.get(Object.hasOwn(over, name) ? over : under)?.(name) ?? false);
   return merged;
 }
 
@@ -67,8 +91,9 @@ export function valueIn(variables: Variables, name: string): string | undefined 
  */
 export function usesOf(variables: Variables, name: string): readonly VariableUse[] {
   const value = valueIn(variables, name);
-  if (!value) return [{ name, gives: value === undefined ? 'unset' : 'empty', rest: 0 }];
-  return [{ name, gives: 'value', value, rest: 0 }, ...(GAPS.get(variables)?.(name) ?? [])];
+  const use = { name, rest: 0, ...describeShellSource(variables, name) };
+  if (!value) return [{ ...use, gives: value === undefined ? 'unset' : 'empty' }];
+  return [{ ...use, gives: 'value', value }, ...(GAPS.get(variables)?.(name) ?? [])];
 }
 
 /**

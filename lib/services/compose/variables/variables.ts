@@ -1,5 +1,5 @@
 import { MAX_COMPOSE_VALUE_LENGTH } from '../limits.ts';
-import { MAX_GAPS_PER_TEXT, usesOf, type Variables, type VariableUse, valueIn } from './use.ts';
+import { describeShellSource, MAX_GAPS_PER_TEXT, usesOf, type Variables, type VariableUse, valueIn } from './use.ts';
 
 export interface Substitution {
   readonly text: string;
@@ -53,9 +53,10 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   let gaps = 0;
   const recordUses = (uses: readonly VariableUse[]): void => {
     for (const use of uses) {
-      if (use.gives !== 'value' && ++gaps > MAX_GAPS_PER_TEXT) return;
+      const isOwnValue = use.gives === 'value' && !use.isInherited;
+      if (!isOwnValue && ++gaps > MAX_GAPS_PER_TEXT) return;
       const at = output.length - use.rest;
-      recordedUses.set(use.gives === 'value' ? use.name : `${use.name} ${use.gives} ${at}`, { use, at });
+      recordedUses.set(isOwnValue ? use.name : `${use.name} ${use.gives} ${at}`, { use, at });
     }
   };
   const lookUp = ({ name, operator, word }: Reference): void => {
@@ -75,28 +76,29 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
    */
   const writeOptional = ({ name, operator, word }: Reference, source: Variables, isSet: boolean): void => {
     const value = valueIn(source, name);
-    if (word.length === 0 && !value) return;
     const hasDefault = operator.endsWith('-');
-    if (!isSet) {
-      recordUses([{ name, gives: 'default', rest: 0 }]);
+    const reference = describeReference({ name, operator, word });
+    const use = { name, rest: 0, ...reference, ...describeShellSource(source, name) };
+    if (!isSet || (word.length === 0 && !value)) {
+      recordUses([{ ...use, gives: 'default' }]);
       if (hasDefault) write(word);
       return;
     }
     if (hasDefault) {
-      writeValue(source, name);
+      writeValue(source, name, reference);
       return;
     }
     // With `${NAME:+word}`, the variable is recorded as used but without its value, because the text gets the word
     // instead.
-    if (value && !recordedUses.has(name)) recordUses([{ name, gives: 'value', rest: 0 }]);
+    if (value && !recordedUses.has(name)) recordUses([{ ...use, gives: 'value' }]);
     write(word);
   };
-  const writeValue = (source: Variables, name: string): void => {
+  const writeValue = (source: Variables, name: string, reference: Partial<VariableUse> = {}): void => {
     const value = valueIn(source, name) ?? '';
     added += value.length;
     if (added > MAX_COMPOSE_VALUE_LENGTH) return;
     output += value;
-    recordUses(usesOf(source, name));
+    recordUses(usesOf(source, name).map((use) => (use.isInherited ? use : { ...use, ...reference })));
   };
   const write = (parts: readonly Part[]): void => {
     for (const part of parts) {
@@ -117,6 +119,11 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
     return { text: '', missing, uses: [], invalid: undefined, isTooLong: true };
   const uses = [...recordedUses.values()].map(({ use, at }) => ({ ...use, rest: output.length - at }));
   return { text: output, missing, uses, invalid: undefined };
+}
+
+function describeReference({ operator, word }: Reference): Pick<VariableUse, 'form' | 'fallback'> {
+  const isLiteralDefault = operator.endsWith('-') && word.every((part) => typeof part === 'string');
+  return { form: JSON.stringify([operator, word]), ...(isLiteralDefault && { fallback: word.join('') }) };
 }
 
 /**

@@ -94,6 +94,7 @@ export async function withStoredSecrets(
     async withSource(bundle) {
       const all = (await secretFiles.list(bundle)).map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
       const local = all.filter(({ path, file }) => file !== undefined && overlay.keyAt(path) === undefined);
+      const fromStore = all.filter(({ path }) => overlay.keyAt(path) !== undefined);
       const builds =
         bundle.results.builds &&
         new Map([...bundle.results.builds].map(([name, build]) => [name, withContents(build, storedAt, bundle)]));
@@ -105,11 +106,7 @@ export async function withStoredSecrets(
       const notes = [
         origin,
         ...(await Promise.all(used.map(([key, file]) => describeLocalDifferences(disk, folder, [key, file])))).flat(),
-        ...describeOverriddenVariables(ofVariables, files.environment),
-        ...unreadNotes(
-          all.filter(({ path }) => overlay.keyAt(path) !== undefined),
-          { bundle, folder, used: all },
-        ),
+        ...unreadNotes(fromStore, { bundle, folder, used: all }),
         ...describeExcludedEnvFiles({ bundle, folder, used: all }),
         ...(unused.length === 0 ? [] : [`the store has ${shortList(unused)}, which the Compose files don't use`]),
         ...local
@@ -121,7 +118,7 @@ export async function withStoredSecrets(
           `${key} comes from this computer, because the store lacks it. To store it: ` +
           `\`everswarm secrets import ${of} ${key}\``,
       );
-      const secrets = { stored: { of, version: newest.version }, local };
+      const secrets = { stored: { of, version: newest.version }, local, fromStore };
       const leaks = [
         ...(bundle.results.leaks ?? []),
         ...findUnstoredBuildSettings(bundle),
@@ -201,14 +198,4 @@ async function describeLocalDifferences(
   if (change === undefined || (stored.hasVariables && change.variables.length === 0)) return [];
   const names = change.variables.length === 0 ? '' : `: ${describeChangedVariables(change, LOCAL_DIFFERENCE_WORDS)}`;
   return [`${name} on this computer is ignored, and differs from the stored file${names}`];
-}
-
-function describeOverriddenVariables(files: readonly StoredFile[], environment: Variables): readonly string[] {
-  const values = files.flatMap(({ content }) => [...readVariableValues(content)]);
-  const names = values
-    .filter(([name, value]) => Object.hasOwn(environment, name) && (environment[name] ?? value) !== value)
-    .map(([name]) => name);
-  return names.length === 0
-    ? []
-    : [`your environment has another ${names.join(', ')} than the store, and takes precedence for \${…}`];
 }

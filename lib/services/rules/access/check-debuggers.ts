@@ -1,14 +1,11 @@
 import { DEBUG_LABEL } from '../../../base/names.ts';
-import { outsidePorts } from '../../../spec/flavors/outside-ports.ts';
-import { type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
-import { hasAddress } from '../../swarm/addressed-service.ts';
-import { hasPrivateHost } from '../../swarm/specs/private-host.ts';
+import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { asWarning, type PlanFinding } from '../findings.ts';
-import { listUpstreamHosts } from '../requests/mentions.ts';
 import { listServicesAfterPlan } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext, ServiceRule } from '../rule.ts';
 import { getsImage } from '../updates/check-processor.ts';
 import { type DebugSwitch, findDebugSwitches } from './debug-switches.ts';
+import { isPublicService } from './public-services.ts';
 
 /**
  * Refuses a release after which the internet would reach a debugger that it doesn't reach now. A debugger that is public
@@ -18,7 +15,7 @@ export const checkDebuggers: ServiceRule = (service, context) => {
   const { name, spec } = service;
   const switches = findDebugSwitches(spec, dockerfileOf(name, context));
   const after = listServicesAfterPlan(context).map((one) => one.spec);
-  if (switches.length === 0 || !isPublic(spec, after, context)) return {};
+  if (switches.length === 0 || !isPublicService(spec, after, context)) return {};
   const alreadyPublic = listPublicSwitches(service, context);
   const skipName = `${context.stack}_${name}:debug`;
   const findings = switches.map((one): PlanFinding => {
@@ -56,34 +53,9 @@ function readAcceptedSwitches(spec: ServiceSpec | undefined): readonly string[] 
 function listPublicSwitches(service: PlannedService, context: RuleContext): readonly string[] {
   const { name, current } = service;
   const before = context.before.services.map(({ Spec }) => Spec);
-  if (current === undefined || !isPublic(current, before, context)) return [];
+  if (current === undefined || !isPublicService(current, before, context)) return [];
   // Until the image is built, it is unknown whether it changes. The plan after the build judges the Dockerfile again.
   const hasNewImage = context.results.built?.has(name) === true && getsImage(service);
   const running = findDebugSwitches(current, hasNewImage ? undefined : dockerfileOf(name, context));
   return [...running.map((one) => one.name), ...readAcceptedSwitches(current)];
-}
-
-/** Whether the internet reaches a service, directly or through a proxy of its stack, as nginx reaches PHP-FPM. */
-function isPublic(spec: ServiceSpec, stack: readonly ServiceSpec[], context: RuleContext): boolean {
-  const nameOf = ({ Name }: ServiceSpec): string => shortName(Name ?? '', context.stack);
-  // The loop also visits the services that it adds to this set.
-  const reached = new Set(stack.filter((one) => isEntrance(one, context)));
-  for (const proxy of reached) {
-    const upstreams = listUpstreamHosts(nameOf(proxy), context.results);
-    const isUpstream = (one: ServiceSpec) => [nameOf(one), one.Name].some((host) => upstreams.includes(host ?? ''));
-    // A Caddy in place of the load balancer guards a private host itself.
-    for (const one of stack) if (isUpstream(one) && !hasPrivateHost(one)) reached.add(one);
-  }
-  return [...reached].some(({ Name }) => Name === spec.Name);
-}
-
-/** Whether a service has a public URL, or publishes a port that the cluster opens to everybody. */
-function isEntrance(spec: ServiceSpec, { cluster }: RuleContext): boolean {
-  if (hasAddress(spec) && !hasPrivateHost(spec)) return true;
-  const opened = outsidePorts(cluster.spec).filter(({ source }) => source.endsWith('/0'));
-  return (spec.EndpointSpec?.Ports ?? []).some(({ PublishedPort: port, Protocol }) =>
-    opened.some(
-      ({ protocol, from, to }) => protocol === (Protocol ?? 'tcp') && from <= (port ?? 0) && (port ?? 0) <= to,
-    ),
-  );
 }

@@ -7,7 +7,8 @@
 import { shortHash } from '../../../base/text/text-hash.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { type DiskRecords, findUsedDiskId } from '../../model/plan-input.ts';
-import { asNews, asWarning, type PlanFindings } from '../findings.ts';
+import { objectToAccident } from '../accidents/accident.ts';
+import { asNews, asWarning, type Objection, type PlanFindings } from '../findings.ts';
 import { mayStartServer } from '../inventory/database-folder.ts';
 import { mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
@@ -41,11 +42,14 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
   if (last === undefined) return [];
   const first = readMark(volume, 'first', facts);
   if (hasNeverHadPassword(database, [first ?? last, last], running) && isNewAndUnused(volume, state)) return [];
+  if (state.acceptedLogins?.has(name)) return [];
   const planned = takeFingerprints(spec, { database, volume });
+  const { PreviousSpec } = state.before.services.find(({ Spec }) => Spec.Name === spec.Name) ?? {};
+  const previous = PreviousSpec && takeFingerprints(PreviousSpec, { database, volume });
   return Object.entries(database.commands).flatMap(([suffix, formatCommand], index) => {
     const setting = readFirstStartVariable(spec, database, suffix);
     if (setting === undefined || planned[index] === last[index]) return [];
-    if (planned[index] === first?.[index]) {
+    if (planned[index] === first?.[index] || planned[index] === previous?.[index]) {
       return asNews(
         `${name} gets its earlier ${setting.variable} back. ` +
           `If you have changed that in the database since, change it back there`,
@@ -55,8 +59,29 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     const gets = last[index]?.startsWith(setting.isFile ? 'v' : 'f') ? 'may get' : 'gets';
     const found = `${name} ${gets} another ${setting.variable}, but reads it only at its first start`;
     const command = formatCommand(chooseCommandNames(database, running ?? spec, spec));
-    return asWarning(`${found}. ${adviseChangeByHand(spec, suffix, command)}`);
+    const warning = `${found}. ${adviseChangeByHand(running ?? spec, suffix, command)}`;
+    return running === undefined ? asWarning(warning) : objectToLogin(name, running, { found, warning, command });
   });
+}
+
+interface LoginChange {
+  readonly found: string;
+  readonly warning: string;
+  /** The command that makes the change in the database, and what to type into it. */
+  readonly command: readonly [string, string?];
+}
+
+function objectToLogin(name: string, running: ServiceSpec, change: LoginChange): Objection {
+  const [command, input] = change.command;
+  const there = input === undefined ? '' : `, and there \`${input}\``;
+  const objection = objectToAccident('rejectedLogin', {
+    found: `${change.found}, and has not accepted the new login`,
+    remedy: `the running value, or first change it in the database: \`everswarm exec ${running.Name} ${command}\`${there}`,
+    setting: `the login of ${name}`,
+    skip: `${running.Name}:login`,
+    when: 'To deploy the new login anyway',
+  });
+  return { ...objection, warning: change.warning };
 }
 
 /**
@@ -123,7 +148,7 @@ function planMarksOfServer(
   });
 }
 
-const isServerOf = (volume: string, spec: ServiceSpec) =>
+export const isServerOf = (volume: string, spec: ServiceSpec) =>
   mayStartServer(spec) && findFirstStartImage(spec)?.volume === volume;
 
 const NO_VALUE = 'n';

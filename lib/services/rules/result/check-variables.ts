@@ -4,8 +4,8 @@ import { containerOf, variableOf } from '../../docker/service-spec.ts';
 import type { PlanFindings } from '../findings.ts';
 import { listDataDiskMounts } from '../inventory/describe-service.ts';
 import type { PlannedService } from '../rule.ts';
-import { readVariablesLabel } from '../settings/keep-variable-values.ts';
 import { decideEnvReadingAfterPlan } from '../settings/record-env-reading.ts';
+import { readVariablesLabel } from '../settings/record-variables.ts';
 import type { PlannedState } from './planned-state.ts';
 
 /** Asks how to read the `env_file`s if the two readings differ, and the stack's past doesn't choose one. */

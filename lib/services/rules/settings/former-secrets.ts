@@ -6,7 +6,7 @@ import { recordedUse } from '../../project/secrets/swarm-record.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { asWarning } from '../findings.ts';
 import type { ServiceCheck } from '../rule.ts';
-import { isBuildKey, readVariablesLabel } from './keep-variable-values.ts';
+import { isBuildKey, readVariablesLabel } from './record-variables.ts';
 
 /** Warns of the secrets that a rollback brings back, because people often replace a secret after it has leaked. */
 export const checkFormerSecrets: ServiceCheck = ({ name, spec, current }, { stack, known }) => {

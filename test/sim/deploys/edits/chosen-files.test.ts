@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { inspectLocal } from '../../../../lib/cli/system/inspect-local.ts';
 import { imageOf } from '../../../../lib/services/docker/service-spec.ts';
+import { formatSkipFlags } from '../../../../lib/services/model/skip-flags.ts';
 import { project } from '../../../lib/cli/commands/init/project.ts';
+import { skipsIn } from '../command.ts';
 import { openCluster } from './cluster.ts';
 import { closed, compose, HOST, server, site } from './files.ts';
 
@@ -74,22 +76,68 @@ describe('a project that has recorded its files', () => {
 });
 
 describe('a plan that reads other files than the running release', () => {
-  it('warns, names the URL that ends, and prints options that bring the site back', async () => {
+  it('is refused with the URL that would end, and with options that work', async () => {
     const { run, visit, variableOf } = await openTeam(WITH_GIT);
     await run(0, 'deploy -f prod.yml --env-file prod.env');
-    const { said } = await run(0, 'deploy');
+    const { said } = await run(2, 'deploy');
     assert.match(said, /reads docker-compose.yml, but release 1 read prod.yml with the variables of prod.env/);
     assert.match(said, /web loses the URL shop.example.com with its label everswarm.host, so no service will answer/);
-    await run(0, `deploy ${/options of release 1: (.*?) warning:/.exec(said)?.[1]}`);
+    await run(0, `deploy ${/options of release 1: `(.*?)`/.exec(said)?.[1]}`);
     assert.deepEqual([visit(), variableOf('web', 'MODE')], [200, 'production']);
+    await run(0, `deploy ${formatSkipFlags(skipsIn(said))}`);
+    assert.equal(visit(), 404);
   });
 
-  it('warns of a forgotten --env-file, with paths for the folder in which the command runs', async () => {
+  it('ends no URL, even if the command names the files', async () => {
+    const { run } = await openTeam(WITH_GIT);
+    await run(0, 'deploy -f prod.yml');
+    assert.deepEqual(skipsIn((await run(2, 'deploy -f docker-compose.yml')).said), ['shop_web:url']);
+  });
+
+  it('is refused for a forgotten --env-file, with paths for the folder in which the command runs', async () => {
     const { run } = await openTeam(WITH_GIT);
     await run(0, 'deploy -f prod.yml --env-file prod.env');
     process.chdir('src');
-    const { said } = await run(0, 'deploy -f ../prod.yml --dry-run');
-    assert.match(said, /options of release 1: -f \.\.\/prod.yml --env-file \.\.\/prod.env /);
+    const { said } = await run(2, 'deploy -f ../prod.yml --dry-run');
+    assert.match(said, /options of release 1: `-f \.\.\/prod.yml --env-file \.\.\/prod.env`.*--skip shop:files/);
+  });
+
+  it("passes if the command names the files, or they are the stack's recorded ones", async () => {
+    const { init, run, imageOf } = await openTeam({
+      ...WITH_GIT,
+      'next.yml': FILES['prod.yml'].replace('web:1', 'web:3'),
+    });
+    await run(0, 'deploy -f prod.yml');
+    assert.equal((await run(0, 'deploy -f next.yml --env-file prod.env')).warnings, '');
+    await init('--yes', '--no-check', '--name', 'demo', '-f', 'prod.yml', '--env-file', 'prod.env');
+    assert.equal((await run(0, 'deploy')).warnings, '');
+    assert.equal(imageOf('web'), 'web:1');
+  });
+
+  it("is refused if staging would get the first stack's recorded files", async () => {
+    const { init, run } = await openTeam({
+      ...WITH_GIT,
+      'worker.yml': JSON.stringify(compose({ job: server('web:1') })),
+    });
+    await init('--yes', '--no-check', '--name', 'demo', '-f', 'prod.yml');
+    await run(0, 'deploy staging -f worker.yml');
+    assert.match((await run(2, 'deploy staging')).said, /--skip staging:files/);
+  });
+
+  it('lets the maintenance page come and go, as the manual says', async () => {
+    const page =
+      'services:\n  web: { ports: !reset null, deploy: { replicas: 0, labels: { everswarm.host: !reset null } } }\n' +
+      `  maintenance: ${JSON.stringify(site('app:1'))}`;
+    const { run, visit, imageOf } = await openTeam({
+      'compose.yaml': FILES['prod.yml'],
+      'compose.maintenance.yaml': page,
+    });
+    await run(0, 'deploy');
+    assert.equal((await run(0, 'deploy -f compose.yaml -f compose.maintenance.yaml')).warnings, '');
+    assert.deepEqual([visit(), imageOf('web')], [200, undefined]);
+    assert.equal((await run(0, 'deploy -f compose.yaml --prune')).warnings, '');
+    assert.deepEqual([visit(), imageOf('web'), imageOf('maintenance')], [200, 'web:1', undefined]);
+    assert.match((await run(0, 'deploy')).said, /nothing to change/);
   });
 
   it('is not one from another clone, or with another spelling of the same files', async () => {
@@ -107,43 +155,45 @@ describe('a plan that reads other files than the running release', () => {
     const steps = [
       [0, 'restart shop'],
       [0, 'scale shop_web=2'],
-      [0, 'deploy', 'rollback shop'],
+      [0, 'deploy --skip shop:files --skip shop_web:url', 'rollback shop'],
       [1, 'deploy -f broken.yml --rollback'],
       [1, 'deploy -f broken.yml'],
     ] as const;
     for (const [exit, ...lines] of steps) {
       for (const line of lines) await run(exit, line);
-      assert.match((await run(0, 'deploy --dry-run')).warnings, /but release 1 read prod.yml/, lines.join());
+      assert.match((await run(2, 'deploy --dry-run')).said, /but release 1 read prod.yml/, lines.join());
       assert.doesNotMatch((await run(0, 'deploy -f prod.yml --dry-run')).warnings, OTHER_FILES, lines.join());
     }
   });
 
-  it('warns only once of a renamed file, and restarts nothing', async () => {
+  it('passes if a renamed file changes nothing, and restarts nothing', async () => {
     const { run, listTasks } = await openTeam();
     await run(0, 'deploy -f prod.yml');
     const tasks = listTasks();
-    renameSync('prod.yml', 'live.yml');
-    assert.match((await run(0, 'deploy -f live.yml')).warnings, OTHER_FILES);
-    assert.equal((await run(0, 'deploy -f live.yml')).warnings, '');
+    renameSync('prod.yml', 'compose.yaml');
+    assert.equal((await run(0, 'deploy')).warnings, '');
     assert.equal(listTasks(), tasks);
   });
 
-  it('warns before a refusal that the other files cause', async () => {
+  it('names the other files beside a refusal that they cause', async () => {
     const withVolume = (mount: string) => JSON.stringify(compose({ db: server('postgres:17', mount) }, {}, NAMED));
     const { run } = await openTeam({
       'prod.yml': withVolume('data:/var/lib/postgresql/data'),
       'docker-compose.yml': withVolume('laptop:/var/lib/postgresql/data'),
     });
     await run(0, 'deploy -f prod.yml');
-    assert.match((await run(2, 'deploy')).said, /options of release 1: -f prod.yml error:/);
+    assert.match(
+      (await run(2, 'deploy -f docker-compose.yml')).said,
+      /options of release 1: `-f prod.yml`, if the other/,
+    );
   });
 
-  it('warns also if the refusal comes before a build', async () => {
+  it('names them also if the refusal comes before a build', async () => {
     const { run } = await openCluster();
     const withDb = (volume: string) =>
       compose({ web: { build: '.' }, db: server('postgres:17', `${volume}:/var/lib/postgresql/data`) });
     await run(0, 'deploy shop --env-file /builds/shop/.env --env-file /builds/shop/.env', withDb('data'), { env: '' });
-    assert.match((await run(2, 'deploy shop', withDb('laptop'))).said, /options of release 1: .* error:/);
+    assert.match((await run(2, 'deploy shop', withDb('laptop'))).said, /options of release 1: /);
   });
 
   it('has no warning after a release of 0.6.0, and begins to record without a restart', async () => {
@@ -164,7 +214,7 @@ describe('a plan that reads other files than the running release', () => {
     assert.doesNotMatch((await run(0, 'deploy --dry-run')).warnings, OTHER_FILES);
     assert.equal((await run(0, 'deploy -f prod.yml')).warnings, '');
     assert.equal(listTasks(), tasks);
-    assert.match((await run(0, 'deploy --dry-run')).warnings, /but release 2 read prod.yml/);
+    assert.match((await run(2, 'deploy --dry-run')).said, /but release 2 read prod.yml/);
   });
 });
 

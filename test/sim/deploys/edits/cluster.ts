@@ -1,6 +1,7 @@
 /** The real command line on the model of a Swarm, with databases and a load balancer that knows paths. */
 
 import assert from 'node:assert/strict';
+import type { SecretStore } from '../../../../lib/aws/stack-secrets.ts';
 import type { CliWorld } from '../../../../lib/cli/command-context.ts';
 import { runCli } from '../../../../lib/cli/run.ts';
 import { assignServiceAddresses } from '../../../../lib/cluster/addresses/addresses.ts';
@@ -25,6 +26,7 @@ import type { Seams } from '../seams.ts';
 import { World } from '../world.ts';
 import { addDatabases, databaseOfTask, reportVersions } from './databases.ts';
 import { HOST } from './files.ts';
+import { answerLogin, isLogin } from './strict-programs.ts';
 
 /** The computer on which a command is typed. */
 export interface Desk extends Partial<Pick<Checkout, 'clone' | 'folder'>> {
@@ -34,6 +36,11 @@ export interface Desk extends Partial<Pick<Checkout, 'clone' | 'folder'>> {
   /** Other files than those of the model's checkout, such as a real folder. */
   readonly disk?: Pick<CliWorld, 'readFile' | 'inspect'>;
   readonly changeOperator?: (operator: Operator) => Operator;
+  /** What Git says about the checkout. */
+  readonly git?: Pick<CliWorld, 'commitOf' | 'countCommitsBehind'>;
+  readonly secrets?: SecretStore;
+  /** What a person types at each question. @default the command gets `--yes` */
+  readonly answer?: string;
 }
 
 function listAddressed(swarm: Swarm) {
@@ -95,6 +102,7 @@ function describeBalancer(swarm: Swarm): BalancerSeen {
 function createSeams(swarm: Swarm): Seams {
   return {
     answer: (real, command) => (request) => {
+      if (isLogin(request)) return answerLogin(swarm, request);
       const answer = reportVersions(swarm)(real, command)(request);
       return 'known' in answer
         ? { ...answer, known: { ...Object(answer.known), addressed: listAddressed(swarm) } }
@@ -104,7 +112,7 @@ function createSeams(swarm: Swarm): Seams {
 }
 
 function createProduct(swarm: Swarm, files: Readonly<Record<string, string | undefined>>, desk: Desk): Product {
-  const { variables, changeOperator = (operator) => operator } = desk;
+  const { variables, secrets, answer, changeOperator = (operator) => operator } = desk;
   const observeBalancer = async () => ({ seen: true, value: describeBalancer(swarm) }) as const;
   return (cli, words) => {
     const changed: CliWorld = {
@@ -112,13 +120,21 @@ function createProduct(swarm: Swarm, files: Readonly<Record<string, string | und
       variables: { ...cli.variables, ...variables },
       readFile: async (path) => (files[path] === undefined ? await cli.readFile(path) : Buffer.from(files[path])),
       ...desk.disk,
+      ...desk.git,
+      terminal: {
+        ...cli.terminal,
+        async ask(question) {
+          cli.terminal.note(question);
+          return answer;
+        },
+      },
       requestPage: async ({ host = '', path, cookie }) => answerVisitor(swarm, { host, path, cookie }),
       async connect(place) {
         const { operator, ...rest } = await cli.connect(place);
-        return { ...rest, operator: changeOperator({ ...operator, observeBalancer }) };
+        return { ...rest, ...(secrets && { secrets }), operator: changeOperator({ ...operator, observeBalancer }) };
       },
     };
-    return runCli(changed, words);
+    return runCli(changed, answer === undefined ? words : words.filter((word) => word !== '--yes'));
   };
 }
 

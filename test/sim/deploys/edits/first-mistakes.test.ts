@@ -145,30 +145,30 @@ describe('a first mistake with which a task may have written', () => {
     assert.deepEqual([(await correct()).warnings, databaseOf('db')], ['', 1]);
   });
 
-  it('a wrong password of the database: after the command in the warning, the correction runs', async () => {
+  it('a wrong password of the database: after the command in the refusal, the correction runs', async () => {
     const mistake = shop({ db: { environment: { POSTGRES_PASSWORD: 'wrong' } } });
     const { run, world, correct, databaseOf } = await makeMistake(1, mistake);
-    const { said } = await run(1, DEPLOY, shop());
-    assert.match(said, /stays valid.*everswarm exec shop_db psql -U postgres -d postgres -c "\\password"/s);
+    const { said } = await run(2, DEPLOY, shop());
+    assert.match(said, /first start.*everswarm exec shop_db psql -U postgres -d postgres -c "\\password"/s);
     assert.equal(databaseOf('db'), 1, '`exec` needs a running task');
     changePassword(world.swarm, 'right');
     assert.deepEqual([(await correct()).warnings, databaseOf('db')], ['', 1]);
   });
 
-  it('a failing database that needed no password has data, so its first password gets the warning', async () => {
+  it('a failing database that needed no password has data, so its first password is refused', async () => {
     const withDb = (environment: object) => compose({ db: server('postgres:17', `pgdata:${PG}`, { environment }) });
     const { run, world } = await openCluster();
     world.swarm.crashes = () => true;
     await run(1, DEPLOY, withDb({ POSTGRES_HOST_AUTH_METHOD: 'trust' }));
     world.swarm.crashes = undefined;
-    assert.match((await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).warnings, /only at its first start/);
+    assert.match((await run(2, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).said, /only at its first start/);
   });
 
-  it('a database that has served with a password from its image gets the warning for its first variable', async () => {
+  it('a database that has served with a password from its image is asked about its first variable', async () => {
     const withDb = (environment: object) => compose({ db: server('postgres:17', `pgdata:${PG}`, { environment }) });
     const { run } = await openCluster();
     await run(0, DEPLOY, withDb({}));
-    assert.match((await run(0, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).warnings, /only at its first start/);
+    assert.match((await run(2, DEPLOY, withDb({ POSTGRES_PASSWORD: 'right' }))).said, /only at its first start/);
   });
 
   it('a service without tasks gets no empty disk, because `run` may have filled its local volume', async () => {

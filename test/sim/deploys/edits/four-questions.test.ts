@@ -120,7 +120,10 @@ describe('can each database open its data?', () => {
     await run(0, 'remove shop');
     assert.deepEqual(await world.aws.store.inventory('shop'), record);
     assert.equal((await run(0, DEPLOY, compose({ db: withPassword('Zq7x81Mw') }))).warnings, '');
-    assert.match((await run(0, PRUNE, compose({ pg: withPassword('of-a-laptop') }))).warnings, /POSTGRES_PASSWORD/);
+    assert.match(
+      (await run(2, PRUNE, compose({ pg: withPassword('of-a-laptop') }))).said,
+      /POSTGRES_PASSWORD.*exec shop_db /,
+    );
   });
 
   const LITERAL = { 'x-everswarm': { env_file: 'literal' } };

@@ -1,6 +1,8 @@
 /** Programs that fail for a wrong command, health check or password, as the real ones do. */
 
+import { spawnSync } from 'node:child_process';
 import { containerOf, imageOf, variableOf } from '../../../../lib/services/docker/service-spec.ts';
+import type { Request } from '../../../lib/services/release/managers.ts';
 import { read } from '../model/container.ts';
 import type { Swarm } from '../model/swarm.ts';
 import type { Task } from '../model/task.ts';
@@ -15,6 +17,18 @@ const passwords = new WeakMap<Swarm, string | undefined>();
 /** Does what `\password` does in `psql`. */
 export function changePassword(swarm: Swarm, password: string): void {
   passwords.set(swarm, password);
+}
+
+export const isLogin = (request: Request): boolean =>
+  request.action === 'docker' && Object(request['words'])[0] === 'exec';
+
+/** Runs a script in a real shell, with a `psql` that accepts only the default user and database, with their password. */
+export function answerLogin(swarm: Swarm, request: Request) {
+  const psql = 'psql() { [ "$PGUSER/$PGDATABASE/$PGPASSWORD" = "postgres//$KNOWN" ]; }\n';
+  const input = psql + Buffer.from(`${request['input']}`, 'base64').toString();
+  const env = { PATH: process.env['PATH'], KNOWN: passwords.get(swarm) };
+  const { status, stdout, stderr } = spawnSync('sh', { input, env, encoding: 'utf8' });
+  return { exitCode: status, stdout, stderr };
 }
 
 export function addStrictPrograms(swarm: Swarm): void {

@@ -39,7 +39,6 @@ interface Ending {
   readonly db?: string | null;
   readonly redis?: string | null;
   readonly uploads?: readonly [service: string, folder: string] | null;
-  readonly password?: string;
   readonly status?: number;
 }
 
@@ -58,8 +57,9 @@ function edit(title: string, steps: readonly Step[], ending: Ending = {}): void 
       const { said, warnings } = await run(exit, line, file, { env: ENV, ...desk });
       assert.match(exit === 0 ? warnings : said, says);
     }
-    const { db = 'db', redis = 'redis', uploads = ['web', '/app/uploads'], password = before.password } = ending;
-    if (db !== null) assert.deepEqual([databaseOf(db), variableOf(db, 'POSTGRES_PASSWORD')], [before.db, password]);
+    const { db = 'db', redis = 'redis', uploads = ['web', '/app/uploads'] } = ending;
+    if (db !== null)
+      assert.deepEqual([databaseOf(db), variableOf(db, 'POSTGRES_PASSWORD')], [before.db, before.password]);
     if (redis !== null) assert.equal(databaseOf(redis), before.redis);
     if (uploads !== null) assert.ok(has(uploads[0], `${uploads[1]}/a.pdf`));
     assert.equal(visit(), ending.status ?? 200);
@@ -194,8 +194,7 @@ describe('thirty ordinary edits lose no data, and meet no false refusal or warni
   const quoted = { env: `${ENV}POSTGRES_PASSWORD="${PASSWORD}"\n` };
   edit('23: a move to env_file', [passes(shop(fromFile), quoted)]);
 
-  const newPassword = warns(/another POSTGRES_PASSWORD/, shop(), { env: ENV.replace(PASSWORD, 'New81Mw5') });
-  edit('24: a new password', [newPassword], { password: 'New81Mw5' });
+  edit('24: a new password', [stops(/another POSTGRES_PASSWORD/, shop(), { env: ENV.replace(PASSWORD, 'New81Mw5') })]);
   edit('25: Alpine', [passes(shop({ db: db('postgres:16-alpine') }))]);
 
   const mysql = (version: string) => shop({ db: server(`mysql:${version}`, 'mysql:/var/lib/mysql') });

@@ -38,10 +38,8 @@ describe('deploy', () => {
   it('says what does not come from the store', async () => {
     const world = await createSecretsWorld();
     await world.says(0, 'secrets import shop .env');
-    world.variables['PASSWORD'] = 'marked-shell';
     const said = await world.says(0, 'deploy shop --no-wait');
     assert.match(said, /warning: keys\/key.bin comes from this computer/);
-    assert.match(said, /your environment has another PASSWORD/);
     world.use({});
     assert.match(await world.says(2, 'deploy shop'), /secrets come from the store of shop[\s\S]*key.bin/);
   });

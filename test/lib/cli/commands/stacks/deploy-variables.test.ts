@@ -115,9 +115,9 @@ describe('`deploy` with an empty variable of a build', () => {
     assert.match(said, /services.web.build.args.A needs the variable TOKEN, which is empty, while the running image/);
   });
 
-  it('deploys without a build, with `${TOKEN:-}`, and with a warning after an earlier version', async () => {
+  it('deploys without a build, with --skip, and with a warning after an earlier version', async () => {
     assert.equal((await deploy(COMPOSE, { shell, running, flags: ['--no-build'] })).exit, 0);
-    assert.equal((await deploy(COMPOSE.replace('TOKEN', 'TOKEN:-'), { shell, running })).builds, 1);
+    assert.equal((await deploy(COMPOSE, { shell, running, flags: ['--skip', 'TOKEN'] })).builds, 1);
     const earlier = await deploy(COMPOSE, { shell, running: built() });
     assert.deepEqual([earlier.isWritten, /gets no value from TOKEN/.test(earlier.said)], [true, true]);
   });

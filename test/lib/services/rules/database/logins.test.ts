@@ -13,7 +13,7 @@ const postgres = database('postgres:17', '/var/lib/postgresql/data');
 const AS_APP = '-u app -p\nand there: SET PASSWORD =';
 
 async function warning(current: ServiceSpec, spec: ServiceSpec): Promise<string> {
-  return (await planWeb(spec, { current, options: { skip: ['shop_data'] } })).warnings
+  return (await planWeb(spec, { current, options: { skip: ['shop_data'], canAsk: true } })).warnings
     .filter((one) => one.includes('first start'))
     .join('\n');
 }

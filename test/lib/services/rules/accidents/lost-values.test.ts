@@ -8,7 +8,9 @@ import { labelsIn } from '../../../../../lib/services/compose/labels.ts';
 import { splitCommandWords } from '../../../../../lib/services/compose/values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../lib/services/compose/values/tree.ts';
 import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
-import { keepVariableValues } from '../../../../../lib/services/rules/settings/keep-variable-values.ts';
+import { checkLostValues } from '../../../../../lib/services/rules/accidents/lost-values.ts';
+import { listOwnedDisks } from '../../../../../lib/services/rules/inventory/owned-disks.ts';
+import { recordVariables } from '../../../../../lib/services/rules/settings/record-variables.ts';
 import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import { contextWith, messagesOf } from '../../plan-input.ts';
 import { bundleOf, type StackFolder } from '../../samples.ts';
@@ -26,7 +28,10 @@ function wordsOf(command: Tree | undefined): readonly string[] {
   return 'words' in split ? split.words : textsOf(command);
 }
 
-/** Plans the files with what Docker would make of them. */
+/**
+ * Plans the files with what Docker would make of them. No release has recorded where the variables came from, as after
+ * Everswarm 0.7.0. `test/sim/deploys/edits/accidents.test.ts` has the exceptions that need such a record.
+ */
 async function deploy({ web, top = '', isBuilt, ...folder }: Files, current?: ServiceSpec) {
   const { tree, problems, ...bundle } = await bundleOf(`services: { web: { image: a, ${web} } }\n${top}`, folder);
   assert.deepEqual(problems.all, []);
@@ -46,12 +51,16 @@ async function deploy({ web, top = '', isBuilt, ...folder }: Files, current?: Se
   const service = { name: 'web', spec: { TaskTemplate: { ContainerSpec } }, current, entry };
   const results = { ...bundle.results, built: new Set(isBuilt === false ? [] : bundle.results.builds?.keys()) };
   const around = contextWith({ tree, results, planned: [service] });
-  const { spec = {}, findings } = keepVariableValues(service, around);
+  const { spec = {} } = recordVariables(service, around);
+  const differences = compareSpecs(current ?? {}, spec, new Map());
+  const change = { id: 'web', kind: 'service', verb: 'change', name: 'web', spec, lines: [], base: '' } as const;
+  const changes = [{ ...change, differences }];
+  const findings = checkLostValues({ ...around, changes, owned: listOwnedDisks(around) });
   const { problems: refused, warnings } = messagesOf(findings);
   return {
     spec,
     warnings,
-    refusals: refused.map(({ path, found, remedy }) => `${path.join('.')} ${found}. ${remedy}`),
+    refusals: refused.map(({ path, found, remedy }) => `${path.slice(2).join('.')} ${found}. ${remedy}`),
   };
 }
 
@@ -124,14 +133,10 @@ describe('a running service whose variable is unset or empty', () => {
     const web = 'environment: { A: "${PW}" }';
     assert.deepEqual((await after({ web, ...SET }, { web })).refusals, [
       'environment.A needs the variable PW, which has no value, while the running service has one. ' +
-        'PW=… before the command or in .env. To remove the value on purpose, write ${PW:-}',
+        'PW=… before the command, in .env or in the stored secrets. ' +
+        'To remove the value on purpose, add `--skip PW` to the command',
     ]);
-    for (const meant of [
-      'environment: { A: "${PW:-}" }',
-      'environment: { A: "${PW-}" }',
-      'environment: { A: "" }',
-      '',
-    ]) {
+    for (const meant of ['environment: { A: "" }', '']) {
       for (const environment of BLANK) {
         const { refusals, warnings } = await after({ web, ...SET }, { web: meant, environment });
         assert.deepEqual([refusals, warnings], [[], []], meant);
@@ -176,14 +181,13 @@ describe('a running service whose variable is unset or empty', () => {
     assert.doesNotMatch(JSON.stringify([spec.Labels, refusals]), /sword/);
   });
 
-  it('gets a default with a warning', async () => {
+  it("doesn't get its default, but may get another default", async () => {
     const web = 'environment: { A: "${PW:-dev}" }';
-    const { refusals, warnings } = await after({ web, ...SET }, { web });
-    assert.deepEqual(
-      [refusals, warnings],
-      [[], ['services.web.environment.A loses the value of PW, and gets its default']],
+    assert.match(
+      (await after({ web, ...SET }, { web })).refusals.join(),
+      /loses the value of PW, and gets its default/,
     );
-    assert.deepEqual((await after({ web }, { web: web.replace('dev', 'test') })).warnings, []);
+    assert.deepEqual((await after({ web }, { web: web.replace('dev', 'test') })).refusals, []);
   });
 
   it('keeps its value also if the text around it changes', async () => {
@@ -214,7 +218,7 @@ describe('a running service whose variable is unset or empty', () => {
       fc.property(text, variables, fc.subarray(['A', 'B', 'C'] as const), async (parts, had, gone) => {
         const web = `environment: { X: "${parts.join('')}" }`;
         const environment = { ...had, ...Object.fromEntries(gone.map((name) => [name, ''])) };
-        const loses = gone.some((name) => had[name] && parts.includes(`\${${name}}` as '${A}'));
+        const loses = gone.some((name) => had[name] && parts.some((part) => part.includes(name)));
         const { refusals } = await after({ web, environment: had }, { web, environment });
         assert.equal(refusals.length > 0, loses);
       }),
