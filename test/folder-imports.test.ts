@@ -259,6 +259,7 @@ const INNER_FILES_OF_CLI = {
   'to print the next steps of `init`': ['project/externals'],
   'to write the files of `init`': [
     'compose/mounts/evidence/ignore-file',
+    'compose/read/cluster-differences',
     'compose/read/merge',
     'compose/read/read-compose',
     'compose/read/stack-name',

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { readCompose } from '../../services/compose/read/read-compose.ts';
-import { STACK_SETTING } from '../../services/compose/read/stack-name.ts';
 import { isNothing, type Tree } from '../../services/compose/values/tree.ts';
 import { isPortReachable, type ServiceFacts } from '../../services/compose/visitors/service-facts.ts';
 import { SpecError } from '../../spec/error.ts';
@@ -25,6 +24,8 @@ export interface NewAddress {
   readonly port: number;
   /** Whether Caddy serves the URL. Caddy reaches the service by name, so it needs no published port. @default false */
   readonly hasCaddy?: boolean;
+  /** Whether the service is the project's own Caddy, which takes the machine's ports 80 and 443. @default false */
+  readonly isDirect?: boolean;
 }
 
 /** A starter Compose file for a project that has none. It builds the Dockerfile, or else runs nginx as an example. */
@@ -35,18 +36,39 @@ export function firstComposeFile(dockerfile: string | undefined): string {
 }
 
 /**
- * Adds the stack's name to the text of a Compose file, as `x-everswarm.stack`, which `docker compose` ignores.
+ * Adds a setting below `x-everswarm`, which `docker compose` ignores, to the text of a Compose file. A list's items join
+ * those that the file has.
  * @returns the new text, or `undefined` if the edit would change anything else in the file
  */
-export function withName(text: string, name: string): string | undefined {
-  const [settings, field] = STACK_SETTING;
+export function withSetting(
+  text: string,
+  setting: readonly [string, string],
+  value: string | readonly string[],
+): string | undefined {
+  const [settings, field] = setting;
   const data = parseComposeData(text);
   if (!isObject(data)) return undefined;
-  const line = `${field}: ${scalar(name)}`;
-  const changed = Object.hasOwn(data, settings)
-    ? insertYaml(text, [settings], { field: line })
-    : withFirstField(text, `${settings}: { ${line} }`);
-  const expected = changeAt(data, STACK_SETTING, () => name);
+  const items: unknown = Object(data[settings])[field];
+  const line = `${field}: ${formatSettingValue(value)}`;
+  let changed: string | undefined;
+  if (Array.isArray(items)) {
+    const add = (before: string | undefined, item: string) =>
+      before && insertYaml(before, setting, { item: scalar(item) });
+    changed = [value].flat().reduce(add, text);
+  } else if (Object.hasOwn(data, settings)) changed = insertYaml(text, [settings], { field: line });
+  else changed = withFirstField(text, `${settings}: { ${line} }`);
+  const expected = changeAt(data, setting, () => (Array.isArray(items) ? items.concat(value) : value));
+  return changed !== undefined && isDeepStrictEqual(parseComposeData(changed), expected) ? changed : undefined;
+}
+
+export function formatSettingValue(value: string | readonly string[]): string {
+  return typeof value === 'string' ? scalar(value) : `[${value.map(scalar).join(', ')}]`;
+}
+
+/** Adds a top-level line such as `x-everswarm /srv/db: volume`. @returns `undefined` if that would change more */
+export function withTopLevelLine(text: string, line: string): string | undefined {
+  const changed = withFirstField(text, line);
+  const expected = { ...Object(parseComposeData(text)), ...Object(parseComposeData(line)) };
   return changed !== undefined && isDeepStrictEqual(parseComposeData(changed), expected) ? changed : undefined;
 }
 
@@ -89,12 +111,13 @@ function canStartFirst({ tree, ports, isBuiltWithoutVolume }: ServiceFacts): boo
 }
 
 function listAddressEdits(address: NewAddress): readonly Edit[] {
-  const { service, host, hostLabel = host, path, port, isHttps, hasCaddy } = address;
+  const { service, host, hostLabel = host, path, port, isHttps, hasCaddy, isDirect } = address;
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
     addition: { field: `${name}: ${scalar(value)}`, item: JSON.stringify(`${name}=${value}`) },
     add: (before) => (Array.isArray(before) ? [...before, `${name}=${value}`] : { ...Object(before), [name]: value }),
   });
+  if (isDirect) return [label(ADDRESS_LABELS.host, hostLabel)];
   if (hasCaddy) return [label(ADDRESS_LABELS.host, host), ...(canStartFirst(service) ? [START_FIRST] : [])];
   // The port goes into `expose`, because an entry in `ports` would make Compose open it on the user's computer.
   const expose: Edit = {

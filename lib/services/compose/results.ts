@@ -306,6 +306,17 @@ export interface ProxyFiles {
   readonly publicPorts?: readonly number[];
   /** Whether the service has files in the folder in which the image of nginx replaces variables. @default false */
   readonly hasNginxTemplates?: boolean;
+  /** The files for HTTPS that the settings name, and that the container would lack in the cluster. @default none */
+  readonly missingTlsFiles?: readonly TlsFile[];
+}
+
+/** A file that a proxy reads for HTTPS when it starts. */
+export interface TlsFile {
+  readonly kind: 'certificate' | 'key' | 'issuers' | 'parameters' | 'options';
+  /** The file's path in the container. */
+  readonly path: string;
+  /** The container path at which another mount would supply the file: a mounted folder, or the file itself. */
+  readonly mount: string;
 }
 
 /** The ports of one service that Compose opens to the internet, and that no URL serves. */

@@ -34,11 +34,6 @@ export function formatNetworkCreation(name: string, options: readonly string[] =
   return ['everswarm docker', ...options, '-- network create --driver overlay', shellWord(name)].join(' ');
 }
 
-export function listExternalNetworks(tree: TreeFields): readonly string[] {
-  const networks = findExternalObjects({ tree }).filter(({ section }) => section === 'networks');
-  return [...new Set(networks.map(({ name }) => name))];
-}
-
 /**
  * Writes the advice to create an external network. It adds that the network starts empty, because people who move from
  * a single server may expect its other containers in it.
@@ -55,7 +50,10 @@ export function adviseCreatingNetwork(name: string): string {
  * `deploy`. It is for commands that don't connect to the Swarm, and so can't check that themselves.
  */
 export function externalNetworkNotes(tree: TreeFields): readonly string[] {
-  return listExternalNetworks(tree).map(
-    (name) => `${name} is an external network, so it must exist before \`deploy\`: ${adviseCreatingNetwork(name)}`,
-  );
+  const networks = findExternalObjects({ tree }).filter(({ section }) => section === 'networks');
+  return [...new Set(networks.map(({ name }) => name))].map(describeExternalNetwork);
+}
+
+export function describeExternalNetwork(name: string): string {
+  return `${name} is an external network, so it must exist before \`deploy\`: ${adviseCreatingNetwork(name)}`;
 }

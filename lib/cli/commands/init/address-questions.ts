@@ -54,6 +54,14 @@ export interface HttpsPrices {
   readonly caddy: string;
 }
 
+/** What the question about a domain's certificate depends on. */
+export interface HttpsQuestion {
+  readonly domain: string | undefined;
+  readonly prices: HttpsPrices;
+  /** Whether the project has a Caddy that works unchanged only without a load balancer. */
+  readonly prefersCaddy: boolean;
+}
+
 /** Looks for the domain's zone or certificate in the account, and says what the answer `later` leads to. */
 async function proposeProof(account: InterviewContext['account'], domain: string) {
   const zoneInAccount = await account?.zoneOf(domain);
@@ -67,7 +75,7 @@ async function proposeProof(account: InterviewContext['account'], domain: string
 export async function askZoneOrCertificate(
   ask: AskQuestion,
   { options, account, whyNoCaddy }: Pick<InterviewContext, 'options' | 'account' | 'whyNoCaddy'>,
-  { domain, prices }: { readonly domain: string | undefined; readonly prices: HttpsPrices },
+  { domain, prices, prefersCaddy }: HttpsQuestion,
 ): Promise<DomainProof | typeof CADDY | undefined> {
   const flag = options.certificate === undefined ? '--zone' : '--certificate';
   if (options.zone !== undefined && options.certificate !== undefined) {
@@ -80,30 +88,30 @@ export async function askZoneOrCertificate(
     throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain guestbook.example.com.');
   }
   const { zoneInAccount, fallback, later } = await proposeProof(typed === undefined ? account : undefined, domain);
-  const caddyObstacle = (options.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
-  const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy} in all`;
+  const whose = prefersCaddy ? 'your Caddy, with its settings unchanged,' : 'Caddy';
+  const caddy = `anywhere, and ${whose} gets the certificate: one machine without a load balancer, ${prices.caddy} in all`;
   return await ask<DomainProof | typeof CADDY | undefined>({
     flag,
     flagValue: typed,
     label: 'Zone or certificate',
     text: `Where is the DNS of ${domain}?`,
-    hint: `${caddyObstacle === undefined ? `Except with ${CADDY}, a` : 'A'} load balancer serves the domain: ${prices.balancer}.`,
+    hint: `${whyNoCaddy === undefined ? `Except with ${CADDY}, a` : 'A'} load balancer serves the domain: ${prices.balancer}.`,
     choices: [
       zoneInAccount === undefined
         ? { lead: 'Z0123…', text: 'in Route 53, in this zone: aws route53 list-hosted-zones' }
         : { lead: zoneInAccount, text: 'in Route 53, in this zone of your account' },
       { lead: 'arn:aws:acm:…', text: 'elsewhere, and this is its certificate: everswarm docs addresses' },
-      ...(caddyObstacle === undefined ? [{ lead: CADDY, text: caddy }] : []),
+      ...(whyNoCaddy === undefined ? [{ lead: CADDY, text: caddy }] : []),
       { lead: LATER, text: later },
     ],
-    fallback,
+    fallback: prefersCaddy ? CADDY : fallback,
     read(answer) {
       const zone = INGRESS_FIELDS.zone.safeParse(answer).data;
       if (zone !== undefined) return { zone };
       if (INGRESS_FIELDS.certificate.safeParse(answer).success) return { certificate: answer };
       if (answer === LATER) return undefined;
-      if (answer === CADDY && caddyObstacle === undefined) return CADDY;
-      const because = answer === CADDY ? `, because ${caddyObstacle}. See \`everswarm docs one-machine\`` : '';
+      if (answer === CADDY && whyNoCaddy === undefined) return CADDY;
+      const because = answer === CADDY ? `, because ${whyNoCaddy}. See \`everswarm docs one-machine\`` : '';
       return new RefusedAnswer(
         `the ID of a zone such as Z0123456789ABC, the ARN of a certificate, or ${LATER}${because}`,
       );

@@ -8,7 +8,7 @@ import { painter, truncateLine } from '../../terminal/style.ts';
 import { CANCELLED } from '../../terminal/terminal.ts';
 
 /**
- * Shows the lines that `init` would add to each existing file, and asks for confirmation. New files need no question.
+ * Shows the lines that `init` would change in each existing file, and asks for confirmation. New files need no question.
  * @returns the changes to make @throws CliError without a terminal, or if the person pressed Ctrl-C
  */
 export async function confirmFileChanges(
@@ -22,9 +22,9 @@ export async function confirmFileChanges(
     if (before !== undefined) {
       terminal.note('');
       terminal.note(paint('strong', `${path} gets:`));
-      for (const line of addedLines(before, after)) {
-        terminal.note(paint('good', truncateLine(`  + ${line}`, terminal.noteColumns ?? 200)));
-      }
+      const width = terminal.noteColumns ?? 200;
+      for (const line of addedLines(after, before)) terminal.note(paint('faint', truncateLine(`  - ${line}`, width)));
+      for (const line of addedLines(before, after)) terminal.note(paint('good', truncateLine(`  + ${line}`, width)));
     }
     if (before === undefined || yes || (await agrees(terminal, `Add this to ${path}? [Y/n] `))) agreed.push(change);
   }

@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
+import { findDirectProxy } from '../../../services/commands/init/choose-service.ts';
 import { readSpec } from '../../../spec/flavors/read-spec.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CliWorld } from '../../command-context.ts';
@@ -19,9 +20,11 @@ function caddyPaths({ compose, specFile }: ProjectPaths): readonly [string, stri
   return [join(dirname(compose.path), CADDYFILE), join(dirname(specFile), FLAVOR_FILE)];
 }
 
-/** Why `init` can't add Caddy to this project, as a clause. Returns `undefined` if Caddy can be added. */
-export function findObstacleToCaddy(paths: ProjectPaths): string | undefined {
+/** Why neither the project's own Caddy nor a new one can take the place of a load balancer, as a clause. */
+export function findObstacleToCaddy(paths: ProjectPaths, typedService: string | undefined): string | undefined {
   const { folder, compose } = paths;
+  const [, flavor] = caddyPaths(paths);
+  if (findDirectProxy(compose.choice, typedService)) return folder.has(flavor) ? `${flavor} exists already` : undefined;
   const taken = caddyPaths(paths).find(folder.has);
   const fits = withCaddy(compose.text) !== undefined;
   return (
@@ -57,7 +60,7 @@ export function parseEditedSpec(world: Pick<CliWorld, 'readFile'>, path: string,
 export function caddyFiles(paths: ProjectPaths, address: NewAddress): readonly ProjectFileChange[] {
   const [caddyfilePath, flavor] = caddyPaths(paths);
   return [
-    { path: caddyfilePath, before: undefined, after: caddyfile(address) },
+    ...(address.isDirect ? [] : [{ path: caddyfilePath, before: undefined, after: caddyfile(address) }]),
     { path: flavor, before: undefined, after: FLAVOR_TEXT },
   ];
 }

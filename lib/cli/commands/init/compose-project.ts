@@ -45,6 +45,8 @@ export interface ComposeProject extends SurveyedProject {
   readonly isPlaceholder: boolean;
   /** Other files that the user may mean. They are only searched if nothing but its default name has chosen the file. */
   readonly productionFiles: readonly ProductionFile[];
+  /** The files and profiles that `init` has read, with paths from the project's folder. */
+  readonly chosen: ComposeOptions;
   /** What `cdk.json` should record from now on. It is `undefined` if the record stays as it is. */
   readonly record: ComposeOptions | undefined;
   /** Writes the options that `deploy` needs to read the same files, which depend on what `cdk.json` records by now. */
@@ -96,6 +98,7 @@ export async function openProject(
     isPlaceholder: !folder.has(path),
     // A file that the Compose file mentions, as in `include`, is no forgotten file.
     productionFiles: productionFiles.filter((file) => !mentionsFile(text, file.path)),
+    chosen,
     record: hasOptions && !options.update ? chosen : undefined,
     formatDeployOptions: () => formatOptionsUnlessDefault(chosen, folder, search),
     notes: [...project.notes, ...fileNotes.flatMap((note) => (isRemark(note) ? [] : `${note}.`))],

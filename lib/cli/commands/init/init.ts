@@ -108,7 +108,7 @@ async function setUp(
   const askPerson = createPersonAsker(context);
   const composeFolder = dirname(resolve(folder.path, compose.path));
   const paths = { folder, compose, specFile };
-  const whyNoCaddy = findObstacleToCaddy(paths);
+  const whyNoCaddy = findObstacleToCaddy(paths, options.service);
   const interview = {
     options,
     account: awsAccount,
@@ -116,6 +116,7 @@ async function setUp(
     compose,
     folder: composeFolder,
     root: folder.path,
+    isFirstRun: !folder.has(specFile),
     prices,
     whyNoCaddy,
     gitEmail: await readGitEmail(folder.path, context.world.variables),
@@ -145,7 +146,7 @@ async function setUp(
   });
 
   const { source, copy } = await choosePackageSource(context, folder, layout, options);
-  const labelled = await planComposeFileChanges(compose, folder, answers);
+  const labelled = await planComposeFileChanges({ project: compose, folder }, answers, interview.isFirstRun);
   const proposedChanges: readonly ProjectFileChange[] = [
     { path: specFile, before: existingSpec, after: withSchemaLine(answers.text ?? existingSpec ?? '', home) },
     ...labelled.changes,
@@ -198,7 +199,7 @@ async function setUp(
     closed: listClosedPorts(services, compose, spec),
     composeOptions: await compose.formatDeployOptions(),
     recordedOptions: composeRecordIn(agreed, compose),
-    externalNetworks: compose.externalNetworks,
+    externalNetworks: labelled.externalNetworks,
     installs: installations.filter((installation) => !automatic.includes(installation)).map(({ command }) => command),
   };
 }

@@ -7,29 +7,19 @@ import { parseSpec } from '../../../spec/parse.ts';
 import { NAME, NAME_ALLOWED } from '../../../spec/read/fields.ts';
 import { DEFAULT_WINDOW } from '../../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
-import { CliError } from '../../cli-error.ts';
-import { EXIT } from '../../exit-codes.ts';
 import type { Account } from '../../init/account/account.ts';
 import type { QuotaRoom } from '../../init/account/quotas.ts';
-import { CADDY, FLAVOR } from '../../init/caddy.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
-import {
-  PROCESSORS,
-  type Processor,
-  type SpecChoices,
-  type SpecFront,
-  specFile,
-  withFront,
-} from '../../init/spec-file.ts';
-import { askDomain, askZoneOrCertificate, declaredHosts, type HttpsPrices, parseDomain } from './address-questions.ts';
+import { PROCESSORS, type Processor, type SpecChoices, specFile, withFront } from '../../init/spec-file.ts';
+import { askDomain, type HttpsPrices } from './address-questions.ts';
 import { askAlertAddress } from './alerts-question.ts';
 import { findObstacleInSpec, parseSpecWithCaddyFlavor } from './caddy-choice.ts';
 import { offerCertificate } from './certificate-offer.ts';
 import type { ComposeProject } from './compose-project.ts';
+import { askEntrance } from './entrance-questions.ts';
 import { type AskPerson, type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
-import { askPlainHttp, explainForwarding, explainMissingHttps } from './plain-http.ts';
 import { askPublicServices } from './service-questions.ts';
 
 const OUTAGE_NOTE =
@@ -43,6 +33,8 @@ export interface InterviewContext {
   readonly folder: string;
   /** The folder that `init` prepares. */
   readonly root: string;
+  /** Whether the project has no `swarm.yaml` yet. */
+  readonly isFirstRun: boolean;
   readonly prices: OwnPrices;
   /**
    * Why `init` can't add the web server Caddy to this project for HTTPS, as text that can follow "because". It is
@@ -83,7 +75,7 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
   const { options, prices } = interview;
   const name = await askClusterName(ask, interview);
   const cost = (choices: Partial<SpecChoices>) => estimateNewCluster(interview, choices);
-  const { front, ...entrance } = await askEntrance(ask, interview);
+  const { front, awaitsCaddy, ...entrance } = await askEntrance(ask, interview, priceHttps(interview));
   const email = await askAlertAddress(ask, { typed: options.email, gitEmail: interview.gitEmail });
   const processor = await askProcessor(
     ask,
@@ -92,7 +84,7 @@ export async function askForNewCluster(ask: AskQuestion, interview: InterviewCon
   );
   const price = (machines: number) => cost({ ...front, processor, machines }).month;
   const room = await interview.account?.readRoom(name, PROCESSORS[processor]);
-  const machines = entrance.hasCaddy ? 1 : await askMachines(ask, options, { price, room });
+  const machines = entrance.hasCaddy || awaitsCaddy ? 1 : await askMachines(ask, options, { price, room });
   const fallbackTypes = chooseFallbackTypes(processor, await interview.account?.offeringsOf(CANDIDATES[processor]));
   const text = specFile({ name, ...front, email, processor, fallbackTypes, machines }, prices);
   const notes = [...entrance.notes, ...(machines === 1 ? [...noteLowQuota(room), OUTAGE_NOTE] : [])];
@@ -109,72 +101,9 @@ function estimateNewCluster(interview: InterviewContext, choices: Partial<SpecCh
   return estimateCost(parseSpec(specFile({ ...usual, ...choices })), interview.prices);
 }
 
-/** How visitors reach the cluster. `front` is the part that belongs in `swarm.yaml`. */
-type Entrance = Pick<InitAnswers, 'addresses' | 'hasCaddy' | 'openDomain' | 'notes'> & { readonly front: SpecFront };
-
-/** Asks for the domain, its certificate and the public services, in the same way for a first and a later run. */
-async function askEntrance(ask: AskQuestion, interview: InterviewContext): Promise<Entrance> {
-  const { options, compose } = interview;
-  const { services } = compose;
-  const balancer = monthly(estimateNewCluster(interview, { ingress: { apex: false } }).balancer.month);
-  const domain = await askDomain(ask, options, compose);
-  const { https, notes: httpsNotes } = await askHttps(ask, interview, {
-    domain,
-    prices: { balancer, caddy: monthly(estimateNewCluster(interview, {}).month) },
-  });
-  const hasCaddy = https === CADDY;
-  const proof = https === CADDY ? undefined : https;
-  const { addresses, notes: advice } = await askPublicServices(ask, interview, {
-    domain,
-    host: domain,
-    hint: domain === undefined ? `An address needs a load balancer: ${balancer}.` : undefined,
-    hasIngress: https !== undefined || (domain !== undefined && options.plainHttp),
-    hasCaddy,
-  });
-  if (hasCaddy && addresses.length === 0) {
-    const remedy = advice.length > 0 ? advice.join('\n') : 'Name one with --service.';
-    throw new CliError(EXIT.usage, 'Caddy needs a service that gets its requests', remedy);
-  }
-  const notes = [...httpsNotes, ...advice];
-  if (hasCaddy) return { front: { flavor: FLAVOR }, addresses, hasCaddy, notes };
-  const hosts = declaredHosts(services).concat(addresses.flatMap(({ host }) => host.split(',')));
-  // Without any host, a later `init --service` must still be able to give its service the domain itself, unless
-  // the user has chosen another host, because the old server may keep the domain's own DNS record.
-  const isChosen = hosts.length > 0 || options.service === NONE;
-  const plannedHosts = isChosen ? hosts : [options.host === undefined ? domain : parseDomain(options.host)];
-  const apex = domain !== undefined && plannedHosts.includes(domain);
-  const entrance = { front: { ingress: { domain, proof, apex } }, addresses, notes };
-  return proof === undefined ? await askForHttpOnly(ask, interview, { ...entrance, domain, httpsNotes }) : entrance;
-}
-
-/** Keeps a load balancer that has no certificate only if the user chooses plain HTTP. */
-async function askForHttpOnly(
-  ask: AskQuestion,
-  { options, compose }: InterviewContext,
-  {
-    domain,
-    httpsNotes,
-    ...wanted
-  }: Entrance & { readonly domain: string | undefined; readonly httpsNotes: readonly string[] },
-): Promise<Entrance> {
-  const labelled = compose.services.filter(({ host }) => host !== undefined).map((service) => ({ service }));
-  const sites = [...wanted.addresses, ...labelled];
-  const [site] = sites;
-  const openDomain = domain === undefined ? {} : { openDomain: domain };
-  const isChosen =
-    site === undefined ? options.plainHttp && domain !== undefined : await askPlainHttp(ask, options, sites);
-  if (isChosen) {
-    const note = `${domain ?? 'The site'} has no HTTPS yet. To add it, edit \`ingress\` in swarm.yaml: \`everswarm docs addresses\`.`;
-    return { ...wanted, ...openDomain, notes: [note, ...wanted.notes] };
-  }
-  const closed = { ...openDomain, front: {}, addresses: [] };
-  if (site !== undefined) {
-    const refusal = 'Until then, `everswarm deploy` refuses the label everswarm.host, which needs a load balancer.';
-    const meanwhile = labelled.length > 0 ? [refusal] : explainForwarding(site);
-    return { ...closed, notes: [...httpsNotes, ...explainMissingHttps(options, domain), ...meanwhile] };
-  }
-  const { service } = compose.choice;
-  return { ...closed, notes: [...wanted.notes, ...(service === undefined ? [] : explainForwarding({ service }))] };
+function priceHttps(interview: InterviewContext): HttpsPrices {
+  const { balancer } = estimateNewCluster(interview, { ingress: { apex: false } });
+  return { balancer: monthly(balancer.month), caddy: monthly(estimateNewCluster(interview, {}).month) };
 }
 
 /** The project's `swarm.yaml`, as it is before `init`. */
@@ -192,7 +121,7 @@ async function askForLateEntrance(
   existing: ExistingSpec,
 ): Promise<Omit<InitAnswers, 'stack'>> {
   const whyNoCaddy = findObstacleInSpec(existing.spec, existing.text) ?? interview.whyNoCaddy;
-  const { front, ...entrance } = await askEntrance(ask, { ...interview, whyNoCaddy });
+  const { front, ...entrance } = await askEntrance(ask, { ...interview, whyNoCaddy }, priceHttps(interview));
   const text = withFront(existing.text, front);
   const replacement = 'If the cluster runs already, `npx cdk deploy` replaces its machine, to open the ports of Caddy.';
   const notes = [...entrance.notes, ...(entrance.hasCaddy ? [replacement] : [])];
@@ -243,18 +172,6 @@ export async function askForExistingSpec(
     hasIngress: true,
   });
   return { ...answers, addresses, notes: [...answers.notes, ...notes] };
-}
-
-async function askHttps(
-  ask: AskQuestion,
-  interview: InterviewContext,
-  wanted: { readonly domain: string | undefined; readonly prices: HttpsPrices },
-) {
-  const https = await askZoneOrCertificate(ask, interview, wanted);
-  const isAnswered = (https ?? interview.options.zone ?? interview.options.certificate) !== undefined;
-  if (isAnswered || wanted.domain === undefined) return { https, notes: [] };
-  const { certificate, notes } = await offerCertificate(interview, wanted.domain);
-  return { https: certificate === undefined ? undefined : { certificate }, notes };
 }
 
 /** Offers a certificate for `--domain` to a project whose `ingress`, which `init` never edits, has no domain yet. */

@@ -1,14 +1,12 @@
 import { shortList } from '../../../base/text/few.ts';
-import { portableShellWord } from '../../../base/text/shell-words.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { chooseHosts, type HostAnswers, isCoveredByDomain } from '../../../services/commands/init/choose-hosts.ts';
-import type { EntryServiceChoice } from '../../../services/commands/init/choose-service.ts';
+import { type EntryServiceChoice, findDirectProxy } from '../../../services/commands/init/choose-service.ts';
 import { spellHosts } from '../../../services/commands/init/host-variables.ts';
 import {
   describeBypass,
   describeFeaturesThatEnd,
   describeOutsideProxy,
-  explainKeptProxy,
   findAddressOf,
   listPlannedAddresses,
 } from '../../../services/commands/init/proxy-notes.ts';
@@ -20,13 +18,19 @@ import { findWebPorts } from '../../../services/compose/visitors/web-port.ts';
 import { withoutDigest } from '../../../services/docker/spec-parts.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { CADDY } from '../../init/caddy.ts';
 import { linesToAdd, type NewAddress } from '../../init/compose-file.ts';
 import { declaredHosts, parseDomain } from './address-questions.ts';
 import { findDeclaringComposeFile } from './compose-change.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
-import type { InitOptions } from './options.ts';
+import {
+  describeProxyEdit,
+  explainEdits,
+  formatPublishCommand,
+  isRequired,
+  listAddressListEdits,
+  listNeededEdits,
+} from './needed-edits.ts';
 import type { InitAnswers, InterviewContext } from './questions.ts';
 
 export interface AddressOffer {
@@ -49,7 +53,7 @@ export async function askPublicServices(
   offer: AddressOffer,
 ): Promise<AddressesWithNotes> {
   const { options, compose } = interview;
-  const { services, deployed, choice } = compose;
+  const { services, deployed } = compose;
   const nothing = { addresses: [], notes: [] };
   if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return nothing;
   const answers = {
@@ -57,16 +61,27 @@ export async function askPublicServices(
     host: chooseHost(options.host, offer),
     isHostTyped: options.host !== undefined,
   };
-  const named = await askServices(ask, interview, { ...offer, host: answers.host });
+  const direct = offer.hasCaddy ? findDirectProxy(compose.choice, options.service) : undefined;
+  const editsFor = (service: ServiceFacts) => listNeededEdits(service, interview, direct && answers);
+  const [neededEdit] = compose.choice.service === undefined ? [] : editsFor(compose.choice.service);
+  const choice = neededEdit === undefined ? compose.choice : { ...compose.choice, doubt: neededEdit.cause };
+  const judged = { ...interview, compose: { ...compose, choice } };
+  const named = await askServices(ask, judged, { ...offer, host: answers.host, direct });
   if (named.length === 0 && options.service === undefined && choice.doubt !== undefined) {
-    return { ...nothing, notes: explainHowToPublish(interview, answers, offer) };
+    const edits =
+      choice.service === undefined ? [] : explainEdits(choice.service, editsFor(choice.service), interview, offer);
+    return { ...nothing, notes: edits.length > 0 ? edits : explainHowToPublish(judged, answers, offer) };
   }
-  const edits = named.flatMap((service) => explainAddressLists(service, options, offer));
-  if (edits.length > 0) return { ...nothing, notes: edits };
+  const withheld = named.filter(({ host }) => host === undefined).filter((one) => editsFor(one).some(isRequired));
+  if (withheld.length > 0)
+    return {
+      ...nothing,
+      notes: withheld.flatMap((service) => explainEdits(service, editsFor(service), interview, offer)),
+    };
   const [first, ...others] = named.filter(({ host }) => host === undefined);
   if (first === undefined) return nothing;
-  const main = offer.hasCaddy ? undefined : findAddressOf(first, choice.plan);
-  const port = await askPort(ask, interview, first);
+  const main = offer.hasCaddy && direct === undefined ? undefined : findAddressOf(first, choice.plan);
+  const port = direct === undefined ? await askPort(ask, interview, first) : 443;
   const proposals: readonly AddressesWithNotes[] =
     main === undefined
       ? [{ addresses: [{ service: first, host: answers.host, port }], notes: [] }]
@@ -75,11 +90,14 @@ export async function askPublicServices(
           .map((address) =>
             toNewAddress(address === main ? { ...main, port } : address, chooseHosts(address, main, answers), compose),
           );
-  const addresses = proposals.flatMap((proposal) => proposal.addresses);
+  const addresses = proposals
+    .flatMap((proposal) => proposal.addresses)
+    .map((address) => (direct === undefined ? address : { ...address, isDirect: true }));
   const names = addresses.map(({ service }) => service.name);
   return {
     addresses,
     notes: [
+      ...addresses.flatMap(({ service }) => editsFor(service).map(describeProxyEdit)),
       ...describeOutsideProxy(choice.plan, addresses),
       ...describeBypass(choice.plan, names, deployed),
       ...(offer.hasCaddy ? [] : describeFeaturesThatEnd(choice.plan, addresses)),
@@ -113,9 +131,10 @@ function toNewAddress(
 function askServices(
   ask: AskQuestion,
   { options, compose }: InterviewContext,
-  { domain, host, hint, hasCaddy }: AddressOffer,
+  { domain, host, hint, hasCaddy, direct }: AddressOffer & { readonly direct: ServiceFacts | undefined },
 ): Promise<readonly ServiceFacts[]> {
-  const { services, choice } = compose;
+  const { choice } = compose;
+  const services = direct === undefined ? compose.services : [direct];
   const routed = hasCaddy ? [] : listPlannedAddresses(choice.plan).map(({ service }) => service.name);
   const offered = hasCaddy ? [] : (choice.offered ?? []).map(({ service }) => service.name);
   const site = host === EVERY_HOST ? (domain ?? 'the load balancer') : host;
@@ -160,32 +179,6 @@ function listProposedNames({ service, offered = [] }: EntryServiceChoice): reado
   return offered.length > 0 ? offered.map((address) => address.service.name) : [service?.name ?? []].flat();
 }
 
-/** The command that publishes services later. It repeats the user's choices that `swarm.yaml` doesn't record. */
-function formatPublishCommand(names: readonly string[], options: InitOptions, offer: AddressOffer): string {
-  const isDomainRecorded = offer.hasIngress && !offer.hasCaddy;
-  const domain = isDomainRecorded || offer.domain === undefined ? [] : ['--domain', offer.domain];
-  const caddy = offer.hasCaddy ? ['--certificate', CADDY] : [];
-  const plainHttp = !offer.hasIngress && options.plainHttp ? ['--plain-http'] : [];
-  const typed = (['port', 'host'] as const).flatMap((name) =>
-    options[name] === undefined ? [] : [`--${name}`, portableShellWord(options[name])],
-  );
-  return ['everswarm init --service', names.join(), ...domain, ...caddy, ...plainHttp, ...typed].join(' ');
-}
-
-/** Not even `--service` gives a URL to a service with an IP list, because a list of private addresses would admit all. */
-function explainAddressLists(
-  { name, host, addressLists }: ServiceFacts,
-  options: InitOptions,
-  offer: AddressOffer,
-): readonly string[] {
-  return (host === undefined ? addressLists : []).map(
-    ({ description, edit }) =>
-      `${name} gets no URL yet, because ${description} would admit everybody or nobody: in the cluster, each ` +
-      `request comes from a private IP address. In the settings of ${name}, ${edit}. ` +
-      `Then run \`${formatPublishCommand([name], options, offer)}\`.`,
-  );
-}
-
 function askPort(ask: AskQuestion, { options, compose }: InterviewContext, service: ServiceFacts): Promise<number> {
   const ports = [...service.published, ...service.inner];
   const proposed = findAddressOf(service, compose.choice.plan)?.port;
@@ -215,10 +208,11 @@ function noteUncoveredHosts(addresses: readonly NewAddress[], { domain }: Addres
 
 /** Explains how to give services URLs by hand, because `init` can't tell that they should be public. */
 function explainHowToPublish(
-  { options, compose, root }: InterviewContext,
+  interview: InterviewContext,
   answers: HostAnswers,
   offer: AddressOffer,
 ): readonly string[] {
+  const { options, compose, root } = interview;
   const { service, doubt, plan, offered = [] } = compose.choice;
   const planned = listPlannedAddresses(plan);
   const main = offered[0] ?? planned[0];
@@ -226,12 +220,12 @@ function explainHowToPublish(
   const file = subject === undefined ? compose.path : findDeclaringComposeFile(subject, root);
   const add = `add ${offer.hasIngress ? '' : '`ingress` to swarm.yaml (`everswarm docs addresses`), and '}this to ${file}:`;
   const cause = `Nothing is public, because ${doubt}.`;
-  const edits = subject === undefined ? [] : explainAddressLists(subject, options, offer);
-  if (edits.length > 0) return [...edits, ...explainKeptProxy(plan, compose.deployed)];
+  const edits = subject === undefined ? [] : explainEdits(subject, listAddressListEdits(subject), interview, offer);
+  if (edits.length > 0) return edits;
   if (service !== undefined) {
     const command = formatPublishCommand(listProposedNames(compose.choice), options, offer);
     const advice = `${describeExposure(compose.choice)} If you want that, run:\n${command}`;
-    return [cause, ...explainKeptProxy(plan, compose.deployed), advice];
+    return [cause, advice];
   }
   if (main === undefined) return [cause, [`To give a service an address, ${add}`, ...linesToAdd(answers)].join('\n')];
   const withChosenHosts = (address: ProposedAddress): ProposedAddress =>

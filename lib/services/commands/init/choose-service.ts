@@ -1,6 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { listPublicPorts } from '../../compose/ports.ts';
-import { socketOf } from '../../compose/proxies/recognise.ts';
+import { isOnManager, socketOf } from '../../compose/proxies/recognise.ts';
+import { labelsOfAll } from '../../compose/proxies/routes.ts';
 import { fieldAt, findUnsetVariables, itemsOf } from '../../compose/values/tree.ts';
 import {
   APPLICATION_NAMES,
@@ -69,12 +70,25 @@ export function chooseEntryService(
   const names = (choice.offered ?? [choice]).map(({ service }) => service.name);
   const findFirstProtection = (all: readonly ServiceFacts[]): string | undefined => {
     const plan = planEntrance(all, { isHostTyped });
-    return all.flatMap((service) => (names.includes(service.name) && findProtection(service, plan)) || [])[0];
+    return all.flatMap((service) => (names.includes(service.name) && findProtection(service, plan, all)) || [])[0];
   };
   const unreadable = "which `init` can't read, a port may be closed";
   const ofOverride = override && (override.services ? findFirstProtection(override.services) : unreadable);
   const doubt = findFirstProtection(services) ?? (ofOverride && `with ${override.path}, ${ofOverride}`);
   return { ...choice, ...withDoubt(doubt) };
+}
+
+/**
+ * Returns the project's own Caddy, if it works unchanged only on the ports 80 and 443 of a cluster with one machine.
+ * @param typedService the value of `--service`, which may choose another service instead
+ */
+export function findDirectProxy(
+  { plan }: EntryServiceChoice,
+  typedService: string | undefined,
+): ServiceFacts | undefined {
+  if (plan?.kind !== 'keep' || plan.entrance.kind !== 'direct') return undefined;
+  const { service } = plan.address;
+  return (typedService ?? service.name) === service.name && service.host === undefined ? service : undefined;
 }
 
 function proposeServices(services: readonly ServiceFacts[], plan: EntrancePlan | undefined): EntryServiceChoice {
@@ -122,13 +136,37 @@ function describeOwnHttps({ name }: ServiceFacts): string {
 }
 
 function doubtKeptProxy(
-  { address: { service }, reason }: Extract<EntrancePlan, { kind: 'keep' }>,
+  { address, entrance }: Extract<EntrancePlan, { kind: 'keep' }>,
   services: readonly ServiceFacts[],
 ): string | undefined {
-  if (onlyRedirects(service)) return describeOwnHttps(service);
-  const objection = findObjection(service, services);
-  if (reason !== undefined) return `${service.name} must stay in front of the other services`;
-  return objection === undefined ? findDoubt(service, services) : `${service.name} ${objection}`;
+  const { service } = address;
+  const { name, proxy } = service;
+  if (entrance.kind === 'none') return describeOwnHttps(service);
+  const internalHost = findInternalHost(address);
+  if (internalHost !== undefined) return `${name} serves ${internalHost}, which is a host of a private network`;
+  const [limit] = [...(proxy?.limits ?? []), ...listUnknownMiddlewares(service, services)];
+  if (limit !== undefined) return `${name} has settings that may depend on the visitor's IP address: ${limit}`;
+  const objection = findsAllServices(service, services)
+    ? describeToolBehind(service, services)
+    : findObjection(service, services);
+  if (objection !== undefined) return `${name} ${objection}`;
+  return entrance.kind === 'balancer' && entrance.protocol === 'http' ? findDoubt(service, services) : undefined;
+}
+
+/** A login service or a plugin may let private addresses pass, and Traefik will see no others. */
+function listUnknownMiddlewares({ proxy }: ServiceFacts, services: readonly ServiceFacts[]): readonly string[] {
+  if (proxy?.server !== 'Traefik') return [];
+  const labels = [...(proxy.middlewares ?? []), ...labelsOfAll(services.map(({ tree }) => tree))];
+  return labels.flatMap(([label]) => {
+    const name = /\.middlewares\.([^.]+)\.(forwardauth|plugin|ratelimit)\b/.exec(label)?.[1];
+    return name === undefined ? [] : `the middleware ${name}`;
+  });
+}
+
+/** Whether a proxy that reads labels is set up for a Swarm, so that it finds each service that has a route. */
+function findsAllServices({ proxy, tree }: ServiceFacts, services: readonly ServiceFacts[]): boolean {
+  const routes = services.flatMap((service) => service.routes);
+  return proxy?.finds?.where === 'swarm' && isOnManager(tree) && routes.every(({ isOnService }) => isOnService);
 }
 
 /** @param withheld the URLs that can't take the place of a proxy's routes */

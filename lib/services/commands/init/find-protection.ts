@@ -14,21 +14,25 @@ import {
   type ProposedAddress,
 } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
-import { findWebPorts } from '../../compose/visitors/web-port.ts';
+import { findWebPorts, listServicesBehind } from '../../compose/visitors/web-port.ts';
 import { findAddressOf } from './proxy-notes.ts';
 
 /**
  * Says what has kept visitors from a service or a part of it, or may have done so, and would not work with a URL.
  * @returns a clause that begins with a service's name; `undefined` if a URL would open nothing new
  */
-export function findProtection(service: ServiceFacts, plan: EntrancePlan | undefined): string | undefined {
+export function findProtection(
+  service: ServiceFacts,
+  plan: EntrancePlan | undefined,
+  services: readonly ServiceFacts[],
+): string | undefined {
   const address = findAddressOf(service, plan);
   const port = address?.port ?? findWebPorts(service)[0];
   const ofPort = findClosedPort(service, port) ?? findProtectingLabel(service);
   const isRouted = plan?.kind === 'bypass' && address !== undefined;
-  return (
-    findAddressCheck(service) ?? (ofPort !== undefined && isRouted ? findClosedRoute(address, plan.proxy) : ofPort)
-  );
+  // A service behind a proxy gets the visitor's address from that proxy, which now sees only private addresses.
+  const [ofAddress] = [service, ...listServicesBehind(service, services)].flatMap((one) => findAddressCheck(one) ?? []);
+  return ofAddress ?? (ofPort !== undefined && isRouted ? findClosedRoute(address, plan.proxy) : ofPort);
 }
 
 /** Variables such as `ALLOWED_IPS`. Gunicorn's `FORWARDED_ALLOW_IPS` names proxies, and keeps nobody out. */

@@ -1,11 +1,12 @@
 import { shortList } from '../../../base/text/few.ts';
 import { listPublicPorts } from '../../compose/ports.ts';
+import { findEditForVisitorAddress } from '../../compose/proxies/address-lists.ts';
 import { writeHostLabelLines } from '../../compose/visitors/address-lines.ts';
 import { describeLostFeatures, listOwnTimeouts } from '../../compose/visitors/lost-features.ts';
 import type { EntrancePlan } from '../../compose/visitors/plan-entrance.ts';
 import { findObstacleToAddress, isOpenAnyway, type ProposedAddress } from '../../compose/visitors/proposed-address.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
-import { findUpstreams } from '../../compose/visitors/web-port.ts';
+import { listServicesBehind } from '../../compose/visitors/web-port.ts';
 
 const DOCS = '(`everswarm docs proxies`)';
 
@@ -15,22 +16,9 @@ export function listPlannedAddresses(plan: EntrancePlan | undefined): readonly P
   return plan.kind === 'keep' ? [plan.address] : plan.addresses;
 }
 
-/** Says what the user must change in a proxy that stays, so that the proxy works behind the load balancer. */
-export function explainKeptProxy(plan: EntrancePlan | undefined, services: readonly ServiceFacts[]): readonly string[] {
-  if (plan?.kind !== 'keep') return [];
-  const { name, proxy } = plan.address.service;
-  const helper = services.find((service) => service.proxy?.certificates?.isHelper);
-  const step = proxy?.certificates?.step ?? 'let it serve HTTP without a redirect to HTTPS';
-  const leaveOut = helper === undefined ? '' : `, and leave out ${helper.name}`;
-  const stays = plan.reason === undefined ? '' : `Visitors must pass ${name}, because ${plan.reason}. `;
-  const needsStep = proxy?.finds === undefined || proxy.certificates !== undefined;
-  const change = `The load balancer has the certificates, so change ${name}: ${step}${leaveOut}`;
-  return [needsStep ? `${stays}${change} ${DOCS}.` : `${stays}See \`everswarm docs proxies\`.`];
-}
-
 /**
- * Says what differs from the old server once these services have URLs: what they no longer get from the proxy, which
- * routes are left, and what happens to the proxy.
+ * Says what differs from the old server once these services have URLs: what they no longer get from the proxy, and
+ * which routes are left.
  * @param chosen the names of the services that get URLs
  */
 export function describeBypass(
@@ -41,11 +29,8 @@ export function describeBypass(
   if (plan === undefined) return [];
   if (plan.kind === 'keep') {
     const proxy = plan.address.service;
-    if (chosen.includes(proxy.name)) return explainKeptProxy(plan, services);
-    const behind = [
-      ...findUpstreams(proxy, services).map(({ service }) => service),
-      ...services.filter(({ routes }) => routes.length > 0),
-    ];
+    if (chosen.includes(proxy.name)) return describePrivateAddresses(proxy);
+    const behind = listServicesBehind(proxy, services);
     const names = chosen.filter((name) => behind.some((service) => service.name === name));
     const although = plan.reason === undefined ? '' : `, although ${plan.reason}`;
     return names.map((name) => `The address of ${name} bypasses ${proxy.name}${although} ${DOCS}.`);
@@ -60,10 +45,14 @@ export function describeBypass(
   const left = plan.addresses.filter((address) => !isChosen(address));
   return [
     ...plan.addresses.filter(isChosen).flatMap(describeLosses),
-    ...(left.length > 0
-      ? [describeRoutesLeft(left.map(withoutNamedFeatures))]
-      : describeIdleProxy(plan.proxy, services)),
+    ...(left.length > 0 ? [describeRoutesLeft(left.map(withoutNamedFeatures))] : []),
   ];
+}
+
+function describePrivateAddresses({ name, settings }: ServiceFacts): readonly string[] {
+  const edit = findEditForVisitorAddress(settings);
+  if (edit === undefined) return [];
+  return [`${name} will pass a private IP address on as each visitor's. If your app needs the real one, ${edit}.`];
 }
 
 /** A service that gets a URL, and its port for HTTP in the container. */
@@ -154,16 +143,4 @@ function describeRoutesLeft(addresses: readonly ProposedAddress[]): string {
   const because = reasons.length === 0 ? '' : `, because ${reasons.join(', and ')}`;
   const lead = `The routes to ${names} get no address${because} ${DOCS}. To publish them anyway, add:`;
   return [lead, ...writeHostLabelLines(addresses)].join('\n');
-}
-
-/** `init` leaves the proxy in the file, because the same file must keep working on the old server. */
-function describeIdleProxy(proxy: ServiceFacts | undefined, services: readonly ServiceFacts[]): readonly string[] {
-  if (proxy === undefined) return [];
-  const helpers = services.filter((service) => service.proxy?.certificates?.isHelper);
-  const names = [proxy, ...helpers].map(({ name }) => name).join(' and ');
-  return [
-    `The load balancer takes over these routes and HTTPS from ${proxy.name}, which gets no visitors in the cluster. ` +
-      `To deploy without ${names}, give ${helpers.length === 0 ? 'it' : 'each'} \`profiles: [proxy]\`. ` +
-      'Your old server then needs `docker compose --profile proxy up`.',
-  ];
 }

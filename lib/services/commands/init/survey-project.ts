@@ -1,6 +1,7 @@
 import { dirname, relative } from 'node:path';
 import { SpecError } from '../../../spec/error.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
+import { findPathOrigin } from '../../compose/mounts/gather.ts';
 import { assertNoProblems, createComposeProblems } from '../../compose/problems.ts';
 import { mergeFiles } from '../../compose/read/merge.ts';
 import { parseFiles } from '../../compose/read/parse-files.ts';
@@ -8,13 +9,15 @@ import { type ProjectOptions, readProject, readVariables } from '../../compose/r
 import { chooseStackName, writtenName } from '../../compose/read/stack-name.ts';
 import { servicesOfTree } from '../../compose/values/tree.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
-import { externalNetworkNotes, listExternalNetworks } from '../../project/externals.ts';
+import { findExternalObjects } from '../../project/externals.ts';
 import { chooseEntryService, type EntryServiceChoice } from './choose-service.ts';
 import { type FileTakenFromBuild, findFilesTakenFromBuilds } from './excluded-files.ts';
 import { findComposeTypos, findInvalidReferences } from './find-typos.ts';
 import { type HostSpellings, readHostSpellings } from './host-variables.ts';
+import type { ExternalNetwork } from './left-behind.ts';
 import { readServiceFacts } from './read-services.ts';
 import { chooseIgnoreLines, type IgnoreLines } from './secret-lines.ts';
+import { findServerFolders, type ServerFolder } from './server-folders.ts';
 
 /** Texts by their paths in the project's folder. */
 export type TextsByPath = ReadonlyMap<string, string>;
@@ -23,6 +26,8 @@ export type TextsByPath = ReadonlyMap<string, string>;
 export interface SurveyedProject {
   /** The `name` in the Compose files, with its variables not yet replaced. */
   readonly name: string | undefined;
+  /** The stack's name, as `deploy` finds it before `init` has changed the files. */
+  readonly stack: string;
   /** What `docker compose` calls the project if it has no `name`. */
   readonly usualName: string;
   /** The services of all profiles. */
@@ -35,8 +40,10 @@ export interface SurveyedProject {
   readonly takenFromBuilds: readonly FileTakenFromBuild[];
   readonly choice: EntryServiceChoice;
   readonly hostSpellings: HostSpellings;
-  /** The names of the networks that the services of the chosen profiles use, but don't create. */
-  readonly externalNetworks: readonly string[];
+  /** The networks that the services of the chosen profiles use, but don't create. */
+  readonly externalNetworks: readonly ExternalNetwork[];
+  /** The old server's folders that the services of the chosen profiles write to. */
+  readonly serverFolders: readonly ServerFolder[];
   readonly notes: readonly string[];
   /** Reads the services of all profiles as they would be if these files had other texts. */
   servicesWith(texts: TextsByPath): Promise<readonly ServiceFacts[]>;
@@ -104,11 +111,13 @@ export async function surveyProject({
     secretLines: ignored.lines,
     takenFromBuilds: await findFilesTakenFromBuilds(ignored.lines, { tree, root, files }),
     name: writtenName(namedFilesTree),
+    stack: chooseStackName([namedFilesTree], { ...files, notes: [] }),
     usualName: chooseStackName([], files),
     choice: chooseEntryService(deployed, { isHostTyped, override }),
     hostSpellings: await readHostSpellings(deployed, { read: readWith(new Map()), variables }),
-    externalNetworks: listExternalNetworks(active),
-    notes: [...externalNetworkNotes(active).map((note) => `${note}.`), ...ignored.notes],
+    externalNetworks: findExternalObjects({ tree: active }).filter(({ section }) => section === 'networks'),
+    serverFolders: findServerFolders(active, await findPathOrigin(files), deployed),
+    notes: ignored.notes,
     async servicesWith(texts) {
       const edited = await readTree(texts, ['*']).catch(unlessMistake);
       return edited === undefined ? [] : await readServiceFacts(edited, files);

@@ -3,6 +3,7 @@ import { wantsAddress } from '../checks/address-labels.ts';
 import { labelsIn } from '../labels.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import { fieldAt, itemsOf, servicesOfTree, type Tree, type TreeFields, textOf } from '../values/tree.ts';
+import { readMountAnswers } from './evidence/answers.ts';
 import { isScratch } from './evidence/signs.ts';
 import { locateMountSource, type MountSource, normalizeMountPath, type PathOrigin, volumeKeyOf } from './paths.ts';
 
@@ -37,7 +38,16 @@ export function parseMountEntry(entry: Tree): ComposeMount {
   return { type, source, target: target && normalizeMountPath(target), isReadOnly: options.includes('ro') };
 }
 
-export function findBindMounts(tree: TreeFields, origin: PathOrigin): readonly BindMount[] {
+/**
+ * A named volume that is bound to a path of the machine counts only if a line such as `x-everswarm /srv/db: volume` is
+ * about that path, or with `hasMachineVolumes`.
+ */
+export function findBindMounts(
+  tree: TreeFields,
+  origin: PathOrigin,
+  { hasMachineVolumes = false } = {},
+): readonly BindMount[] {
+  const { given } = readMountAnswers(tree, origin);
   return servicesOfTree(tree).flatMap(([service, { fields }]) =>
     itemsOf(fields.get('volumes')).flatMap((entry, index): BindMount[] => {
       const { type, source: typed, target, isReadOnly } = parseMountEntry(entry);
@@ -45,7 +55,8 @@ export function findBindMounts(tree: TreeFields, origin: PathOrigin): readonly B
       // Skips entries that name no local path, and paths with an unresolved `${…}`, which has been reported already.
       if (!path || !['bind', 'volume'].includes(type) || path.includes('${')) return [];
       const source = locateMountSource(path, origin);
-      if (type === 'volume' && source.where === 'machine') return [];
+      const isWanted = hasMachineVolumes || (given.get(source.name)?.answer ?? 'machine') !== 'machine';
+      if (type === 'volume' && source.where === 'machine' && !isWanted) return [];
       return [{ service, index, entry, source, target, isReadOnly }];
     }),
   );

@@ -38,7 +38,7 @@ export function describeMachineMounts(
     if (first === undefined) continue;
     const { path, name } = first.source;
     // proxies/proxies.ts writes the note about Docker's socket, because that note depends on the program.
-    if (path.endsWith('/docker.sock') || SYSTEM_PATHS.some((pattern) => pattern.test(path))) continue;
+    if (path.endsWith('/docker.sock') || isSystemPath(path)) continue;
     const services = [...new Set(sameMounts.map(({ service }) => service))];
     const serviceList = shortList(services);
     const [starts, writes] = services.length === 1 ? ['starts', 'it writes'] : ['start', 'they write'];
@@ -55,12 +55,23 @@ export function describeMachineMounts(
   return { notes, warnings };
 }
 
-/** The line `volume` only suits a folder, because it would put an empty folder in the place of a file. */
+const isSystemPath = (path: string): boolean => SYSTEM_PATHS.some((pattern) => pattern.test(path));
+
+/**
+ * Whether a mount of a machine's path should get the line `volume`. That line only suits a folder, because it would put
+ * an empty folder in the place of a file.
+ */
+export function suitsVolume(mount: BindMount): boolean {
+  const { source, target, isReadOnly } = mount;
+  const isFile = isNamedLikeFile(target) || isCertificateOrKey(target) || isProgramOutput(source.path, undefined);
+  return !isReadOnly && !isFile && !isSystemPath(source.path);
+}
+
 function adviseOnWritableMount(mount: BindMount): string {
   const { source, target } = mount;
   if (writesDatabase(mount)) return `use ${adviseFolderMount(mount)}`;
-  const isFile = isNamedLikeFile(target) || isCertificateOrKey(target) || isProgramOutput(source.path, undefined);
-  if (!isFile) return `for a lasting volume that starts empty, add the line ${answerLine(source.name, 'volume')}`;
+  if (suitsVolume(mount))
+    return `for a lasting volume that starts empty, add the line ${answerLine(source.name, 'volume')}`;
   const skip = `to leave the mount out, add the line ${answerLine(source.name, 'skip')}`;
   if (target.endsWith('.sock')) return skip;
   return `${skip}. To send a read-only copy of this computer's file instead, add ${answerLine(source.name, 'files')}`;

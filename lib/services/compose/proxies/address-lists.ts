@@ -58,6 +58,16 @@ const CHECKS: readonly AddressCheck[] = [
     ...NGINX,
   },
   {
+    description: "nginx's script or login service, which may check the visitor's address,",
+    pattern: /(?<![\w$-])((access|rewrite)_by_lua\w*|js_(set|content)|auth_request)\s|\bset\s[^;]{1,200}remote_addr\b/,
+    ...NGINX,
+  },
+  {
+    description: "nginx's limit for each visitor's address",
+    pattern: /(?<![\w$-])limit_(req|conn)_zone\s+["']?\$(binary_)?remote_addr\b/,
+    ...NGINX,
+  },
+  {
     description: 'the IP list of remote_ip',
     pattern: matchInCaddyfile('remote_ip', String.raw`(http\.request\.)?remote[._]host`),
     edit: `write \`client_ip\` instead of \`remote_ip\`, and ${TRUST_IN_CADDY}`,
@@ -93,6 +103,12 @@ const CHECKS: readonly AddressCheck[] = [
     edit: 'let the condition read the last address in X-Forwarded-For',
   },
 ];
+
+/** Returns the edit after which nginx tells the app each visitor's address again, if its settings pass that on. */
+export function findEditForVisitorAddress(settings: string): string | undefined {
+  const isPassedOn = /\b(proxy_set_header|fastcgi_param|uwsgi_param)\s[^;]{1,200}\$remote_addr\b/.test(settings);
+  return isPassedOn && !NGINX.cure.every((line) => line.test(settings)) ? NGINX.edit : undefined;
+}
 
 /** Finds the checks of the visitor's IP address in the settings of nginx, Caddy, Apache, HAProxy and the like. */
 export function findAddressLists(settings: readonly string[]): readonly ProxyAddressList[] {

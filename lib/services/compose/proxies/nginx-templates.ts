@@ -12,10 +12,7 @@ export function fillNginxTemplates(files: ProxyFiles, service: Tree): ProxyFiles
   const variables = labelsIn(fieldAt(service, 'environment'));
   const fill = (text: string): string =>
     text.replace(/\$\{\w+\}|\$\w+/g, (reference) => textOf(variables.get(reference.replace(/\W/g, ''))) || reference);
-  return { ...files, texts: new Map([...files.texts].map(([path, text]) => [path, fill(text)])) };
-}
-
-/** Finds a variable that a directive still has in a filled template. The variables of nginx itself are in lower case. */
-export function findUnfilledVariable(settings: string, directive: string): string | undefined {
-  return new RegExp(`(?<![\\w$])${directive}\\s[^;{]*?\\$\\{?([A-Z]\\w*)`).exec(settings)?.[1];
+  const texts = new Map([...files.texts].map(([path, text]) => [path, fill(text)]));
+  const missingTlsFiles = (files.missingTlsFiles ?? []).map((file) => ({ ...file, path: fill(file.path) }));
+  return { ...files, texts, missingTlsFiles };
 }

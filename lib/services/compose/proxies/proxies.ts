@@ -46,7 +46,7 @@ export const proxies: Translation = {
       [ownProxy?.finds?.proxy ?? [], routes.map((one) => one.proxy)].flat(),
     );
     const issuers = members.flatMap((one) => {
-      const isDirect = !one.hasAddress && publishedTargets(one.tree, ['host']).includes(443);
+      const isDirect = publishedTargets(one.tree, ['host']).includes(443);
       return warnOfOwnCertificates(one, members, plan).map((warning) => ({
         name: one.name,
         warning,

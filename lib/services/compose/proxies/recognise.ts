@@ -36,6 +36,8 @@ export interface OwnProxy {
    * two. @default the proxy is neither
    */
   readonly program?: 'caddy' | 'nginx';
+  /** The server that ends HTTPS, also in another image, as Caddy in that of FrankenPHP. @default neither of these */
+  readonly server?: 'Caddy' | 'Traefik';
   /**
    * Set if the service is a proxy that discovers its routes from Docker labels: which proxy it is, and whether it reads
    * the containers of its own `machine` or the services of the `swarm`.
@@ -81,8 +83,6 @@ export interface ProxyCertificates {
    * certificate resolver`. It doesn't include adding the labels for a URL.
    */
   readonly step: string;
-  /** The proxy's port to which the load balancer should send requests. */
-  readonly port: 80 | 443;
   /**
    * Set if the proxy works behind the load balancer even while it keeps getting its own certificates, so that the
    * suggested change is optional.
@@ -92,7 +92,7 @@ export interface ProxyCertificates {
   readonly isHelper?: true;
 }
 
-const CADDY_CERTIFICATES: ProxyCertificates = { step: 'begin each of its sites with http://', port: 80 };
+const CADDY_CERTIFICATES: ProxyCertificates = { step: 'begin each of its sites with http://' };
 const EMPTY_PROXY = { hosts: [], guards: [] } as const;
 
 export function socketOf(service: Tree): string | undefined {
@@ -141,7 +141,7 @@ export function recogniseProxy(
     const all = texts.size > 0 || site === undefined ? [...texts.values()] : [site];
     const proxy = readCaddy(all, variables, publishedTargets(service).includes(443));
     const features = all.flatMap((text) => listFeatures(readCaddyfile(text, variables)));
-    return { ...proxy, features, ...(program === 'caddy' && { program }) };
+    return { ...proxy, server: 'Caddy', features, ...(program === 'caddy' && { program }) };
   }
   return recogniseNginxOrHelper(service, { program, variables }, files);
 }
@@ -175,11 +175,11 @@ function recogniseNginxOrHelper(
   const { texts } = files;
   if (/certbot$|^(acme-companion|acme\.sh|lego)$|letsencrypt.*companion/.test(program) && !/^nginx/.test(program)) {
     const step = 'serve HTTP without a redirect to HTTPS';
-    return { ...EMPTY_PROXY, certificates: { step, port: 80, isHelper: true } };
+    return { ...EMPTY_PROXY, certificates: { step, isHelper: true } };
   }
   if (/^(nginx-proxy-manager|npmplus|swag|letsencrypt|https-portal|nginx-certbot|nginx-auto-ssl)$/.test(program)) {
     const step = 'let it serve HTTP without a redirect to HTTPS. Its IP lists then see only private IP addresses';
-    return { ...readNginx(texts), certificates: { step, port: 80, isOptional: true } };
+    return { ...readNginx(texts), certificates: { step, isOptional: true } };
   }
   if (!/nginx|openresty|^docker-gen$/.test(program)) return undefined;
   const proxy = readNginx(texts);
@@ -229,8 +229,9 @@ function readTraefik(
   const atEntry = classifyMiddlewares(findValues(/^entrypoints\.[^.]+\.http\.middlewares/).join(','), everywhere);
   const hasAcme = [...settings.keys()].some((name) => /^(certificatesresolvers\.[^.]+\.)?acme\b/.test(name));
   return {
+    server: 'Traefik',
     finds: where && { proxy: 'Traefik', where },
-    certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
+    certificates: hasAcme ? { step: 'remove its certificate resolver', isOptional: true } : undefined,
     hosts: findValues(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
     guards: [
       ...atEntry.guards,
@@ -272,20 +273,28 @@ function readCaddy(texts: readonly string[], variables: ProxySettings, hasTlsPor
   };
 }
 
-/** Returns the site addresses of a Caddyfile, which stand before each block. A file with one site needs no braces. */
 function findCaddySites(caddyfile: string): readonly string[] {
-  const sites: string[] = [];
+  const lines = caddyfile.split('\n');
+  return findCaddySiteLines(lines).flatMap((index) => splitProxyList(lines[index]?.trim().replace(/\{$/, '')));
+}
+
+/**
+ * Returns the indexes of a Caddyfile's lines with site addresses, which stand before each block. A file with one site
+ * needs no braces.
+ */
+export function findCaddySiteLines(lines: readonly string[]): readonly number[] {
+  const indexes: number[] = [];
   let depth = 0;
   let isBare = false;
-  for (const line of caddyfile.split('\n').map((one) => one.trim())) {
+  for (const [index, line] of lines.map((one) => one.trim()).entries()) {
     const isSite = depth === 0 && !isBare && !/^($|\{$|\(|import )/.test(line);
-    if (isSite && (/[{,]$/.test(line) || sites.length === 0)) {
-      sites.push(...splitProxyList(line.replace(/\{$/, '')));
+    if (isSite && (/[{,]$/.test(line) || indexes.length === 0)) {
+      indexes.push(index);
       isBare = !/[{,]$/.test(line);
     }
     depth += Number(line.endsWith('{')) - Number(line === '}');
   }
-  return sites;
+  return indexes;
 }
 
 function readNginx(texts: ReadonlyMap<string, string>): OwnProxy {

@@ -9,6 +9,7 @@ import type { ProxyFiles } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, servicesOfTree, type Tree, textOf, textsOf } from '../values/tree.ts';
 import { isServerSettingsPath } from './server-settings.ts';
+import { findMissingTlsFiles } from './tls-files.ts';
 
 const MAY_BE_PROXY = /traefik|caddy|frankenphp|nginx|openresty/i;
 const MAY_BE_OTHER_SERVER = /httpd|apache|wordpress|haproxy|varnish|envoy/i;
@@ -75,7 +76,13 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
       const configTargets = itemsOf(fields.get('configs')).flatMap((one) => textOf(fieldAt(one, 'target')) ?? []);
       const hasNginxTemplates = [...targets, ...configTargets].some((path) => path.startsWith('/etc/nginx/templates'));
       const proxyTexts = new Map(isProxy ? [...inline, ...texts] : []);
-      found.set(name, { image, texts: proxyTexts, serverSettings, unread, publicPorts, hasNginxTemplates });
+      const missingTlsFiles = await findMissingTlsFiles(
+        [...proxyTexts.values()],
+        { name, tree: service, binds },
+        files,
+      );
+      const read = { texts: proxyTexts, serverSettings, unread, missingTlsFiles };
+      found.set(name, { image, ...read, publicPorts, hasNginxTemplates });
     }
     return found;
   },

@@ -56,29 +56,42 @@ export function withProfiles(
     const remedy = `--compose-profile or COMPOSE_PROFILES with one of: ${[...declared].join(', ')}`;
     problems.add(services.place, ['services'], undefined, 'has no service without a profile', remedy);
   }
-  let remaining = withFields(tree, { services: filterFields(services, (name) => !inactive.has(name)) });
-  for (const section of SECTIONS) {
-    const entries = tree.fields.get(section);
-    if (entries?.kind !== 'fields') continue;
-    const [usedByActive, usedByInactive] = [active, [...inactive]].map(
-      (some) => new Set(some.flatMap(([, one]) => listReferencedNames(one, section))),
-    );
-    remaining = withFields(remaining, {
-      [section]: filterFields(entries, (name) => usedByActive?.has(name) || !usedByInactive?.has(name)),
-    });
-  }
-  return mapServices(remaining, (service, name) => {
+  for (const [name, service] of active) {
     const dependsOn = service.fields.get('depends_on');
-    const needs = dependsOn === undefined ? undefined : asFields(dependsOn);
-    const absent = [...fieldsOf(needs)].filter(([other]) => inactive.has(other));
-    for (const [other, need] of absent) {
-      if (/^false$/i.test(textOf(fieldAt(need, 'required')) ?? '')) continue;
+    for (const [other, need] of fieldsOf(dependsOn && asFields(dependsOn))) {
+      if (!inactive.has(other) || /^false$/i.test(textOf(fieldAt(need, 'required')) ?? '')) continue;
       const remedy = `--compose-profile ${textsOf(inactive.get(other)?.fields.get('profiles'))[0]}, or \`required: false\``;
       const found = 'is a service that its profile leaves out';
       problems.add(need.place, ['services', name, 'depends_on', other], undefined, found, remedy);
     }
-    const present = needs && absent.length > 0 ? filterFields(needs, (other) => !inactive.has(other)) : dependsOn;
-    return withFields(service, { profiles: undefined, depends_on: present });
+  }
+  const remaining = withoutServices(tree, new Set(inactive.keys()));
+  return mapServices(remaining, (service) => withFields(service, { profiles: undefined }));
+}
+
+/** Removes services, what only they use, such as volumes, and their entries in the others' `depends_on`. */
+export function withoutServices(tree: TreeFields, names: ReadonlySet<string>): TreeFields {
+  const services = tree.fields.get('services');
+  if (services?.kind !== 'fields') return tree;
+  const { kept = [], removed = [] } = Object.groupBy(servicesOfTree(tree), ([name]) =>
+    names.has(name) ? 'removed' : 'kept',
+  );
+  let remaining = withFields(tree, { services: filterFields(services, (name) => !names.has(name)) });
+  for (const section of SECTIONS) {
+    const entries = tree.fields.get(section);
+    if (entries?.kind !== 'fields') continue;
+    const [usedByKept, usedByRemoved] = [kept, removed].map(
+      (some) => new Set(some.flatMap(([, one]) => listReferencedNames(one, section))),
+    );
+    remaining = withFields(remaining, {
+      [section]: filterFields(entries, (name) => usedByKept?.has(name) || !usedByRemoved?.has(name)),
+    });
+  }
+  return mapServices(remaining, (service) => {
+    const dependsOn = service.fields.get('depends_on');
+    const needs = dependsOn && asFields(dependsOn);
+    if (needs === undefined || ![...needs.fields.keys()].some((other) => names.has(other))) return service;
+    return withFields(service, { depends_on: filterFields(needs, (other) => !names.has(other)) });
   });
 }
 

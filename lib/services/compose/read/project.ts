@@ -4,6 +4,7 @@ import { inspectByReading, type LocalFiles } from '../local-files.ts';
 import { createComposeProblems } from '../problems.ts';
 import { fieldAt, servicesOfTree, type TreeFields, withFields } from '../values/tree.ts';
 import { markAsShell, type Variables } from '../variables/use.ts';
+import { applyClusterDifferences } from './cluster-differences.ts';
 import { loadFiles } from './load.ts';
 import type { OriginMarks, ProjectOrigin } from './origin.ts';
 import {
@@ -86,7 +87,7 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
     profile.trim(),
   );
   // The stack's name is passed separately, and the manager adds a `version` if its Docker needs one.
-  const written = withFields(loaded, { name: undefined, version: undefined });
+  const written = applyClusterDifferences(withFields(loaded, { name: undefined, version: undefined }), files);
   const tree = withProfiles(written, chosenProfiles.filter(Boolean), files);
   const marks = await marksOf?.(folder);
   const origin = marks && { marks, isNamedByFolder: chosenStack === undefined && isNamedByFolder(parsed, variables) };

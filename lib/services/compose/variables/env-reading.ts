@@ -4,6 +4,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { createSizeCounter } from '../limits.ts';
 import { type LocalFiles, readReferencedText } from '../local-files.ts';
 import type { ComposeProblem } from '../problems.ts';
+import { OWN_NETWORKS_SETTING, WITHOUT_SETTING } from '../read/cluster-differences.ts';
 import { LAYERS } from '../read/merge.ts';
 import { STACK_SETTING } from '../read/stack-name.ts';
 import type { EnvFileReading, ReadingWish, ServiceUse } from '../results.ts';
@@ -31,6 +32,7 @@ import {
 import { usesAt } from './service-uses.ts';
 
 const SETTING = ['x-everswarm', 'env_file'] as const;
+const SETTING_NAMES: readonly string[] = [SETTING[1], STACK_SETTING[1], WITHOUT_SETTING[1], OWN_NETWORKS_SETTING[1]];
 const formatSetting = (reading: EnvFileReading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;
 
 const TOO_LARGE = 'makes the services too large with its env_file';
@@ -197,14 +199,14 @@ function readSetting(tree: TreeFields): {
     const problem = { place: stack.place, path: STACK_SETTING, found: 'is not a name', remedy: 'a name such as shop' };
     return { chosen: undefined, problems: [problem] };
   }
-  const [other] = [...fieldsOf(settings)].filter(([name]) => name !== SETTING[1] && name !== STACK_SETTING[1]);
+  const [other] = [...fieldsOf(settings)].filter(([name]) => !SETTING_NAMES.includes(name));
   if (other !== undefined) {
     const [name, { place }] = other;
     const problem = {
       place,
       path: [SETTING[0], name],
       found: 'is not a setting',
-      remedy: `\`${SETTING[1]}\` or \`${STACK_SETTING[1]}\``,
+      remedy: SETTING_NAMES.map((one) => `\`${one}\``).join(' or '),
     };
     return { chosen: undefined, problems: [problem] };
   }

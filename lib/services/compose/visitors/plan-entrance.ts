@@ -1,7 +1,6 @@
 import { readCaddyfile } from '../proxies/caddyfile-routes.ts';
 import { type DirectiveEffect, findFirstDirective, listExtras, listFeatures } from '../proxies/directives.ts';
 import { readNginxSettings } from '../proxies/nginx-routes.ts';
-import { findUnfilledVariable } from '../proxies/nginx-templates.ts';
 import { labelsOfAll, listClosingCaddySites, listRedirectingCaddyHosts, readProxySettings } from '../proxies/routes.ts';
 import { findUnreadSettings } from '../proxies/settings-files.ts';
 import { listClosingRouters, listRedirectingTraefikHosts } from '../proxies/traefik-routes.ts';
@@ -16,6 +15,7 @@ import {
   proposeAddresses,
   shareHost,
 } from './proposed-address.ts';
+import { chooseProxyEntrance, findTlsPort, type ProxyEntrance } from './proxy-entrance.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { findServiceByHost, onlyRedirects } from './web-port.ts';
 
@@ -36,6 +36,7 @@ export type EntrancePlan =
       /** The proxy stays and gets the URL, because it does more than route requests, or may do so. */
       readonly kind: 'keep';
       readonly address: ProposedAddress;
+      readonly entrance: ProxyEntrance;
       /**
        * Why the proxy must stay, as a clause for a sentence that has named the proxy. It is `undefined` if the proxy
        * answers plain HTTP already.
@@ -118,15 +119,16 @@ function listSignsOfInternalRoute(address: ProposedAddress): readonly string[] {
 
 /**
  * Finds the proxy that handles HTTPS for the project: it gets TLS certificates by itself, or a helper such as certbot
- * gets them for it, or it answers only over HTTPS.
+ * gets them for it, or it has a certificate of its own.
  */
 function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undefined {
   const isHelper = ({ proxy }: ServiceFacts): boolean => proxy?.certificates?.isHelper === true;
   const issuer = services.find((service) => service.proxy?.certificates !== undefined && !isHelper(service));
   if (issuer !== undefined) return issuer;
   if (services.some(isHelper)) return findServerOfHelper(services);
+  const endsHttps = (service: ServiceFacts): boolean => onlyRedirects(service) || findTlsPort(service) !== undefined;
   return services.find(
-    (service) => service.proxy !== undefined && service.proxy.finds === undefined && onlyRedirects(service),
+    (service) => service.proxy !== undefined && service.proxy.finds === undefined && endsHttps(service),
   );
 }
 
@@ -146,7 +148,8 @@ function planForOwnSettings(
   if (!onlyRedirects(proxy)) return keepProxy(proxy, services, undefined);
   const effects = readOwnSettings(proxy) ?? [];
   const directive = findFirstDirective(effects);
-  if (directive !== undefined) return keepProxy(proxy, services, describeDirective(proxy, directive));
+  if (directive !== undefined)
+    return keepProxy(proxy, services, `its settings do more than route requests (${directive})`);
   const routes = effects.filter((effect) => effect.kind === 'route');
   if (routes.length === 0) return keepProxy(proxy, services, 'its settings are not all known');
   const stranger = routes.find(({ upstream }) => findServiceByHost(upstream, services) === undefined);
@@ -162,15 +165,6 @@ function planForOwnSettings(
   ).map((address) => ({ ...address, isHostTyped }));
   const reason = describeFirstObstacle(addresses);
   return reason === undefined ? { kind: 'bypass', proxy, addresses } : keepProxy(proxy, services, reason);
-}
-
-/** Says why a directive keeps a proxy. A directive for routing may only lack the value of a template's variable. */
-function describeDirective({ files, settings }: ServiceFacts, directive: string): string {
-  const mayOnlyRoute = files?.hasNginxTemplates && ['server_name', 'listen', 'proxy_pass'].includes(directive);
-  const variable = mayOnlyRoute ? findUnfilledVariable(settings, directive) : undefined;
-  return variable === undefined
-    ? `its settings do more than route requests (${directive})`
-    : `its routes are unknown without a value for its variable ${variable}`;
 }
 
 const NGINX_PLACES = ['nginx.conf', 'conf.d', 'templates'].map((name) => `/etc/nginx/${name}`);
@@ -212,23 +206,24 @@ function describeFirstObstacle(addresses: readonly ProposedAddress[]): string | 
 }
 
 function keepProxy(proxy: ServiceFacts, services: readonly ServiceFacts[], reason: string | undefined): EntrancePlan {
-  return { kind: 'keep', address: proposeProxyAddress(proxy, services), reason };
+  return { kind: 'keep', address: proposeProxyAddress(proxy, services), entrance: chooseProxyEntrance(proxy), reason };
 }
 
 /** Proposes one URL for a proxy itself, with all hosts that the proxy serves. */
 export function proposeProxyAddress(service: ServiceFacts, services: readonly ServiceFacts[]): ProposedAddress {
-  const { hosts: ownHosts = [], finds, certificates } = service.proxy ?? {};
+  const { hosts: ownHosts = [], finds } = service.proxy ?? {};
   const routed = services.filter(({ proxy }) => proxy?.finds === undefined).flatMap(({ routes }) => routes);
   const hosts = [...new Set([...ownHosts, ...routed.flatMap((route) => route.hosts)])].filter((host) => host !== '_');
   // A proxy that discovers services by their labels, but has no host name in this project, is assumed to serve other
   // stacks. Their host names are unknown, so the advice shows a wildcard as an example.
   const servesOtherStacks = hosts.length === 0 && finds !== undefined;
-  const port = certificates?.port ?? 80;
+  const entrance = chooseProxyEntrance(service);
+  const { port, protocol } = entrance.kind === 'balancer' ? entrance : { port: 80, protocol: 'http' };
   return {
     ...{ service, port, path: '', privateKind: undefined, rewrites: [], extras: [], missed: [], isShared: false },
     features: listOwnTimeouts(service),
     hosts: servesOtherStacks ? ['*.example.com'] : hosts,
-    protocol: port === 443 ? 'https' : 'http',
+    protocol,
     // The proxy's IP lists count as lost restrictions, because behind the load balancer they would see only the load
     // balancer's private IP addresses, and not those of the visitors.
     restrictions: service.addressLists.map(({ description }) => description),

@@ -82,7 +82,7 @@ export function onlyRedirects(service: ServiceFacts): boolean {
   if (!speaksTls(service)) return false;
   if (REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'))) return true;
   const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
-  return hasHttp3 || findWebPorts(service).length === 0 || (isProxyService(service) && !SERVES_HTTP.test(settings));
+  return findWebPorts(service).length === 0 || ((hasHttp3 || isProxyService(service)) && !SERVES_HTTP.test(settings));
 }
 
 /**
@@ -96,6 +96,17 @@ export function findUpstreams(
     const service = findServiceByHost(host, services);
     return service === undefined ? [] : [{ service, port: Number(port) }];
   });
+}
+
+/** Lists the services to which a proxy forwards requests, by its settings or by their labels. */
+export function listServicesBehind(proxy: ServiceFacts, services: readonly ServiceFacts[]): readonly ServiceFacts[] {
+  const named = [...proxy.settings.matchAll(/(?:\bproxy_pass\s+https?:\/\/|\breverse_proxy\s+)([\w.-]+)/g)];
+  const behind = [
+    ...findUpstreams(proxy, services).map(({ service }) => service),
+    ...named.flatMap(([, host = '']) => findServiceByHost(host, services) ?? []),
+    ...(proxy.proxy?.finds === undefined ? [] : services.filter(({ routes }) => routes.length > 0)),
+  ];
+  return [...new Set(behind)].filter(({ name }) => name !== proxy.name);
 }
 
 /** Finds the one service that other containers reach under a name, which may also be a `container_name` or an alias. */
@@ -115,7 +126,7 @@ export function findServiceByHost(host: string, services: readonly ServiceFacts[
 export function describeToolBehind(service: ServiceFacts, services: readonly ServiceFacts[]): string | undefined {
   if (!isProxyService(service)) return undefined;
   const others = services.filter((other) => other !== service);
-  const upstreamNames = [...service.needs, ...findUpstreams(service, services).map((other) => other.service.name)];
+  const upstreamNames = [...service.needs, ...listServicesBehind(service, services).map(({ name }) => name)];
   const isAlone = others.every((other) => findPrivateKind(other) !== undefined);
   const tool = others.find((other) => isOperatorTool(other) && (isAlone || upstreamNames.includes(other.name)));
   return tool && `may lead to ${tool.name}, which is ${findPrivateKind(tool)}`;

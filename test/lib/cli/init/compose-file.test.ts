@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { stringify } from 'yaml';
-import { withAddress, withName } from '../../../../lib/cli/init/compose-file.ts';
+import { withAddress, withSetting } from '../../../../lib/cli/init/compose-file.ts';
 import { readCompose } from '../../../../lib/services/compose/read/read-compose.ts';
 import { deriveServiceFacts, isPortReachable } from '../../../../lib/services/compose/visitors/service-facts.ts';
 import { sampled } from '../../../support/sample.ts';
@@ -18,6 +18,8 @@ function labelled(text: string, host = 'a.org'): string | undefined {
 const DEPLOY = '\n    deploy:\n      labels:\n        everswarm.host: a.org';
 const WITH_PORT = `${DEPLOY}\n        everswarm.port: "80"`;
 const WIDER = DEPLOY.replace(/(?<=\n) +/g, '$&$&');
+
+const withName = (text: string, name: string) => withSetting(text, ['x-everswarm', 'stack'], name);
 
 describe('the address in a Compose file', () => {
   // Between « and » is what must be added.

@@ -90,8 +90,12 @@ export function readMountAnswers(tree: TreeFields, origin: PathOrigin): MountAns
 
 /** Formats an `x-everswarm` line for the user to paste, in backticks. */
 export function answerLine(name: string, answer: MountAnswer | typeof SEND): string {
+  return `\`${formatAnswerLine(name, answer)}\``;
+}
+
+export function formatAnswerLine(name: string, answer: MountAnswer | typeof SEND): string {
   const key = `${ANSWER_PREFIX}${name}`;
-  return `\`${/^([\w ./~-]|:\/)*[\w./~-]$/.test(key) ? key : JSON.stringify(key)}: ${answer}\``;
+  return `${/^([\w ./~-]|:\/)*[\w./~-]$/.test(key) ? key : JSON.stringify(key)}: ${answer}`;
 }
 
 /**

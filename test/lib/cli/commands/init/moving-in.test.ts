@@ -13,6 +13,8 @@ const ports = ['80:80', '443:443'];
 const APPS = { web: { image: 'web:1' }, api: { image: 'api:1' } };
 const caddy = { image: 'caddy:2', ports, volumes: ['./Caddyfile:/etc/caddy/Caddyfile:ro'] };
 const nginx = { image: 'nginx:1', ports, volumes: ['./a.conf:/etc/nginx/conf.d/a.conf:ro'] };
+/** The labels if nginx stays in front, so that no service behind it has a URL. */
+const KEPT = { nginx: 'a.org 443 https' };
 const certbot = { image: 'certbot/certbot' };
 const traefik = (...options: readonly string[]) => ({
   image: 'traefik:v3',
@@ -92,7 +94,7 @@ describe('what a proxy did besides routing', () => {
   });
 
   it('never turns a closed path into a route', async () => {
-    assert.deepEqual((await withNginx({ more: 'location /admin { gzip on; }' })).labels, {});
+    assert.deepEqual((await withNginx({ more: 'location /admin { gzip on; }' })).labels, KEPT);
   });
 
   it('is only the timeout if the proxy stays', async () => {
@@ -164,14 +166,14 @@ describe('a proxy that only routes is replaced', () => {
         nginxSite({ upstream: 'shop_web' }),
       );
       assert.deepEqual(labels, { web: 'a.org 8000' });
-      assert.match(config, /nginx only routes/);
+      assert.equal(config, '');
     }
   });
 
   it('unless two services answer under that name', async () => {
     const web = { ...APPS.web, networks: { default: { aliases: ['app'] } } };
     const { labels } = await moveIn({ nginx, certbot, blue: web, green: web }, nginxSite({ upstream: 'app' }));
-    assert.deepEqual(labels, {});
+    assert.deepEqual(labels, KEPT);
   });
 
   it('with the port that the user has typed', async () => {
@@ -184,9 +186,7 @@ describe('a proxy that only routes is replaced', () => {
     const services = { nginx: { ...nginx, volumes, environment: { SERVER_NAME: `\${DOMAIN}` } }, certbot, ...APPS };
     const site = nginxSite({ host: `\${SERVER_NAME}` });
     assert.deepEqual((await moveIn(services, { ...site, '.env': 'DOMAIN=a.org' })).labels, { web: `\${DOMAIN} 8000` });
-    const { labels, said } = await moveIn(services, site);
-    assert.deepEqual(labels, {});
-    assert.match(said, /without a value for its variable SERVER_NAME/);
+    assert.deepEqual((await moveIn(services, site)).labels, { nginx: '* 443 https' });
   });
 });
 
@@ -202,7 +202,7 @@ describe('more hosts than a label can have', () => {
     assert.equal((await withHosts('a.org www.a.org a.de')).labels.api, 'a.org,www.a.org,a.de /api 1');
     const { labels, said } = await withHosts('a.org www.a.org a.de www.a.de');
     assert.deepEqual(labels, {});
-    assert.match(said, /too many names.*at most 3 names beside a path/);
+    assert.match(said, /init --service caddy/);
   });
 
   const SIX = 'a.org www.a.org a.de www.a.de a.fr a.it';
@@ -212,7 +212,7 @@ describe('more hosts than a label can have', () => {
     assert.deepEqual((await withHosts(SIX, host)).labels, { web: 'new.a.org 2', api: 'new.a.org /api 1' });
     const withNginx = (more: string) => moveIn({ nginx, certbot, ...APPS }, nginxSite({ host: SIX, more }), host);
     assert.deepEqual((await withNginx('')).labels, { web: 'new.a.org 8000' });
-    assert.deepEqual((await withNginx('auth_basic staff;')).labels, {});
+    assert.deepEqual((await withNginx('auth_basic staff;')).labels, { nginx: 'new.a.org 443 https' });
     const web = routed(...SIX.split(' ').map((name, index) => `routers.r${index}.rule=Host(\`${name}\`)`));
     assert.deepEqual((await moveIn({ proxy: traefik(), web }, {}, host)).labels, { web: 'new.a.org 8000' });
     assert.deepEqual((await moveIn({ proxy: traefik(), web })).labels, {});
@@ -222,8 +222,7 @@ describe('more hosts than a label can have', () => {
     const services = { nginx, certbot, ...APPS };
     for (const host of [SIX, '*.a.org *.a.de *.a.fr *.a.it *.a.es a.org', `.a.es mail.* ${SIX}`]) {
       const site = nginxSite({ host });
-      assert.match((await moveIn(services, site)).said, /Visitors must pass nginx.*init --service nginx/);
-      const { labels } = await moveIn(services, site, '--service=nginx', '--domain=a.org');
+      const { labels } = await moveIn(services, site, '--domain=a.org');
       const [hosts] = labels.nginx.split(' ');
       assert.match(hosts, /a\.org/);
       assert.equal(findLabelRefusal([hosts], ''), undefined);

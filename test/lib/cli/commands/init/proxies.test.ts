@@ -31,7 +31,7 @@ describe('init with a proxy that only routes', () => {
     assert.deepEqual(labels, { api: `${DOMAIN} /api 3000`, web: `${DOMAIN} 3000`, blog: `blog.${DOMAIN} 3000` });
     assert.deepEqual(spec().ingress, { domain: 'a.org', zone: 'Z0123', apex: true });
     assert.match(said, /the service api with its port 3000, at a.org, below \/api/);
-    assert.match(said, /traefik, which gets no visitors.*`profiles: \[proxy\]`/);
+    assert.match(said, /without: \[traefik\].*The cluster runs without traefik/);
     assert.doesNotMatch(config, /warning|closed/);
   });
 
@@ -50,7 +50,7 @@ describe('init with a proxy that only routes', () => {
     const { labels, said } = await initAndConfig({ 'compose.yaml': TRAEFIK + SITES });
     assert.deepEqual(labels, { api: '* /api 3000', web: '* 3000' });
     assert.match(said, /The routes to blog get no address.*blog.example.com/);
-    assert.doesNotMatch(said, /gets no visitors/);
+    assert.doesNotMatch(said, /runs without/);
   });
 
   it('names a host that the certificate misses, and headers that are lost', async () => {
@@ -140,10 +140,10 @@ describe('init with Caddy in front', () => {
     assert.match(said, /bypasses the proxy, and so the proxy's security headers/);
   });
 
-  it('proposes Caddy, as `config` does, if Caddy also serves files', async () => {
+  it('prints the edit for a load balancer, as `config` does, if Caddy also serves files', async () => {
     const { labels, said, config } = await initAndConfig(withSite('file_server /media/*'));
     assert.deepEqual(labels, {});
-    assert.match(said, /begin each of its sites with http:.* everswarm init --service caddy /);
+    assert.match(said, /Caddyfile:1: write `http:\/\/a.org \{`.* everswarm init --service caddy /);
     assert.match(config, /begin each of its sites with http:.* caddy: deploy: \{ labels: \{ everswarm.host: "a.org", /);
   });
 
