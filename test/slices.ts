@@ -16,7 +16,7 @@ const PATTERNS = {
   rollouts: [/^test\/e2e\/(ami-.*|docker-releases|ebs-key|ensembles|impact|refresh.*|workers)\./],
   data: [
     /^test\/(lab\/volumes|sim\/deploys)\//,
-    /^test\/e2e\/[\w-]*(data|disasters|disks|mounts|outlive|volume)[\w-]*\./,
+    /^test\/e2e\/[\w-]*(data|disasters|disks|mounts|moving|outlive|volume)[\w-]*\./,
   ],
   releases: [/^test\/e2e\/[\w-]*(apps|build|compose|deploy|everyday|images|order|releases|rollback|start|verdicts)\./],
   services: [/^test\/e2e\//],

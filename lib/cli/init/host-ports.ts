@@ -1,4 +1,4 @@
-import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
+import { isMap, isScalar, isSeq, parseDocument, type Scalar, type YAMLMap } from 'yaml';
 import { lineEndOf } from './lines.ts';
 
 /** A short entry of `ports` for all addresses. Its published port may be a variable. */
@@ -14,18 +14,23 @@ export function withHostPorts(text: string, service: string, targets: readonly n
   if (!isSeq(list)) return text;
   // The last entry changes first, so that the positions of the earlier entries stay valid.
   return list.items.reduceRight<string>((changed, item) => {
-    if (isScalar(item) && item.range) {
-      const [, published = '', target, protocol] = SHORT_ENTRY.exec(item.source ?? '') ?? [];
-      if (!targets.includes(Number(target))) return changed;
-      const port = published.includes('$') ? JSON.stringify(published) : published;
-      const entry = `{ target: ${target}, published: ${port}, ${protocol ? `protocol: ${protocol}, ` : ''}mode: host }`;
-      return changed.slice(0, item.range[0]) + entry + changed.slice(item.range[1]);
-    }
-    const first = isMap(item) ? item.items[0]?.key : undefined;
-    if (!isMap(item) || !isScalar(first) || !first.range) return changed;
-    if (!targets.includes(Number(item.get('target'))) || item.has('mode')) return changed;
-    const [at] = first.range;
-    const indent = ' '.repeat(at - changed.lastIndexOf('\n', at) - 1);
-    return `${changed.slice(0, at)}mode: host${item.flow ? ', ' : lineEndOf(text) + indent}${changed.slice(at)}`;
+    if (isScalar(item)) return withLongEntry(changed, item, targets);
+    return isMap(item) && targets.includes(Number(item.get('target'))) ? withMode(changed, item) : changed;
   }, text);
+}
+
+function withLongEntry(text: string, { source = '', range }: Scalar, targets: readonly number[]): string {
+  const [, published = '', target, protocol] = SHORT_ENTRY.exec(source) ?? [];
+  if (!range || !targets.includes(Number(target))) return text;
+  const port = published.includes('$') ? JSON.stringify(published) : published;
+  const entry = `{ target: ${target}, published: ${port}, ${protocol ? `protocol: ${protocol}, ` : ''}mode: host }`;
+  return text.slice(0, range[0]) + entry + text.slice(range[1]);
+}
+
+function withMode(text: string, entry: YAMLMap): string {
+  const first = entry.items[0]?.key;
+  if (entry.has('mode') || !isScalar(first) || !first.range) return text;
+  const [at] = first.range;
+  const indent = ' '.repeat(at - text.lastIndexOf('\n', at) - 1);
+  return `${text.slice(0, at)}mode: host${entry.flow ? ', ' : lineEndOf(text) + indent}${text.slice(at)}`;
 }

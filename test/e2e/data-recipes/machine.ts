@@ -57,8 +57,12 @@ export async function equipMachine(stage: Stage): Promise<void> {
     `docker commit --change 'ENV PG_MAJOR=17 PATH=/conda/bin:/bin' $(docker create postgres:15) postgres:17
     docker tag postgres:17 postgres:17-bookworm`,
   );
+  await installCompose(stage);
+}
+
+export async function installCompose(stage: Stage): Promise<void> {
   const unpack = `mkdir -p ${HOME} "$0" && tar -x -C "$0" && ln -s ../docker-compose "$0/cli-plugins"`;
-  await feedMachines(lab, await ensureArchive(COMPOSE), ['sh', '-c', unpack, DOCKER_CONFIG]);
+  await feedMachines(stage.lab.state.name, await ensureArchive(COMPOSE), ['sh', '-c', unpack, DOCKER_CONFIG]);
 }
 
 /**

@@ -49,20 +49,31 @@ export async function askEntrance(
     hasCaddy,
   });
   const notes = [...httpsNotes, ...advice];
-  if (hasCaddy && addresses.length > 0) return { front: { flavor: FLAVOR }, addresses, hasCaddy, notes };
-  if (hasCaddy && prefersCaddy) return { front: {}, addresses, notes, awaitsCaddy: true };
-  if (hasCaddy) {
-    const remedy = advice.length > 0 ? advice.join('\n') : 'Name one with --service.';
-    throw new CliError(EXIT.usage, 'Caddy needs a service that gets its requests', remedy);
-  }
+  if (hasCaddy) return enterThroughCaddy({ addresses, notes }, prefersCaddy);
+  const apex = needsApexRecord(domain, addresses, interview);
+  const entrance = { front: { ingress: { domain, proof, apex } }, addresses, notes };
+  return proof === undefined ? await askForHttpOnly(ask, interview, { ...entrance, domain, httpsNotes }) : entrance;
+}
+
+function enterThroughCaddy({ addresses, notes }: Pick<Entrance, 'addresses' | 'notes'>, isOwnCaddy: boolean): Entrance {
+  if (addresses.length > 0) return { front: { flavor: FLAVOR }, addresses, hasCaddy: true, notes };
+  if (isOwnCaddy) return { front: {}, addresses, notes, awaitsCaddy: true };
+  const remedy = notes.length > 0 ? notes.join('\n') : 'Name one with --service.';
+  throw new CliError(EXIT.usage, 'Caddy needs a service that gets its requests', remedy);
+}
+
+/** Whether the domain itself needs a DNS record, and not only the names below it. */
+function needsApexRecord(
+  domain: string | undefined,
+  addresses: Entrance['addresses'],
+  { options, compose }: InterviewContext,
+): boolean {
   const hosts = declaredHosts(compose.services).concat(addresses.flatMap(({ host }) => host.split(',')));
   // Without any host, a later `init --service` must still be able to give its service the domain itself, unless
   // the user has chosen another host, because the old server may keep the domain's own DNS record.
   const isChosen = hosts.length > 0 || options.service === NONE;
   const plannedHosts = isChosen ? hosts : [options.host === undefined ? domain : parseDomain(options.host)];
-  const apex = domain !== undefined && plannedHosts.includes(domain);
-  const entrance = { front: { ingress: { domain, proof, apex } }, addresses, notes };
-  return proof === undefined ? await askForHttpOnly(ask, interview, { ...entrance, domain, httpsNotes }) : entrance;
+  return domain !== undefined && plannedHosts.includes(domain);
 }
 
 /** Keeps a load balancer that has no certificate only if the user chooses plain HTTP. */

@@ -53,7 +53,7 @@ export async function askPublicServices(
   offer: AddressOffer,
 ): Promise<AddressesWithNotes> {
   const { options, compose } = interview;
-  const { services, deployed } = compose;
+  const { services, choice } = compose;
   const nothing = { addresses: [], notes: [] };
   if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return nothing;
   const answers = {
@@ -61,48 +61,67 @@ export async function askPublicServices(
     host: chooseHost(options.host, offer),
     isHostTyped: options.host !== undefined,
   };
-  const direct = offer.hasCaddy ? findDirectProxy(compose.choice, options.service) : undefined;
+  const direct = offer.hasCaddy ? findDirectProxy(choice, options.service) : undefined;
   const editsFor = (service: ServiceFacts) => listNeededEdits(service, interview, direct && answers);
-  const [neededEdit] = compose.choice.service === undefined ? [] : editsFor(compose.choice.service);
-  const choice = neededEdit === undefined ? compose.choice : { ...compose.choice, doubt: neededEdit.cause };
-  const judged = { ...interview, compose: { ...compose, choice } };
-  const named = await askServices(ask, judged, { ...offer, host: answers.host, direct });
-  if (named.length === 0 && options.service === undefined && choice.doubt !== undefined) {
-    const edits =
-      choice.service === undefined ? [] : explainEdits(choice.service, editsFor(choice.service), interview, offer);
-    return { ...nothing, notes: edits.length > 0 ? edits : explainHowToPublish(judged, answers, offer) };
+  const explainEditsOf = (service: ServiceFacts) => explainEdits(service, editsFor(service), interview, offer);
+  const [edit] = choice.service === undefined ? [] : editsFor(choice.service);
+  const doubted = edit === undefined ? choice : { ...choice, doubt: edit.cause };
+  const question = { ...interview, compose: { ...compose, choice: doubted } };
+  const named = await askServices(ask, question, { ...offer, host: answers.host, direct });
+  if (named.length === 0 && options.service === undefined && doubted.doubt !== undefined) {
+    const edits = choice.service === undefined ? [] : explainEditsOf(choice.service);
+    return { ...nothing, notes: edits.length > 0 ? edits : explainHowToPublish(interview, answers, offer) };
   }
-  const withheld = named.filter(({ host }) => host === undefined).filter((one) => editsFor(one).some(isRequired));
-  if (withheld.length > 0)
-    return {
-      ...nothing,
-      notes: withheld.flatMap((service) => explainEdits(service, editsFor(service), interview, offer)),
-    };
-  const [first, ...others] = named.filter(({ host }) => host === undefined);
-  if (first === undefined) return nothing;
-  const main = offer.hasCaddy && direct === undefined ? undefined : findAddressOf(first, choice.plan);
-  const port = direct === undefined ? await askPort(ask, interview, first) : 443;
+  const wanted = named.filter(({ host }) => host === undefined);
+  const withheld = wanted.filter((service) => editsFor(service).some(isRequired));
+  if (withheld.length > 0) return { ...nothing, notes: withheld.flatMap(explainEditsOf) };
+  const { addresses, notes } = await giveAddresses(ask, interview, {
+    wanted,
+    answers,
+    offer,
+    isDirect: direct !== undefined,
+  });
+  return { addresses, notes: [...wanted.flatMap(editsFor).map(describeProxyEdit), ...notes] };
+}
+
+/** The services that get URLs, of which the first is the main one, and the answers that shape those URLs. */
+interface ChosenServices {
+  readonly wanted: readonly ServiceFacts[];
+  readonly answers: HostAnswers;
+  readonly offer: AddressOffer;
+  /** Whether the only service is the project's own Caddy, which visitors reach without a load balancer. */
+  readonly isDirect: boolean;
+}
+
+async function giveAddresses(
+  ask: AskQuestion,
+  interview: InterviewContext,
+  { wanted, answers, offer, isDirect }: ChosenServices,
+): Promise<AddressesWithNotes> {
+  const { compose } = interview;
+  const { plan } = compose.choice;
+  const [first] = wanted;
+  if (first === undefined) return { addresses: [], notes: [] };
+  const main = offer.hasCaddy && !isDirect ? undefined : findAddressOf(first, plan);
+  const port = isDirect ? 443 : await askPort(ask, interview, first);
   const proposals: readonly AddressesWithNotes[] =
     main === undefined
       ? [{ addresses: [{ service: first, host: answers.host, port }], notes: [] }]
-      : [first, ...others]
-          .flatMap((service) => findAddressOf(service, choice.plan) ?? [])
+      : wanted
+          .flatMap((service) => findAddressOf(service, plan) ?? [])
           .map((address) =>
             toNewAddress(address === main ? { ...main, port } : address, chooseHosts(address, main, answers), compose),
           );
-  const addresses = proposals
-    .flatMap((proposal) => proposal.addresses)
-    .map((address) => (direct === undefined ? address : { ...address, isDirect: true }));
+  const addresses = proposals.flatMap((proposal) => proposal.addresses).map((address) => ({ ...address, isDirect }));
   const names = addresses.map(({ service }) => service.name);
   return {
     addresses,
     notes: [
-      ...addresses.flatMap(({ service }) => editsFor(service).map(describeProxyEdit)),
-      ...describeOutsideProxy(choice.plan, addresses),
-      ...describeBypass(choice.plan, names, deployed),
-      ...(offer.hasCaddy ? [] : describeFeaturesThatEnd(choice.plan, addresses)),
+      ...describeOutsideProxy(plan, addresses),
+      ...describeBypass(plan, names, compose.deployed),
+      ...(offer.hasCaddy ? [] : describeFeaturesThatEnd(plan, addresses)),
       ...proposals.flatMap(({ notes }) => notes),
-      ...noteUncoveredHosts(addresses, offer),
+      ...(isDirect ? [] : noteUncoveredHosts(addresses, offer)),
     ],
   };
 }
@@ -122,7 +141,8 @@ function toNewAddress(
     hostLabel: spellHosts(hosts, hostSpellings),
     path,
     port: port ?? findWebPorts(service)[0] ?? 80,
-    isHttps: protocol === 'https',
+    // With `--port`, the user may choose a proxy's port for plain HTTP instead of the proposed one.
+    isHttps: protocol === 'https' && port !== 80,
   };
   return { addresses: [address], notes };
 }
