@@ -135,7 +135,8 @@ describe('a project moves in from a server', { skip }, () => {
       const psql = 'psql -U postgres -Atc';
       await onMachine(
         stage,
-        `${ENTER_HOME}/files; touch web.conf htpasswd; echo PORT=8093 > .env; docker compose up --wait
+        `${ENTER_HOME}/files; touch web.conf htpasswd; printf 'PORT=8093\\nCOMPOSE_PROJECT_NAME=old' > .env
+        docker compose up --wait
         printf '#!/bin/sh\\nexec "$@"' > /usr/local/bin/sudo; chmod +x /usr/local/bin/sudo
         echo picture > /srv/files/uploads/a.txt
         docker compose exec -T db ${psql} "create table notes as select 'kept'"`,

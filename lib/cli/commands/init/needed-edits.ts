@@ -40,7 +40,9 @@ export function listNeededEdits(
 /** Not even `--service` gives a URL to a service with an IP list, because a list of private addresses would admit all. */
 export function listAddressListEdits({ name, addressLists }: ServiceFacts): readonly NeededEdit[] {
   return addressLists.map(({ description, edit }) => ({
-    cause: `${name} sees each request in the cluster come from a private IP address, so ${description} would treat all visitors alike`,
+    cause:
+      `${name} sees each request in the cluster come from a private IP address, ` +
+      `so ${description} would treat all visitors alike`,
     steps: [`In the settings of ${name}, ${edit}.`],
     isRequired: true,
   }));

@@ -87,8 +87,8 @@ export function explainCopy(folder: ServerFolder, names: ProjectNames): readonly
     : `copy the data with these commands, which stop ${users.join(' and ') || 'nothing'} on the old server`;
   const lead =
     `${source.name} is a folder of your old server, so the cluster has a volume in its place, which starts empty. ` +
-    `After the first \`everswarm deploy\`, ${what}. They replace what the volume has, and expect the project at ` +
-    `old:${names.folder} (\`everswarm docs moving\`):`;
+    `After the first \`everswarm deploy\`, ${what}. The commands replace what the volume has. In them, \`old\` ` +
+    `is your server, and \`${names.folder}\` the project's folder there (\`everswarm docs moving\`):`;
   const commands = isPostgres ? writeDumpCommands(folder, names) : writeFolderCommands(folder, names);
   return [`${lead}\n${commands.join(' &&\n')}`];
 }
