@@ -100,6 +100,11 @@ function writeCertificateCommands(missing: readonly TlsFile[]): readonly string[
 
 function editCaddyfile(service: ServiceFacts, root: string): ProxyEdit {
   const { name } = service;
+  // The usual edit deletes the block `tls`, which would open the site to everybody.
+  if (/\bclient_auth\b/.test(service.settings)) {
+    const cause = `${name} needs the visitors' certificates, which the load balancer doesn't send`;
+    return { cause, steps: ['Protect the site in another way, and then remove `client_auth`.'] };
+  }
   const edits = listSettingsLines(service, root).flatMap(({ file, lines }) => {
     const siteLines = findCaddySiteLines(lines);
     return lines.flatMap((line, index) => {

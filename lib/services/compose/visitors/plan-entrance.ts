@@ -17,7 +17,7 @@ import {
 } from './proposed-address.ts';
 import { chooseProxyEntrance, findTlsPort, type ProxyEntrance } from './proxy-entrance.ts';
 import type { ServiceFacts } from './service-facts.ts';
-import { findServiceByHost, onlyRedirects } from './web-port.ts';
+import { findServiceByHost, onlyRedirects, speaksTls } from './web-port.ts';
 
 /** How visitors enter a project that has a proxy which doesn't work behind the load balancer as it is. */
 export type EntrancePlan =
@@ -119,14 +119,14 @@ function listSignsOfInternalRoute(address: ProposedAddress): readonly string[] {
 
 /**
  * Finds the proxy that handles HTTPS for the project: it gets TLS certificates by itself, or a helper such as certbot
- * gets them for it, or it has a certificate of its own.
+ * gets them for it, or it publishes a port for HTTPS.
  */
 function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undefined {
   const isHelper = ({ proxy }: ServiceFacts): boolean => proxy?.certificates?.isHelper === true;
   const issuer = services.find((service) => service.proxy?.certificates !== undefined && !isHelper(service));
   if (issuer !== undefined) return issuer;
   if (services.some(isHelper)) return findServerOfHelper(services);
-  const endsHttps = (service: ServiceFacts): boolean => onlyRedirects(service) || findTlsPort(service) !== undefined;
+  const endsHttps = (service: ServiceFacts): boolean => speaksTls(service) || onlyRedirects(service) || findTlsPort(service) !== undefined;
   return services.find(
     (service) => service.proxy !== undefined && service.proxy.finds === undefined && endsHttps(service),
   );

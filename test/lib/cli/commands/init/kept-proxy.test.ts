@@ -191,6 +191,12 @@ describe('a Caddy that gets its own certificates, and does more than route', () 
     assert.match(said, /write `client_ip` instead of `remote_ip`/);
   });
 
+  it('is not told to delete the block that checks client certificates', async () => {
+    const { labels, said } = await moveIn({ caddy, web }, site('tls {\nclient_auth {\n}\n}'), ...BALANCER);
+    assert.deepEqual(labels, {});
+    assert.doesNotMatch(said, /delete the block/);
+  });
+
   for (const options of [BALANCER, [...BALANCER, '--machines=3']]) {
     it(`gets the exact edit for the load balancer of ${options.join(' ')}`, async () => {
       const { labels, said, again, folder } = await moveIn({ caddy, web }, site('tls me@a.org'), ...options);

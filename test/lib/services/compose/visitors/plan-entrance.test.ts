@@ -22,7 +22,8 @@ async function offered(services: object, texts: Files = {}): Promise<readonly st
   const entry = plan?.kind === 'keep' ? /^ {2}(?:# )?(\w+):$/gm : /^ {2}(\w+):$/gm;
   const proposed = [...warnings.join('\n').matchAll(entry)].map(([, name]) => name);
   assert.deepEqual(proposed.toSorted(), addresses.map(({ service }) => service.name).toSorted(), warnings.join());
-  if (doubt !== undefined) return plan?.kind === 'keep' ? [`keep: ${plan.reason}`] : [];
+  if (plan?.kind === 'keep' && (plan.reason ?? doubt) !== undefined) return [`keep: ${plan.reason}`];
+  if (doubt !== undefined) return [];
   return addresses.map(({ service, hosts, path, port }) => `${hosts}${path} ${service.name}:${port}`);
 }
 
