@@ -2,10 +2,16 @@
 
 import { basename } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { listIdleServices, listProxyNetworks } from '../../../services/commands/init/left-behind.ts';
 import { explainCopy } from '../../../services/commands/init/server-folders.ts';
 import { OWN_NETWORKS_SETTING, WITHOUT_SETTING } from '../../../services/compose/read/cluster-differences.ts';
 import type { ServiceFacts } from '../../../services/compose/visitors/service-facts.ts';
+import {
+  type ComposeOptions,
+  DEFAULT_COMPOSE_FILES,
+  formatComposeOptions,
+} from '../../../services/model/compose-options.ts';
 import { describeExternalNetwork } from '../../../services/project/externals.ts';
 import { formatSettingValue, withSetting, withTopLevelLine } from '../../init/compose-file.ts';
 import type { ComposeDraft } from './compose-change.ts';
@@ -37,11 +43,27 @@ export function leaveProxyBehind(draft: ComposeDraft, published: readonly Servic
 
 /** Gives each folder of the old server the line that makes it a volume. @returns the notes on copying the data */
 export function giveServerFoldersVolumes(draft: ComposeDraft, stack: string): readonly string[] {
-  const names = { stack, folder: basename(draft.folder.path) };
-  return draft.project.serverFolders.flatMap((folder) => [
-    ...editFirstFile(draft, (text) => withTopLevelLine(text, folder.line), `the line \`${folder.line}\``),
-    ...explainCopy(folder, names),
-  ]);
+  const { serverFolders, dataFolders, chosen } = draft.project;
+  const names = { stack, folder: basename(draft.folder.path), compose: formatComposeCommand(chosen) };
+  const ofOwnFolders =
+    `The data in ${shortList(dataFolders)} is not uploaded. ` +
+    'If a server runs this project, copy its data after the first `everswarm deploy`: `everswarm docs moving`.';
+  return [
+    ...serverFolders.flatMap((folder) => [
+      ...editFirstFile(draft, (text) => withTopLevelLine(text, folder.line), `the line \`${folder.line}\``),
+      ...explainCopy(folder, names),
+    ]),
+    ...(dataFolders.length === 0 ? [] : [ofOwnFolders]),
+  ];
+}
+
+/** A file with a default name needs no `-f`, with which `docker compose` would leave its override file out. */
+function formatComposeCommand({ files, envFiles, profiles }: ComposeOptions): string {
+  const isDefault = files.length === 1 && DEFAULT_COMPOSE_FILES.some((name) => files.includes(name));
+  const options = formatComposeOptions({ files: isDefault ? [] : files, envFiles });
+  return ['docker compose', options, ...profiles.map((name) => `--profile ${shellWord(name)}`)]
+    .filter(Boolean)
+    .join(' ');
 }
 
 function addListSetting(draft: ComposeDraft, setting: readonly [string, string], items: readonly string[]) {

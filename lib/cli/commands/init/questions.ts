@@ -12,7 +12,7 @@ import type { QuotaRoom } from '../../init/account/quotas.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile, withFront } from '../../init/spec-file.ts';
-import { askDomain, type HttpsPrices } from './address-questions.ts';
+import { askDomain, declaredHosts, type HttpsPrices } from './address-questions.ts';
 import { askAlertAddress } from './alerts-question.ts';
 import { findObstacleInSpec, parseSpecWithCaddyFlavor } from './caddy-choice.ts';
 import { offerCertificate } from './certificate-offer.ts';
@@ -164,7 +164,8 @@ export async function askForExistingSpec(
   const host = domain === undefined || apex === true ? domain : `${spec.cluster}.${domain}`;
   // If the Compose file already names its stack, a service without a URL may be private on purpose. So `init` then
   // gives a service a URL only if the user asks for that with `--service`.
-  if (options.service === undefined && compose.name !== undefined) return answers;
+  if (options.service === undefined && compose.name !== undefined)
+    return { ...answers, notes: [...answers.notes, ...offerPublishing(interview)] };
   const { addresses, notes } = await askPublicServices(ask, interview, {
     domain,
     host,
@@ -172,6 +173,14 @@ export async function askForExistingSpec(
     hasIngress: true,
   });
   return { ...answers, addresses, notes: [...answers.notes, ...notes] };
+}
+
+/** Other Compose files may show a site that the first run of `init` didn't see. */
+function offerPublishing({ options, compose: { services, choice } }: InterviewContext): readonly string[] {
+  const { service } = choice;
+  if (options.file.length === 0 || service === undefined || declaredHosts(services).length > 0) return [];
+  const lead = `No service has a URL. To let everybody on the internet reach ${service.name}, run:`;
+  return [`${lead}\neverswarm init --service ${service.name}`];
 }
 
 /** Offers a certificate for `--domain` to a project whose `ingress`, which `init` never edits, has no domain yet. */

@@ -6,6 +6,7 @@ import { shellWord } from '../../../base/text/shell-words.ts';
 import { labelsIn } from '../../compose/labels.ts';
 import { type BindMount, findBindMounts } from '../../compose/mounts/binds.ts';
 import { formatAnswerLine, readMountAnswers } from '../../compose/mounts/evidence/answers.ts';
+import { guessFolderContent, isNamedLikeFile } from '../../compose/mounts/hints.ts';
 import { suitsVolume } from '../../compose/mounts/machine-paths.ts';
 import { type MountSource, type PathOrigin, pathBelow, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { isNamedAsScratch } from '../../compose/mounts/scratch-folders.ts';
@@ -55,6 +56,19 @@ export function findServerFolders(
   });
 }
 
+/** Lists the project's own folders for data, such as `./data`. They become volumes without a line. */
+export function listDataFolders(tree: TreeFields, origin: PathOrigin): readonly string[] {
+  const mounts = findBindMounts(tree, origin).filter(
+    ({ source, target, isReadOnly }) =>
+      source.where !== 'machine' &&
+      !isReadOnly &&
+      !isNamedLikeFile(target) &&
+      !isNamedAsScratch(target) &&
+      guessFolderContent(target) === 'data',
+  );
+  return [...new Set(mounts.map(({ source }) => source.name))];
+}
+
 /** The load balancer has the certificates, so the old server's are not worth a disk. */
 function holdsCertificates({ target }: BindMount, service: ServiceFacts | undefined): boolean {
   const isMissing = service?.files?.missingTlsFiles?.some(({ mount }) => mount === target) === true;
@@ -75,6 +89,8 @@ function keepsRunning({ name, tree }: ServiceFacts, services: readonly ServiceFa
 interface ProjectNames {
   readonly stack: string;
   readonly folder: string;
+  /** `docker compose`, with the options that choose the project's files. */
+  readonly compose: string;
 }
 
 /** Says that a folder's volume starts empty, and gives the commands that copy the data in. Logs and caches need none. */
@@ -103,10 +119,10 @@ function holdsPostgres({ service, target }: ServerFolder['writer']): boolean {
 const onOldServer = (folder: string, ...commands: readonly string[]): string =>
   `ssh old ${shellWord([`cd ${shellWord(folder)}`, ...commands].join(' && '))}`;
 
-function writeFolderCommands({ source, writer, users }: ServerFolder, { stack, folder }: ProjectNames) {
+function writeFolderCommands({ source, writer, users }: ServerFolder, { stack, folder, compose }: ProjectNames) {
   const archive = shellWord(`./${posix.basename(source.path)}.tgz`);
   const target = shellWord(writer.target);
-  const stop = users.length === 0 ? [] : [`docker compose stop ${users.join(' ')}`];
+  const stop = users.length === 0 ? [] : [`${compose} stop ${users.join(' ')}`];
   const replace = `find ${target} -xdev ! -type d -exec rm {} +; tar xz -C ${target}`;
   return [
     `${onOldServer(folder, ...stop, `sudo tar cz -C ${shellWord(source.path)} .`)} > ${archive}`,
@@ -119,7 +135,7 @@ function writeFolderCommands({ source, writer, users }: ServerFolder, { stack, f
 }
 
 /** PostgreSQL's files depend on the processor and on the image's C library, so only a dump is safe. */
-function writeDumpCommands({ source, writer: { service } }: ServerFolder, { stack, folder }: ProjectNames) {
+function writeDumpCommands({ source, writer: { service } }: ServerFolder, { stack, folder, compose }: ProjectNames) {
   const variables = labelsIn(fieldAt(service.tree, 'environment'));
   const user = shellWord(textOf(variables.get('POSTGRES_USER')) || 'postgres');
   const named = textOf(variables.get('POSTGRES_DB'));
@@ -127,7 +143,7 @@ function writeDumpCommands({ source, writer: { service } }: ServerFolder, { stac
   const dump = `./${service.name}.dump`;
   const restore = `pg_restore -U ${user} -d ${database} --clean --if-exists --no-owner --no-acl -1`;
   return [
-    `${onOldServer(folder, `docker compose exec -T ${service.name} pg_dump -U ${user} -Fc ${database}`)} > ${dump}`,
+    `${onOldServer(folder, `${compose} exec -T ${service.name} pg_dump -U ${user} -Fc ${database}`)} > ${dump}`,
     `everswarm volumes backup ${stack}_${volumeKeyOf(source)}`,
     `everswarm exec --stdin ${dump} ${stack}_${service.name} ${restore}`,
     `rm ${dump}`,

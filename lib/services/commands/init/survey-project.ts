@@ -17,7 +17,7 @@ import { type HostSpellings, readHostSpellings } from './host-variables.ts';
 import type { ExternalNetwork } from './left-behind.ts';
 import { readServiceFacts } from './read-services.ts';
 import { chooseIgnoreLines, type IgnoreLines } from './secret-lines.ts';
-import { findServerFolders, type ServerFolder } from './server-folders.ts';
+import { findServerFolders, listDataFolders, type ServerFolder } from './server-folders.ts';
 
 /** Texts by their paths in the project's folder. */
 export type TextsByPath = ReadonlyMap<string, string>;
@@ -44,6 +44,8 @@ export interface SurveyedProject {
   readonly externalNetworks: readonly ExternalNetwork[];
   /** The old server's folders that the services of the chosen profiles write to. */
   readonly serverFolders: readonly ServerFolder[];
+  /** The names of the project's own folders in which those services keep data. */
+  readonly dataFolders: readonly string[];
   readonly notes: readonly string[];
   /** Reads the services of all profiles as they would be if these files had other texts. */
   servicesWith(texts: TextsByPath): Promise<readonly ServiceFacts[]>;
@@ -104,6 +106,7 @@ export async function surveyProject({
     const merged = await readTree(new Map(), ['*'], [...paths, path]).catch(unlessMistake);
     return { path: relative(root, path), services: merged && (await readServiceFacts(merged, files)) };
   };
+  const origin = await findPathOrigin(files);
   const override = unreadOverride === undefined ? undefined : await readOverride(unreadOverride);
   return {
     services,
@@ -116,7 +119,8 @@ export async function surveyProject({
     choice: chooseEntryService(deployed, { isHostTyped, override }),
     hostSpellings: await readHostSpellings(deployed, { read: readWith(new Map()), variables }),
     externalNetworks: findExternalObjects({ tree: active }).filter(({ section }) => section === 'networks'),
-    serverFolders: findServerFolders(active, await findPathOrigin(files), deployed),
+    serverFolders: findServerFolders(active, origin, deployed),
+    dataFolders: listDataFolders(active, origin),
     notes: ignored.notes,
     async servicesWith(texts) {
       const edited = await readTree(texts, ['*']).catch(unlessMistake);

@@ -24,9 +24,13 @@ export const OWN_NETWORKS_SETTING = ['x-everswarm', 'own_networks'] as const;
 
 type Reporting = Pick<LocalFiles, 'notes' | 'problems'>;
 
-export function applyClusterDifferences(tree: TreeFields, reporting: Reporting): TreeFields {
-  const leftOut = readNames(tree, { setting: WITHOUT_SETTING, section: 'services' }, reporting);
-  const own = readNames(tree, { setting: OWN_NETWORKS_SETTING, section: 'networks' }, reporting);
+/** Applies both settings to `active`, which has the chosen profiles. `written` has the services of all profiles. */
+export function applyClusterDifferences(
+  { active: tree, written }: Readonly<Record<'active' | 'written', TreeFields>>,
+  reporting: Reporting,
+): TreeFields {
+  const leftOut = readNames(written, { setting: WITHOUT_SETTING, section: 'services' }, reporting);
+  const own = readNames(written, { setting: OWN_NETWORKS_SETTING, section: 'networks' }, reporting);
   const remaining = leftOut.size === 0 ? tree : withoutServices(tree, leftOut);
   const list = fieldAt(tree, ...WITHOUT_SETTING);
   if (list !== undefined && leftOut.size > 0 && servicesOfTree(remaining).length === 0)

@@ -87,11 +87,12 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
     profile.trim(),
   );
   // The stack's name is passed separately, and the manager adds a `version` if its Docker needs one.
-  const written = applyClusterDifferences(withFields(loaded, { name: undefined, version: undefined }), files);
-  const tree = withProfiles(written, chosenProfiles.filter(Boolean), files);
+  const written = withFields(loaded, { name: undefined, version: undefined });
+  const active = withProfiles(written, chosenProfiles.filter(Boolean), files);
+  const tree = applyClusterDifferences({ active, written }, files);
   const marks = await marksOf?.(folder);
   const origin = marks && { marks, isNamedByFolder: chosenStack === undefined && isNamedByFolder(parsed, variables) };
-  const inactive = servicesOfTree(written).flatMap(([name]) => (fieldAt(tree, 'services', name) ? [] : [name]));
+  const inactive = servicesOfTree(written).flatMap(([name]) => (fieldAt(active, 'services', name) ? [] : [name]));
   const rivalStackName =
     chosenStack === undefined ? findRivalName(parsed, await readLocalVariables(options, files)) : undefined;
   const projectNames = [parsed, []].map((some) => chooseStackName(some, { folder, variables, notes: [] }));

@@ -125,8 +125,10 @@ function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undef
   const isHelper = ({ proxy }: ServiceFacts): boolean => proxy?.certificates?.isHelper === true;
   const issuer = services.find((service) => service.proxy?.certificates !== undefined && !isHelper(service));
   if (issuer !== undefined) return issuer;
-  if (services.some(isHelper)) return findServerOfHelper(services);
-  const endsHttps = (service: ServiceFacts): boolean => speaksTls(service) || onlyRedirects(service) || findTlsPort(service) !== undefined;
+  const helped = services.some(isHelper) ? findServerOfHelper(services) : undefined;
+  if (helped !== undefined) return helped;
+  const endsHttps = (service: ServiceFacts): boolean =>
+    speaksTls(service) || onlyRedirects(service) || findTlsPort(service) !== undefined;
   return services.find(
     (service) => service.proxy !== undefined && service.proxy.finds === undefined && endsHttps(service),
   );
@@ -136,7 +138,9 @@ function findFrontProxy(services: readonly ServiceFacts[]): ServiceFacts | undef
 export function findServerOfHelper(services: readonly ServiceFacts[]): ServiceFacts | undefined {
   const servers = services.filter(({ proxy }) => proxy?.certificates?.isHelper !== true);
   const findOnPort = (port: number) =>
-    servers.find(({ ports }) => ports.some(({ target, reach }) => target === port && reach !== 'exposed'));
+    servers.find(({ ports }) =>
+      ports.some(({ target, outside, reach }) => [target, outside].includes(port) && reach !== 'exposed'),
+    );
   return findOnPort(443) ?? findOnPort(80);
 }
 

@@ -111,13 +111,18 @@ export function deriveServiceFacts(
       settings: [...(files?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
       isBuilt: tree.fields.has('build'),
-      needsAmd64: /amd64|x86_64/.test(textOf(fieldAt(tree, 'platform')) ?? ''),
+      needsAmd64: needsAmd64(tree),
       host: host && (textOf(host) ?? ''),
       inner: [...new Set(mentionedPorts)].filter((port) => !published.includes(port)),
       hasOtherPorts: portEntries.filter(({ protocol }) => protocol === 'tcp').length < entries.length,
       needs: readNeeds(name, tree).needs.map(({ service }) => service),
     };
   });
+}
+
+function needsAmd64(service: Tree): boolean {
+  const isSqlServer = textOf(fieldAt(service, 'image'))?.startsWith('mcr.microsoft.com/mssql/server') === true;
+  return isSqlServer || /amd64|x86_64/.test(textOf(fieldAt(service, 'platform')) ?? '');
 }
 
 const isLoopback = (entry: Tree): boolean => LOOPBACK.test(splitAddress(entry).address);

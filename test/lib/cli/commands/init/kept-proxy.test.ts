@@ -50,7 +50,11 @@ server {
 
   it('gets it at another port of the container, if visitors reached that one', async () => {
     const files = { ...withSite(), 'a.conf': site().replace('443 ssl', '8443 ssl') };
-    const { labels } = await moveIn({ nginx: { ...nginx, ports: ['80:80', '443:8443'] }, web }, files, ...BALANCER);
+    const { labels } = await moveIn(
+      { nginx: { ...nginx, ports: ['80:8080', '443:8443'] }, certbot: { image: 'certbot/certbot' }, web },
+      files,
+      ...BALANCER,
+    );
     assert.deepEqual(labels, { nginx: 'a.org 8443 https' });
   });
 

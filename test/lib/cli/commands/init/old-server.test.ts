@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
-import { initWithDomain } from './project.ts';
+import { initWithDomain, project } from './project.ts';
 
 /** Runs `init`, and returns what `deploy` would send. `docker compose` must still read the same services. */
 async function moveIn(compose: object, ...options: readonly string[]) {
@@ -124,6 +124,14 @@ describe('a folder of the old server', () => {
       services: { web, tool: { image: 'a', volumes } },
     });
     assert.doesNotMatch(read('compose.yaml'), /: volume/);
+  });
+
+  it("is fetched with the options that choose the project's files", async () => {
+    const prod = stringify({ services: { web: { volumes: ['/srv/uploads:/uploads', './media:/media'] } } });
+    const { init } = await project({ 'compose.yaml': stringify({ services: { web } }), 'prod.yaml': prod });
+    const said = (await init('--yes', '--no-check', '-f', 'compose.yaml', '-f', 'prod.yaml')).said.replace(/\s+/g, ' ');
+    assert.match(said, /docker compose -f compose.yaml -f prod.yaml stop web/);
+    assert.match(said, /The data in \.\/media is not uploaded/);
   });
 
   it('is left alone by a later `init`, because a running stack may have data there', async () => {
