@@ -22,7 +22,7 @@ import { checkLostValues } from './accidents/lost-values.ts';
 import { checkCommit } from './accidents/older-commit.ts';
 import { checkFileList } from './accidents/other-files.ts';
 import { checkSharedSecrets } from './accidents/shared-secrets.ts';
-import { checkShellValues } from './accidents/shell-values.ts';
+import { checkFormerShellSecrets, checkShellValues } from './accidents/shell-values.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { checkFilesBelowReturningDisks } from './data/covered-files.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
@@ -178,6 +178,7 @@ const ACCIDENT_STEPS: readonly ResultStep[] = [
   { checkAll: checkLostValues, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkFallbackSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkShellValues, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkFormerShellSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkSharedSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
 ];
 

@@ -47,7 +47,8 @@ interface StackSpecs {
 /** A variable of a file, or a whole file, that a service may get as a secret. */
 interface FileSecret {
   readonly name: string;
-  readonly content: Uint8Array;
+  /** The content of a Docker secret that is made from it. It is `undefined` if the Compose files make none. */
+  readonly content: Uint8Array | undefined;
   /** The variable's value. It is `undefined` for a whole file. */
   readonly value?: string;
 }
@@ -77,7 +78,7 @@ function judgeFile(
   const { key } = file;
   const running = { stack, specs: before.services.map(({ Spec }) => Spec) };
   const coming = { stack, specs: planned.map(({ spec }) => spec) };
-  const shared = listSecrets(file).filter((secret) => hasSecret(coming, secret) && hasSecret(other, secret));
+  const shared = listSecrets(file, state.results).filter((secret) => hasSecret(coming, secret) && hasSecret(other, secret));
   const fresh = shared.filter((secret) => !hasSecret(running, secret));
   const isSecondStack = other.since < findCreationTime(before.services);
   // The first stack has let the other stack share this file, and now follows it in a rotation of a secret.
@@ -106,12 +107,14 @@ function findCreationTime(services: readonly Service[]): Timestamp {
   return Math.min(...services.map(({ CreatedAt }) => Date.parse(CreatedAt)));
 }
 
-function listSecrets(one: LocalSecrets): readonly FileSecret[] {
+function listSecrets(one: LocalSecrets, { uses = [] }: TranslationResults): readonly FileSecret[] {
   if (one.file === undefined) return [];
   if (!one.file.hasVariables) return [{ name: one.key, content: one.file.content }];
+  // The name of a Docker secret takes a slow hash, so it is computed only for the values that become such a secret.
+  const isMounted = (value: string) => uses.some((use) => use.path[0] === 'secrets' && use.value === value);
   return [...readValuesOfFile(one)]
     .filter(([name, value]) => isServerSecret(name, value) || (value !== '' && isDataLocation(name, value)))
-    .map(([name, value]) => ({ name, value, content: Buffer.from(value) }));
+    .map(([name, value]) => ({ name, value, content: isMounted(value) ? Buffer.from(value) : undefined }));
 }
 
 /** Whether a value is the URL of a database outside the stack, which gives access even without a password. */
@@ -129,6 +132,7 @@ function hasSecret({ stack, specs }: StackSpecs, { name, value, content }: FileS
   );
   // The name of a Docker secret consists of the stack's name, its key in the Compose file, and a hash of its content.
   const isMounted = (secretName: string): boolean =>
+    content !== undefined &&
     secretName === versionedName(stack, secretName.slice(stack.length + 1).replace(/_[^_]*$/, ''), 'secrets', content);
   if (value === undefined) return [...mounted].some(isMounted);
   const texts = containers.flatMap(({ Env, Args, Command }) => [Env, Args, Command].flatMap((one) => one ?? []));

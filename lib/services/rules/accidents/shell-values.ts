@@ -1,6 +1,7 @@
 /** The shell overrides `.env`, as in Compose. But Compose ran on the server, and a laptop's shell has test keys. */
 
 import { shortList } from '../../../base/text/few.ts';
+import type { ServiceUse } from '../../compose/results.ts';
 import { withoutQuoting } from '../../compose/variables/service-uses.ts';
 import { textInSpec } from '../../swarm/specs/text-in-spec.ts';
 import { asNews } from '../findings.ts';
@@ -12,6 +13,7 @@ import {
   findVariableSource,
   isFromShell,
   isSecretUse,
+  readValuesOfFile,
   readVariableSources,
 } from './variable-sources.ts';
 
@@ -35,6 +37,29 @@ export const checkShellValues: ResultCheck = (state) => {
   const others = [...names.difference(new Set(secrets.map(({ name }) => name)))];
   if (others.length === 0) return objections;
   return [...objections, asNews(`${shortList(others, 8)} ${others.length === 1 ? 'comes' : 'come'} from your shell`)];
+};
+
+/**
+ * Objects if a running secret came from the shell, as in CI, and a local file would now replace it. Such a file has a
+ * laptop's value, or the default for everybody.
+ */
+export const checkFormerShellSecrets: ResultCheck = (state) => {
+  const { results } = state;
+  const sources = readVariableSources(state.before.kept);
+  const isInLocalFile = ({ name, value }: ServiceUse): boolean =>
+    (results.secrets?.local ?? []).some((file) => readValuesOfFile(file).get(name) === value);
+  const replaced = listChangedUses(state).filter(({ use, current }) => {
+    if (current === undefined || findVariableSource(sources, use.name)?.shell !== 'secret') return false;
+    if (use.value === undefined || use.shell !== undefined || isOfBuild(use) || !isGuardedUse(use)) return false;
+    const running = textInSpec(current, use.path) ?? '';
+    return running !== '' && !withoutQuoting(running).includes(withoutQuoting(use.value)) && isInLocalFile(use);
+  });
+  const uses = replaced.map(({ use }) => use);
+  return objectToVariables('losesValue', uses, ({ name }, services) => ({
+    found: `${services} got the secret ${name} from the shell, and would get another value from a file of this computer`,
+    remedy: `${name}=… before the command`,
+    when: "To deploy the file's value",
+  }));
 };
 
 function replacesSecret(changed: ChangedUse, state: PlannedState): boolean {

@@ -290,6 +290,13 @@ describe('the shell', () => {
     await (await deployShop({ services, ...dotEnv('TAG=1') }, { variables: { PAYMENT_KEY: LIVE } })).passes(testKey);
   });
 
+  it("that lacks CI's secret doesn't fall back to a local file, but to the store", async () => {
+    const { asks, run, passes } = await deployShop({ ...laptop, tracked: ['.env'] }, testKey);
+    await asks(['PAYMENT_KEY']);
+    await run(0, 'secrets import shop', { tracked: [] });
+    await passes();
+  });
+
   it('keeps giving the secret that runs already', async () => {
     const { passes } = await deployShop({ ...laptop, ...testKey });
     await passes(dotEnv(`TAG=2\nPAYMENT_KEY=${LIVE}`));
