@@ -170,7 +170,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { check: checkHealthProgram, commands: DEPLOY, stages: ['shown'] },
 ];
 
-/** Safety 48: no setting changes although nobody has asked for that. `checkDatabase` judges a database's login. */
+/** Does a setting change although nobody has asked for that? `checkDatabase` asks that about a database's login. */
 const ACCIDENT_STEPS: readonly ResultStep[] = [
   { checkAll: checkFileList, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkLostUrls, stages: UNTIL_APPROVED },

@@ -1,6 +1,6 @@
 /**
- * The rules in this folder find settings that a deployment would change although nobody has asked for that. `--yes`
- * accepts a plan, but is no consent to such a change, so each finding has the effect `ask` (docs/decisions/0121).
+ * Safety 48: the rules in this folder find settings that a deployment would change although nobody has asked for that.
+ * `--yes` accepts a plan, but is no consent to such a change, so each finding has the effect `ask`.
  */
 
 import type { TreePath } from '../../compose/values/tree.ts';

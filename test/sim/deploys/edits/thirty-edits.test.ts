@@ -164,7 +164,7 @@ describe('thirty ordinary edits lose no data, and meet no false refusal or warni
   ]);
   edit("18: a clone without .env, or with the example's", [
     stops(/needs the variable DB_PASSWORD/, shop(), { env: undefined }),
-    warns(/another POSTGRES_PASSWORD/, shop(), { env: 'DB_PASSWORD=postgres\nSECRET_KEY=change-me\n' }),
+    stops(/another POSTGRES_PASSWORD/, shop(), { env: 'DB_PASSWORD=postgres\nSECRET_KEY=change-me\n' }),
     passes(shop()),
   ]);
 
