@@ -41,7 +41,7 @@ describe('a migration that damages the data', () => {
     const steps = [deploy({ number: 1, notes: [NOTES] }), deploy(damaging, '--rollback --timeout 70s')];
     const world = await simulate(scriptedStory({ steps, hasStep: false }));
     const [state, fix, offer, command] = world.commands.at(-1)?.lines.slice(-4) ?? [];
-    assert.match(fix ?? '', /run `everswarm deploy shop` again/);
+    assert.match(fix ?? '', /run `everswarm deploy shop -f \S+` again/);
     assert.match(state ?? '', /started the migration migrate.* The rollback has not succeeded: .* Now web is down\.$/);
     assert.match(offer ?? '', /To restore shop_notes as well, repeat --restore/);
     assert.equal(command, `  everswarm ${RESTORE}`);

@@ -193,7 +193,7 @@ it('a COMPOSE_PROJECT_NAME that contradicts the file stops a change, unless the 
   assert.match(await run('deploy', sites, { image: 'app:1', variables }), /^0: /);
   assert.match(
     await run('deploy', sites, { variables }),
-    /^2: .*`everswarm deploy staging`, or `everswarm deploy shop`/,
+    /^2: .*`everswarm deploy staging\b[^`]*`, or `everswarm deploy shop\b/,
   );
   for (const stack of ['staging', 'shop']) assert.match(await run(`deploy ${stack}`, sites, { variables }), /^0: /);
 });

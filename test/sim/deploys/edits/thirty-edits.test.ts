@@ -159,7 +159,7 @@ describe('thirty ordinary edits lose no data, and meet no false refusal or warni
   const colleague = { line: 'deploy', clone: 'colleague', folder: 'shop-main' } as const;
   edit("17: a colleague's clone in another folder", [
     passes(shop({ web: web('app:2') }, {}, { 'x-everswarm': { stack: 'shop' } }), colleague),
-    stops(/Use `everswarm deploy shop`/, shop({ web: web('app:3') }), colleague),
+    stops(/Use `everswarm deploy shop\b/, shop({ web: web('app:3') }), colleague),
     passes(shop({ web: web('app:3') }), { ...colleague, line: 'deploy shop' }),
   ]);
   edit("18: a clone without .env, or with the example's", [
