@@ -242,7 +242,6 @@ const INNER_FILES_OF_CLI = {
     'compose/problems',
     'compose/read/parse-files',
     'compose/read/project',
-    'project/read-stack',
     'swarm/specs/disk-size',
   ],
   "to give `services` this computer's files, Git and terminal": [

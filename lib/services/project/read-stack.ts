@@ -18,8 +18,6 @@ import { findExternalObjects } from './externals.ts';
 import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
 import { maskBundle } from './secrets/mask-files.ts';
 
-export { STACK_NAME };
-
 /**
  * What the translation of the Compose files may need to look up in AWS: which volumes have a disk or a backup, and how
  * a removed stack's `env_file`s were parsed.

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { STACK_NAME } from '../../../base/names.ts';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
-import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
 import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
+import { STACK_NAME } from '../../../base/names.ts';
 import { FileTooLargeError } from '../../../base/text/file-size.ts';
 import { readAllServices } from '../../../services/commands/all-services.ts';
 import { findStacksOfProject, identifyProject, type ProjectIdentity } from '../../../services/commands/own-stacks.ts';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
-import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import type { ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import * as z from 'zod';
+import { STACK_NAME } from '../../../base/names.ts';
 import { deploy as deployStack } from '../../../services/deploy.ts';
-import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

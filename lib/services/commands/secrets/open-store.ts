@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
+import { STACK_NAME } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import type { StoredFile } from '../../compose/secret-source.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import type { CommandTools } from '../../model/tools.ts';
-import { STACK_NAME } from '../../project/read-stack.ts';
 import { createSecretsRefusal, readSecretsProject, type SecretsProject } from '../../project/secrets/choose-files.ts';
 import { type SecretFileChange, variablesOfStoredFile } from '../../project/secrets/differences.ts';
 import { folderOf } from '../../project/secrets/local-secrets.ts';

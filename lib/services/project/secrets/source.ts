@@ -4,7 +4,7 @@
  */
 
 import { errorMessage } from '../../../aws/errors.ts';
-import { stackSecretName } from '../../../base/names.ts';
+import { STACK_NAME, stackSecretName } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { createComposeProblems } from '../../compose/problems.ts';
@@ -15,7 +15,7 @@ import type { ComposeFiles, SourceOptions } from '../../model/options.ts';
 import type { DeployTools } from '../../model/tools.ts';
 import { readSwarmInventory } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
-import { type ReadFiles, readStackFiles, STACK_NAME } from '../read-stack.ts';
+import { type ReadFiles, readStackFiles } from '../read-stack.ts';
 import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
 import { maskFiles } from './mask-files.ts';
 import {
