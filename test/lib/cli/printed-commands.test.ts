@@ -81,6 +81,7 @@ describe('the commands in all messages', () => {
   /** Texts that explain what a command is for, while no particular stack is meant. */
   const ABOUT_NO_STACK = [
     /^cli\/(init\/|commands\/init\/|typos\.ts)/,
+    /^services\/commands\/init\//,
     /^cli\/commands\/(change\/rollback|services\/services)\.ts/,
     /^cli\/views\/services\/volumes-view\.ts/,
     /^(infra\/constructs\/service-roles|spec\/groups\/layout-risks|services\/commands\/images\/unused-images)\.ts/,
