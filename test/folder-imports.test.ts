@@ -246,6 +246,7 @@ const INNER_FILES_OF_CLI = {
   ],
   "to give `services` this computer's files, Git and terminal": [
     'compose/local-files',
+    'compose/mounts/hints',
     'compose/mounts/paths',
     'compose/read/origin',
     'compose/variables/use',

@@ -18,7 +18,9 @@ const PATTERNS = {
     /^test\/(lab\/volumes|sim\/deploys)\//,
     /^test\/e2e\/[\w-]*(data|disasters|disks|mounts|moving|outlive|volume)[\w-]*\./,
   ],
-  releases: [/^test\/e2e\/[\w-]*(apps|build|compose|deploy|everyday|images|order|releases|rollback|start|verdicts)\./],
+  releases: [
+    /^test\/e2e\/[\w-]*(apps|build|compose|deploy|everyday|images|order|promotion|releases|rollback|start|verdicts)\./,
+  ],
   services: [/^test\/e2e\//],
   seeds: [/^test\/sim\/(campaign\.|planted\/)/],
   simulation: [/^test\/sim\//],

@@ -13,6 +13,7 @@ export const CI: readonly string[] = [
   // Releases, rollbacks, and the guards of data.
   'test/e2e/keep-data.long.test.ts',
   'test/e2e/rollback.long.test.ts',
+  'test/sim/deploys/from/promotion.test.ts',
 
   // The package: what it contains, and installed as a user does it.
   'test/package/manifest.long.test.ts',

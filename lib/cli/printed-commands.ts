@@ -16,6 +16,7 @@ const FLAGS = {
   composeProfile: ['--compose-profile'],
   envFile: ['--env-file'],
   secretsOf: ['--secrets-of'],
+  from: ['--from'],
   cluster: ['--cluster', '-c'],
   region: ['--region'],
   profile: ['--profile'],
@@ -23,6 +24,7 @@ const FLAGS = {
 type RepeatedOption = keyof typeof FLAGS;
 
 const LOCATION_OPTIONS = ['cluster', 'region', 'profile'] as const;
+const FROM_OPTION = ['from'] as const;
 const FILE_OPTIONS = ['file', 'composeProfile', 'envFile'] as const;
 
 /** The commands whose first operand is only ever a stack, with their options that choose what the stack gets. */
@@ -94,6 +96,8 @@ export class CommandSubject {
     const addedStack = lacksStack ? this.stack : undefined;
     const options = [
       ...this.#listStackOptions(name, addedStack ?? words[nameLength], rest),
+      // A `deploy` without its stack means the user's own command, which would ship the working tree without `--from`.
+      ...(lacksStack && name === 'deploy' && name === this.#command && !hasOption(rest, 'from') ? FROM_OPTION : []),
       ...(WITHOUT_CLUSTER.includes(name) ? [] : LOCATION_OPTIONS.filter((option) => !hasOption(rest, option))),
     ];
     const added = [...(addedStack ? [addedStack] : []), ...options.flatMap((option) => this.#repeat(option))];
@@ -106,7 +110,8 @@ export class CommandSubject {
     // The files of the stack that the user has named must not reach another stack. But if the user has named none, the
     // advice is to give these very files a name.
     const getsSameFiles = stack === this.stack || stack === 'NAME' || this.#typed.operands.length === 0;
-    if (stack === undefined || !getsSameFiles) return [];
+    const isPromotedStack = this.#command === 'deploy' && stack === this.#typed.options['from'];
+    if (stack === undefined || !getsSameFiles || isPromotedStack) return [];
     // With `--from` and its own name, a stack takes its stored release, and reads no files.
     if (/\s--from\s+(\S+)/.exec(rest)?.[1] === stack) return [];
     const choosesFiles = FILE_OPTIONS.some((option) => hasOption(rest, option));

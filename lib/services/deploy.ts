@@ -8,11 +8,13 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { readMachines } from '../operate/situation.ts';
 import { beginBuild } from './build/begin-build.ts';
 import { createBundleBuilder } from './build/build-images.ts';
+import { withPromotedImages } from './build/promoted-images.ts';
 import { formatStackOnCluster } from './model/dialogue.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import type { PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
+import type { PromotedRelease } from './plan/from/promoted-release.ts';
 import { planDeployment, showDryRun } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';
 import { recordSecretSource } from './project/secrets/check-source.ts';
@@ -26,12 +28,17 @@ import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
 import { endSetback } from './release/setback.ts';
 import { prepareUndo } from './rollback.ts';
-import { INVENTORY_REQUEST, stateRequest } from './swarm/manager.ts';
+import { INVENTORY_REQUEST, releasesRequest, stateRequest } from './swarm/manager.ts';
 import { WriteLog } from './swarm/write-log.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { readWayBack, tellLateWarnings } from './verdict/advice.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 import { withWorkingPages } from './verdict/working-pages.ts';
+
+export interface DeployRequest extends DeployOptions {
+  /** The release of another stack whose images `--from` takes. `files` must then read that release's commit. */
+  readonly promoted?: PromotedRelease | undefined;
+}
 
 /**
  * The command `everswarm deploy`: builds and plans the Compose files, asks the person, and deploys them as a stack.
@@ -40,7 +47,7 @@ import { withWorkingPages } from './verdict/working-pages.ts';
  * @throws SpecError with all mistakes of the files; OperateError if the command stops before it can check whether the
  * stack runs; SessionError, AWS's errors
  */
-export async function deploy(tools: DeployTools, options: DeployOptions): Promise<DeployOutcome> {
+export async function deploy(tools: DeployTools, options: DeployRequest): Promise<DeployOutcome> {
   const writes = new WriteLog();
   const eagerTools = { ...withEarlyMachines(tools), writes };
   try {
@@ -70,20 +77,26 @@ function withEarlyMachines(tools: DeployTools): EagerTools {
 async function deployFiles(
   tools: EagerTools & Pick<DeployContext, 'writes'>,
   files: ReadFiles,
-  options: DeployOptions,
+  options: DeployRequest,
 ): Promise<DeployOutcome> {
-  const { isDryRun, timeout } = options;
-  await using images = beginBuild(tools, files, options);
+  const { isDryRun, timeout, promoted } = options;
+  await using images = promoted ? undefined : beginBuild(tools, files, options);
   // Without a build, the stack's tasks are inspected at once. With a build, they are inspected when the build has ended.
   const reads = [
     ...(files.needsSwarm ? [INVENTORY_REQUEST] : []),
     ...(images ? [] : [stateRequest(files.bundle.stack)]),
+    ...(images?.mode === 'none' ? [releasesRequest(files.bundle.stack, true)] : []),
   ];
   await using deployment = await openDeployment(tools, tools.writes, { cluster: await tools.readCluster(), reads });
   deployment.looks.expectAny(deployment.session.machines);
 
   const build = createBundleBuilder(deployment, files, images);
-  const buildAndPlan = async () => planDeployment(deployment, await build(), { ...options, probe: probeVersion });
+  const buildAndPlan = async () => {
+    const { bundle: built, keptImages } = await build();
+    const bundle = promoted ? await withPromotedImages(built, promoted, files.options) : built;
+    const origin = { keptImages, filesWithSecrets: files.options };
+    return await planDeployment(deployment, bundle, { ...options, ...origin, probe: probeVersion });
+  };
   if (isDryRun) return await showDryRun(deployment, await buildAndPlan());
 
   const question = `Deploy this to ${formatStackOnCluster(files.bundle.stack, deployment.operator.cluster)}?`;

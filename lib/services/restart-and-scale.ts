@@ -134,12 +134,13 @@ async function plan(deployment: DeployContext, request: RunningChange) {
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
   // A restart or a scaling doesn't change the stack's code, so it is recorded with the Git commit of the previous
   // release.
-  const { commit } = plan.before.kept[0]?.about ?? {};
+  const { commit, subject } = plan.before.kept[0]?.about ?? {};
   const formerReplicas = Object.fromEntries(specs.map((Spec) => [nameOf({ Spec }), replicasOf(Spec) ?? 0]));
   const content = {
     id: newId(),
     by: operator.by,
     commit,
+    subject,
     changes: plan.changes,
     migrations: [],
     isByHand: true,

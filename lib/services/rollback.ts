@@ -10,6 +10,7 @@ import type { NextRelease, PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { createNextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
+import { unpackReleaseSource } from './plan/record/content.ts';
 import { readPast } from './plan/record/past.ts';
 import { listTargetServicesWithDisks, readRestoreOffers } from './plan/rollback/offers.ts';
 import { collectReplacedDiskIds, planRestore } from './plan/rollback/plan-restore.ts';
@@ -89,8 +90,8 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
  */
 export function prepareUndo(
   connected: DeployContext,
-  { release, plan: { before } }: PlannedDeployment,
-  { skip, timeout, isStrict }: DeployOptions,
+  { release, plan: { before } }: Pick<PlannedDeployment, 'release' | 'plan'>,
+  { skip, timeout, isStrict }: Pick<DeployOptions, 'skip' | 'timeout' | 'isStrict'>,
 ): FailureResponse['undo'] {
   if (release === undefined || release.isTooLarge) return undefined;
   if (release.about.isSame && release.about.continues === undefined) return undefined;
@@ -200,6 +201,8 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     to: options.to,
     by: operator.by,
     commit: target.release?.about?.commit,
+    subject: target.release?.about?.subject,
+    source: unpackReleaseSource(target.release),
     from: holder.number,
     changes: plan.changes,
     migrations: [],

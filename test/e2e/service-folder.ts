@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -72,6 +73,12 @@ export class ServiceFolder implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await rm(this.#path, { recursive: true, force: true });
+  }
+
+  /** Runs Git in the folder, and returns its output. */
+  git(...words: string[]): string {
+    const settings = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgSign=false'];
+    return execFileSync('git', [...settings, ...words], { cwd: this.#path, stdio: 'pipe', encoding: 'utf8' }).trim();
   }
 
   async write(name: string, text: string): Promise<void> {

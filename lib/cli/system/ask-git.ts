@@ -1,13 +1,15 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { dirname, posix, relative, sep } from 'node:path';
+import { dirname, posix, relative, resolve, sep } from 'node:path';
 import { findFolderToAskGit, type GitRepository, openGitRepository } from '../../base/git/repository.ts';
-import { runGit } from '../../base/git/run-git.ts';
+import { listWithGit, runGit } from '../../base/git/run-git.ts';
+import { printableLine } from '../../base/text/printable.ts';
 import { shortHash } from '../../base/text/text-hash.ts';
 import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
 import { pathBelow } from '../../services/compose/mounts/paths.ts';
 import { nameOfGitRemote, type OriginMarks } from '../../services/compose/read/origin.ts';
+import type { CommitDetails } from '../../services/model/options.ts';
 
 /**
  * Asks Git which files at a local path it tracks, and which it ignores. Returns `undefined` if Git is missing, if the
@@ -128,4 +130,22 @@ export async function listAncestors(folder: string): Promise<readonly string[]> 
     '--',
   ]);
   return [...new Set(log?.match(/(?<=^parent )[0-9a-f]{7}/gm))];
+}
+
+/** The longest subject of a commit that a release stores, because each request for the releases returns it. */
+const MAX_SUBJECT_LENGTH = 100;
+
+/** Reads what a release stores about its commit, beside the short ID. @param commit as `readProjectCommit` returns it */
+export async function readCommitDetails(folder: string, commit: string): Promise<CommitDetails | undefined> {
+  const [log, untracked = []] = await Promise.all([
+    runGit(folder, ['log', '-1', '--no-show-signature', '--format=%H %s', `${commit.replace('+', '')}^{commit}`, '--']),
+    listWithGit(folder, ['ls-files', '-z', '--others', '--exclude-standard', ':/']),
+  ]);
+  const [, id, subject = ''] = /^([0-9a-f]+) (.*)/s.exec(log?.trimStart() ?? '') ?? [];
+  if (id === undefined) return undefined;
+  return {
+    id,
+    subject: [...printableLine(subject.trim())].slice(0, MAX_SUBJECT_LENGTH).join(''),
+    untracked: untracked.map((path) => resolve(folder, path)),
+  };
 }

@@ -6,17 +6,27 @@ import type { ServiceBuilds } from '../compose/results.ts';
 import { readVolumeFacts } from '../disks/read-facts.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { DeployContext, DeployTools } from '../model/tools.ts';
+import type { KeptImages } from '../plan/from/record-origin.ts';
 import { readPreviousReading } from '../plan/lookups/read-inventory.ts';
 import { readDeployInput } from '../plan/read-input.ts';
 import { reportLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
+import { numberReleases } from '../swarm/history.ts';
 import { listRunningContainers } from '../swarm/look.ts';
+import { readStoredReleases } from '../swarm/manager.ts';
 import type { BegunBuild } from './begin-build.ts';
 import { describeBuildSource } from './build-all.ts';
 import { isAlwaysBuilt } from './build-or-pull.ts';
 import { findMissingBuildSources } from './check-sources.ts';
 import { type BuildJob, findPlatformProblems, planBuildJobs } from './jobs.ts';
+import { findKeptImages } from './kept-images.ts';
 import { type BuildNeed, predictQuestionsAfterBuild, surveyStack, withImages } from './survey.ts';
+
+/** The translated Compose files with their images. */
+export interface BuiltBundle {
+  readonly bundle: Bundle;
+  readonly keptImages?: KeptImages | undefined;
+}
 
 /**
  * Returns a function that builds the images, and returns the translated Compose files (the bundle) with the images'
@@ -26,10 +36,10 @@ export function createBundleBuilder(
   deployment: DeployContext,
   files: ReadFiles,
   begunBuild: BegunBuild | undefined,
-): () => Promise<Bundle> {
-  let builtBundle: Bundle | undefined;
+): () => Promise<BuiltBundle> {
+  let builtBundle: BuiltBundle | undefined;
   return async () => {
-    if (begunBuild === undefined) return await readInSwarm(deployment, files);
+    if (begunBuild === undefined) return { bundle: await readInSwarm(deployment, files) };
     // Builds only at the first call. But with `--no-build`, each service keeps the image that it runs now, and that
     // image is looked up again at each call, because another deployment may have replaced it meanwhile.
     if (builtBundle === undefined || begunBuild.mode === 'none') builtBundle = await build(deployment, begunBuild);
@@ -50,19 +60,25 @@ function readInSwarm({ session, operator, prices }: DeployContext, files: ReadFi
  * @returns the translated Compose files (the bundle) with the images' digests
  * @throws SpecError, OperateError, SessionError, AWS's errors
  */
-async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise<Bundle> {
+async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise<BuiltBundle> {
   const { session, looks } = deployment;
   const { files, mode, options } = begunBuild;
   const [bundle, repository] = await Promise.all([readInSwarm(deployment, files), begunBuild.repository]);
   const builds: ServiceBuilds = bundle.results.builds ?? new Map();
   const checkBuilds = createBuildChecker(bundle, deployment);
   if (mode !== 'none') await checkBuilds([...builds.values()].filter((one) => isAlwaysBuilt(one, mode)));
-  const input = await readDeployInput(deployment, bundle, options);
+  const [input, releases] = await Promise.all([
+    readDeployInput(deployment, bundle, options),
+    mode === 'none' ? readStoredReleases(session, bundle.stack, true) : undefined,
+  ]);
   const survey = await surveyStack(session, bundle, { input, builds, mode, uri: repository?.uri });
   const { needs } = survey;
-  if (mode === 'none') return withImages(bundle, findRunningImages(bundle, needs));
+  if (releases !== undefined) {
+    const { images, keptImages } = findKeptImages(bundle, needs, numberReleases(releases.kept));
+    return { bundle: withImages(bundle, images), keptImages };
+  }
   const notes = [...bundle.notes, ...describePulledImages(builds, needs)];
-  if (needs.length === 0) return { ...bundle, notes };
+  if (needs.length === 0) return { bundle: { ...bundle, notes } };
   const jobs = planBuildJobs(needs, builds);
   const warnings = [...bundle.warnings, ...(await checkBuilds([...needs, ...jobs].map((one) => one.build)))];
   reportProblems(bundle, findPlatformProblems(needs));
@@ -74,7 +90,7 @@ async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise
     const names = [...built].join(', ');
     const dryRunNote = `a dry run builds nothing; these get a new image if their sources have changed: ${names}`;
     const remarks = [...(bundle.remarks ?? []), remark('dryRunBuildsNothing', dryRunNote)];
-    return { ...withImages(bundle, knownImages), notes: [...notes, dryRunNote], remarks, warnings };
+    return { bundle: { ...withImages(bundle, knownImages), notes: [...notes, dryRunNote], remarks, warnings } };
   }
   looks.expect(listRunningContainers(survey.answer.facts.tasks).map(({ machine }) => machine));
   const images = await begunBuild.finish(jobs);
@@ -82,7 +98,7 @@ async function build(deployment: DeployContext, begunBuild: BegunBuild): Promise
   // because containers keep writing files during it.
   looks.ahead(predictQuestionsAfterBuild(bundle, survey, images));
   const results = { ...bundle.results, built };
-  return { ...withImages(bundle, images), results, notes, warnings, ...addBuildSourceLines(bundle, jobs) };
+  return { bundle: { ...withImages(bundle, images), results, notes, warnings, ...addBuildSourceLines(bundle, jobs) } };
 }
 
 /**
@@ -114,20 +130,6 @@ function createBuildChecker(bundle: Bundle, { inspect }: DeployTools) {
     }
     return reportLeaks(bundle, ({ isOfBuild, service }) => isOfBuild === true && checked.has(service));
   };
-}
-
-/**
- * Returns the built images that the services run now, for `--no-build`.
- * @throws SpecError for a service that has no image without a build
- */
-function findRunningImages(bundle: Bundle, needs: readonly BuildNeed[]): ReadonlyMap<string, string> {
-  const needsWithoutImage = needs.filter(({ running, build }) => running === undefined && build.image === undefined);
-  for (const { service, build } of needsWithoutImage) {
-    const remedy = 'a deployment without --no-build, or `image`';
-    bundle.problems.add(build.place, ['services', service], undefined, 'has no image that was built for it', remedy);
-  }
-  assertNoProblems(bundle.problems);
-  return new Map(needs.flatMap(({ service, running }) => (running === undefined ? [] : [[service, running]])));
 }
 
 function addBuildSourceLines(bundle: Bundle, jobs: readonly BuildJob[]): Pick<Bundle, 'lines' | 'remarks'> {

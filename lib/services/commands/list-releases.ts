@@ -21,7 +21,9 @@ export interface ListedRelease {
   /** When the release began. */
   readonly at: Timestamp;
   readonly by: string | undefined;
+  /** The commit whose build the release runs, and the first line of that commit's message. */
   readonly commit: string | undefined;
+  readonly subject: string | undefined;
   readonly changes: readonly string[] | undefined;
   /** For a rollback: the release to which it returned. */
   readonly returnedTo: number | undefined;
@@ -61,6 +63,7 @@ export async function listReleases(session: ManagerSession, chosenStack?: string
         at,
         by: about?.by,
         commit: about?.commit,
+        subject: about?.subject,
         changes: about?.changes,
         returnedTo: about?.from === undefined ? undefined : findReturnTarget(history, about.from),
         state: describeReleaseState(release, history, isLocked === true),

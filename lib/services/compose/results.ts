@@ -31,7 +31,7 @@ export interface TranslationResults
 interface BuildResults {
   /** The services that can get their images from sources. `readBuilds` sets it if a service has a `build`. */
   readonly builds?: ServiceBuilds;
-  /** The services whose images this deployment has built. It is set only after the build, so never in a dry run. */
+  /** The services whose images this deployment has built or promoted. A dry run builds nothing. */
   readonly built?: ReadonlySet<string>;
   /** The untracked files of variables that builds get from this computer. It is missing if there are none. */
   readonly buildSettings?: readonly ReportedBuildSettings[];

@@ -34,10 +34,26 @@ export interface DeployOptions extends SourceOptions, WaitOptions, AccessOptions
   readonly isDryRun?: boolean;
   /** The Git commit of the project, for the list of releases. */
   readonly commit: string | undefined;
+  /** What Git says about `commit`. It is asked while the command connects. @default only the short ID is known */
+  readonly commitDetails?: Promise<CommitDetails | undefined> | undefined;
   /** Counts by how many commits the project's checkout is behind another commit. @default that is unknown */
   readonly countCommitsBehind?: ((commit: string) => Promise<number | undefined>) | undefined;
   /** The short IDs of the last commits before `commit`. Git is asked while the command connects. @default unknown */
   readonly ancestors?: Promise<readonly string[]> | undefined;
+}
+
+export interface CommitDetails {
+  /** The commit's full ID. */
+  readonly id: string;
+  readonly subject: string;
+  /** The absolute paths of the files that Git neither tracks nor ignores. */
+  readonly untracked: readonly string[];
+}
+
+/** The project in whose folder a command runs, which gives `deploy --from` the secrets that the store lacks. */
+export interface LocalProject extends Pick<ProjectOptions, 'read' | 'marksOf'> {
+  /** The folder with `cdk.json` or `.git`, or else the working directory. */
+  readonly root: string;
 }
 
 export interface SourceOptions {

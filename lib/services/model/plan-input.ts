@@ -24,8 +24,11 @@ export interface StackPlanInput {
   readonly readSettings?: (answer: PlanAnswer, intent: PlanIntent) => Promise<SettingFacts>;
 }
 
-/** Only `deploy` has Compose files. `undo` is the automatic rollback of `deploy --rollback`. */
-export type PlanCommand = 'deploy' | 'rollback' | 'undo' | 'restart' | 'scale';
+/**
+ * Only `deploy` has Compose files. `undo` is the automatic rollback of `deploy --rollback`, and `secrets` is
+ * `deploy --from` for the stack itself.
+ */
+export type PlanCommand = 'deploy' | 'secrets' | 'rollback' | 'undo' | 'restart' | 'scale';
 
 /** Whether a command returns a stack to an earlier release. */
 export function isReturnCommand(command: PlanCommand): boolean {

@@ -29,7 +29,7 @@ export async function relateOptionsToProject(files: ComposeFiles): Promise<Chose
 }
 
 /** Finds the nearest folder with a `cdk.json` or a Git repository, starting at the first Compose file. */
-async function findProjectRoot(files: ComposeFiles): Promise<string> {
+export async function findProjectRoot(files: ComposeFiles): Promise<string> {
   const { inspect } = diskOf(files);
   const [first] = files.paths;
   const isPipe = first === STANDARD_INPUT || (await inspect(resolve(first)))?.kind === 'other';

@@ -4,6 +4,7 @@ import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
 import { formatChangeLabel, listWrittenServiceChanges, type StackChange, type StackNow } from '../model/stack-plan.ts';
+import type { ReleaseSource } from '../project/source/release-source.ts';
 import { onlyForcesNewTasks } from '../rules/updates/force-new-tasks.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
 import {
@@ -29,6 +30,8 @@ export interface ReleaseContent
    * return to them. @default the stack's present specs with the changes applied
    */
   readonly asked?: readonly ServiceSpec[];
+  /** What the release was made from, for `deploy --from`. @default no release can start from this one */
+  readonly source?: ReleaseSource | undefined;
   /** The text of the release's Compose files. Absent for a command without files. */
   readonly text?: string;
   /**
@@ -53,6 +56,7 @@ export function createNextRelease(now: StackNow, content: ReleaseContent): NextR
     orphans: _,
     asked = listAskedSpecs(now, content),
     text,
+    source,
     hasNews,
     isWhole,
     mask,
@@ -64,9 +68,7 @@ export function createNextRelease(now: StackNow, content: ReleaseContent): NextR
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
   if (changes.length + restored.length === 0 && !hasNews && repeatsLastRelease(history, content)) return undefined;
   const isSame = intent.isByHand === true || !changesVersion(changes, restored);
-  const data = intent.isByHand
-    ? packReleaseSpecs([], [])
-    : (packReleaseSpecs(listRunningSpecs(now), asked) ?? packReleaseSpecs(listRunningSpecs(now), []));
+  const data = intent.isByHand ? packReleaseSpecs([], []) : packWhatFits(listRunningSpecs(now), asked, source);
   const holdsSpecs = !isSame && data !== undefined && now.services.length > 0;
   const { hasSpecs, replaces } = describeReplacedVersion(history, { holdsSpecs, isWhole });
   const continues = findFirstRun(history, content);
@@ -93,6 +95,11 @@ export function createNextRelease(now: StackNow, content: ReleaseContent): NextR
     drop: listExpiredReleases(history).flatMap((one) => (neededReleaseNumbers.includes(one.number) ? [] : [one.name])),
     isTooLarge: data === undefined,
   };
+}
+
+/** A config has a maximum size, and the specs that ran before matter most, because a rollback needs them. */
+function packWhatFits(before: readonly KeptService[], asked: readonly ServiceSpec[], source?: ReleaseSource) {
+  return packReleaseSpecs(before, asked, source) ?? packReleaseSpecs(before, asked) ?? packReleaseSpecs(before, []);
 }
 
 /**

@@ -20,6 +20,7 @@ import { findRunningDeployment, numberReleases } from '../swarm/history.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
 import { areFilesNews, relateOptionsToProject } from './chosen-files.ts';
+import { isOriginNews, type OriginFacts, recordReleaseOrigin } from './from/record-origin.ts';
 import { inspectTasksEarly } from './inspect-early.ts';
 import { createNextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
@@ -32,7 +33,7 @@ import type { ProbeVersion } from './record/settle.ts';
 import { hashLastingNotes, listRepeatedNotes } from './repeated-notes.ts';
 import { findUnfinishedRestore, refuseDuringRestore } from './stopped-for-restore.ts';
 
-type DeployPlanOptions = DeployOptions & { readonly probe: ProbeVersion };
+type DeployPlanOptions = DeployOptions & OriginFacts & { readonly probe: ProbeVersion };
 
 /** Plans a deployment of Compose files, without changing anything. @throws what `planStack` throws */
 export async function planDeployment(
@@ -51,8 +52,9 @@ export async function planDeployment(
 async function planRelease(
   deployment: DeployContext,
   { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
-  { skip, rerun, commit, ancestors, files, undoes, probe }: DeployPlanOptions,
+  options: DeployPlanOptions,
 ): Promise<PlannedDeployment> {
+  const { skip, rerun, files, undoes, probe } = options;
   const { cluster } = input;
   const { order = NO_ORDER } = bundle.results;
   const chosenFiles = await relateOptionsToProject(files);
@@ -80,8 +82,10 @@ async function planRelease(
   // first planning, so that it is refused as outdated if another release has begun since then.
   const before = { ...plan.before, kept: first.plan.before.kept };
   const history = numberReleases(before.kept, past.forRelease);
+  const origin = await recordReleaseOrigin(bundle, before, options);
   const variables = describeVariableSources(bundle.results);
   const hasNewSources =
+    isOriginNews(history, origin) ||
     areFilesNews(history, chosenFiles) ||
     !isDeepStrictEqual(variables, findRunningDeployment(history)?.about?.variables);
   const release = createNextRelease(before, {
@@ -89,10 +93,9 @@ async function planRelease(
     id,
     by: deployment.operator.by,
     command: undoes ? 'deploy --rollback' : 'deploy',
-    commit,
+    ...origin,
     composeOptions: chosenFiles.options,
     variables,
-    ancestors: await ancestors,
     ...recordSentLeaks(bundle),
     mask: deployment.mask,
     changes: plan.changes,
@@ -156,7 +159,7 @@ export async function showAndConfirmPlan(
 /** Shows the plan of a dry run. */
 export async function showDryRun(
   { person, operator, region, session }: DeployContext,
-  { plan, release }: PlannedDeployment,
+  { plan, release }: Pick<PlannedDeployment, 'plan' | 'release'>,
 ): Promise<DeployOutcome> {
   person.tell({ kind: 'plan', cluster: operator.cluster, region, plan, release });
   if (plan.before.kept[0]?.isOpen)

@@ -34,6 +34,8 @@ export interface ReadingLookups {
 export interface ReadFiles {
   /** The translated Compose files (the bundle), as they would be deployed if the stack did not run yet. */
   readonly bundle: Bundle;
+  /** How the files were read. The reader returns the stored secrets, if the stack has any. */
+  readonly options: ComposeFiles;
   /** Whether `inSwarm` must ask a manager what the Swarm has. */
   readonly needsSwarm: boolean;
   /**
@@ -55,6 +57,7 @@ export async function readStackFiles(files: ComposeFiles): Promise<ReadFiles> {
   let latest = bundle;
   return {
     bundle,
+    options: files,
     needsSwarm,
     async inSwarm(session, lookups) {
       if (!needsSwarm) return bundle;

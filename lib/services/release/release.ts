@@ -108,8 +108,8 @@ async function growDisksBeforeRelease(
 }
 
 /**
- * An approved plan of `rollback`, `restart` or `scale`. These commands take the services' specs from the Swarm, and not
- * from Compose files.
+ * An approved plan of `rollback`, `restart`, `scale` or changed secrets. These commands take the services' specs from
+ * the Swarm, and not from Compose files.
  */
 type PlanWithoutFiles = ApprovedRollback | ApprovedRestartOrScale;
 
@@ -124,7 +124,7 @@ interface ApprovedRollback extends BasePlanWithoutFiles {
 }
 
 interface ApprovedRestartOrScale extends BasePlanWithoutFiles {
-  readonly command: 'restart' | 'scale';
+  readonly command: 'restart' | 'scale' | 'secrets';
   /** The text for the event log that says which services the command restarts or scales. */
   readonly reason: string;
 }

@@ -21,7 +21,7 @@ type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
 type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'leave' | 'keep';
 
 /** `restore` is `rollback --restore`. It can't leave newer code alone, which would run on the older data (Safety 35). */
-const COLUMNS = { deploy: 0, rollback: 1, undo: 2, restore: 3, restart: 4, scale: 5 } as const;
+const COLUMNS = { deploy: 0, secrets: 0, rollback: 1, undo: 2, restore: 3, restart: 4, scale: 5 } as const;
 type Row<Effect> = readonly [Effect, Effect, Effect, Effect, Effect, Effect];
 
 // biome-ignore format: the columns are aligned

@@ -99,7 +99,14 @@ export const RELEASE_METADATA = z.object({
   /** A random ID of the release. The number is not unique, because numbers begin again when a stack is removed. */
   id: z.string(),
   by: z.string(),
+  /** The commit whose build the release runs, with `+` if files had changed since that commit. */
   commit: z.string().optional(),
+  /** The first line of that commit's message. */
+  subject: z.string().optional(),
+  /** For a deployment: a hash of its commit and of its Compose files as they were written. */
+  sourceHash: z.string().optional(),
+  /** True for `deploy --from` of the stack itself, which changes secrets, and leaves migrations alone. */
+  appliesSecrets: z.boolean().optional(),
   /** A summary of the release's changes for people. It contains no values of variables. */
   changes: z.array(z.string()),
   /** The command of a deployment or a rollback. `undo` is the second release of `deploy --rollback`. */

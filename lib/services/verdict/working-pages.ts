@@ -21,11 +21,13 @@ import { readVisits } from './ask-sites.ts';
 import type { SiteScope } from './visit/own-paths.ts';
 import { toAnsweredPage, type VisitTools, visitPage } from './visit/visit-page.ts';
 
+type PlannedPages = Pick<PlannedDeployment, 'plan' | 'release' | 'ingress' | 'known'>;
+
 /** Notes in a deployment's release which checked pages work now, because those pages must still work afterwards. */
-export async function withWorkingPages(
+export async function withWorkingPages<Planned extends PlannedPages>(
   deployment: DeployContext,
-  planned: PlannedDeployment,
-): Promise<PlannedDeployment> {
+  planned: Planned,
+): Promise<Planned> {
   const { release, plan } = planned;
   if (release === undefined) return planned;
   const services = plan.before.services
@@ -60,7 +62,7 @@ export function hasCurrentVersionServed(plan: StackPlan, about: DeployContext['a
 }
 
 /** Returns the pages that unsuccessful releases may have broken. Otherwise a failed release would pass when repeated. */
-function recallWorkingPages({ plan, release }: PlannedDeployment): WorkingPages | undefined {
+function recallWorkingPages({ plan, release }: PlannedPages): WorkingPages | undefined {
   const last = numberReleases(plan.before.kept, release?.about).find(
     ({ about, verdict }) => !about?.isByHand && (verdict === 'served' || about?.workingPages !== undefined),
   );
@@ -71,7 +73,7 @@ function recallWorkingPages({ plan, release }: PlannedDeployment): WorkingPages 
 async function requestPages(
   deployment: DeployContext,
   services: readonly AddressedService[],
-  { ingress, known }: PlannedDeployment,
+  { ingress, known }: PlannedPages,
 ): Promise<readonly AnsweredPage[]> {
   const listAddresses = (some: readonly AddressedService[]) =>
     assignServiceAddresses(some, undefined, ingress?.deployment.secureHosts).addresses;

@@ -39,6 +39,15 @@ describe('a command in the output of `deploy staging` with options', () => {
     assert.match(text, /^`everswarm deploy staging .* --secrets-of x .*`, `everswarm config staging [^`]*s\.env`$/);
   });
 
+  it("repeats --from only in the user's own command, and gives the promoted stack none of the files", () => {
+    const options = { file: ['prod.yaml'], from: 'staging' };
+    const subject = Object.assign(new CommandSubject('deploy', { operands: [], options }), { stack: 'shop' });
+    assert.equal(
+      subject.complete('`everswarm deploy`, `everswarm deploy shop`, `everswarm deploy staging`'),
+      '`everswarm deploy shop -f prod.yaml --from staging`, `everswarm deploy shop -f prod.yaml`, `everswarm deploy staging`',
+    );
+  });
+
   it('takes no -f from a command in which it means something else', () => {
     assert.equal(
       createSubject('cluster plan').complete('`everswarm deploy`'),

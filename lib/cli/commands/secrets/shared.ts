@@ -1,5 +1,6 @@
 import { type OpenStore, openStackSecrets, type SecretsTools } from '../../../services/commands/secrets/open-store.ts';
 import type { SecretsOutcome } from '../../../services/commands/secrets/store-change.ts';
+import { findLocalProject } from '../../../services/commands/start-from.ts';
 import { describeChangedVariables } from '../../../services/project/secrets/differences.ts';
 import { CliError } from '../../cli-error.ts';
 import type { TypedArguments } from '../../command.ts';
@@ -54,6 +55,8 @@ export function openSecretStore(context: CommandContext, args: TypedArguments): 
   const tools: SecretsTools = {
     ...createCommandTools(context),
     showChanges: createChangePrinter(context),
+    findLocalProject: () =>
+      findLocalProject({ ...createLocalFileReader(context.world), marksOf: context.world.marksOf }),
     async findProject() {
       const disk = createLocalFileReader(context.world);
       try {

@@ -1,14 +1,19 @@
 import { dirname } from 'node:path';
 import * as z from 'zod';
 import { STACK_NAME } from '../../../base/names.ts';
-import { deploy as deployStack } from '../../../services/deploy.ts';
+import { applySecrets } from '../../../services/apply-secrets.ts';
+import { findLocalProject } from '../../../services/commands/start-from.ts';
+import { type DeployRequest, deploy as deployStack } from '../../../services/deploy.ts';
 import { CliError } from '../../cli-error.ts';
-import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { type CommandDefinition, parseOptions, type TypedArguments } from '../../command.ts';
+import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseWaitOptions } from '../../option-values.ts';
+import { readCommitDetails } from '../../system/ask-git.ts';
 import { assertDeployMeansStack } from '../ambiguous-words.ts';
 import {
   COMPOSE_OPTIONS,
+  createLocalFileReader,
   MAKE_PUBLIC_OPTION,
   resolveComposeFiles,
   SKIP_OPTION,
@@ -16,6 +21,7 @@ import {
   VERBOSE_OPTION,
   withNotesBeforeMistakes,
 } from './compose-files.ts';
+import { assertOnlySecrets, openPromotion, startsFromItself } from './deploy-from.ts';
 import { createDeployTools } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
 
@@ -29,6 +35,7 @@ const OPTIONS = z.object({
   wait: z.boolean(),
   timeout: z.string().optional(),
   rollback: z.boolean().default(false),
+  from: z.string().regex(STACK_NAME, 'not the name of a stack').optional(),
   secretsOf: z.string().regex(STACK_NAME, 'not the name of a stack').optional(),
 });
 
@@ -51,6 +58,10 @@ export const deploy: CommandDefinition = {
   options: [
     { flags: '--dry-run', what: 'only show the plan: build nothing, and change nothing' },
     ...COMPOSE_OPTIONS,
+    {
+      flags: '--from <stack>',
+      what: 'take the images and the commit that this stack runs; from the stack itself, only change secrets',
+    },
     { flags: '--secrets-of <stack>', what: 'use the stored secrets of another stack, e.g. for a preview' },
     { flags: '--new-stack', what: 'create the named stack, although a service has that name' },
     { flags: '--prune', what: 'remove services of the stack that are no longer in the files', destroys: true },
@@ -68,45 +79,75 @@ export const deploy: CommandDefinition = {
   examples: [
     { line: 'deploy guestbook', what: 'deploy compose.yaml from this directory' },
     { line: 'deploy guestbook -f compose.yaml -f compose.prod.yaml', what: 'the second file overrides the first' },
+    { line: 'deploy guestbook --from staging', what: 'promote the build that staging runs' },
     { line: 'deploy --dry-run', what: 'show what would change' },
     { line: 'deploy guestbook --yes', what: 'deploy without a question' },
     { line: 'deploy guestbook --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
   ],
   async run(context, args) {
-    const { dryRun, prune, skip, makePublic, rerun, build, wait, timeout, rollback, secretsOf } = parseOptions(
-      args,
-      OPTIONS,
-    );
-    if (rollback && !wait) {
-      throw new CliError(
-        EXIT.usage,
-        '--rollback must wait to see a failure, so it excludes --no-wait',
-        'Leave out --no-wait or --rollback.',
-      );
-    }
-    const waitOptions = parseWaitOptions(wait, timeout, '10m');
-    const files = await resolveComposeFiles(context.world, args);
-    await assertDeployMeansStack(context, args, files);
-    const commit = await context.world.commitOf?.(dirname(files.paths[0]));
-    const options = {
-      files,
-      secretsOf,
-      prune,
-      skip,
-      canAsk: !context.yes,
-      publicHosts: makePublic,
-      rerun,
-      build,
-      ...waitOptions,
-      undoes: rollback,
-      isDryRun: dryRun,
-      commit,
-      ancestors: commit === undefined ? undefined : context.world.listAncestors?.(dirname(files.paths[0])),
-      countCommitsBehind: async (other: string) => context.world.countCommitsBehind?.(dirname(files.paths[0]), other),
-    };
-    const outcome = await withNotesBeforeMistakes(context, files, () =>
-      deployStack(createDeployTools(context), options),
-    );
-    return await printOutcome(context, outcome);
+    return await printOutcome(context, await runDeploy(context, args, parseDeployOptions(context, args)));
   },
 };
+
+function parseDeployOptions({ yes }: CommandContext, args: TypedArguments) {
+  const { dryRun, makePublic, wait, timeout, rollback, ...others } = parseOptions(args, OPTIONS);
+  if (rollback && !wait) {
+    throw new CliError(
+      EXIT.usage,
+      '--rollback must wait to see a failure, so it excludes --no-wait',
+      'Leave out --no-wait or --rollback.',
+    );
+  }
+  if (others.from !== undefined && others.build)
+    throw new CliError(EXIT.usage, '--from builds nothing, so it excludes --build', 'Leave out --build or --from.');
+  const waitOptions = parseWaitOptions(wait, timeout, '10m');
+  return {
+    ...others,
+    build: others.build,
+    ...waitOptions,
+    canAsk: !yes,
+    publicHosts: makePublic,
+    undoes: rollback,
+    isDryRun: dryRun,
+  };
+}
+
+type TypedDeployOptions = ReturnType<typeof parseDeployOptions>;
+
+async function runDeploy(context: CommandContext, args: TypedArguments, { from, ...options }: TypedDeployOptions) {
+  const { world } = context;
+  if (from === undefined) {
+    const files = await resolveComposeFiles(world, args);
+    const checkout = dirname(files.paths[0]);
+    const commit = await world.commitOf?.(checkout);
+    const commitDetails = commit === undefined ? undefined : readCommitDetails(checkout, commit);
+    return await deployFiles(context, args, { ...options, files, checkout, commit, commitDetails });
+  }
+  if (await startsFromItself(world, args, from)) {
+    assertOnlySecrets(args, from);
+    context.subject.stack = from;
+    const project = await findLocalProject({ ...createLocalFileReader(world), marksOf: world.marksOf });
+    return await applySecrets(createDeployTools(context), { ...options, stack: from, project });
+  }
+  await using promotion = await openPromotion(context, args, from);
+  const { files, checkout, release: promoted } = promotion;
+  const { commit, commitId: id, subject } = promoted;
+  const commitDetails = Promise.resolve({ id, subject, untracked: [] });
+  return await deployFiles(context, args, { ...options, files, checkout, commit, commitDetails, promoted });
+}
+
+/** @param request `checkout` is a folder in which Git has the deployed commit checked out */
+async function deployFiles(
+  context: CommandContext,
+  args: TypedArguments,
+  { checkout, ...request }: DeployRequest & { readonly checkout: string },
+) {
+  const { world } = context;
+  await assertDeployMeansStack(context, args, request.files);
+  const options = {
+    ...request,
+    ancestors: request.commit === undefined ? undefined : world.listAncestors?.(checkout),
+    countCommitsBehind: async (other: string) => world.countCommitsBehind?.(checkout, other),
+  };
+  return await withNotesBeforeMistakes(context, request.files, () => deployStack(createDeployTools(context), options));
+}

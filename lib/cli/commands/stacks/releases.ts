@@ -9,7 +9,7 @@ import { releaseLines } from '../../views/services/releases-view.ts';
 export const releases: CommandDefinition = {
   detail: [
     'A release is a `deploy`, `rollback`, `restart` or `scale` that has begun to change the stack.',
-    'A + after the commit says that files had changed since it.',
+    'It names the commit whose build a release runs. A + after the commit says that files had changed since it.',
   ],
   operands: [{ syntax: '[stack]', what: 'e.g. guestbook [all stacks]' }],
   examples: [{ line: 'releases guestbook', what: 'find the number for `everswarm rollback guestbook --to`' }],

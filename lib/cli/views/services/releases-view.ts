@@ -1,3 +1,4 @@
+import { printableLine } from '../../../base/text/printable.ts';
 import { formatAge } from '../../../base/text/words.ts';
 import type { ListedRelease } from '../../../services/commands/list-releases.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -69,6 +70,7 @@ export function newestLines(releases: readonly ListedRelease[], context: Command
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
-function describeAuthorAndCommit({ by, commit }: ListedRelease): readonly string[] {
-  return [...(by === undefined ? [] : [`by ${by}`]), ...(commit === undefined ? [] : [`commit ${commit}`])];
+function describeAuthorAndCommit({ by, commit, subject }: ListedRelease): readonly string[] {
+  const quoted = subject ? ` "${printableLine(subject)}"` : '';
+  return [...(by === undefined ? [] : [`by ${by}`]), ...(commit === undefined ? [] : [`commit ${commit}${quoted}`])];
 }

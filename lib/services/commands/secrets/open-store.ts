@@ -3,7 +3,7 @@ import { STACK_NAME } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import type { StoredFile } from '../../compose/secret-source.ts';
-import type { ComposeFiles } from '../../model/options.ts';
+import type { ComposeFiles, LocalProject } from '../../model/options.ts';
 import type { CommandTools } from '../../model/tools.ts';
 import { createSecretsRefusal, readSecretsProject, type SecretsProject } from '../../project/secrets/choose-files.ts';
 import { type SecretFileChange, variablesOfStoredFile } from '../../project/secrets/differences.ts';
@@ -21,6 +21,8 @@ import { type StoredFiles, storedFileKeyOf } from '../../project/secrets/stored-
 export interface SecretsTools extends Pick<CommandTools, 'person' | 'connect'> {
   /** Finds the project in the working directory. `files` is `undefined` if that folder has no Compose file. */
   findProject(): Promise<{ readonly disk: Pick<LocalFiles, 'read' | 'inspect'>; readonly files?: ComposeFiles }>;
+  /** Finds the project around the working directory, even if its Compose files are missing or have mistakes. */
+  findLocalProject(): Promise<LocalProject>;
   /**
    * Shows a change by the names of its files and variables, and never shows a value.
    * @param files the stored files after the change

@@ -1,9 +1,13 @@
 import { errorMessage } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import { resultOrError, SIDE_WORK_MS } from '../../model/side-work.ts';
+import { judgeChangedSecrets } from '../../plan/from/judge-secrets.ts';
+import { readRunningRelease } from '../../plan/from/running-release.ts';
 import { changesBetween, type SecretFileChange } from '../../project/secrets/differences.ts';
 import { filesOfSecretsVersion, type SecretsChange, writeChange } from '../../project/secrets/store.ts';
-import { packSecretsVersion } from '../../project/secrets/stored-files.ts';
+import { packSecretsVersion, type StoredFiles } from '../../project/secrets/stored-files.ts';
 import { recordUse } from '../../project/secrets/swarm-record.ts';
+import { releasesRequest } from '../../swarm/manager.ts';
 import { SessionError, withSession } from '../../swarm/session.ts';
 import { copySecrets } from './copy-secrets.ts';
 import type { OpenStore } from './open-store.ts';
@@ -45,10 +49,12 @@ export async function storeSecretsChange(store: OpenStore, change: AskedChange):
   const beginsToUseStore = !change.leaves && !record?.isUsed;
   if (beginsToUseStore) await recordInSwarm(store);
   const { unread = [] } = change;
+  const needsDeployment = changes.length > 0 && unread.length === 0 && !change.leaves;
+  const nextStep = needsDeployment ? ` ${await describeNextStep(store, files)}` : '';
   const stored =
     changes.length === 0
       ? `Nothing to change: ${stack} has version ${version}.`
-      : `Stored version ${version}.${unread.length > 0 ? '' : ` No service changes before \`everswarm deploy ${stack}\`.`}`;
+      : `Stored version ${version}.${nextStep}`;
   const lines = change.leaves
     ? [`From now on, ${stack} gets its secrets from the files on the computer that deploys it.`]
     : [stored];
@@ -60,6 +66,22 @@ export async function storeSecretsChange(store: OpenStore, change: AskedChange):
   const said = [...lines, ...copied.said];
   const warnings = [...unread, ...copied.warnings];
   return { stack, version, isUsed: !change.leaves, changes, said, notes: [], warnings };
+}
+
+/**
+ * Names the command that gives the services the stored files. That is a plain `deploy` if `--from` would refuse, or if
+ * the Swarm can't say so in time.
+ */
+async function describeNextStep(store: OpenStore, stored: StoredFiles): Promise<string> {
+  const { stack, operator } = store;
+  const reads = [releasesRequest(stack, true)];
+  const read = () => withSession(operator, (session) => readRunningRelease(session, stack), { reads });
+  const running = await resultOrError(operator.clock, read, SIDE_WORK_MS);
+  const before = `No service changes before \`everswarm deploy ${stack}`;
+  if (running instanceof Error) return `${before}\`.`;
+  const verdict = await judgeChangedSecrets(running, { stored, project: await store.findLocalProject() });
+  if (verdict.kind === 'changes') return `${before} --from ${stack}\`.`;
+  return `${before}\`. The secrets can't be applied alone, because ${verdict.reason}.`;
 }
 
 /**

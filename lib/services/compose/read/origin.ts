@@ -3,7 +3,7 @@ import * as z from 'zod';
 /**
  * The facts that tell one project from another. They contain no URL, because a Git remote's URL can contain a password.
  */
-const MARKS = z.object({
+export const MARKS = z.object({
   /** The project's folder in its repository. Outside Git, it is a hash of the folder's path on the computer. */
   path: z.string(),
   /** The Git remotes without their hosts, e.g. `team/shop`, so that clones over SSH and HTTPS are equal. */

@@ -5,6 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
 import { CONTAINER, containerOf, SERVICE_SPEC, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { RELEASE_SOURCE, type ReleaseSource } from '../../project/source/release-source.ts';
 import type { ReleaseRecord } from '../../swarm/answers.ts';
 import type { PreviousSpecs } from '../../swarm/manager.ts';
 
@@ -19,6 +20,8 @@ const CONTENT = z.array(
     spec: SERVICE_SPEC.optional(),
     isFinished: z.boolean().default(false),
     asked: z.array(SERVICE_SPEC).default([]),
+    /** Only the first entry has the release's source. */
+    source: z.unknown().optional(),
   }),
 );
 
@@ -36,6 +39,11 @@ export function unpackAskedSpecs(release: Pick<ReleaseRecord, 'data'> | undefine
   return release === undefined ? [] : unpackEntries(release).flatMap(({ asked }) => asked);
 }
 
+/** Unpacks what a release was made from. Earlier versions of Everswarm, `restart` and `scale` store no source. */
+export function unpackReleaseSource(release: Pick<ReleaseRecord, 'data'> | undefined): ReleaseSource | undefined {
+  return release && RELEASE_SOURCE.safeParse(unpackEntries(release)[0]?.source).data;
+}
+
 /** The size from which SwarmKit refuses a config. Source: manager/controlapi/config.go */
 const TOO_MANY_BYTES = 1000 * 1024;
 
@@ -44,10 +52,18 @@ const TOO_MANY_BYTES = 1000 * 1024;
  * `undefined` if they are too large. The two specs of a service are neighbours, so that the second compresses to a few
  * bytes.
  */
-export function packReleaseSpecs(before: readonly KeptService[], asked: readonly ServiceSpec[]): string | undefined {
+export function packReleaseSpecs(
+  before: readonly KeptService[],
+  asked: readonly ServiceSpec[],
+  source?: ReleaseSource,
+): string | undefined {
   const placeOf = ({ Name }: ServiceSpec) => before.findIndex(({ spec }) => spec.Name === Name);
   const byPlace = Map.groupBy(asked, (spec) => Math.max(0, placeOf(spec)));
-  const entries = (before.length === 0 ? [{}] : before).map((one, place) => ({ ...one, asked: byPlace.get(place) }));
+  const entries = (before.length === 0 ? [{}] : before).map((one, place) => ({
+    ...one,
+    asked: byPlace.get(place),
+    ...(place === 0 && { source }),
+  }));
   const bytes = gzipSync(JSON.stringify(entries));
   return bytes.length < TOO_MANY_BYTES ? bytes.toString('base64') : undefined;
 }

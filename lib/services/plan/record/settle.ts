@@ -71,7 +71,8 @@ export async function settleEarlierReleases(
     // A release counts as still deployed if the Swarm's services have its specs. If the release is a rollback, or is
     // not the current release, one-off services such as migrations are left out of that comparison, because a rollback
     // doesn't touch them, and a later release may have replaced them.
-    if (release !== currentRelease || release.about?.from !== undefined) return asked.filter(staysUp);
+    const leavesOneOffs = release.about?.from !== undefined || release.about?.appliesSecrets;
+    if (release !== currentRelease || leavesOneOffs) return asked.filter(staysUp);
     // An earlier version of Everswarm has not recorded which services its release deployed, so the running services
     // stand in for them.
     return asked.length === 0 && release.end === 'unjudged' ? now.services.map(({ Spec }) => Spec) : asked;

@@ -17,6 +17,7 @@ const REFRESHED = ['machine refresh workers --no-wait'];
 
 export const CASES: readonly CommandCase[] = [
   { line: 'deploy shop', after: STORED },
+  { line: 'deploy shop --from shop', after: STORED },
   { line: 'rollback shop' },
   { line: 'rollback shop --restore shop_data' },
   { line: 'restart shop_web' },
