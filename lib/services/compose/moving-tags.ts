@@ -61,8 +61,9 @@ function hasServerCommand(service: Tree | undefined): boolean {
 
 export function describeUnversionedDatabaseImage(name: string, image: string, { builds }: TranslationResults): string {
   const place = builds?.has(name) ? 'the tag after FROM in its Dockerfile' : 'the tag';
+  const occasion = builds?.has(name) ? 'A later build' : 'A new stack or cluster';
   return (
     `${name} is a database, and ${image} names no major version. ` +
-    `A later deployment may bring another one, which can refuse the data. Name one in ${place}`
+    `${occasion} may get another one, which can refuse the data. Name one in ${place}`
   );
 }

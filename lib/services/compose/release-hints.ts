@@ -6,12 +6,13 @@ export const releaseHints: Translation = {
   translate(tree) {
     const selectNames = (counts: (service: Tree) => boolean) =>
       new Set([...servicesOfTree(tree)].flatMap(([name, service]) => (counts(service) ? name : [])));
-    const pulledIfMissing = selectNames((service) =>
-      ['missing', 'if_not_present'].includes(textOf(fieldAt(service, 'pull_policy')) ?? ''),
-    );
+    const selectByPolicy = (policies: RegExp) =>
+      selectNames((service) => policies.test(textOf(fieldAt(service, 'pull_policy')) ?? ''));
+    const pulledIfMissing = selectByPolicy(/^(missing|if_not_present)$/);
+    const alwaysPulled = selectByPolicy(/^(always|daily|weekly|every_.+)$/);
     const withPorts = selectNames((service) =>
       ['expose', 'ports'].some((field) => itemsOf(fieldAt(service, field)).length > 0),
     );
-    return { results: { pulledIfMissing, withPorts } };
+    return { results: { pulledIfMissing, alwaysPulled, withPorts } };
   },
 };

@@ -64,6 +64,8 @@ interface ServiceResults {
   readonly closedPorts?: readonly ClosedPorts[];
   /** The services with `pull_policy: missing`. `releaseHints` always sets it. */
   readonly pulledIfMissing?: ReadonlySet<string>;
+  /** The services whose `pull_policy` asks for newer builds, such as `always`. `releaseHints` always sets it. */
+  readonly alwaysPulled?: ReadonlySet<string>;
   /** The services with `expose` or `ports`. `releaseHints` always sets it. */
   readonly withPorts?: ReadonlySet<string>;
   /** The image and the proxy settings of each service, by its name. `proxyFiles` always sets it. */

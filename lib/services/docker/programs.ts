@@ -221,6 +221,20 @@ export function startsDatabase(image: string, command = '-'): boolean {
   return new RegExp(`^${joinDatabasePatterns('names')}$`).test(parseImageName(image).name) && startsServer(command);
 }
 
+/**
+ * Recognises the image of a database or broker by its whole name, so that an app such as `kafka-consumer` isn't one.
+ * @returns `hasKnownServer`: whether the server's command can be told from that of a client
+ */
+export function recogniseStoreImage(image: string): { readonly hasKnownServer: boolean } | undefined {
+  const { repository, name } = parseImageName(image);
+  // The prefixes are those of Confluent and Eclipse. Microsoft calls its image `mssql/server`.
+  const program = name === 'server' ? repository.split('/').at(-2) : name.replace(/^(cp|eclipse)-/, '');
+  const row = DATABASES.find(({ names, words }) =>
+    [names, words].some((pattern) => pattern !== undefined && new RegExp(`^(${pattern})$`).test(program ?? '')),
+  );
+  return row && { hasKnownServer: row.servers !== undefined };
+}
+
 /** Whether a command starts the server of a database, or has only options for it. */
 export function startsServer(command: string): boolean {
   return createServerPattern(joinDatabasePatterns('servers')).test(command);

@@ -21,7 +21,7 @@ export interface PlannedService {
   readonly current: ServiceSpec | undefined;
   /** The service's entry in the Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly entry: Tree | undefined;
-  /** The registry's newer image, which the service doesn't get because of its `pull_policy`. @default none */
+  /** The registry's newer image, which the service doesn't get because it keeps its image. @default none */
   readonly withheldImage?: string;
 }
 

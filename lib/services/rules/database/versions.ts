@@ -93,8 +93,8 @@ function describeUnknownVersion(name: string, { volume, data, to }: DatabaseChan
 }
 
 /**
- * Warns if a database's image tag names no major version, as with `postgres:latest`. Unlike `docker compose up`, which
- * keeps the image that it has pulled once, `deploy` takes the tag's newest image, which may be a new major version.
+ * Warns if a database's image tag names no major version, as with `postgres:latest`. A running database gets the newest
+ * image of such a tag only with `pull_policy: always`, or when the files change to that tag.
  */
 const checkMovingTag: ServiceCheck = (service, { results, evidence }) => {
   const { name, entry, current } = service;

@@ -3,8 +3,19 @@
 import { posix } from 'node:path';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
-import { findServerExecutable, joinDatabasePatterns, keepsDataIn, startsDatabase } from '../../docker/programs.ts';
-import { findServerCommand, joinProgramCommand, startWordsOf } from '../../docker/server-command.ts';
+import {
+  findServerExecutable,
+  joinDatabasePatterns,
+  keepsDataIn,
+  recogniseStoreImage,
+  startsDatabase,
+} from '../../docker/programs.ts';
+import {
+  findServerCommand,
+  joinProgramCommand,
+  namesDatabaseServer,
+  startWordsOf,
+} from '../../docker/server-command.ts';
 import { imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { readDatabaseImageVersion, type ServiceWithImage } from './image-version.ts';
@@ -85,7 +96,19 @@ function findKnownServerFolder({ spec, image }: ServiceWithImage): string | unde
   return knownImage && findServerExecutable(knownImage) ? knownImage.folder : undefined;
 }
 
-const DATA_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)|[/_-]data/?$`);
+const DATABASE_FOLDER = new RegExp(`^${joinDatabasePatterns('folders')}(/|$)`);
+const DATA_FOLDER = new RegExp(`${DATABASE_FOLDER.source}|[/_-]data/?$`);
+
+/** Whether a service runs a database or a broker, judged by its spec alone. A client in the same image doesn't. */
+export function runsDatabaseOrBroker(spec: ServiceSpec): boolean {
+  const writable = mountsOf(spec).flatMap(({ Target, ReadOnly }) => (ReadOnly ? [] : (Target ?? [])));
+  const store = recogniseStoreImage(imageOf(spec));
+  if (store !== undefined) {
+    return !store.hasKnownServer || mayStartServer(spec) || writable.some((path) => DATA_FOLDER.test(path));
+  }
+  if (namesDatabaseServer(findServerCommand(startWordsOf(spec))?.text ?? '')) return true;
+  return mayStartServer(spec) && writable.some((path) => DATABASE_FOLDER.test(path));
+}
 
 /** @returns `undefined` if the service runs no database server that we know, or if its folder is unknown */
 export function findDatabaseFolder(service: ServiceWithImage): DatabaseFolder | undefined {

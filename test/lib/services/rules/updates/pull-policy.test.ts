@@ -4,12 +4,13 @@ import { imageOf, type ServiceSpec } from '../../../../../lib/services/docker/se
 import { planWeb, web } from './planning.ts';
 
 /** Deploys one service again and again. Each time, the registry has another build, unless `build` says otherwise. */
-function createService(tag: string) {
+function createService(tag: string, settings: Parameters<typeof web>[0] = {}) {
   let current: ServiceSpec | undefined;
   let builds = 0;
-  return async (policy: string, { image = tag, build = ++builds, variable = 'A=1' } = {}) => {
+  return async (policy?: string, { image = tag, build = ++builds, variable = 'A=1' } = {}) => {
     const spec = web({
       'Container.Image': `${image.split('@')[0]}@sha256:${build}`,
+      ...settings,
       'Container.Env': [variable],
       'TaskTemplate.Placement.Platforms': [
         { Architecture: 'arm64', OS: 'linux' },
@@ -26,15 +27,42 @@ function createService(tag: string) {
 const DATABASE = 'registry.example.com:5000/valkey:8';
 
 describe('a tag that has moved', () => {
-  it('restarts a database, and the plan names the line, which then works', async () => {
+  it('is withheld from a database, and each plan names the ways to get the newer build, which work', async () => {
     const deploy = createService(DATABASE);
-    await deploy('always');
-    assert.match((await deploy('always')).notes, /web restarts only because .* `pull_policy: missing`/);
-    const { changes, notes } = await deploy('missing');
+    await deploy();
+    const { changes, notes } = await deploy();
     assert.equal(changes, 0);
-    assert.match(notes, /keeps its image.*`pull_policy: always`.*valkey:8@sha256:3/);
-    assert.equal((await deploy('always', { variable: 'A=2' })).notes, '');
+    assert.match(notes, /keeps its image.*`pull_policy: always`.*valkey:8@sha256:2/);
+    assert.equal((await deploy(undefined, { variable: 'A=2' })).build, 1);
+    assert.equal((await deploy('always')).build, 4);
+    assert.equal((await deploy()).changes, 0);
+    assert.equal((await deploy(undefined, { image: `${DATABASE}@sha256:6` })).build, 6);
+    assert.equal((await deploy(undefined, { image: `${DATABASE}.1` })).build, 7);
   });
+
+  const command = (line: string) => ({ 'Container.Args': line.split(' ') });
+  const mount = (Target: string, ReadOnly = false) => ({
+    'Container.Mounts': [{ Type: 'bind', Source: '/srv', Target, ReadOnly }],
+  });
+  for (const [image, settings, isKept] of [
+    ['valkey:latest', {}, true],
+    ['nats:2', command('-js'), true],
+    ['confluentinc/cp-kafka:7', {}, true],
+    ['redpandadata/redpanda:latest', command('redpanda start'), true],
+    ['mcr.microsoft.com/mssql/server:2022-latest', {}, true],
+    ['acme/cache:1', command('valkey-server --save 60 1'), true],
+    ['acme/vectors:1', mount('/var/lib/postgresql/data'), true],
+    ['acme/backup:1', mount('/var/lib/postgresql/data', true), false],
+    ['valkey:8', command('valkey-cli monitor'), false],
+    ['acme/kafka-consumer:1', {}, false],
+    ['acme/server:1', mount('/data'), false],
+  ] as const) {
+    it(`is ${isKept ? 'withheld from' : 'followed by'} ${image} without a pull_policy`, async () => {
+      const deploy = createService(image, settings);
+      await deploy();
+      assert.equal((await deploy()).build, isKept ? 1 : 2);
+    });
+  }
 
   it('is withheld from a service that was created with the line, and each way to get it works', async () => {
     const deploy = createService('app:1');
@@ -55,7 +83,7 @@ describe('a tag that has moved', () => {
     assert.match(notes, /despite its pull_policy.*`image: app:1@sha256:1`/);
   });
 
-  for (const tag of ['valkey:latest', 'registry.example.com:5000/app', 'builds:shop_web']) {
+  for (const tag of ['app:latest', 'registry.example.com:5000/app', 'builds:shop_web']) {
     it(`is always followed for ${tag}`, async () => {
       const deploy = createService(tag);
       await deploy('missing');
