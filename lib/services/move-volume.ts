@@ -2,7 +2,7 @@ import { readDiskSituation, refuseUnknownVolume } from '../operate/disks/disk-si
 import { withMigrationWarnings } from './commands/cut-migrations.ts';
 import { carryOutOrders, type GivenOrders, type OrderWaiting } from './disks/orders/carry-out-orders.ts';
 import { readConnectedVolumes } from './disks/orders/choose-home.ts';
-import { proposeMove } from './disks/orders/propose-move.ts';
+import { listOpenMoves, proposeMove } from './disks/orders/propose-move.ts';
 import type { CommandTools } from './model/tools.ts';
 
 export interface VolumeMoveOptions extends OrderWaiting {
@@ -15,16 +15,22 @@ export interface VolumeMoveOptions extends OrderWaiting {
 
 /**
  * Moves a volume to another machine, together with the volumes that share a service with it.
- * @returns `undefined` if the volumes are on that machine already
  * @throws OperateError, SessionError, AWS's errors
  */
-export async function moveVolume(tools: CommandTools, options: VolumeMoveOptions): Promise<GivenOrders | undefined> {
+export async function moveVolume(tools: CommandTools, options: VolumeMoveOptions): Promise<GivenOrders> {
   const { volume, to, fromBackup } = options;
   const ownPrices = tools.prices();
   const { operator } = await tools.connect();
   const situation = await readDiskSituation(operator);
   refuseUnknownVolume(situation, volume);
   const household = await readConnectedVolumes(operator, situation.cluster, volume);
-  const plan = proposeMove(situation, { household, to, fromBackup, own: ownPrices });
-  return plan && (await carryOutOrders(tools, await withMigrationWarnings(operator, household, plan), options));
+  const request = { household, to, fromBackup, own: ownPrices };
+  const plan = proposeMove(situation, request);
+  if (plan !== undefined) return carryOutOrders(tools, await withMigrationWarnings(operator, household, plan), options);
+  const joined = listOpenMoves(situation.cluster, request);
+  const result =
+    joined.length === 0
+      ? `the disk of ${volume} is on the machine ${to} already.`
+      : `${to} is the home of ${household.volumes.join(', ')}.`;
+  return carryOutOrders(tools, { joined, result }, options);
 }

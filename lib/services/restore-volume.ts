@@ -4,8 +4,9 @@ import { carryOutOrders, type GivenOrders, type OrderWaiting } from './disks/ord
 import { readConnectedVolumes } from './disks/orders/choose-home.ts';
 import { createSnapshotWatcher } from './disks/orders/follow-orders.ts';
 import { proposeCopy } from './disks/orders/propose-copy.ts';
-import { namesCluster, proposeImport } from './disks/orders/propose-import.ts';
+import { findForeignBackup, namesCluster, proposeImport } from './disks/orders/propose-import.ts';
 import { proposeVolumeRestore } from './disks/orders/propose-restore.ts';
+import { findEarlierRestore } from './disks/orders/repeated-restore.ts';
 import { takeBackup } from './disks/orders/take-snapshots.ts';
 import type { CommandTools } from './model/tools.ts';
 
@@ -21,6 +22,8 @@ export interface VolumeRestoreOptions extends OrderWaiting {
   readonly from: string | undefined;
   /** The fixed IP address (logical ID) of the machine that gets the disk. @default the volume's present machine */
   readonly to: string | undefined;
+  /** Restores a backup although the volume's present disk was made from it. */
+  readonly again: boolean;
 }
 
 /**
@@ -33,11 +36,16 @@ export async function restoreVolume(tools: CommandTools, options: VolumeRestoreO
   const { operator } = await tools.connect();
   const situation = await readDiskSituation(operator);
   if (from !== undefined && namesCluster(from)) {
+    const source = await findForeignBackup(operator, from, backup);
+    const earlier = findEarlierRestore(situation, { ...options, backup: source.backup.id });
+    if (earlier !== undefined) return carryOutOrders(tools, earlier, options);
     const household = await readConnectedVolumes(operator, situation.cluster, volume);
-    const plan = await proposeImport(operator, situation, { volume, household, backup, from, to, own });
+    const plan = proposeImport(operator, situation, { volume, household, from, to, own, source });
     return carryOutOrders(tools, await withMigrationWarnings(operator, household, plan), options);
   }
   refuseUnknownVolume(situation, from ?? volume);
+  const earlier = findEarlierRestore(situation, options);
+  if (earlier !== undefined) return carryOutOrders(tools, earlier, options);
   const household = await readConnectedVolumes(operator, situation.cluster, volume);
   if (from !== undefined) {
     const { source, order, ...copyPlan } = proposeCopy(situation, { volume, household, backup, from, to, own });

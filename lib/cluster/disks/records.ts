@@ -125,6 +125,8 @@ export const DISK = z.object({
   former: z.array(z.string()).optional(),
   /** The time (`DiskOrder.at`) that identifies the last operator's request for this volume that was carried out. */
   doneOrder: time.optional(),
+  /** True if that request gave the volume an existing disk (`adopt`). Controllers up to 0.7.0 didn't record that. */
+  isAdopted: z.boolean().optional(),
 });
 
 const REQUEST_FIELDS = {

@@ -177,6 +177,28 @@ describe('everswarm volumes', () => {
     );
   });
 
+  it('joins a repeated restore or move, and restores the same backup twice only on request', async () => {
+    await withData('pay_db', 'pay_data');
+    const backup = await lab.backUp('pay_data');
+    const old = await diskOf('pay_data');
+    const restore = `volumes restore pay_data --backup ${backup}`;
+    await done(`${restore} --no-wait`);
+    assert.match(await done(restore), /that order continues.* Done after/);
+    write('pay_data', 2);
+    for (const line of [restore, 'volumes restore pay_data']) assert.match(await done(line), /No change: .* --again/);
+    assert.deepEqual(place('pay_data'), [MANAGER, 2]);
+    await done(`${restore} --again`);
+    assert.deepEqual(place('pay_data'), [MANAGER, 1]);
+
+    await done(`volumes restore pay_data --disk ${old}`);
+    write('pay_data', 3);
+    for (const options of [` --disk ${old}`, ''])
+      assert.match(await done(`volumes restore pay_data${options}`), /No change/);
+    await done(`volumes move pay_data ${FAR} --no-wait`);
+    assert.match(await done(`volumes move pay_data ${FAR}`), /that order continues.* Done after/);
+    assert.deepEqual(place('pay_data'), [FAR, 3]);
+  });
+
   it('refuses a second order, and withdraws all orders of one move', async () => {
     await withData('ci_agent', 'ci_jobs', 'ci_logs');
     await done('pause');
@@ -266,7 +288,7 @@ describe('everswarm volumes', () => {
     await done(`volumes delete chat_data --disk ${old}`);
     assert.deepEqual([await lab.disksOf('chat_data'), place('chat_data')], [[present], [MANAGER, 1]]);
     // The last snapshot of the old disk is newer, but has the data that the restore gave up.
-    await done('volumes restore chat_data');
+    await done('volumes restore chat_data --again');
     assert.deepEqual(place('chat_data'), [MANAGER, 1]);
   });
 

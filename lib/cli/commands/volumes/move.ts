@@ -4,7 +4,6 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
-import { print } from '../../terminal/output.ts';
 import { LEADING_STACK, resolveVolumeOperands } from '../services/short-names.ts';
 import { createCommandTools } from '../stacks/dialogue.ts';
 import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
@@ -45,9 +44,6 @@ export const moveCommand: CommandDefinition = {
     const options = { volume, to, fromBackup, waits: wait, timeout: parseTimeout(timeout) };
     const moved = await moveVolume(createCommandTools(context), options);
     const { operator } = await context.connect();
-    if (moved !== undefined) return printOrders(context, operator.cluster, moved);
-    const data = { cluster: operator.cluster, orders: [], done: true };
-    print(context, { data, lines: () => [`No change: the disk of ${volume} is on the machine ${to} already.`] });
-    return EXIT.done;
+    return printOrders(context, operator.cluster, moved);
   },
 };

@@ -43,6 +43,11 @@ export function printOrders(
   cluster: string,
   { orders, followed, result }: GivenOrders,
 ): ExitCode {
+  if (orders.length === 0) {
+    const lines = () => wrapAfterLead('', `No change: ${result}`, context.terminal.columns);
+    print(context, { data: { cluster, orders, done: true }, lines });
+    return EXIT.done;
+  }
   const isDone = followed?.end === 'done';
   const last = isDone ? `Done after ${formatAge(followed.milliseconds)}. ${result}` : ORDER_GIVEN;
   print(context, {

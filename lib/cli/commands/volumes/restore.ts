@@ -9,7 +9,7 @@ import { createCommandTools } from '../stacks/dialogue.ts';
 import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
 const TEXT = z.string().optional();
-const OPTIONS = ORDER.extend({ backup: TEXT, disk: TEXT, from: TEXT, to: TEXT });
+const OPTIONS = ORDER.extend({ backup: TEXT, disk: TEXT, from: TEXT, to: TEXT, again: z.boolean().default(false) });
 
 export const restoreCommand: CommandDefinition = {
   detail: [
@@ -23,6 +23,11 @@ export const restoreCommand: CommandDefinition = {
     { flags: '--disk <id>', what: 'a disk that the volume had, instead of a backup' },
     { flags: '--from <volume>', what: 'copy another volume, as it is now or as in --backup' },
     { flags: '--to <home>', what: 'the logical ID that gets the disk [its home]' },
+    {
+      flags: '--again',
+      what: 'restore the backup from which the present disk was made; newer writes are lost',
+      destroys: true,
+    },
     ...ORDER_OPTIONS,
   ],
   changes: true,
@@ -40,7 +45,7 @@ export const restoreCommand: CommandDefinition = {
   ],
   async run(context, args) {
     const volume = await resolveVolumeOperands(context, args.operands, NEEDS_STACK_NAME);
-    const { backup, disk, from: typed, to, undo, wait, timeout } = parseOptions(args, OPTIONS);
+    const { backup, disk, from: typed, to, again, undo, wait, timeout } = parseOptions(args, OPTIONS);
     const from = typed === undefined ? undefined : await resolveVolumeName(context, typed, NEEDS_STACK_NAME);
     if (disk !== undefined && (backup ?? from) !== undefined) {
       const other = backup === undefined ? '--from' : '--backup';
@@ -49,7 +54,7 @@ export const restoreCommand: CommandDefinition = {
     if (from === volume) throw new CliError(EXIT.usage, `--from names ${volume} itself`, 'Name another volume.');
     const { operator } = await context.connect();
     if (undo) return undoOrders(context, operator, { volume, command: 'restore' });
-    const options = { volume, backup, disk, from, to, waits: wait, timeout: parseTimeout(timeout) };
+    const options = { volume, backup, disk, from, to, again, waits: wait, timeout: parseTimeout(timeout) };
     return printOrders(context, operator.cluster, await restoreVolume(createCommandTools(context), options));
   },
 };

@@ -73,7 +73,8 @@ function recordProgress({ record, change }: OrderedDisk, more: Partial<DiskChang
 }
 
 function finishOrder({ record, order }: OrderedDisk, result: Partial<DiskRecord>, why: string): NextDiskStep {
-  return recordStep({ ...record, ...result, change: undefined, doneOrder: order.at }, why);
+  const isAdopted = order.what === 'adopt' || undefined;
+  return recordStep({ ...record, ...result, change: undefined, doneOrder: order.at, isAdopted }, why);
 }
 
 /** Stops the volume's services by removing its node label. @returns `undefined` once no node has the label */

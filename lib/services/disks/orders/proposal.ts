@@ -1,3 +1,4 @@
+import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import type { DraftOrder } from '../../../operate/disks/disk-orders.ts';
 import type { Dialogue, VolumePlan } from '../../model/dialogue.ts';
 
@@ -7,6 +8,14 @@ export interface PlannedOrders extends VolumePlan {
    * The command's last line, which it prints once the controller has carried out the requests (orders) about the disks.
    */
   readonly result: string;
+  /** The open orders that an interrupted run of the same command has given before the others. @default none */
+  readonly joined?: readonly DiskOrder[];
+}
+
+/** What a command does instead of giving orders, because an earlier run of the same command has given them. */
+export interface EarlierOrders extends Pick<PlannedOrders, 'result'> {
+  /** The orders that are still open. There are none if the controller has carried them out. */
+  readonly joined: readonly DiskOrder[];
 }
 
 /**

@@ -22,30 +22,49 @@ export function namesCluster(from: string): boolean {
   return from.includes('/');
 }
 
+interface ForeignBackup {
+  readonly backup: DiskSnapshot;
+  /** The name of the other cluster. */
+  readonly owner: string;
+  /** The other cluster's further volumes that have backups. */
+  readonly others: readonly string[];
+}
+
+/**
+ * Finds the backup that `--from CLUSTER/VOLUME` means. @param id the value of `--backup`
+ * @throws OperateError `WrongArguments`, `NoBackup`; AWS's errors
+ */
+export async function findForeignBackup(
+  operator: Operator,
+  from: string,
+  id: string | undefined,
+): Promise<ForeignBackup> {
+  const source = parseSource(from, operator.cluster);
+  const snapshots = await readDiskSnapshots(operator.aws.ec2, source.cluster);
+  const others = listRestorableVolumes(snapshots).filter((one) => one !== source.volume);
+  return { backup: chooseBackup(snapshots, source, id), owner: source.cluster, others };
+}
+
 /**
  * Proposes to give a volume a backup of another cluster in this Region. That cluster need not work, or exist.
- * @throws OperateError `WrongArguments`, `UnknownVolume`, and the errors of `proposeVolumeRestore`; AWS's errors
+ * @throws OperateError `UnknownVolume`, and the errors of `proposeVolumeRestore`
  */
-export async function proposeImport(
+export function proposeImport(
   operator: Operator,
   situation: DiskSituation,
-  request: VolumeCopyRequest,
-): Promise<LateOrders> {
+  request: VolumeCopyRequest & { readonly source: ForeignBackup },
+): LateOrders {
   const { cluster } = situation;
   const { volume, from, household } = request;
-  const source = parseSource(from, cluster.name);
+  const { backup, owner, others } = request.source;
   refuseBadVolumeName(volume);
   refuseUnfitRestore(cluster, volume);
 
-  const snapshots = await readDiskSnapshots(operator.aws.ec2, source.cluster);
-  const backup = chooseBackup(snapshots, source, request.backup);
   const { home, steps, ending } = planDiskSwitch(cluster, request, backup.volumeSizeGiB);
   const keyArn = cluster.committed.deployment.volumeKeyArn;
   const disk = { cluster: cluster.name, volume, zone: home.zone, snapshotId: backup.id, keyArn };
 
-  const unrestored = listRestorableVolumes(snapshots).filter(
-    (one) => one !== source.volume && !diskRecordOf(cluster, one),
-  );
+  const unrestored = others.filter((one) => !diskRecordOf(cluster, one));
   const reminder = ` Before you deploy, restore these volumes too, or they begin empty: ${unrestored.join(', ')}.`;
   return {
     headline: `${volume} gets a copy of ${from}, from the backup ${describeDiskBackup(backup, cluster.now)}.`,
@@ -53,7 +72,7 @@ export async function proposeImport(
     warnings: [
       ...warnAboutCopyTarget(situation, request),
       `The copy lacks the writes of the last ${formatAge(cluster.now - backup.takenAt)}.`,
-      `A database expects the passwords that it had in ${source.cluster}.`,
+      `A database expects the passwords that it had in ${owner}.`,
       ...warnOfOtherVolumes(household, volume),
       ...warnOfAbsentMachine(cluster, home),
     ],

@@ -2,7 +2,8 @@ import { formatAge } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Disk, listDisks } from '../../../cluster/disks/disks.ts';
 import type { Home } from '../../../cluster/disks/homes.ts';
-import { type DraftOrder, refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
+import type { DiskOrder } from '../../../cluster/disks/records.ts';
+import { type DraftOrder, openOrder, refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, newestBackup } from '../../../operate/disks/disk-situation.ts';
 import { describeDiskBackup } from '../../../operate/disks/in-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
@@ -39,15 +40,17 @@ interface VolumeMove {
 
 /**
  * Proposes to move a volume, together with the volumes that share a service with it.
- * @returns `undefined` if all of these volumes are on that machine already
+ * @returns `undefined` if all of these volumes are on that machine already, or on their way (`listOpenMoves`)
  * @throws OperateError `OrderOpen`, `UnfitHome`, `UnfitDisk`, `NoBackup`
  */
 export function proposeMove(situation: DiskSituation, request: MoveRequest): PlannedOrders | undefined {
   const { cluster } = situation;
   const { household, fromBackup, own } = request;
-  refuseOpenOrders(cluster.records, household.volumes);
+  const joined = listOpenMoves(cluster, request);
+  const unordered = household.volumes.filter((volume) => !joined.some((order) => order.volume === volume));
+  refuseOpenOrders(cluster.records, unordered);
   const home = requireNamedHome(cluster, request.to, household);
-  const moving = household.volumes
+  const moving = unordered
     .map((volume) => requireDisk(cluster, volume))
     .filter(({ record, seen }) => record.home !== home.logicalId || (seen !== undefined && seen.zone !== home.zone));
   if (moving.length === 0) return undefined;
@@ -79,8 +82,21 @@ export function proposeMove(situation: DiskSituation, request: MoveRequest): Pla
     ],
     question: `Move ${names} to ${home.logicalId}${fromBackup ? ', and give up the newer writes' : ''}?`,
     orders: parts.map(({ order }) => order),
+    joined,
     result: `${home.logicalId} is the home of ${names}.${services === '' ? '' : SERVICES_START}`,
   };
+}
+
+/** Lists the open orders that do what the request asks for, as an interrupted run of the same command leaves them. */
+export function listOpenMoves({ records }: Cluster, { household, to, fromBackup }: MoveRequest): readonly DiskOrder[] {
+  return household.volumes
+    .flatMap((volume) => openOrder(records, volume) ?? [])
+    .filter((order) => {
+      if (order.what === 'restore') return fromBackup && order.home === to && order.copyOf === undefined;
+      if (order.what !== 'move' || order.home !== to) return false;
+      // Even with `--from-backup`, a volume without data gets a plain move.
+      return !fromBackup || records.disks?.get(order.volume)?.state === 'blank';
+    });
 }
 
 function requireDisk(cluster: Cluster, volume: string): Disk {

@@ -113,6 +113,7 @@ const DISK = {
   former: ['vol-1'],
   doneOrder: 4,
   isFromKeep: true,
+  isAdopted: true,
 } as const;
 
 /** A record of each kind. */
