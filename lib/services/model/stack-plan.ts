@@ -139,11 +139,8 @@ export type StartRisk = 'migration' | 'imageWithDisk' | 'image';
 export interface PlannedSnapshots {
   /** The names of the volumes in Docker. */
   readonly volumes: readonly string[];
-  /**
-   * The volumes from which the release deletes files. The release stops if one of them gets no snapshot.
-   * @default none
-   */
-  readonly required?: readonly string[];
+  /** True if the release stops without these snapshots, because it runs a migration or deletes files. */
+  readonly isRequired: boolean;
   /** What the snapshots precede, as a clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
   /** True if the snapshots are taken only because a service without a disk gets a new image, which may migrate data. */

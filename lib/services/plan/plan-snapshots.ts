@@ -42,18 +42,18 @@ export function planSnapshots(
     if (risk !== undefined) risks.set(change.name, risk);
   }
   const causes = written.filter((change) => risks.has(change.name) || runsStep(change));
-  const knownCause = causes.find((change) => risks.get(change.name) !== 'image' || runsStep(change));
+  const migration = causes.find((change) => risks.get(change.name) === 'migration' || runsStep(change));
+  const knownCause = migration ?? causes.find((change) => risks.get(change.name) !== 'image');
   const cause = knownCause ?? causes[0];
   const volumes = listUsedDisks([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
   if (days === undefined || cause === undefined || volumes.length === 0) return undefined;
-  const required = listUsedDisks(written.map(({ spec }) => spec).filter((spec) => listDeletedFiles(spec).length > 0));
   return {
     volumes: volumes.toSorted(),
     before: describeCause(cause, migrations),
     isRoutine: knownCause === undefined,
     risks,
     days,
-    ...(required.length > 0 && { required }),
+    isRequired: migration !== undefined,
   };
 }
 

@@ -33,7 +33,7 @@ import { warnOfKeptFiles } from './kept-files.ts';
 import { createLockKeepingWatcher } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
 import { listMountsAfterPlan } from './setback.ts';
-import { takeNeededSnapshots } from './snapshots/needed.ts';
+import { SNAPSHOT_SKIP, takeNeededSnapshots } from './snapshots/needed.ts';
 import { takeRoutineSnapshots } from './snapshots/routine.ts';
 import { StackWriter, type WriterOptions } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
@@ -58,7 +58,7 @@ export async function releaseFiles(
   const { plan } = planned;
   await noteDiskOwners(deployment, planned);
   if (waits) await growDisksBeforeRelease(deployment, planned, timeout);
-  const snapshotIds = await takeSnapshots(deployment, planned);
+  const snapshotIds = await takeSnapshots(deployment, planned, timeout);
   const begun = {
     ...beginChange(deployment, planned, waitOptions),
     startChecks: createStartChecks(deployment, planned),
@@ -68,12 +68,19 @@ export async function releaseFiles(
   return { ...begun, ...written, snapshotIds };
 }
 
-async function takeSnapshots(deployment: DeployContext, { plan: { stack, snapshots }, release }: PlannedDeployment) {
+async function takeSnapshots(
+  deployment: DeployContext,
+  { plan, release, input }: PlannedDeployment,
+  timeout: Milliseconds,
+) {
+  const { stack, snapshots } = plan;
   if (release === undefined || snapshots === undefined) return undefined;
   const before = { stack, id: release.about.id, number: release.about.number };
   if (snapshots.isRoutine) return await takeRoutineSnapshots(deployment, snapshots.volumes, before);
   const interruption = () => deployment.person.interruption(ANSWER_MS);
-  return await takeNeededSnapshots({ ...deployment, interruption }, snapshots, before);
+  const isRequired = snapshots.isRequired && !input.intent.skip.includes(SNAPSHOT_SKIP);
+  const { volumes } = snapshots;
+  return await takeNeededSnapshots(deployment, { volumes, release: before, isRequired, timeout, interruption });
 }
 
 function createStartChecks({ containers }: DeployContext, { plan, bundle }: PlannedDeployment): StartChecks {

@@ -103,7 +103,7 @@ volumes: { data: , cache: }`;
 
   it('only delay it, if the migration follows within 15 s', async () => {
     const { said } = await story([atStart(2, undefined, '--no-wait'), deploy(3)], { snapshotDuration: HOUR });
-    assert.match(said(-1), /waiting 15 s.* took the snapshot snap-00000002/);
+    assert.match(said(-1), /waiting up to .* took the snapshot snap-00000002/);
     assert.doesNotMatch(said(-1), /without a snapshot/);
   });
 });

@@ -5,22 +5,33 @@ import {
   isAwsError,
   isSnapshotRateExceeded,
   isSnapshotTooSoon,
+  isThrottle,
+  isTransient,
   isUnauthorized,
 } from '../../../aws/errors.ts';
-import { sleepUntilAborted } from '../../../base/clock.ts';
 import { askForPolicy, type PolicyPlace } from '../../../base/team-policies.ts';
-import { SECOND } from '../../../base/time.ts';
+import { formatAge } from '../../../base/text/words.ts';
+import { type Milliseconds, SECOND } from '../../../base/time.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { loadSpecAndRecords } from '../../../operate/situation.ts';
 import { flushDisks } from '../../disks/flush.ts';
 import { findUsedDiskId } from '../../model/plan-input.ts';
-import type { PlannedSnapshots } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
+import { createLockKeepingWatcher } from '../restore/restore-data.ts';
 
 /** The time that EBS wants between two snapshots of a disk. */
 const SNAPSHOT_INTERVAL = 15 * SECOND;
 
-interface SnapshotContext extends Pick<DeployContext, 'clock' | 'operator' | 'person' | 'region'> {
+/** The name with which `--skip` lets a migration run without its snapshot. A volume's name would give up its data. */
+export const SNAPSHOT_SKIP = 'snapshot';
+
+interface NeededSnapshots {
+  readonly volumes: readonly string[];
+  readonly release: SnapshotRelease;
+  /** Whether the release stops if a snapshot is missing. */
+  readonly isRequired: boolean;
+  /** How long to wait for required snapshots. */
+  readonly timeout: Milliseconds;
   /** Begins to listen for Ctrl-C. */
   interruption(): AbortSignal;
 }
@@ -32,30 +43,48 @@ interface SnapshotContext extends Pick<DeployContext, 'clock' | 'operator' | 'pe
  * @throws OperateError `StackRefused` if a required snapshot is missing; `Interrupted`
  */
 export async function takeNeededSnapshots(
-  context: SnapshotContext,
-  { volumes, required = [] }: PlannedSnapshots,
-  release: SnapshotRelease,
+  deployment: DeployContext,
+  needed: NeededSnapshots,
 ): Promise<ReadonlyMap<string, string>> {
+  const { volumes, isRequired } = needed;
   const results: SnapshotResults = { taken: new Map(), refused: new Map(), flushWarnings: new Set() };
-  const tooSoon = await flushAndTake(context, { volumes, release }, results);
-  if (tooSoon.length > 0) {
-    await awaitSnapshotInterval(context, tooSoon);
-    await flushAndTake(context, { volumes: tooSoon, release }, results);
-  }
+  const postponed = await flushAndTake(deployment, needed, results);
+  if (postponed.length > 0) await retrySnapshots(deployment, { ...needed, volumes: postponed }, results);
 
-  const { person } = context;
+  const { person } = deployment;
   const { taken, refused, flushWarnings } = results;
   for (const volume of volumes.filter((one) => taken.has(one)))
     person.tell({ kind: 'progress', text: `${volume}: took the snapshot ${taken.get(volume)}` });
-  for (const volume of required.filter((one) => refused.has(one))) {
-    const problem = `${volume} needs a snapshot before files are deleted from it: ${refused.get(volume)}`;
-    throw new OperateError('StackRefused', problem, '');
-  }
-  const warnings = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
-    why === undefined ? [] : `the deployment continues without a snapshot of ${some.join(', ')}: ${why}`,
+  const refusals = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
+    why === undefined ? [] : `a snapshot of ${some.join(', ')}: ${why}`,
   );
+  if (isRequired && refusals.length > 0) {
+    throw new OperateError(
+      'StackRefused',
+      `this release changes data, and could not be undone without ${refusals.join('; nor without ')}`,
+      `Repeat the command once EC2 allows the snapshot. To deploy without it, add \`--skip ${SNAPSHOT_SKIP}\` to the command.`,
+    );
+  }
+  const warnings = refusals.map((refusal) => `the deployment continues without ${refusal}`);
   person.tell({ kind: 'warnings', warnings: [...warnings, ...flushWarnings] });
   return taken;
+}
+
+/** Tries required snapshots again until the timeout, and other snapshots once. */
+async function retrySnapshots(deployment: DeployContext, needed: NeededSnapshots, results: SnapshotResults) {
+  const { release, isRequired, interruption } = needed;
+  const signal = interruption();
+  // Even a short timeout allows one more try.
+  const timeout = Math.max(needed.timeout, 2 * SNAPSHOT_INTERVAL);
+  const watcher = createLockKeepingWatcher(deployment, { stack: release.stack, timeout, signal });
+  const limit = isRequired ? `up to ${formatAge(timeout)}` : formatAge(SNAPSHOT_INTERVAL);
+  let { volumes } = needed;
+  watcher.tell(`${volumes.join(', ')}: waiting ${limit}, until EC2 allows another snapshot`);
+  while (volumes.length > 0 && (await watcher.pause(SNAPSHOT_INTERVAL))) {
+    volumes = await flushAndTake(deployment, { ...needed, volumes }, results);
+    if (!isRequired) break;
+  }
+  if (signal.aborted) throw new OperateError('Interrupted', 'you interrupted the deployment before its snapshots', '');
 }
 
 /** The keys are the names of volumes. */
@@ -65,10 +94,10 @@ interface SnapshotResults {
   readonly flushWarnings: Set<string>;
 }
 
-/** @returns the volumes whose previous snapshot is too recent for another one */
+/** @returns the volumes whose snapshot is worth another try */
 async function flushAndTake(
-  { operator, region }: SnapshotContext,
-  { volumes, release }: { readonly volumes: readonly string[]; readonly release: SnapshotRelease },
+  { operator, region }: DeployContext,
+  { volumes, release, isRequired }: NeededSnapshots,
   { taken, refused, flushWarnings }: SnapshotResults,
 ): Promise<readonly string[]> {
   const { aws, cluster } = operator;
@@ -76,7 +105,7 @@ async function flushAndTake(
   // Reads the volumes' current disks from DynamoDB, because a restore may have given a volume another disk since the
   // plan was made. `flushDisks` has read the same records, but the snapshots must not depend on a flush that may fail.
   const stored = loadSpecAndRecords(operator);
-  const tooSoon: string[] = [];
+  const postponed: string[] = [];
   const take = async (volume: string): Promise<void> => {
     refused.delete(volume);
     try {
@@ -87,20 +116,14 @@ async function flushAndTake(
       else refused.set(volume, 'it has no disk now');
     } catch (error) {
       if (!isAwsError(error)) throw error;
-      if (isSnapshotRateExceeded(error)) tooSoon.push(volume);
+      const mayPassLater = isSnapshotTooSoon(error) || isThrottle(error) || isTransient(error);
+      if (isRequired ? mayPassLater : isSnapshotRateExceeded(error)) postponed.push(volume);
       refused.set(volume, explainSnapshotRefusal(error, { cluster, region }));
     }
   };
   await Promise.all(volumes.map(take));
   for (const [volume, warning] of unflushed) if (taken.has(volume)) flushWarnings.add(warning);
-  return tooSoon;
-}
-
-async function awaitSnapshotInterval({ clock, person, interruption }: SnapshotContext, volumes: readonly string[]) {
-  person.tell({ kind: 'progress', text: `${volumes.join(', ')}: waiting 15 s, until EC2 allows another snapshot` });
-  const signal = interruption();
-  await sleepUntilAborted(clock, SNAPSHOT_INTERVAL, signal);
-  if (signal.aborted) throw new OperateError('Interrupted', 'you interrupted the deployment before its snapshots', '');
+  return postponed;
 }
 
 export function explainSnapshotRefusal(error: Error, place: PolicyPlace): string {

@@ -30,6 +30,8 @@ async function deployed(
   options: {
     volumes?: DiskSettings;
     refusal?: string;
+    /** How many snapshots EC2 refuses. @default all */
+    refusals?: number;
     flush?: object;
     disk?: Partial<DiskRecord>;
     silentCall?: string;
@@ -62,6 +64,8 @@ async function deployed(
   const send = ec2.send.bind(ec2);
   let silentSignal: AbortSignal | undefined;
   mock.method(ec2, 'send', (command: Parameters<typeof send>[0], sendOptions?: { abortSignal?: AbortSignal }) => {
+    const tries = world.calls.filter((call) => call === 'CreateSnapshotCommand').length;
+    if (tries === options.refusals) world.failures.delete('CreateSnapshotCommand');
     if (command.constructor.name !== options.silentCall) return send(command);
     silentSignal = sendOptions?.abortSignal;
     return new Promise(() => {});
@@ -135,6 +139,38 @@ describe('the snapshots before a release', () => {
       assert.deepEqual([exit, JSON.parse(out).snapshots], [0, [{ volume: 'shop_data', id: null }]]);
     });
   }
+});
+
+describe('a migration whose snapshot EC2 refuses', () => {
+  const MIGRATION = write('migrate', specOf('migrate', []));
+  const STEP = write('web', withImage(specOf('web', [], { 'Labels.everswarm.release': './migrate' }), 'shop'));
+
+  for (const refusal of ['ConcurrentSnapshotLimitExceeded', 'RequestLimitExceeded']) {
+    it(`waits until ${refusal} has passed`, async () => {
+      const { exit, asked, notes } = await (await deployed(MIGRATION, { refusal, refusals: 4 }))();
+      assert.match(notes, /took the snapshot/);
+      assert.deepEqual([exit, asked], [0, 5]);
+    });
+  }
+
+  for (const [change, refusal] of [
+    [MIGRATION, 'ConcurrentSnapshotLimitExceeded'],
+    [STEP, 'UnauthorizedOperation'],
+  ] as const) {
+    it(`doesn't run after ${refusal}, unless the printed option is added`, async () => {
+      const { exit, asked, notes } = await (await deployed(change, { refusal }))();
+      assert.match(notes, /without a snapshot of shop_data.*`--skip\s+snapshot`/s);
+      assert.deepEqual([exit, asked], [1, undefined]);
+      const skipped = await (await deployed(change, { refusal }))('--skip', 'snapshot');
+      assert.match(skipped.notes, /warning: the deployment continues without a snapshot/);
+      assert.equal(skipped.asked, 1);
+    });
+  }
+
+  it('runs if the spec declines snapshots', async () => {
+    const run = await deployed(MIGRATION, { refusal: 'UnauthorizedOperation', volumes: { beforeRelease: 'none' } });
+    assert.equal((await run()).exit, 0);
+  });
 });
 
 describe('the routine snapshot before the new image of a service without a disk', () => {

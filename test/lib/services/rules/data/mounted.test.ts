@@ -257,7 +257,7 @@ describe('a disk that is in use', () => {
     assert.deepEqual(listDeletedFiles(specs[0]), ['gone']);
     assert.match(`${whole.changes[0]?.lines}`, /deletes gone from shop_data.*leaves ignored/);
     const snapshots = planSnapshots(whole, new Set(), { spec: CLUSTER, diskRecords: recordsOf({ shop_data: FIRST }) });
-    assert.deepEqual(snapshots?.required, ['shop_data']);
+    assert.deepEqual([snapshots?.volumes, snapshots?.isRequired], [['shop_data'], true]);
     assert.deepEqual((await plan([step('a')], { ...scene, running: specs })).changes, []);
   });
 });
