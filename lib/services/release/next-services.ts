@@ -3,7 +3,8 @@ import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service
 import { hasServed, listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { listFixedPublishedPorts } from '../plan/order-changes.ts';
 import { staysUp } from '../swarm/specs/check-settings.ts';
-import { runsDatabaseServer } from '../swarm/specs/server-evidence.ts';
+import { runsSameProgram } from '../swarm/specs/same-program.ts';
+import { hasServerPort, runsDatabaseServer } from '../swarm/specs/server-evidence.ts';
 import type { GateVerdict } from './depends-on-conditions.ts';
 
 /**
@@ -128,8 +129,12 @@ export function isInTheWay(plan: Plan, removed: string, written: readonly StackC
   const spec = findCurrentSpec(plan, removed);
   const reserves = reservesResources(spec);
   const occupied = new Set(listPortsAndMounts(spec));
+  // A renamed worker must not run beside its old self. A renamed server may, because its visitors still need the old one.
+  const isRenamed = ({ verb, spec: next = {} }: StackChange) =>
+    verb === 'add' && !hasServerPort(spec) && runsSameProgram(spec, next);
   return written.some(
-    (change) => reserves || listPortsAndMounts(change.spec ?? {}).some((claim) => occupied.has(claim)),
+    (change) =>
+      reserves || isRenamed(change) || listPortsAndMounts(change.spec ?? {}).some((claim) => occupied.has(claim)),
   );
 }
 

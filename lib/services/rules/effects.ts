@@ -46,6 +46,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   coversTaskData:     ['refuse', 'refuse', 'warn',   'refuse', 'refuse', 'refuse'],
   secondWriter:       ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],
+  runsTwice:          ['refuse', 'omit',   'omit',   'omit',   'omit',   'omit'],
   sharedDatabase:     ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
   ambiguousName:      ['refuse', 'warn',   'warn',   'warn',   'warn',   'warn'],
   opensHost:          ['refuse', 'refuse', 'refuse', 'refuse', 'refuse', 'refuse'],

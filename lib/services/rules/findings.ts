@@ -60,6 +60,8 @@ export type ObjectionKind =
   /** As `losesTaskData`, at a path where the release that `rollback --to` names mounts a disk. */
   | 'coversTaskData'
   | 'secondWriter'
+  /** A renamed service would run beside its old self. */
+  | 'runsTwice'
   | 'sharedDatabase'
   | 'ambiguousName'
   | 'opensHost'

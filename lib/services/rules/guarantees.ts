@@ -43,6 +43,7 @@ import { noteInheritedCheck } from './requests/inherited-check.ts';
 import { noteTaskAddressBehindProxy } from './requests/task-address.ts';
 import { checkFormerMounts } from './result/check-former-mounts.ts';
 import { warnOfFailedLookups } from './result/check-lookups.ts';
+import { checkRenamedService } from './result/check-renamed.ts';
 import { checkStackName } from './result/check-stack-name.ts';
 import { checkVariables } from './result/check-variables.ts';
 import { checkWriters } from './result/check-writers.ts';
@@ -197,6 +198,7 @@ export const RESULT_STEPS: readonly ResultStep[] = [
   { checkAll: checkReturnedDisks, commands: RETURNS, stages: UNTIL_APPROVED }, // Safety 28, 35
   { check: checkDatabase, stages: ['shown'] }, // Can each database open its data?
   { check: checkWriters, stages: UNTIL_APPROVED }, // Safety 29: who writes to each disk?
+  { check: checkRenamedService, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkVariables, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkVisitors, stages: UNTIL_APPROVED }, // Who can reach each host and path?
   { check: checkAccessSpelling, commands: DEPLOY, stages: UNTIL_APPROVED },
