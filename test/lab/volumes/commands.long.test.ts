@@ -182,7 +182,7 @@ describe('everswarm volumes', () => {
     const backup = await lab.backUp('pay_data');
     const old = await diskOf('pay_data');
     const restore = `volumes restore pay_data --backup ${backup}`;
-    await done(`${restore} --no-wait`);
+    await lab.run(`${restore} --no-wait --yes`);
     assert.match(await done(restore), /that order continues.* Done after/);
     write('pay_data', 2);
     for (const line of [restore, 'volumes restore pay_data']) assert.match(await done(line), /No change: .* --again/);
@@ -194,7 +194,7 @@ describe('everswarm volumes', () => {
     write('pay_data', 3);
     for (const options of [` --disk ${old}`, ''])
       assert.match(await done(`volumes restore pay_data${options}`), /No change/);
-    await done(`volumes move pay_data ${FAR} --no-wait`);
+    await lab.run(`volumes move pay_data ${FAR} --no-wait --yes`);
     assert.match(await done(`volumes move pay_data ${FAR}`), /that order continues.* Done after/);
     assert.deepEqual(place('pay_data'), [FAR, 3]);
   });

@@ -51,7 +51,7 @@ export async function createOperatedCluster(region?: DeployedWorld) {
   const constraints = new Map<string, readonly string[]>();
   // Simulated machines have no Docker that could list the services for a session.
   const managers = managersThat(clock, () => ({
-    ...{ secrets: [], configs: [], networks: [], ports: [], addressed: [] },
+    ...{ secrets: [], configs: [], networks: [], ports: [], addressed: [], use: [], subnetMask: 24 },
     services: fleet.swarm.services().map(({ name, labels, nodeLabels = {} }) => ({
       name,
       labels,
