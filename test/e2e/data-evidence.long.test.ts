@@ -62,7 +62,7 @@ describe('what real engines tell about data', { skip: await unfitHost(), concurr
       'main.py': 'print(1)',
       ...compose({ web: { ...SLEEPS, build: '.', volumes: ['.:/app'], deploy } }),
     });
-    await expect(0, project, 'deploy --yes');
+    await expect(0, project, 'deploy --yes --skip litter_unnamed.web.data');
     await project.exec('web', 'date | tee erl_crash.dump java_pid7.hprof /data/core.7');
     assert.doesNotMatch(await expect(0, project, 'restart litter_web --yes'), /warning/);
     await project.exec('web', 'date > heartbeat');

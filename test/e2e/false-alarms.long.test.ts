@@ -103,7 +103,12 @@ describe("what isn't data, on real engines", { skip: await unfitHost(), concurre
     await project.commit(compose(services));
     assert.match(await expect(2, project, 'deploy'), /a mount of a folder/);
     await project.commit(compose(services, { 'x-everswarm ./orders.db': 'skip' }));
-    assert.match(await expect(0, project, 'deploy'), /warning: the database \/app\/orders\.db of web has no disk/);
+    assert.match(
+      await expect(2, project, 'deploy'),
+      /is skipped, so the database \/app\/orders\.db of web would be lost/,
+    );
+    const skipped = await expect(0, project, 'deploy --skip ./orders.db');
+    assert.match(skipped, /warning: the database \/app\/orders\.db of web has no disk/);
     await project.exec('web', 'echo SQLite format 3 > orders.db');
     assert.match(await expect(1, project, 'restart sqlite'), /a database in \/app \(orders\.db\)/);
   });
@@ -123,12 +128,15 @@ describe("what isn't data, on real engines", { skip: await unfitHost(), concurre
     const volumes = ['./fonts:/app/fonts', './img:/app/img'];
     const web = { volumes, deploy: { replicas: 2 } };
     await project.commit({ 'fonts/a.woff2': 'a', 'img/a.png': 'a', ...compose({ web, worker: { volumes } }) });
-    assert.equal((await expect(0, project, 'deploy --dry-run')).match(/\.\/fonts, \.\/img/g)?.length, 1);
+    assert.match(await expect(2, project, 'deploy --dry-run'), /\.\/fonts" would get no disk/);
+    const accepted = await expect(0, project, 'deploy --dry-run --skip ./fonts --skip ./img');
+    assert.equal(accepted.match(/\.\/fonts, \.\/img/g)?.length, 1);
     const many = Array.from({ length: 22 }, (_, at) => `./data${at}:/data${at}`);
     await project.commit(
       compose({ a: { volumes: [...many, './shared:/shared'] }, b: { volumes: ['./shared:/shared'] } }),
     );
-    const plan = await expect(0, project, 'deploy --dry-run');
+    const skips = (await expect(2, project, 'deploy --dry-run')).match(/--skip\s+[\w.]+/g) ?? [];
+    const plan = await expect(0, project, `deploy --dry-run ${skips.join(' ').replaceAll(/\s+/g, ' ')}`);
     assert.match(plan, /new disk for plans_folder\.shared/);
     assert.equal(plan.match(/warning:/g)?.length, 1);
   });

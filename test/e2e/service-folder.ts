@@ -50,7 +50,7 @@ secrets:
 configs:
   motd: { file: ./motd.txt }
 volumes:
-  data:
+  data: { labels: { everswarm.data: disposable } }
 `;
 
 /** A folder with a Compose file, in which a person runs `everswarm`. */

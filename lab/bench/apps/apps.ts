@@ -135,7 +135,7 @@ export const APPS: readonly App[] = [
     name: 'django',
     what: 'Django from a Dockerfile, with nginx, a Celery worker, PostgreSQL and Redis',
     port: 8103,
-    disks: 2,
+    disks: 3,
     web: 'nginx',
     server: 'web',
     singletons: ['worker', 'db', 'redis'],

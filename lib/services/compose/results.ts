@@ -72,12 +72,14 @@ interface ServiceResults {
   readonly proxyFiles?: ReadonlyMap<string, ProxyFiles>;
   /** The proxies that get certificates by themselves. It is missing if there are none. */
   readonly issuers?: readonly CertificateIssuer[];
+  /** The passwords and IP lists of proxies that a service's URL bypasses or breaks. It is missing if there are none. */
+  readonly bypassedProtections?: readonly BypassedProtection[];
 }
 
 /**
  * What the translation of the Compose files has found out about the services' mounts and data. The step
- * `unnamedVolumes` always sets `unnamed` and `storage`. The step `translateMounts` sets all other fields together, but
- * only if a service mounts a path of this computer.
+ * `unnamedVolumes` always sets `unnamed` and `storage`. The step `translateMounts` sets the other fields, but only if
+ * a service mounts a path.
  */
 interface StorageResults {
   /** The container paths at which each service has data in anonymous volumes, by the service's name. */
@@ -98,6 +100,29 @@ interface StorageResults {
    * volume, such as `files` or `skip`.
    */
   readonly declined?: readonly string[];
+  /** The absolute paths for which the user has written `x-everswarm PATH: machine`. */
+  readonly chosenMachinePaths?: readonly string[];
+  readonly mountGaps?: readonly MountGap[];
+}
+
+/** A mounted path whose new files would have no disk, or would not reach the services that read them. */
+export interface MountGap {
+  /** Groups of services. The deployment causes the gap if all services of one group are new. */
+  readonly causes: readonly (readonly string[])[];
+  /** The name of the mount's source, such as `./public`. */
+  readonly source: string;
+  readonly found: string;
+  /** The words that complete "Use …". */
+  readonly remedy: string;
+}
+
+/** A proxy's password or IP list that doesn't protect the URL of a service. */
+export interface BypassedProtection {
+  readonly service: string;
+  readonly warning: string;
+  readonly found: string;
+  /** The words that complete "Use …". */
+  readonly remedy: string;
 }
 
 interface SecretResults {

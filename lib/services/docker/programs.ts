@@ -19,6 +19,8 @@ export interface KnownImage {
   readonly hasCode?: true;
   /** Set if the program often holds only data that may be lost. */
   readonly isCache?: true;
+  /** Whether the server saves nothing with this command that its next container would read. @default it saves data */
+  readonly savesNothing?: (command: string) => boolean;
   /**
    * Set if the data folder differs between versions of the image, and the tag names no version. `folder` is then the
    * parent of all possible data folders.
@@ -89,6 +91,18 @@ function postgres(tag: string | undefined): KnownImage {
   return release >= 18 ? newer : { ...newer, isUnsure: true };
 }
 
+const REDIS: KnownImage = {
+  folder: '/data',
+  server: createServerPattern('(redis|valkey)-server'),
+  isCache: true,
+  savesNothing(command) {
+    // A later `--save` with a schedule switches the snapshots on again. An empty argument leaves only spaces.
+    const lacksSnapshots = /--save(\s+(""|''))?\s*(--|$)/.test(command) && !/--save\s+["']?[\d$]/.test(command);
+    const mayAppend = /--appendonly\s+(?!["']?no\b)|\.conf\b(?!.*--appendonly\s+["']?no\b)/.test(command);
+    return /--sentinel\b/.test(command) || (lacksSnapshots && !mayAppend);
+  },
+};
+
 function influxdb(tag = ''): KnownImage | undefined {
   const folder = { '1': '/var/lib/influxdb', '2': '/var/lib/influxdb2' }[/^\d+/.exec(tag)?.[0] ?? ''];
   return folder === undefined ? undefined : { folder, server: createServerPattern('influxd') };
@@ -144,7 +158,7 @@ const DATABASES: readonly Program[] = [
   { names: 'influxdb', images: { influxdb }, servers: 'influxd', folders: '/var/lib/influxdb\\d?' },
   {
     names: 'redis(-stack(-server)?)?|valkey',
-    images: { redis: { folder: '/data', server: createServerPattern('(redis|valkey)-server'), isCache: true } },
+    images: { redis: REDIS, 'valkey/valkey': REDIS },
     servers: 'redis-server|valkey-server',
     extensions: 'aof|rdb',
     ports: [6379],
@@ -154,7 +168,12 @@ const DATABASES: readonly Program[] = [
     // RabbitMQ's data counts as a cache that may be lost: even under Compose, a new container has another host name and
     // doesn't find the old queues.
     images: {
-      rabbitmq: { folder: '/var/lib/rabbitmq', server: createServerPattern('rabbitmq-server'), isCache: true },
+      rabbitmq: {
+        folder: '/var/lib/rabbitmq',
+        server: createServerPattern('rabbitmq-server'),
+        isCache: true,
+        savesNothing: () => true,
+      },
     },
     servers: 'rabbitmq-server',
     folders: '/var/lib/rabbitmq',

@@ -59,6 +59,14 @@ export type ObjectionKind =
   | 'losesTaskData'
   /** As `losesTaskData`, at a path where the release that `rollback --to` names mounts a disk. */
   | 'coversTaskData'
+  /** The data of a new service or volume would have no disk, or would not reach the services that share it. */
+  | 'getsNoDisk'
+  /** A service would get an empty disk, while no service uses another disk of the stack. */
+  | 'emptyBesideData'
+  /** The name of the project's folder may have chosen the wrong stack. */
+  | 'unsureStack'
+  /** A new public URL would bypass a password or an IP list of the project's own proxy. */
+  | 'bypassesProxy'
   | 'secondWriter'
   /** A renamed service would run beside its old self. */
   | 'runsTwice'

@@ -13,6 +13,7 @@
  */
 
 import type { PlanCommand } from '../model/plan-input.ts';
+import { checkBypassedProxies } from './access/bypassed-proxies.ts';
 import { checkAccessSpelling, checkVisitors } from './access/check-access.ts';
 import { checkDebuggers } from './access/check-debuggers.ts';
 import { describeNewAccess, keepApprovedAccess, keepPrivate, postponeNewRanges } from './access/keep-private.ts';
@@ -26,6 +27,7 @@ import { checkFormerShellSecrets, checkShellValues } from './accidents/shell-val
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
 import { checkFilesBelowReturningDisks } from './data/covered-files.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
+import { checkNewData } from './data/new-data.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { pathLabels } from './data/path-labels.ts';
 import { keepHostNameAfterRename } from './data/renamed.ts';
@@ -134,6 +136,9 @@ export const RULE_STEPS: readonly RuleStep[] = [
   ...TASK_DEFAULTS.map(({ setting }) => ({ adjust: keepDefault(setting) })),
   { check: keepHostNameAfterRename, commands: DEPLOY, stages: UNTIL_APPROVED }, // Safety 34
   { adjust: judgeNewDisks, stages: UNTIL_APPROVED }, // Safety 32: a new disk starts as the plan says
+  // Only the built image shows whether a `VOLUME` has code.
+  { check: checkNewData, commands: DEPLOY, stages: ['shown'] }, // Safety 30
+  { check: checkBypassedProxies, commands: DEPLOY, stages: UNTIL_APPROVED },
   { adjust: addFieldsDockerIgnores },
 
   { check: checkFormerSecrets, commands: RETURNS },

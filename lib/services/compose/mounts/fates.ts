@@ -4,6 +4,7 @@ import { describeRefusedMount } from '../checks/check-mount-targets.ts';
 import { type BindMount, isDiskless } from './binds.ts';
 import { offerAnswerLines } from './evidence/answers.ts';
 import { mountsContext, mountsSources } from './evidence/built.ts';
+import { isForUploads } from './evidence/signs.ts';
 import { NOTHING, type SourceSurvey, withoutSubfolders } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { planFirstDisk } from './first-disk.ts';
@@ -188,6 +189,18 @@ function withScratch(outcomes: SourceFates, binds: readonly BindMount[], facts: 
   return new Map([...outcomes, ...changed]);
 }
 
+/** Whether a service can write to a folder for uploads through the mount of a parent folder, as with `./site:/site`. */
+function hasWriterAbove(source: MountSource, facts: MountFacts): boolean {
+  if (!isForUploads(source.path)) return false;
+  return facts.binds.some((outer) => {
+    const rest = pathBelow(outer.source.path, source.path);
+    if (!rest || outer.isReadOnly || facts.hasLine(outer.service, `${outer.target}/${rest}`)) return false;
+    const mountsItself = facts.binds.some((one) => one.service === outer.service && one.source.path === source.path);
+    const outcome = decideWithoutEvidence(outer, facts);
+    return !mountsItself && (outcome === undefined || isInImage(outcome));
+  });
+}
+
 function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFates {
   const sources = [...new Map(binds.map(({ source }) => [source.path, source])).values()];
   const collectEvidence = (source: MountSource) => ({
@@ -196,6 +209,7 @@ function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFat
     answer: facts.answers.given.get(source.name)?.answer,
     former: findDeployedMountKind(facts, source),
     isDiskless: binds.some((one) => one.source.path === source.path && isDiskless(one, facts.tree)),
+    getsUploads: findDeployedMountKind(facts, source) === undefined && hasWriterAbove(source, facts),
   });
   const outcomes = new Map<string, SourceRefusal | AcceptedSource>();
   // Decides about nested mounted folders first (longest path first), because a subfolder that becomes a volume doesn't
@@ -254,7 +268,7 @@ function judgeInsideVolume(
  */
 function findInnerVolumeMounts(
   bindsWithFate: readonly BindWithFate[],
-  { running, origin }: MountFacts,
+  { stack, running, origin }: MountFacts,
 ): readonly BindWithFate[] {
   const deployedVolumes = running
     .flatMap(({ labels }) => readDeployedMounts(labels))
@@ -267,13 +281,20 @@ function findInnerVolumeMounts(
     [...deployedVolumes, ...bindsWithFate].map(({ source, fate: outcome }) => [source.path, { source, fate: outcome }]),
   );
   const added = bindsWithFate.flatMap((outer) => {
-    // Adds no volumes of subfolders to a read-only copy of the whole project (`.`). Otherwise the service would have to
-    // run on the machine of each database whose folder lies in the project.
-    if (!('sent' in outer.fate) || (outer.fate.kind === 'files' && /^[./]+$/.test(outer.source.name))) return [];
+    if (!('sent' in outer.fate)) return [];
+    // A copy of the whole project (`.`) only gets the volumes for uploads. Otherwise the service would have to run on
+    // the machine of each database whose folder lies in the project. A running service keeps the mounts that it has.
+    const isProjectCopy = outer.fate.kind === 'files' && /^[./]+$/.test(outer.source.name);
+    const deployed = running.find(({ name }) => name === `${stack}_${outer.service}`);
+    const isWanted = (target: string): boolean =>
+      deployed === undefined
+        ? isForUploads(target) && !outer.isReadOnly
+        : readDeployedMounts(deployed.labels).some((one) => one.target === target);
     return [...all.values()].flatMap(({ source, fate: outcome }): BindWithFate[] => {
       const rest = pathBelow(outer.source.path, source.path);
-      if (!rest || !isLasting(outcome.kind)) return [];
-      return [{ ...outer, source, fate: outcome, target: `${outer.target}/${rest}`, isAdded: true }];
+      const target = `${outer.target}/${rest}`;
+      if (!rest || !isLasting(outcome.kind) || (isProjectCopy && !isWanted(target))) return [];
+      return [{ ...outer, source, fate: outcome, target, isAdded: true }];
     });
   });
   return [...new Map(added.map((one) => [`${one.service} ${one.target}`, one])).values()];

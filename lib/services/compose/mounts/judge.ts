@@ -37,6 +37,11 @@ export interface SourceEvidence {
    * replicas.
    */
   readonly isDiskless: boolean;
+  /**
+   * Whether this is a folder for uploads, and another service writes to it through the mount of a parent folder.
+   * @default false
+   */
+  readonly getsUploads?: boolean;
 }
 
 export interface SourceRefusal {
@@ -162,12 +167,12 @@ function copyAllFiles(evidence: SourceEvidence): SourceVerdict {
 }
 
 /** Whether a mount is the single file of a database that its service may change. */
-export function writesDatabase({ target, isReadOnly }: BindMount): boolean {
+export function writesDatabase({ target, isReadOnly }: Pick<BindMount, 'target' | 'isReadOnly'>): boolean {
   return !isReadOnly && isDatabaseFile(target, undefined);
 }
 
 /** Writes the remedy for a mount of a single database file. */
-export function adviseFolderMount({ service, target }: BindMount): string {
+export function adviseFolderMount({ service, target }: Pick<BindMount, 'service' | 'target'>): string {
   const example = `write \`./${service}-data:/data\`, and let ${service} open /data/${posix.basename(target)}`;
   return `a mount of a folder, which becomes a lasting volume: ${example}`;
 }
@@ -179,7 +184,9 @@ export function adviseFolderMount({ service, target }: BindMount): string {
 export function guessMountContent({
   source,
   binds,
-}: Pick<SourceEvidence, 'source' | 'binds'>): FolderNameHint | undefined {
+  getsUploads,
+}: Pick<SourceEvidence, 'source' | 'binds' | 'getsUploads'>): FolderNameHint | undefined {
+  if (getsUploads) return 'data';
   const hints = binds
     .toSorted((a, b) => Number(a.isReadOnly) - Number(b.isReadOnly))
     .map((entry) => guessFolderContent(entry.target));
@@ -198,7 +205,8 @@ function isBelowData({ source }: SourceEvidence): boolean {
 
 function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
   const { source, survey: listing, binds } = evidence;
-  const isWritten = binds.some(({ isReadOnly }) => !isReadOnly);
+  const { getsUploads = false } = evidence;
+  const isWritten = getsUploads || binds.some(({ isReadOnly }) => !isReadOnly);
   if (listing.kind === 'file') return judgeFile(evidence, isWritten);
   if (listing.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target, evidence.former)))
     return copyAllFiles(evidence);
@@ -207,7 +215,7 @@ function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
   // container makes such files.
   if (listing.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
   if (content.length === 0) {
-    const mayGetData = binds.length > 1 || binds.some(({ target }) => !isOnlyRead(target));
+    const mayGetData = getsUploads || binds.length > 1 || binds.some(({ target }) => !isOnlyRead(target));
     return isWritten && mayGetData ? VOLUME : copyAllFiles(evidence);
   }
   if (/^[./]+$/.test(source.name)) return judgeProject(evidence, isWritten);

@@ -66,8 +66,7 @@ function estimateAppWrites(
   const hasTracked = listing?.files.some((entry) => entry.git === 'tracked' && !isPlaceholder(entry.path));
   const answer = answers.given.get(name)?.answer ?? 'volume';
   if (listing === undefined || listing.kind === 'file' || !isLasting(answer)) return undefined;
-  const hasWriter = others.some(({ isReadOnly }) => !isReadOnly);
-  if (isForUploads(target)) return !hasTracked || hasWriter ? 'surely' : undefined;
+  if (isForUploads(target)) return 'surely';
   const hint = guessFolderContent(name);
   if (hasTracked || isScratch(target)) return undefined;
   if (hint === 'data' && others.every((entry) => entry.isReadOnly || entry.target === target)) return 'surely';

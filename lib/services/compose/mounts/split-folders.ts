@@ -88,7 +88,8 @@ function sharesFolder(app: BindMount, server: BindWithFate, { answers }: MountFa
   const inner = findInnerSource(app, server);
   if (inner === undefined || answers.given.get(inner.name)?.answer === 'files') return false;
   const hasSamePath = locateInContainer(app, inner.path) === locateInContainer(server, inner.path);
-  return hasSamePath || (PUBLIC_FOLDER.test(posix.basename(inner.path)) && !getsLocalBundle(server));
+  const isPublic = PUBLIC_FOLDER.test(posix.basename(inner.path)) && !getsLocalBundle(server);
+  return hasSamePath || isPublic || isForUploads(inner.path);
 }
 
 /** Whether a web server gets the output of a bundler that ran on this computer, so that no built file is missing. */
@@ -177,13 +178,18 @@ export function describeSplitFolder(split: SplitFolder, facts: DecidedMounts): s
     `${server.service} doesn't share ${describeMountSource(server.source)} with ${shortList(apps)} in the cluster, ` +
     `because each gets its own copy. So ${server.service} answers 404 for files such as ${missing} ` +
     '(`everswarm docs laravel`).';
+  return [found, ...adviseOnSplitFolder(split, facts)].join('\n');
+}
+
+/** Writes the indented lines that say how both services get the same files. */
+export function adviseOnSplitFolder(split: SplitFolder, facts: DecidedMounts): readonly string[] {
+  const { server, builder } = split;
   const build = builder && facts.built.get(builder.service);
   return [
-    found,
     ...(build ? adviseBuildStage({ server, builder, build }, facts) : []),
     ...adviseSharedVolume(split, facts),
     ...adviseKeepingCopy(split),
-  ].join('\n');
+  ];
 }
 
 function listServices(binds: readonly BindMount[]): readonly string[] {

@@ -3,10 +3,11 @@ import type { ComposeProblem } from '../problems.ts';
 import type { LeftOut } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, mapServices, servicesOfTree, withFields } from '../values/tree.ts';
-import { parseMountEntry } from './binds.ts';
+import { findBindMounts, parseMountEntry } from './binds.ts';
 import { isAboutSource, offerAnswerLines } from './evidence/answers.ts';
 import { holdsCode } from './evidence/survey.ts';
 import { type BindWithFate, decideMountFates, findDeployedMountKind, isInImage } from './fates.ts';
+import { findMountGaps } from './gaps.ts';
 import { type GatheredMounts, gatherMounts, listSentMountFiles } from './gather.ts';
 import { type SourceRefusal, writesDatabase } from './judge.ts';
 import { isLasting } from './labels.ts';
@@ -44,8 +45,13 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
     const changed = mapServices(tree, (service, name) => rewritten.get(name)?.service ?? service);
     const withCopyServices = withCopySteps(withDeclarations(changed, [...rewritten.values()]), binds, facts);
     const answers = [...tree.fields.keys()].filter((key) => isAboutSource(key, tree));
+    // A named volume that is bound to a path of the machine stays as it is, but its data ends with that machine too.
+    const boundVolumes = findBindMounts(tree, facts.origin, { hasMachineVolumes: true })
+      .filter(({ entry }) => !binds.some((one) => one.entry === entry))
+      .map((bind): BindWithFate => ({ ...bind, fate: { kind: 'machine' } }));
+    const allMounts = [...binds, ...boundVolumes];
     const unusedAnswers = [...facts.answers.given].filter(
-      ([name]) => !binds.some(({ source }) => source.name === name),
+      ([name]) => !allMounts.some(({ source }) => source.name === name),
     );
     const copied = binds.filter(
       ({ source, fate: outcome }) =>
@@ -56,6 +62,12 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
     // The warning about a split folder already says that written files are neither shared nor kept.
     const warned = splits.flatMap(({ server, writers }) => (writers.length === 0 ? [] : [server, ...writers]));
     const unwarned = binds.filter((one) => !warned.includes(one));
+    const skippedDatabases = findSkippedDatabases(binds, facts);
+    const chosenMachinePaths = allMounts
+      .filter(({ source }) => facts.answers.given.get(source.name)?.answer === 'machine')
+      .map(({ source }) => source.path);
+    const mountGaps = findMountGaps(decided, { splits, skippedDatabases });
+    const hasLocalMounts = binds.some(({ fate }) => fate.kind !== 'machine');
     return {
       tree: withFields(withCopyServices.tree, Object.fromEntries(answers.map((key) => [key, undefined]))),
       lines: [
@@ -77,18 +89,19 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ],
       problems: [...facts.answers.problems, ...findRefusals(binds, facts)],
       warnings: [
-        ...describeMachineMounts(binds).warnings,
+        ...describeMachineMounts(allMounts).warnings,
         ...binds.flatMap(warnOfUnsharedFolders),
         ...splits.map((split) => describeSplitFolder(split, decided)),
         ...warnOfFoldersWithoutDisk(unwarned),
         ...warnOfSeparateTempFolders(binds),
-        ...findSkippedDatabases(binds, facts).map(skippedDatabaseWarning),
+        ...skippedDatabases.map(skippedDatabaseWarning),
       ],
       leaks: findMountLeaks(binds, facts.project),
       allows: [...facts.answers.sent, ...copied.map(({ source }) => source.name)],
-      results: binds.some(({ fate: outcome }) => outcome.kind !== 'machine')
-        ? { needsSwarm: true, ...collectResults(binds, facts) }
-        : {},
+      results: {
+        ...(hasLocalMounts && { needsSwarm: true, mountGaps, ...collectResults(binds, facts) }),
+        ...(chosenMachinePaths.length > 0 && { chosenMachinePaths }),
+      },
     };
   },
 };

@@ -1,7 +1,7 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { publishedTargets } from '../ports.ts';
-import type { TranslationResults } from '../results.ts';
+import type { BypassedProtection, TranslationResults } from '../results.ts';
 import { networkKeysOf } from '../swarm/networks.ts';
 import type { Translation } from '../translation.ts';
 import { fieldAt, itemsOf, listTree, mapServices, type TreeFields, textTree, withFields } from '../values/tree.ts';
@@ -54,13 +54,18 @@ export const proxies: Translation = {
         note: describeUnlabelledSites(one, members),
       }));
     });
+    const bypassedProtections = members.flatMap(findBypassedProtections);
     const warnings = [
       ...[...new Set(kinds)].flatMap((kind) => warnOfUndiscoveredServices(kind, members, tree)),
       ...issuers.flatMap(({ warning, isDirect }) => (isDirect ? [] : warning)),
-      ...members.flatMap(warnOfBypassedProtection),
+      ...bypassedProtections.map(({ warning }) => warning),
     ];
     const notes = members.flatMap((one) => describeSocketMount(one, members));
-    return { warnings, notes, ...(issuers.length > 0 && { results: { issuers } }) };
+    const results = {
+      ...(issuers.length > 0 && { issuers }),
+      ...(bypassedProtections.length > 0 && { bypassedProtections }),
+    };
+    return { warnings, notes, results };
   },
 };
 
@@ -182,26 +187,29 @@ function warnOfOwnCertificates(
   return isHelper ? [`${cause} ${leaveOut}`] : [];
 }
 
-/** Warns if the load balancer's URL for a service bypasses or breaks the passwords and IP lists of a proxy. */
-function warnOfBypassedProtection({
+/** Finds the passwords and IP lists of a proxy that the load balancer's URL for a service bypasses or breaks. */
+function findBypassedProtections({
   name,
   routes,
   hasAddress,
   addressLists,
   proxy: ownProxy,
-}: Member): readonly string[] {
+}: Member): readonly BypassedProtection[] {
   if (!hasAddress) return [];
-  const lists = addressLists.map(
-    ({ description, edit }) =>
-      `${name} sees each request come from a private IP address, ` +
-      `so ${description} admits all clients or none. To let it read X-Forwarded-For, ${edit} ${DOCS}`,
-  );
+  const lists = addressLists.map(({ description, edit }) => {
+    const found = `sees each request come from a private IP address, so ${description} admits all clients or none`;
+    const warning = `${name} ${found}. To let it read X-Forwarded-For, ${edit} ${DOCS}`;
+    return { service: name, warning, found, remedy: `the address in X-Forwarded-For: ${edit} ${DOCS}` };
+  });
   // Lists the proxy's passwords and IP lists that visitors bypass when the load balancer sends them straight to this
   // service. Nothing is bypassed if this service is the proxy itself, because the requests then still pass through it.
   const guards = ownProxy?.finds === undefined ? [...new Set(routes.flatMap((route) => route.guards))] : [];
   if (guards.length === 0) return lists;
-  const remedy = `If that is right, remove what it declares for ${routes[0]?.proxy}`;
-  return [...lists, `the URL of ${name} is open to everybody, without ${guards.join(', and ')}. ${remedy}`];
+  const open = `open to everybody, without ${guards.join(', and ')}`;
+  const accept = `If that is right, remove what it declares for ${routes[0]?.proxy}`;
+  const warning = `the URL of ${name} is ${open}. ${accept}`;
+  const remedy = `a URL for the proxy instead ${DOCS}, or a private host (\`everswarm docs private\`). ${accept}`;
+  return [...lists, { service: name, warning, found: `would get a URL that is ${open}`, remedy }];
 }
 
 function describeSocketMount(member: Member, members: readonly Member[]): readonly string[] {

@@ -4,13 +4,19 @@ import { DISK_LIMITS, type DiskWish, findTiedVolumes, isVolumeName } from '../..
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import { describeDiskOrder } from '../../../operate/disks/disk-orders.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { shortName } from '../../docker/service-spec.ts';
+import { mountsOf, shortName } from '../../docker/service-spec.ts';
 import { findRecordedDisk, type HomeNow, type MachineNow, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeRivalWriter, findRivalWriters } from '../../rules/data/one-writer.ts';
 import { explainWhyNoMachineFits, type HomeRequirements, listMachinesForDisks } from '../../rules/disks/fit.ts';
 import { findServicesMounting } from '../../rules/disks/services.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
-import { diskWishOf, isDisposableMount, volumeMountOf, volumesOf } from '../../swarm/specs/mounts.ts';
+import {
+  boundMachinePathOf,
+  diskWishOf,
+  isDisposableMount,
+  volumeMountOf,
+  volumesOf,
+} from '../../swarm/specs/mounts.ts';
 import { describeMultiTaskConflict } from '../../swarm/specs/sharing.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 import { findLocalCopies, findNamedMachine, type LocalVolumeCopy, requireOnlyCopy } from './copies.ts';
@@ -117,6 +123,12 @@ function refuseVolumeUnfitForDisk(volume: string, all: readonly VolumeUser[]): v
     const mount = volumeMountOf(user, volume);
     if (replicaConflict !== undefined)
       refuse(`${user.name} ${replicaConflict}`, 'A disk serves one task. Deploy one replica first.');
+    const path = mount && boundMachinePathOf(mountsOf(user.service.Spec)[mount.index] ?? {});
+    if (path !== undefined) {
+      const remedy =
+        'Export the data, deploy a volume without `driver_opts`, and import it (`everswarm docs load-data`).';
+      refuse(`it is the path ${path} of a machine, and is lost with that machine`, remedy);
+    }
     if (mount?.kind === 'other') refuse(`${user.name} mounts it with a driver`, 'That driver keeps its data.');
     if (mount?.isDisposable) refuse(`${user.name} mounts it as disposable`, 'Deploy it without that label first.');
   }

@@ -5,13 +5,14 @@ import { pathBelow } from '../../compose/mounts/paths.ts';
 import { warnOfDatabaseInSources } from '../../compose/mounts/unnamed/words.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { stackLine } from '../../compose/read/stack-name.ts';
-import type { LocalDataFile } from '../../compose/results.ts';
+import type { LeftOut, LocalDataFile, TranslationResults } from '../../compose/results.ts';
 import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import { knownOutline, outlineOf, type VolumeMount, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import { isOfStack } from '../disks/services.ts';
-import { asWarning, type PlanFindings } from '../findings.ts';
+import { asWarning, type PlanFinding, type PlanFindings } from '../findings.ts';
 import type { PlannedService, RuleContext, ServiceRule } from '../rule.ts';
+import { OTHER_FOLDER_CONSENT } from './same-project.ts';
 
 /**
  * Safety 32: checks what a service's new disks would start with. Docker fills a new volume from the image, so the plan
@@ -21,22 +22,31 @@ import type { PlannedService, RuleContext, ServiceRule } from '../rule.ts';
 export const judgeNewDisks: ServiceRule = (service, context) => {
   const { mounts } = outlineOf(service.spec);
   const newDiskMounts = mounts.filter((mount) => isNewDisk(mount, context));
-  const isNew = service.current === undefined;
-  const isLost = (file: string): boolean =>
-    !mounts.some(({ kind, target }) => kind === 'disk' && pathBelow(target, file));
-  const sources = (context.results.leftOut ?? [])
-    .filter((one) => isNew && one.service === service.name)
-    .map((one) => ({ ...one, databases: one.databases.filter(isLost) }));
+  const sources = service.current === undefined ? listDisklessSourceDatabases(service, context.results) : [];
   const findings = [
     ...mounts.map((mount) =>
       judgeLocalData(mount, newDiskMounts.includes(mount), findLocalDataInImage(mount, service, context)),
     ),
-    ...newDiskMounts.map((mount) => warnOfRenamedProjectFolder(mount, service, context)),
+    ...objectToRenamedProjectFolder(newDiskMounts, service, context),
     sources.flatMap(warnOfDatabaseInSources).map(asWarning),
   ].flat();
   const written = newDiskMounts.filter(({ isReadOnly }) => !isReadOnly);
   return { findings, newDisks: written.map(({ volume }) => volume) };
 };
+
+/** Lists a service's mounts of sources that are left out, and that have database files which no disk would hold. */
+export function listDisklessSourceDatabases(
+  { name, spec }: PlannedService,
+  { leftOut = [] }: TranslationResults,
+): readonly LeftOut[] {
+  const { mounts } = outlineOf(spec);
+  const isLost = (file: string): boolean =>
+    !mounts.some(({ kind, target }) => kind === 'disk' && pathBelow(target, file));
+  return leftOut
+    .filter(({ service }) => service === name)
+    .map((one) => ({ ...one, databases: one.databases.filter(isLost) }))
+    .filter(({ databases }) => databases.length > 0);
+}
 
 function isNewDisk({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
   if (kind !== 'disk' || volumes === undefined || volumes.orders.has(volume)) return false;
@@ -79,17 +89,18 @@ function judgeLocalData(
 }
 
 /**
- * Warns if the project's folder seems to have been renamed. The new name makes a second stack, which starts without the
+ * Objects if the project's folder seems to have been renamed. The new name makes a second stack, which starts without the
  * data of the first stack.
  */
-function warnOfRenamedProjectFolder(
-  { volume }: VolumeMount,
+function objectToRenamedProjectFolder(
+  newDisks: readonly VolumeMount[],
   { name }: PlannedService,
   context: RuleContext,
 ): PlanFindings {
   const { stack, known, results } = context;
   const running = known.services.map(knownOutline);
-  if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return [];
+  if (newDisks.length === 0 || !results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack)))
+    return [];
   const { marks } = results.origin;
   const stacks = running.flatMap((one) => {
     const other = one.labels[STACK_LABEL];
@@ -97,14 +108,21 @@ function warnOfRenamedProjectFolder(
     if (other === undefined || former === undefined || former.isNamed || former.computer !== marks.computer) return [];
     // Decides whether the other stack was deployed from this same project. A project without Git can't be identified,
     // so the other stack counts if it has a service and a volume with the same names as this stack's.
-    const isAlike = one.name === `${other}_${name}` && volumeMountOf(one, `${other}_${shortName(volume, stack)}`);
+    const isAlike =
+      one.name === `${other}_${name}` &&
+      newDisks.some(({ volume }) => volumeMountOf(one, `${other}_${shortName(volume, stack)}`));
     const isSameProject = marks.computer === undefined ? compareMarks(former, marks) === 'same' : isAlike;
     return isSameProject && one.mounts.length > 0 ? [other] : [];
   });
-  const warnings = stacks.map(
-    (other) =>
-      `${stack} starts with empty disks, but this project seems to run as ${other} already, from another folder. ` +
-      `To keep using its data, run \`everswarm deploy ${other}\`, or write \`${stackLine(other)}\` in the file`,
-  );
-  return warnings.map(asWarning);
+  return [...new Set(stacks)].map((other): PlanFinding => {
+    const found = `empty disks, but this project seems to run as ${other} already, from another folder`;
+    const keep = `\`everswarm deploy ${other}\`, or \`${stackLine(other)}\` in the file`;
+    const remedy = `${keep}, to keep using its data. For a second stack, name it: \`everswarm deploy ${stack}\``;
+    return {
+      kind: 'unsureStack',
+      consent: OTHER_FOLDER_CONSENT,
+      problem: { path: [], found: `would start in the new stack ${stack} with ${found}`, remedy },
+      warning: `${stack} starts with ${found}. To keep using its data, use ${keep}`,
+    };
+  });
 }

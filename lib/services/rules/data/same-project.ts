@@ -2,8 +2,15 @@ import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, describeProjectMarks, mergeMarks, readMarks } from '../../compose/read/origin.ts';
 import { stackLine } from '../../compose/read/stack-name.ts';
 import { withValue } from '../../docker/service-spec.ts';
-import { asWarning } from '../findings.ts';
+import type { SkipConsent } from '../findings.ts';
 import type { ServiceRule } from '../rule.ts';
+
+/** How a person agrees to a deployment from another folder than the project's previous one. */
+export const OTHER_FOLDER_CONSENT: SkipConsent = {
+  volume: 'other-folder',
+  when: 'To continue anyway',
+  setting: "the project's folder",
+};
 
 /**
  * Safety 29: labels each service with the project that it comes from. It refuses the plan if the stack's name is only
@@ -26,15 +33,13 @@ export const checkSameProject: ServiceRule = ({ name, spec }, { stack, results, 
   const [former] = runningProjects;
   if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
   const another = `a name of its own: \`everswarm deploy NAME\`, or \`${stackLine('NAME')}\` in the file`;
-  if (compareMarks(former, marks) === 'moved') {
-    return {
-      ...labelled,
-      findings: [asWarning(`${stack} came from another folder. If this is another project, use ${another}`)],
-    };
-  }
-  const found =
-    `would go into the stack ${stack}, only because the folder has that name. That stack came from ` +
-    `${describeProjectMarks(former)}, and this is ${describeProjectMarks(marks)}`;
+  const cause = `would go into the stack ${stack}, only because the folder has that name. That stack came from`;
   const remedy = `${another}. If it is the same project, run \`everswarm deploy ${stack}\``;
+  if (compareMarks(former, marks) === 'moved') {
+    const problem = { path: [], found: `${cause} another folder, and without Git the two can't be compared`, remedy };
+    const warning = `${stack} came from another folder. If this is another project, use ${another}`;
+    return { ...labelled, findings: [{ kind: 'unsureStack', problem, warning, consent: OTHER_FOLDER_CONSENT }] };
+  }
+  const found = `${cause} ${describeProjectMarks(former)}, and this is ${describeProjectMarks(marks)}`;
   return { ...labelled, findings: [{ kind: 'mistakeInFiles', problem: { path: [], found, remedy } }] };
 };

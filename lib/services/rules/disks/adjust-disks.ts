@@ -14,6 +14,7 @@ import { findLastingPolicy } from '../settings/outlast-repairs.ts';
 import { isMadeForRefusedPath } from '../storage/expected-data.ts';
 import { copiedFolderOf } from './copy-steps.ts';
 import { describeFoundDisk } from './kinds.ts';
+import { objectToLocalVolumes } from './local-volumes.ts';
 import { placeVolumes, type VolumeDecisions } from './place.ts';
 import { type DiskMount, findDiskRefusals, listDiskMountsOfService } from './refusals.ts';
 import { collectSwarmServices, findServicesMounting, isOfStack, type WrittenService } from './services.ts';
@@ -27,7 +28,7 @@ import {
   formatDiskCost,
 } from './words.ts';
 
-/** Gives the named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
+/** Gives the named volumes their disks, and objects to or warns of those that stay local (docs/apps/volumes.md). */
 export const adjustVolumes: StackRule = (context) => {
   const { planned, cluster } = context;
   const facts = cluster.volumes;
@@ -66,7 +67,13 @@ function giveDisks(
   ];
   const warnings = volumesOf([service]).flatMap((volume) => warnOfLocalVolume(volume, decided) ?? []);
   const objections = findDiskRefusals(service, decided).map((problem): Objection => ({ kind: 'cannotStart', problem }));
-  const findings = [...lines.map(asLine), ...notes.map(asNote), ...warnings.map(asWarning), ...objections];
+  const findings = [
+    ...lines.map(asLine),
+    ...notes.map(asNote),
+    ...warnings.map(asWarning),
+    ...objections,
+    ...objectToLocalVolumes(service, decided, context),
+  ];
   return { spec: specWithDisks, findings };
 }
 

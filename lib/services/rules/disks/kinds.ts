@@ -22,8 +22,11 @@ export type VolumeKind =
   | { readonly kind: 'found'; readonly disk: DiskFound }
   /** The volume gets a new disk if a machine can take it. */
   | { readonly kind: 'new' }
-  /** The volume stays local, so its data can be lost. `surplus` lists all volumes for which the machine has no room. */
-  | ({ readonly kind: 'local'; readonly surplus?: readonly string[] } & VolumeTrouble)
+  /**
+   * The volume stays local, so its data can be lost. `surplus` lists all volumes for which the machine has no room.
+   * `firstStep` takes the place of `remedy` while the volume doesn't exist yet.
+   */
+  | ({ readonly kind: 'local'; readonly surplus?: readonly string[]; readonly firstStep?: string } & VolumeTrouble)
   /** The volume needs no disk, because its data is disposable or the user's own driver stores it. */
   | { readonly kind: 'untouched' }
   | ({ readonly kind: 'refused' } & VolumeTrouble);

@@ -76,7 +76,8 @@ function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { wri
     const other = findLocalVolumeLeftBehind(user, kinds);
     if (other === undefined) continue;
     const found = `${user.short} must stay with its local volume ${other}`;
-    kinds.set(volume, { kind: 'local', found, remedy: `run ${formatKeepVolumeCommand(other)} after this deployment` });
+    const keep = `run ${formatKeepVolumeCommand(other)}`;
+    kinds.set(volume, { kind: 'local', found, remedy: keep, firstStep: `${keep} first` });
   }
 }
 
@@ -124,7 +125,12 @@ function placeGroup(
         ];
       return [
         volume,
-        { kind: 'local', found: home.found, remedy: `${home.remedy}, then run ${formatKeepVolumeCommand(volume)}` },
+        {
+          kind: 'local',
+          found: home.found,
+          remedy: `${home.remedy}, then run ${formatKeepVolumeCommand(volume)}`,
+          firstStep: home.remedy,
+        },
       ];
     }
     const diskAddress = one.disk.attachedAt ?? home;

@@ -75,6 +75,19 @@ export function listServerDataPlaces(service: ServiceWithImage): readonly { volu
   });
 }
 
+/** Lists the folders in which a database server or a well-known application keeps its data, whatever is mounted there. */
+export function listKnownDataFolders(service: ServiceWithImage): readonly string[] {
+  const { spec, image } = service;
+  const knownImage = recogniseKnownImage(imageOf(spec), image);
+  const command = readProgramCommand(spec);
+  const isKnownServer = knownImage !== undefined && (command === '' || knownImage.server.test(command));
+  if (!isKnownServer && !mayRunServer(service)) return [];
+  const path = findDatabaseFolder(service)?.path ?? knownImage?.folder;
+  if (path !== undefined) return [path];
+  const targets = mountsOf(spec).map(({ Target }) => normalizeMountPath(Target ?? ''));
+  return targets.filter((target) => (startsDatabase(imageOf(spec)) ? DATA_FOLDER : DATABASE_FOLDER).test(target));
+}
+
 /** Lists the volumes that hold a part of a server's folder, such as RabbitMQ's `mnesia` or PostgreSQL's `pg_wal`. */
 export function listVolumesInServerFolder(service: ServiceWithImage): readonly VolumeMount[] {
   if (!mayRunServer(service)) return [];

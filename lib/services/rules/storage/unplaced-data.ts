@@ -8,7 +8,7 @@ import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swar
 import { isOfStack } from '../disks/services.ts';
 import { asWarning, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
-import { hasLeftFiles } from '../inventory/owned-disks.ts';
+import { hasLeftFiles, mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { isMadeForRefusedPath } from './expected-data.ts';
@@ -16,9 +16,9 @@ import { objectToLeftData } from './left-data.ts';
 import { describeEditThatKeepsVolume } from './remedies.ts';
 
 /**
- * Warns if a service gets an empty disk while the stack has another volume whose data no service uses, because the
- * volume may just have been renamed. If nothing is recorded about the stack, as after `cdk destroy`, the plan is
- * refused until the user decides.
+ * Objects if a service gets an empty disk while the stack has another volume whose data no service uses, because the
+ * volume may just have been renamed. If nothing is recorded about the stack, as after `cdk destroy`, not even a
+ * terminal asks, and the plan is refused until the user decides.
  */
 export function judgeUnplacedData(
   mount: VolumeMount,
@@ -34,19 +34,29 @@ export function judgeUnplacedData(
     .filter((volume) => !judged.has(volume) && !intent.skip.includes(volume));
   if (unused.length === 0) return [];
   const found = `${service.name} starts with an empty ${mount.volume}, while no service in the files uses ${shortList(unused)}`;
-  const warnings = [`${found}. If that is its data, mount a volume with \`name: ${unused[0]}\` at ${mount.target}`];
-  const volume = unused.find((one) => owned.unrecorded.includes(one) && mayBelongAnywhere(shortName(one, stack)));
-  const isStackKnown = isInTable(inventory) || before.services.length > 0;
-  if (isStackKnown || volume === undefined) return warnings.map(asWarning);
+  const warning = `${found}. If that is its data, mount a volume with \`name: ${unused[0]}\` at ${mount.target}`;
+  const volume = unused.find((one) => !owned.unrecorded.includes(one) || mayBelongAnywhere(shortName(one, stack)));
+  // A running service that already has this disk only waits for the controller to create it.
+  if (volume === undefined || mountsVolume(service.current, mount.volume)) return [asWarning(warning)];
+
   const keep = describeEditThatKeepsVolume({ former: { volume, target: mount.target }, next: mount }, service, state);
   const problem = {
     path: ['volumes', mount.index],
-    found:
-      `would start ${service.name} with an empty ${mount.volume}, while ${volume} has data that ` +
-      `no service uses. The cluster has no record of where that data belongs`,
+    found: `would start ${service.name} with an empty ${mount.volume}, while ${volume} has data that no service uses`,
     remedy: `${keep}, if it belongs there`,
   };
-  return [objectToLeftData({ ...problem, volume }, service, state), ...warnings.map(asWarning)];
+  const isStackKnown = isInTable(inventory) || before.services.length > 0;
+  if (isStackKnown)
+    return [
+      {
+        kind: 'emptyBesideData',
+        problem,
+        warning,
+        consent: { volume, setting: `the data of ${service.name} to an empty disk` },
+      },
+    ];
+  const unrecorded = `${problem.found}. The cluster has no record of where that data belongs`;
+  return [objectToLeftData({ ...problem, found: unrecorded, volume }, service, state), asWarning(warning)];
 }
 
 /**

@@ -1,14 +1,18 @@
+import { VOLUME_LABELS } from '../../../base/names.ts';
+import { recogniseKnownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { adviseVolumeLine, describeDataLossAtPath, describeDisklessPaths } from '../../compose/mounts/unnamed/words.ts';
 import { isMountableTarget } from '../../docker/mount-targets.ts';
+import { imageOf } from '../../docker/service-spec.ts';
 import { serviceModeOf } from '../../docker/spec-parts.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { describeSeveralTasks, diskWishOf, outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import { describeStepAfterKeep } from '../data/beside-code.ts';
 import { findHiddenCode } from '../data/hidden-code.ts';
+import { objectToDisklessPath } from '../data/new-data.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import { hasNeverBeenPlaced } from '../disks/services.ts';
-import { asLine, asNote, asWarning } from '../findings.ts';
+import { asLine, asNote, asWarning, type PlanFindings } from '../findings.ts';
 import { isDeployment, type PlannedService, type RuleContext, type RuleResult } from '../rule.ts';
 import { findLeftDisks, mayHaveForgottenDisks } from './left-disks.ts';
 import {
@@ -44,7 +48,7 @@ interface PathChoice {
    * The paths of the service's anonymous volumes that seem to be meant for data, but have not been given a disk so far.
    */
   readonly open: readonly string[];
-  readonly warnings: readonly string[];
+  readonly findings: PlanFindings;
 }
 
 /**
@@ -75,7 +79,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
   const warnings: string[] = [];
   const [first] = kept;
-  if (first === undefined) return { service, kept, open, warnings };
+  if (first === undefined) return { service, kept, open, findings: [] };
   const home = findDiskMachine(volumeOf(first), service, cluster.volumes);
   const withKept = sortMountsAsRunning(withVolumes(service, kept, context), current);
   const { spec, ignored } = stayWithDisk(withKept, { home, current });
@@ -86,7 +90,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
         `If the data may be lost, add the line ${skipLines.join(' and ')}`,
     );
   }
-  return { service: { ...service, spec }, kept, open, warnings };
+  return { service: { ...service, spec }, kept, open, findings: warnings.map(asWarning) };
 }
 
 function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
@@ -122,7 +126,7 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   const trouble = findConflictWithDisk(changed, context) ?? findTrouble();
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
   const mounted = volumesOf([outlineOf(service.spec)]);
-  const warnings = open.flatMap((target) => {
+  const findings = open.flatMap((target) => {
     const code = findHiddenCode(target, service, context);
     // The user has moved this folder's disk away from the code, as advised, and the image still declares the `VOLUME`.
     if (code && mounted.includes(nameAnonymousVolume(context.stack, name, target))) return [];
@@ -133,23 +137,28 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
       trouble === RUNS_WITHOUT_DISK
         ? `${rescue}${ending}`
         : [trouble.remedy, adviseVolumeLine(name, target)].filter(Boolean).join(', and ');
-    return describeDataLossAtPath(name, target, { found: trouble.found, remedy });
+    const noDisk = { target, found: trouble.found, remedy };
+    return [asWarning(describeDataLossAtPath(name, target, noDisk)), ...objectToDisklessPath(noDisk, service, context)];
   });
-  return { ...choice, warnings: [...choice.warnings, ...warnings] };
+  return { ...choice, findings: [...choice.findings, ...findings] };
 }
 
 function toRuleResult(
-  { service: { name, spec }, kept, warnings }: PathChoice,
-  { stack, results }: RuleContext,
+  { service: { name, spec, current }, kept, findings }: PathChoice,
+  { stack, results, evidence }: RuleContext,
 ): RuleResult {
   const disklessPaths = (results.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
   const lost = describeDisklessPaths(name, disklessPaths);
+  const { key, value } = VOLUME_LABELS.disposable;
+  const mayBeCache = current === undefined && recogniseKnownImage(imageOf(spec), evidence.images.get(name))?.isCache;
+  const cacheLine = `if ${name} is only a cache, write \`${key}: ${value}\` under its \`deploy.labels\``;
   const lines = kept.flatMap((target) => [
     `${target} is the volume ${nameAnonymousVolume(stack, name, target)}, so that its data lasts`,
     `if it may be lost, add the line ${formatContainerPathLine(name, target, 'skip')}`,
+    ...(mayBeCache ? [cacheLine] : []),
   ]);
   return {
     spec,
-    findings: [...lines.map(asLine), ...lost.notes.map(asNote), ...[...warnings, ...lost.warnings].map(asWarning)],
+    findings: [...lines.map(asLine), ...lost.notes.map(asNote), ...findings, ...lost.warnings.map(asWarning)],
   };
 }

@@ -76,6 +76,14 @@ function classifyMount(volume: string, { VolumeOptions }: Mount): VolumeMount['k
   return Object.keys(Options ?? {}).length === 0 ? 'local' : 'other';
 }
 
+/** Returns the machine's path behind a bind mount, or behind a volume with `driver_opts: { o: bind }`. */
+export function boundMachinePathOf({ Type, Source, VolumeOptions }: Mount): string | undefined {
+  if (Type === 'bind') return Source ?? undefined;
+  const { Name, Options } = VolumeOptions?.DriverConfig ?? {};
+  const isBound = (Name || 'local') === 'local' && /(^|,)r?bind(,|$)/.test(Options?.['o'] ?? '');
+  return isBound ? Options?.device : undefined;
+}
+
 export function deviceOf(volume: string): string {
   return `${DISK_LINKS}/${volume}`;
 }

@@ -53,8 +53,8 @@ describe('a first mistake whose correction runs without a warning', () => {
     ['a wrong password in the app', 1, { web: { environment: { DB_PASSWORD: 'wrong' } } }],
     ['a wrong command of the app', 1, { web: { command: ['serv'] } }],
     ['a wrong command of the database', 1, { db: { command: ['postgress'] } }],
-    ['an impossible constraint', 1, { db: unplaceable }],
-    ['an impossible memory reservation', 1, { db: { deploy: { resources: { reservations: { memory: '64G' } } } } }],
+    ['an impossible constraint', 2, { db: unplaceable }],
+    ['an impossible memory reservation', 2, { db: { deploy: { resources: { reservations: { memory: '64G' } } } } }],
   ] as const) {
     it(mistake, async () => {
       const { correct } = await makeMistake(exit, shop(changes));
@@ -63,7 +63,7 @@ describe('a first mistake whose correction runs without a warning', () => {
   }
 
   it('an impossible constraint of a database without a named volume', async () => {
-    const { correct } = await makeMistake(1, shop({ db: { ...unplaceable, volumes: [] } }));
+    const { correct } = await makeMistake(2, shop({ db: { ...unplaceable, volumes: [] } }));
     assert.equal((await correct(shop({ db: { volumes: [] } }))).warnings, '');
   });
 });
@@ -193,7 +193,7 @@ describe('a first mistake with which a task may have written', () => {
   it('a volume that has run without a disk gets no empty disk while its service waits for a machine', async () => {
     const withUploads = (deploy: object) => compose({ files: server('app:1', 'uploads:/app/uploads', { deploy }) });
     const { run, world } = await openCluster();
-    await run(0, DEPLOY, withUploads({ replicas: 2 }));
+    await run(0, `${DEPLOY} --skip shop_uploads`, withUploads({ replicas: 2 }));
     await run(0, 'scale shop_files=0');
     // Swarm forgets the tasks of the replicas that it removes.
     world.swarm.services.get('shop_files')?.tasks.splice(0);

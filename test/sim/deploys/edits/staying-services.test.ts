@@ -177,7 +177,8 @@ describe('an app that has moved to new disks', () => {
 });
 
 describe('a service that stays in a return', () => {
-  const before = compose({ web: site('app:1'), db: server('redis:7') });
+  const cache = server('redis:7', undefined, { deploy: { labels: { 'everswarm.data': 'disposable' } } });
+  const before = compose({ web: site('app:1'), db: cache });
   const withDisk = (web: string, more = {}) => compose({ web: site(web), db: server('redis:7', 'queue:/data', more) });
 
   it('leaves the return complete if it has only gained a disk, with the defaults for that', async () => {

@@ -199,7 +199,14 @@ describe('thirty ordinary edits lose no data, and meet no false refusal or warni
 
   const mysql = (version: string) => shop({ db: server(`mysql:${version}`, 'mysql:/var/lib/mysql') });
   edit('26: MySQL 8.4', [warns(/converts/, mysql('8.4'))], { first: mysql('8.0') });
-  edit('27: Redis gets a volume', [passes(shop())], { first: shop({ redis: server('redis:7') }), redis: null });
+  edit(
+    '27: Redis gets a volume',
+    [
+      stops(/`redisdata: \{ name: shop_unnamed.redis.data \}`/, shop()),
+      passes(shop({}, { redisdata: { name: 'shop_unnamed.redis.data' } })),
+    ],
+    { first: shop({ redis: server('redis:7') }) },
+  );
 
   const OFFICE = '203.0.113.0/24';
   const beforeLaunch = (labels = {}) =>

@@ -99,7 +99,7 @@ describe("a service whose former version can't start", () => {
     const { run, visit, imageOf } = await openCluster();
     await run(
       0,
-      'deploy shop',
+      'deploy shop --skip shop_uploads',
       compose({ web: site('app:1'), worker: server('app:1', UPLOADS, { deploy: { replicas: 2 } }) }),
     );
     await run(0, 'deploy shop --prune', compose({ web: site('app:1') }));

@@ -26,6 +26,11 @@ export function isScratch(path: string): boolean {
   return SCRATCH.test(path);
 }
 
+/** Whether a volume at this path of a container may get files that no program can create again. */
+export function mayHoldData(path: string): boolean {
+  return !isScratch(path) || isForUploads(path);
+}
+
 const UPLOADS = 'uploads?|media|attachments';
 const DATA_FOLDER = `/\\.?(${UPLOADS}|storage|data|userdata|appdata|documents|photos|pictures|files|backups?)(?=/)`;
 

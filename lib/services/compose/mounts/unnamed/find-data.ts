@@ -16,7 +16,7 @@ import { recogniseKnownImage } from './known-images.ts';
  * - `data`: the path has data, and should get a disk.
  * - `unclear`: a disk would be a guess.
  * - `release`: the data's path depends on the image's release, and the tag names none.
- * - `cache`: the server, such as Redis, often holds only what may be lost.
+ * - `cache`: the server saves nothing that its next container would read, as Redis with `--save ""`.
  */
 export interface UnnamedPath {
   readonly target: string;
@@ -39,7 +39,8 @@ export interface DataEvidence {
 }
 
 /** Matches the command-line options that move the data folder of a well-known server, such as `--datadir=/path`. */
-const DATA_FOLDER_OPTION = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
+const DATA_FOLDER_OPTION =
+  /(?:^|\s)(?:--datadir|--dbpath|--dir|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
 
 export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] {
   const { service, nameless: anonymousTargets, others, built, image } = evidence;
@@ -85,7 +86,7 @@ export function findUnnamedData(evidence: DataEvidence): readonly UnnamedPath[] 
 function readMainCommand({ service, nameless, built, image }: DataEvidence): string | undefined {
   if (built?.hasEntrypoint && image === undefined) return undefined;
   const server = findServerCommand(readStartWords(service));
-  // A script can hide `--appendonly` in a variable, so a volume that the user has written must not pass for a cache.
+  // A script can hide options in a variable, so a volume that the user has written must not pass for a cache.
   if (server?.isMainProcess && namesDatabaseServer(server.text) && nameless.length === 0) return server.text;
   if (!isNothing(service.fields.get('entrypoint'))) return undefined;
   return textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
@@ -110,10 +111,11 @@ function findServerData(knownImage: KnownImage, command: string, evidence: DataE
   };
   if (others.some(({ target }) => holdsData(target))) return undefined;
   const [anonymousVolume] = anonymousTargets.filter(holdsData).toSorted((a, b) => b.length - a.length);
-  // A server whose data folder is in no volume at all is only reported, and gets no disk by itself. Even Compose loses
-  // that data with the container, so the user may not need it.
-  if (anonymousVolume === undefined && !isInside)
-    return { target: path, kind: knownImage.isCache ? 'cache' : 'unclear' };
+  if (anonymousVolume === undefined && !isInside) {
+    // Nobody moves a database to such a folder and expects it to last.
+    const isTemporary = /^\/(dev\/shm|tmp|run)(\/|$)/.test(path);
+    return { target: path, kind: isTemporary || knownImage.savesNothing?.(command) ? 'cache' : 'data' };
+  }
   const isCertain = anonymousVolume !== undefined && anonymousVolume !== folder;
   return {
     target: anonymousVolume ?? folder,
@@ -126,6 +128,6 @@ function classifyServerData(
   { command, built }: { command: string; built: DockerfileImage | undefined },
 ): UnnamedPath['kind'] {
   if (knownImage.isUnsure) return 'release';
-  if (knownImage.isCache) return /--appendonly ["']?yes/.test(command) ? 'data' : 'cache';
+  if (knownImage.savesNothing?.(command)) return 'cache';
   return knownImage.hasCode && built !== undefined ? 'unclear' : 'data';
 }

@@ -35,25 +35,26 @@ export function describeDisklessPaths(
   service: string,
   paths: readonly UnnamedPath[],
 ): { readonly notes: readonly Note[]; readonly warnings: readonly string[] } {
-  const notes: Note[] = [];
-  const warnings: string[] = [];
-  for (const { target, kind } of paths) {
-    const remedy = adviseVolumeLine(service, target);
-    if (kind === 'cache') {
-      const text = `${service} starts each task with an empty ${target}, which suits a cache; for a disk, ${remedy}`;
-      notes.push(remark('cacheStartsEmpty', text));
-    } else if (kind === 'unclear') {
-      warnings.push(
-        describeDataLossAtPath(service, target, { found: "the files don't show that it needs a disk", remedy }),
-      );
-    } else if (kind === 'release') {
-      const found = "its data's folder depends on the release, and the image's tag names none";
-      warnings.push(
-        describeDataLossAtPath(service, target, { found, remedy: "mount a named volume at that release's folder" }),
-      );
-    }
-  }
+  const notes = paths
+    .filter(({ kind }) => kind === 'cache')
+    .map(({ target }) => {
+      const found = `${service} starts each task with an empty ${target}, which suits a cache`;
+      return remark('cacheStartsEmpty', `${found}; for a disk, ${adviseVolumeLine(service, target)}`);
+    });
+  const warnings = paths.flatMap((path) => {
+    const noDisk = explainDisklessPath(service, path);
+    return noDisk === undefined ? [] : describeDataLossAtPath(service, path.target, noDisk);
+  });
   return { notes, warnings };
+}
+
+/** Explains why a path that may have data gets no disk. Returns `undefined` if it can get one, or needs none. */
+export function explainDisklessPath(service: string, { target, kind }: UnnamedPath): NoDisk | undefined {
+  if (kind === 'unclear')
+    return { found: "the files don't show that it needs a disk", remedy: adviseVolumeLine(service, target) };
+  if (kind !== 'release') return undefined;
+  const found = "its data's folder depends on the release, and the image's tag names none";
+  return { found, remedy: "mount a named volume at that release's folder" };
 }
 
 /** Predicts what happens to data in volumes without a name, for `everswarm config`, which doesn't know what runs. */
@@ -77,17 +78,24 @@ export function forecastUnnamedData(all: ReadonlyMap<string, { readonly paths: r
 }
 
 /** Warns that a service loses a database which lies among its sources, because the mount of the sources is left out. */
-export function warnOfDatabaseInSources({ service, target, databases }: LeftOut): readonly string[] {
-  const [first] = databases;
-  if (first === undefined) return [];
-  const folder = posix.dirname(first);
+export function warnOfDatabaseInSources(leftOut: LeftOut): readonly string[] {
+  if (leftOut.databases.length === 0) return [];
+  const { files, remedy, skipLine } = explainDatabaseInSources(leftOut);
+  return [
+    `${leftOut.service} loses what it writes to ${files} with each restart or update, because the mount of its ` +
+      `sources is left out. To keep it, ${remedy}. If it may be lost, add the line ${skipLine}`,
+  ];
+}
+
+/** Returns the parts of a message about the databases among a service's sources. There must be at least one. */
+export function explainDatabaseInSources({ service, target, databases }: LeftOut) {
+  const folder = posix.dirname(databases[0] ?? target);
   // The image isn't known yet, and folders such as `db` or `prisma` usually have migrations, which a disk would hide.
   const isForData = new RegExp(SIGNS.folder).test(`${folder.slice(target.length)}/`);
   const dataFolder = isForData ? folder : `${target}/data`;
   const remedy = `let it lie in ${dataFolder}, without code or migrations, and ${adviseVolumeLine(service, dataFolder)}`;
-  return [
-    `${service} loses what it writes to ${shortList(databases)} with each restart or update, because the mount of its ` +
-      `sources is left out. To keep it, ${remedy}. ` +
-      `If it may be lost, add the line ${formatContainerPathLine(service, folder, 'skip')}`,
-  ];
+  // Giving up the whole mount would also give up all later uploads below it.
+  const skipped = folder === target ? databases : [folder];
+  const skipLine = skipped.map((path) => formatContainerPathLine(service, path, 'skip')).join(' and ');
+  return { files: shortList(databases), remedy, skipLine };
 }

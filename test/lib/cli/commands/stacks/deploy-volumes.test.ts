@@ -108,9 +108,11 @@ describe('a deployment with a volume', () => {
     assert.match((await it.deploy('--dry-run')).text, /is the volume shop_folder\.logs/);
   });
 
-  it('warns of a local volume, with the exit code 0', async () => {
+  it('refuses a new local volume, and only warns with --skip', async () => {
     const it = await createWorld(() => ({}), specOf('db', [mount('shop_data')], { [REPLICAS]: 2 }));
-    const { exit, text } = await it.deploy('--no-wait');
+    assert.equal((await it.deploy('--no-wait')).exit, 2);
+    const skips = ['--skip', 'shop_data', '--skip', 'shop_unnamed.db.var.lib.postgresql'];
+    const { exit, text } = await it.deploy('--no-wait', ...skips);
     assert.match(text, /^warning: shop_data stays a local volume, because db has 2 replicas/m);
     assert.equal(exit, 0);
   });

@@ -132,6 +132,35 @@ describe('a folder that a web server shares with an application', () => {
   });
 });
 
+describe("a web server's folder for uploads inside the mount of an application", () => {
+  const files = { 'site/main.py': TRACKED, 'site/media/default.png': TRACKED, 'media/default.png': TRACKED };
+  for (const [folder, app] of [
+    ['./site/media', 'image: python, volumes: [./site:/app]'],
+    ['./media', 'image: python, volumes: [.:/app]'],
+    ['./media', 'build: ., volumes: [.:/app]'],
+  ] as const) {
+    it(`becomes a volume of both, although Git tracks a picture there: ${app}`, async () => {
+      for (const mode of ['', ':ro']) {
+        const compose = `services:\n  nginx: { ${nginxWith(`${folder}:/usr/share/nginx/html/media${mode}`)} }\n  app: { ${app} }`;
+        const laptop = { files: { ...LARAVEL, ...files } };
+        const { file, warnings, text, running } = await onLaptop(compose, laptop);
+        const { source, target } = file.services.app.volumes.at(-1);
+        assert.deepEqual([warnings, source, target], ['', file.services.nginx.volumes[0].source, '/app/media']);
+        assert.match(source, /^folder\./);
+        assert.equal((await onLaptop(compose, { ...laptop, running })).text, text);
+      }
+    });
+  }
+
+  it('stays a copy, with a warning, in a stack that runs with the copy', async () => {
+    const compose = `services:\n  nginx: { ${nginxWith('./site/media:/media:ro')} }\n  app: { image: python, volumes: [./site:/app] }\n`;
+    const before = await onLaptop(`${compose}x-everswarm ./site/media: files`, { files });
+    const { text, warnings } = await onLaptop(compose, { files, running: before.running });
+    assert.equal(text, before.text);
+    assert.match(warnings, /^nginx doesn't share \.\/site\/media with app/);
+  });
+});
+
 describe('a folder that other services share', () => {
   it('is named once in the note that its mount gets anyway', async () => {
     const inImage = await translate('image: a, volumes: [".:/srv:ro"]');

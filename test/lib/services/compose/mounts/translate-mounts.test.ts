@@ -186,6 +186,13 @@ describe('a path of the machine', () => {
     assert.match(warnings, /^web starts .* lost with that machine.*`x-everswarm \/srv\/data: volume`$/);
   });
 
+  it('is also behind a named volume that is bound to it', async () => {
+    const compose = `${web('data:/data')}volumes: { data: { driver_opts: { type: none, o: bind, device: /mnt } } }\n`;
+    assert.match((await onLaptop(compose)).warnings, /lost with that machine.*`x-everswarm \/mnt: volume`$/);
+    const chosen = await onLaptop(`${compose}x-everswarm /mnt: machine`);
+    assert.deepEqual([chosen.notes, chosen.results.chosenMachinePaths], [[], ['/mnt']]);
+  });
+
   it('gets one warning for all services that write to it', async () => {
     const service = '{ image: nginx, volumes: [/srv/data:/data] }';
     const { warnings } = await onLaptop(`services: { a: ${service}, b: ${service} }`);

@@ -42,13 +42,23 @@ describe('data in a volume without a name', () => {
       'image: constructor': '',
     }));
 
-  it('is not in a client, and a cache gets no disk', () =>
+  it('is not in a client, or in a server that saves nothing', () =>
     assertFound({
       'image: postgres, command: psql -h other': '',
       'image: nextcloud, entrypoint: /cron.sh': '',
       'image: wordpress:cli': '',
-      'image: redis:7': 'cache /data',
-      'image: redis:7, volumes: [/data]': 'cache /data',
+      'image: redis:7': 'data /data',
+      'image: valkey/valkey:8, volumes: [/data]': 'data /data',
+      'image: redis:7, volumes: ["data:/var/lib/redis"]': 'data /data',
+      'image: redis:7, command: --dir /var/lib/redis, volumes: ["data:/var/lib/redis"]': '',
+      'image: redis:7, command: redis-server --save ""': 'cache /data',
+      'image: redis:7, command: [redis-server, --save, "", --appendonly, "no"]': 'cache /data',
+      'image: redis:7, command: redis-server /etc/sentinel.conf --sentinel': 'cache /data',
+      'image: redis:7, command: redis-server --save "" --appendonly yes': 'data /data',
+      'image: redis:7, command: redis-server /etc/redis.conf --save ""': 'data /data',
+      'image: redis:7, command: redis-server --save 60 1 --appendonly no': 'data /data',
+      'image: rabbitmq:4': 'cache /var/lib/rabbitmq',
+      'image: postgres:17, environment: [PGDATA=/dev/shm/pg]': 'cache /dev/shm/pg',
       'image: redis:7, command: redis-server --appendonly yes': 'data /data',
       'image: redis:7, command: sh -c "exec redis-server --appendonly yes"': 'data /data',
       'image: redis:7, command: sh -c "redis-server $$FLAGS", volumes: [/data]': 'data /data',
@@ -66,7 +76,7 @@ describe('data in a volume without a name', () => {
       'image: postgres:17, volumes: ["data:/var/lib/postgresql"]': 'data /var/lib/postgresql/data',
       'image: mongo, volumes: ["data:/data"]': 'data /data/db',
       'image: postgres:17, volumes: ["data:/backups"]': 'data /var/lib/postgresql/data',
-      'image: postgres:17, environment: [PGDATA=/pg]': 'unclear /pg',
+      'image: postgres:17, environment: [PGDATA=/pg]': 'data /pg',
     }));
 
   it('follows an env_file, and is not the folder below mounted files', async () => {

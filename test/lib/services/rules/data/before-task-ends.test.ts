@@ -46,8 +46,10 @@ describe("the VOLUME of a new service's image", () => {
     assert.deepEqual(await disksWith(imageSeen({ volumes: ['/opt/app'], files: ['/opt/app/main.py'] })), ['', true]);
   });
 
-  it('gets none in a cache or a client that descends from a well-known image', async () => {
-    assert.deepEqual(await disksWith(imageSeen({ volumes: ['/data'], command: ['valkey-server'] })), ['', false]);
+  it('is judged like the well-known image that it descends from, also in a client', async () => {
+    assert.deepEqual(await disksWith(imageSeen({ volumes: ['/data'], command: ['valkey-server'] })), ['/data', false]);
+    const rabbit = imageSeen({ volumes: ['/var/lib/rabbitmq'], command: ['rabbitmq-server'] });
+    assert.deepEqual(await disksWith(rabbit), ['', false]);
     const postgres = imageSeen({ volumes: ['/var/lib/postgresql/data'], command: ['postgres'] });
     assert.deepEqual(await disksWith(postgres), ['/var/lib/postgresql/data', false]);
     assert.deepEqual(await disksWith(postgres, 'services: { web: { image: a, command: psql } }'), ['', false]);

@@ -190,20 +190,23 @@ describe('--prune', async () => {
 });
 
 describe('a new empty disk', () => {
-  it("has a warning about the stack's idle disks", async () => {
+  it('is refused beside an idle disk of the stack', async () => {
     const volumes = factsWith({ records: recordsOf({ shop_store: FIRST, blog_store: FIRST }) });
-    assert.match((await plan([web(), DB], { running: [web()], volumes })).warnings, /uses shop_store\. /);
+    assert.match(
+      (await plan([web(), DB], { running: [web()], volumes })).problems,
+      /shop_store has data.*--skip shop_store/,
+    );
   });
 
-  it('has one about the stack of a former folder, but not about a named one', async () => {
+  it('is refused beside the stack of a former folder, but not beside a named one', async () => {
     const marks = { path: '/', roots: ['abc'] };
-    const warningsWith = async (former: object) => {
+    const problemsWith = async (former: object) => {
       const Labels = { [STACK_LABEL]: 'old', [PROJECT_LABEL]: JSON.stringify({ ...marks, ...former }) };
       const running = [{ ...specOf('db', [mount('old_data')]), Name: 'old_db', Labels }];
-      return (await plan([DB], { running, results: { origin: { marks, isNamedByFolder: true } } })).warnings;
+      return (await plan([DB], { running, results: { origin: { marks, isNamedByFolder: true } } })).problems;
     };
-    assert.match(await warningsWith({}), /`everswarm deploy old`/);
-    assert.equal((await warningsWith({ isNamed: true })) + (await warningsWith({ roots: ['def'] })), '');
+    assert.match(await problemsWith({}), /`everswarm deploy old`/);
+    assert.equal((await problemsWith({ isNamed: true })) + (await problemsWith({ roots: ['def'] })), '');
   });
 
   it("belongs to the image's user, although root has the image's empty folder", async () => {

@@ -42,7 +42,7 @@ describe('a database without a major version in its tag', () => {
       'image: postgres, command: pg_dump -h other, volumes: ["data:/backups"]',
       'image: alpine, command: tar c /var/lib/mysql, volumes: ["data:/var/lib/mysql"]',
       'image: shop, environment: { POSTGRES_PASSWORD: a }, volumes: ["data:/data"]',
-      'image: redis',
+      'image: redis, command: --save ""',
     ]) {
       assert.deepEqual(await judged(fields), messagesOf(), fields);
     }

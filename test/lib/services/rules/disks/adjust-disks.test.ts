@@ -183,11 +183,15 @@ describe('a volume without a disk', () => {
     [DB, { running: [DB] }, /first deployed without a disk.*run `everswarm volumes keep shop_data`/],
     [DB, { running: [specOf('blog_web', [DATA])] }, /first deployed without a disk/],
     [DB, { isReturn: true }, /first deployed without a disk/],
-    [specOf('db', [DATA], { [REPLICAS]: 3 }), {}, /db has 3 replicas/],
-    [specOf('db', [DATA], { Mode: { Global: {} } }), {}, /db is global/],
     [specOf('db', [mount('data-{{.Task.Slot}}')]), {}, /each task has its own/],
-    [specOf('db', [mount('x'.repeat(129))]), {}, /its name/],
     [specOf('db', [{ ...DATA, VolumeOptions: {} }]), {}, /it is external.*label the service/],
+    [specOf('db', [{ ...DATA, Target: '/var/log/app' }], { [REPLICAS]: 3 }), {}, /db has 3 replicas/],
+    [specOf('db', [{ ...DATA, ReadOnly: true }], { [REPLICAS]: 3 }), {}, /db has 3 replicas/],
+  ] as const;
+  const refused = [
+    [specOf('db', [DATA], { [REPLICAS]: 3 }), {}, /db has 3 replicas.*`data: \{ labels: \{ everswarm.data: shared/],
+    [specOf('db', [DATA], { Mode: { Global: {} } }), {}, /db is global/],
+    [specOf('db', [mount('x'.repeat(129))]), {}, /its name/],
     [onWorker, {}, /meets node.role==worker.*add a group of workers with `logicalIds`/],
     [specOf('db', [DATA], { [PLACEMENT]: [`node.hostname==i-${FIRST}`] }), {}, /meets node.hostname/],
     [DB, { facts: factsWith({}, { managers: 'workloads: false' }) }, /no logical ID runs services/],
@@ -199,6 +203,15 @@ describe('a volume without a disk', () => {
       const { specs, warnings, problems } = deploy([spec], situation);
       assert.deepEqual([specs, problems], [[spec], '']);
       assert.match(warnings, warning);
+    });
+  }
+
+  for (const [spec, situation, reason] of refused) {
+    it(`is refused if it is new, and deploys unchanged if it runs: ${reason.source}`, () => {
+      assert.match(deploy([spec], situation).problems, reason);
+      const { specs, warnings, problems } = deploy([spec], { ...situation, running: [spec] });
+      assert.deepEqual([specs, problems], [[spec], '']);
+      assert.match(warnings, /stays a local volume/);
     });
   }
 
@@ -240,11 +253,13 @@ describe('more volumes that belong together than a home takes', () => {
     ];
   };
 
-  it('get all its disks, the data first, and one warning whose remedy works', () => {
+  it('get all its disks, the data first, and a refusal whose remedy works', () => {
     const { specs, lines, warnings, problems } = deploy(specsWith({}));
-    assert.deepEqual([lines.match(/new disk/g)?.length, problems], [20, '']);
+    assert.equal(lines.match(/new disk/g)?.length, 20);
+    assert.match(problems, /^would get no disk.*--skip shop_last` to the command$/);
     assert.match(warnings, /^no disk is left for shop_logs, shop_last, because .*disposable`\.$/);
-    assert.equal(deploy(specsWith({ 'everswarm.data': 'disposable' })).warnings, '');
+    const cured = deploy(specsWith({ 'everswarm.data': 'disposable' }));
+    assert.equal(cured.warnings + cured.problems, '');
     const again = deploy(specsWith({}), { running: specs });
     assert.deepEqual([again.specs, again.problems], [specs, '']);
   });

@@ -24,8 +24,8 @@ describe('a writable folder', () => {
 
   it('has its files only on its disk', () => assert.deepEqual(filesOf(deploy(specs)), []));
 
-  it('has read-only copies in a cluster without a home', () => {
-    const result = deploy(specs, { facts: factsWith({ homes: [] }) });
+  it('has read-only copies if it runs in a cluster without a home', () => {
+    const result = deploy(specs, { running: specs, facts: factsWith({ homes: [] }) });
     assert.deepEqual([filesOf(result), result.problems], [['/data/a.json'], '']);
     assert.match(result.notes, /web can't change the files from \.\/data/);
   });

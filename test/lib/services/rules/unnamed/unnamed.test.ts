@@ -51,7 +51,7 @@ describe('a new service with data in a volume without a name', () => {
     assert.deepEqual((await deployFile([PLAIN], {}, file)).wishes(VOLUME), [`size=50,home=${FIRST}`]);
   });
 
-  it('deploys as it is, with a warning, if it can have no disk', async () => {
+  it('is refused if it can have no disk, unless it runs once', async () => {
     const full = Object.fromEntries(
       Array.from({ length: 60 }, (_, at) => [`v${at}`, [FIRST, SECOND, THIRD][at % 3] ?? '']),
     );
@@ -69,7 +69,8 @@ describe('a new service with data in a volume without a name', () => {
     for (const [why, values, situation] of cases) {
       const spec = specOf('db', [NAMELESS], values);
       const { specs, warnings, problems } = await deployFile([spec], situation);
-      assert.deepEqual([specs, problems], [[spec], ''], why.source);
+      assert.deepEqual(specs, [spec], why.source);
+      assert.match(problems, why.source === 'runs once' ? /^$/ : /^would lose \/data .*`x-everswarm db:\/data: skip`/);
       assert.match(warnings, /^db loses \/data with each restart or update, because /);
       assert.match(warnings, why);
     }
