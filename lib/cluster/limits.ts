@@ -227,6 +227,10 @@ export const LIMITS = {
   trialAgain: 6 * DAY,
   /** How often the controller checks the age of the backups. */
   backupCheck: HOUR,
+  /** How old a disk must be for its first backup, so that the backup has what the service's first start writes. */
+  firstBackup: 10 * MINUTE,
+  /** From this age on, a disk without a backup is left to the schedule. */
+  lastFirstBackup: 6 * HOUR,
   /**
    * How many expired snapshots the controller notes for deletion in one check of the backups. These are the snapshots
    * that `everswarm deploy` takes before a release.

@@ -6,11 +6,11 @@ import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import { FAILED_DISK_MARK, formatReleaseDescription, type SnapshotRelease } from './disk-snapshots.ts';
 
 /**
- * Why a snapshot of a disk is taken: a person wants a `backup`, the disk is about to be deleted (`last`), the disk has
- * failed (`failure`), or `everswarm deploy` is about to make a `release`. Only a `release` snapshot expires.
+ * Why a snapshot of a disk is taken: a person wants a `backup`, the disk is new (`first`), is about to be deleted
+ * (`last`) or has failed (`failure`), or `everswarm deploy` is about to make a `release`. Only that last kind expires.
  */
 export type SnapshotPurpose =
-  { readonly kind: 'backup' | 'last' | 'failure' } | ({ readonly kind: 'release' } & SnapshotRelease);
+  { readonly kind: 'backup' | 'first' | 'last' | 'failure' } | ({ readonly kind: 'release' } & SnapshotRelease);
 
 export interface SnapshotSource {
   readonly cluster: string;
@@ -47,6 +47,8 @@ function describePurpose(source: SnapshotSource, purpose: SnapshotPurpose) {
   switch (purpose.kind) {
     case 'backup':
       return { Description: `A backup of ${source.volume}`, tags: { [TAG.madeBy]: 'operator' } };
+    case 'first':
+      return { Description: `The first backup of ${source.volume}`, tags: { [TAG.madeBy]: 'controller' } };
     case 'last':
       return {
         Description: `The last snapshot of ${source.volume}`,

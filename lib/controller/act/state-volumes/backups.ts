@@ -15,6 +15,7 @@ import { declaredLogicalIds } from '../../../spec/groups/groups.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
+import { takeFirstBackups } from '../disks/first-backups.ts';
 import { protectBackups } from '../disks/protect-backups.ts';
 
 /** Sets or removes the tag that makes Data Lifecycle Manager take snapshots of an EBS volume. */
@@ -33,7 +34,7 @@ export async function tagBackup(
 
 /**
  * Locks new backups against deletion. Records when the newest backup of each machine's EBS volume and of each disk
- * began, which locks and copies protect the backups, and which snapshots have expired.
+ * began, which locks and copies protect the backups, and which snapshots have expired. A new disk gets its first backup.
  */
 export async function recordBackupCheck(
   { sources }: ActionOf<'checkBackups'>,
@@ -46,7 +47,9 @@ export async function recordBackupCheck(
   try {
     const disks = [...(records.disks?.values() ?? [])].flatMap(({ volume, state }) => (state === 'used' ? volume : []));
     const { ofLogicalIds, ofDisks } = await readAllSnapshots(ec2, spec.cluster);
+    const begun = await takeFirstBackups(ofDisks, context);
     const snapshots = [
+      ...begun.map((volume) => ({ key: diskBackupKey(volume), takenAt: at, state: 'pending' })),
       ...ofLogicalIds.map((snapshot) => ({ ...snapshot, key: snapshot.logicalId })),
       ...ofDisks.filter(isCurrentBackup).map((snapshot) => ({ ...snapshot, key: diskBackupKey(snapshot.volume) })),
     ].filter(({ state }) => state !== 'error');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Snapshot } from '@aws-sdk/client-ec2';
+import type { DiskRecord } from '../../../../../lib/cluster/disks/records.ts';
 import { performAction } from '../../../../../lib/controller/act/perform.ts';
 import { MANAGER_IPS, MINUTE, NOW } from '../../../../support/cluster.ts';
 import { awsError } from '../../../../support/fake-aws.ts';
@@ -47,6 +48,40 @@ describe('the check of the backups', () => {
       throw awsError('RequestLimitExceeded');
     });
     assert.deepEqual(overloaded.record, overloaded.first);
+  });
+});
+
+describe('the first backup of a disk', () => {
+  const BACKUP = { SnapshotId: 'snap-1', State: 'pending', StartTime: new Date(NOW), VolumeId: 'vol-a' } as const;
+  const checked = async (record: Partial<DiskRecord>, Snapshots: Snapshot[] = []) => {
+    const it = await actor({ ec2: () => ({ Snapshots, SnapshotId: 'snap-new' }) });
+    const disk = { volume: 'shop_data', home: FIRST, sizeGiB: 1, state: 'used', diskId: 'vol-a' } as const;
+    await it.store.put(it.lease, 'disks', { ...disk, since: NOW - 15 * MINUTE, ...record });
+    await performAction(CHECK, await it.context());
+    const taken = it.calls.filter(({ command }) => command === 'CreateSnapshotCommand');
+    const { backupCheck } = (await it.store.load()).records;
+    return {
+      disks: taken.map(({ input }) => Object(input).VolumeId),
+      newest: backupCheck?.volumes['volume:shop_data']?.newest,
+    };
+  };
+
+  it('is taken at the next check, and counts at once', async () => {
+    assert.deepEqual(await checked({}), { disks: ['vol-a'], newest: NOW });
+  });
+
+  it('is not taken twice, during the first start, of an old disk, or of a disk with a fault', async () => {
+    const all = [
+      await checked({}, [{ ...BACKUP, Tags: [{ Key: 'everswarm:volume', Value: 'shop_data' }] }]),
+      await checked({ since: NOW - MINUTE }),
+      await checked({ since: NOW - 24 * 60 * MINUTE }),
+      await checked({ state: 'blank' }),
+      await checked({ suspectPeriods: [{ diskId: 'vol-a', from: NOW - MINUTE }] }),
+    ];
+    assert.deepEqual(
+      all.flatMap(({ disks }) => disks),
+      [],
+    );
   });
 });
 
