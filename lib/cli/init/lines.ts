@@ -32,3 +32,9 @@ export function addedLines(before: string, after: string): readonly string[] {
     return false;
   });
 }
+
+/** Returns the lines that a file no longer has anywhere after an edit. */
+export function removedLines(before: string, after: string): readonly string[] {
+  const remaining = new Set(splitTextLines(after));
+  return splitTextLines(before).filter((line) => line.trim() !== '' && !remaining.has(line));
+}

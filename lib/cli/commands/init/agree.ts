@@ -1,7 +1,7 @@
 import { CliError } from '../../cli-error.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { addedLines } from '../../init/lines.ts';
+import { addedLines, removedLines } from '../../init/lines.ts';
 import type { ProjectFileChange } from '../../init/project-files.ts';
 import { NO_TERMINAL, NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { painter, truncateLine } from '../../terminal/style.ts';
@@ -23,7 +23,7 @@ export async function confirmFileChanges(
       terminal.note('');
       terminal.note(paint('strong', `${path} gets:`));
       const width = terminal.noteColumns ?? 200;
-      for (const line of addedLines(after, before)) terminal.note(paint('faint', truncateLine(`  - ${line}`, width)));
+      for (const line of removedLines(before, after)) terminal.note(paint('faint', truncateLine(`  - ${line}`, width)));
       for (const line of addedLines(before, after)) terminal.note(paint('good', truncateLine(`  + ${line}`, width)));
     }
     if (before === undefined || yes || (await agrees(terminal, `Add this to ${path}? [Y/n] `))) agreed.push(change);

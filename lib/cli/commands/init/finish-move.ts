@@ -43,7 +43,12 @@ export function leaveProxyBehind(draft: ComposeDraft, published: readonly Servic
 
 /** Gives each folder of the old server the line that makes it a volume. @returns the notes on copying the data */
 export function giveServerFoldersVolumes(draft: ComposeDraft, stack: string): readonly string[] {
-  const { serverFolders, dataFolders, chosen } = draft.project;
+  const { dataFolders, chosen, choice } = draft.project;
+  // The files of a replaced proxy are not needed, and copying them would stop that proxy on the old server.
+  const proxy = choice.plan?.kind === 'bypass' ? choice.plan.proxy?.name : undefined;
+  const serverFolders = draft.project.serverFolders
+    .filter(({ writer }) => writer.service.name !== proxy)
+    .map((folder) => ({ ...folder, users: folder.users.filter((name) => name !== proxy) }));
   const names = { stack, folder: basename(draft.folder.path), compose: formatComposeCommand(chosen) };
   const ofOwnFolders =
     `The data in ${shortList(dataFolders)} is not uploaded. ` +

@@ -158,6 +158,7 @@ function listUnknownMiddlewares({ proxy }: ServiceFacts, services: readonly Serv
   if (proxy?.server !== 'Traefik') return [];
   const labels = [...(proxy.middlewares ?? []), ...labelsOfAll(services.map(({ tree }) => tree))];
   return labels.flatMap(([label]) => {
+    if (label.includes('.clientauth')) return 'client certificates';
     const name = /\.middlewares\.([^.]+)\.(forwardauth|plugin|ratelimit)\b/.exec(label)?.[1];
     return name === undefined ? [] : `the middleware ${name}`;
   });

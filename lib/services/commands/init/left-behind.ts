@@ -1,11 +1,13 @@
 /** What only the old server needs once the load balancer has taken over: a replaced proxy, its helper, its network. */
 
+import { parseMountEntry } from '../../compose/mounts/binds.ts';
 import { listPublicPorts } from '../../compose/ports.ts';
 import { labelsOfAll } from '../../compose/proxies/routes.ts';
 import { networkKeysOf } from '../../compose/swarm/networks.ts';
 import { fieldAt, itemsOf, textsIn } from '../../compose/values/tree.ts';
 import type { EntrancePlan } from '../../compose/visitors/plan-entrance.ts';
 import type { ServiceFacts } from '../../compose/visitors/service-facts.ts';
+import { findServiceByHost } from '../../compose/visitors/web-port.ts';
 
 /** A network that the Compose files use, but don't create. */
 export interface ExternalNetwork {
@@ -33,7 +35,11 @@ export function listIdleServices({ plan, services, published }: PublishedProject
   if (plan.kind === 'keep') return hasUrl(plan.address.service) ? selectUnused(helpers, services) : [];
   const { proxy, addresses } = plan;
   if (proxy === undefined || hasUrl(proxy) || !addresses.every(({ service }) => hasUrl(service))) return [];
-  const servesOnlyWeb = listPublicPorts(proxy.tree).every(({ target }) => WEB_PORTS.includes(target));
+  const hasOtherRoutes = labelsOfAll(services.map(({ tree }) => tree)).some(([name]) =>
+    /^traefik\.(tcp|udp)\./.test(name),
+  );
+  const servesOnlyWeb =
+    !hasOtherRoutes && listPublicPorts(proxy.tree).every(({ target }) => WEB_PORTS.includes(target));
   return servesOnlyWeb ? selectUnused([proxy, ...helpers], services) : [];
 }
 
@@ -48,12 +54,19 @@ function selectUnused(idle: readonly ServiceFacts[], services: readonly ServiceF
   const linked = textsAt('links', 'volumes_from', 'network_mode').flatMap((text) => text.split(':'));
   const settings = [...textsAt('environment', 'command'), ...others.map((other) => other.settings)].join('\n');
   const called = [...settings.matchAll(/:\/\/([\w.-]+)|([\w.-]+):\d/g)].map(([, host, withPort]) => host ?? withPort);
-  const isUsed = ({ name, tree }: ServiceFacts): boolean => {
-    const aliases = ['container_name', 'hostname'].flatMap((field) => fieldAt(tree, field) ?? []).flatMap(textsIn);
-    return [name, ...aliases.map(({ text }) => text)].some((host) => linked.includes(host) || called.includes(host));
-  };
-  return idle.some(isUsed) ? [] : names;
+  const isCalled = [...linked, ...called].some((host = '') =>
+    names.includes(findServiceByHost(host, services)?.name ?? ''),
+  );
+  // A mail server or a broker may use the certificates too, and its owner must decide what replaces them.
+  const certificates = idle.flatMap(listMounts).filter(({ target }) => /letsencrypt|certs?\b|acme/.test(target));
+  const isShared = others
+    .filter(({ proxy }) => proxy === undefined)
+    .flatMap(listMounts)
+    .some(({ source }) => certificates.some((mount) => mount.source === source));
+  return isCalled || isShared ? [] : names;
 }
+
+const listMounts = ({ tree }: ServiceFacts) => itemsOf(fieldAt(tree, 'volumes')).map(parseMountEntry);
 
 /** Lists the external networks through which a proxy has reached the services that now have URLs of their own. */
 export function listProxyNetworks(

@@ -26,7 +26,7 @@ const CERTIFICATE_FOLDER = './self-signed';
 /** The statements of nginx that make the load balancer's connections fail, and what they need. */
 const NGINX_OBSTACLES: readonly (readonly [statement: RegExp, need: string])[] = [
   [/(?<![\w$])ssl_reject_handshake\s+on\s*;/, 'a host name in the handshake'],
-  [/(?<![\w$])ssl_verify_client\s+(on|optional\w*)\s*;/, "the visitors' certificates"],
+  [/(?<![\w$])ssl_verify_client\s+["']?(on|optional\w*)["']?\s*;/, "the visitors' certificates"],
   [/(?<=(?<![\w$])listen\s[^;]{1,200})\bproxy_protocol\b/, 'the PROXY protocol'],
 ];
 

@@ -99,7 +99,8 @@ export function explainCopy(folder: ServerFolder, names: ProjectNames): readonly
   if (isNamedAsScratch(writer.target)) return [];
   const isPostgres = holdsPostgres(writer);
   const what = isPostgres
-    ? 'stop the services that use the database on both sides, and copy the database with these commands'
+    ? 'stop the services that use PostgreSQL on both sides, and copy each database. The commands copy only ' +
+      `\`${findLogin(writer.service).database}\`, so repeat them with the name of any other database that your app uses`
     : `copy the data with these commands, which stop ${users.join(' and ') || 'nothing'} on the old server`;
   const lead =
     `${source.name} is a folder of your old server, so the cluster has a volume in its place, which starts empty. ` +
@@ -134,12 +135,16 @@ function writeFolderCommands({ source, writer, users }: ServerFolder, { stack, f
   ];
 }
 
+/** Returns the user and the database that PostgreSQL's image creates, as words for a shell. */
+function findLogin({ tree }: ServiceFacts) {
+  const variables = labelsIn(fieldAt(tree, 'environment'));
+  const user = textOf(variables.get('POSTGRES_USER')) || 'postgres';
+  return { user: shellWord(user), database: shellWord(textOf(variables.get('POSTGRES_DB')) || user) };
+}
+
 /** PostgreSQL's files depend on the processor and on the image's C library, so only a dump is safe. */
 function writeDumpCommands({ source, writer: { service } }: ServerFolder, { stack, folder, compose }: ProjectNames) {
-  const variables = labelsIn(fieldAt(service.tree, 'environment'));
-  const user = shellWord(textOf(variables.get('POSTGRES_USER')) || 'postgres');
-  const named = textOf(variables.get('POSTGRES_DB'));
-  const database = named ? shellWord(named) : user;
+  const { user, database } = findLogin(service);
   const dump = `./${service.name}.dump`;
   const restore = `pg_restore -U ${user} -d ${database} --clean --if-exists --no-owner --no-acl -1`;
   return [

@@ -55,7 +55,7 @@ export function findBindMounts(
       // Skips entries that name no local path, and paths with an unresolved `${…}`, which has been reported already.
       if (!path || !['bind', 'volume'].includes(type) || path.includes('${')) return [];
       const source = locateMountSource(path, origin);
-      const isWanted = hasMachineVolumes || (given.get(source.name)?.answer ?? 'machine') !== 'machine';
+      const isWanted = hasMachineVolumes || given.get(source.name)?.answer === 'volume';
       if (type === 'volume' && source.where === 'machine' && !isWanted) return [];
       return [{ service, index, entry, source, target, isReadOnly }];
     }),

@@ -54,7 +54,7 @@ const CHECKS: readonly AddressCheck[] = [
   {
     description: "nginx's condition on the visitor's address",
     pattern:
-      /(?<![\w$-])(geo\s+\$|geoip\w*\s|(if\s*\(|map\s)\s*["']?\$(binary_)?remote_addr\b)|\bngx\.var\.remote_addr\b/,
+      /(?<![\w$-])(geo\s+\$|geoip\w*\s|(if\s*\(|map\s)\s*["']?\$((binary_)?remote_addr|proxy_add_x\w+)\b)|\bngx\.var\.remote_addr\b/,
     ...NGINX,
   },
   {
@@ -112,10 +112,22 @@ export function findEditForVisitorAddress(settings: string): string | undefined 
 
 /** Finds the checks of the visitor's IP address in the settings of nginx, Caddy, Apache, HAProxy and the like. */
 export function findAddressLists(settings: readonly string[]): readonly ProxyAddressList[] {
-  const text = settings.map(withoutComments).join('\n');
-  return CHECKS.filter(({ pattern, cure }) => pattern.test(text) && !cure?.every((line) => line.test(text))).map(
-    ({ description, edit }) => ({ description, edit }),
-  );
+  const texts = settings.map(withoutComments);
+  const text = texts.join('\n');
+  const isCured = ({ pattern, cure }: AddressCheck): boolean =>
+    cure?.every((line) => line.test(text)) === true && (cure !== NGINX.cure || coversEachServer(texts, pattern));
+  return CHECKS.filter((check) => check.pattern.test(text) && !isCured(check)).map(({ description, edit }) => ({
+    description,
+    edit,
+  }));
+}
+
+/** nginx's cure counts only in the `server` block that has it, or in all blocks if it stands before them. */
+function coversEachServer(texts: readonly string[], check: RegExp): boolean {
+  const hasCure = (text = ''): boolean => NGINX.cure.every((line) => line.test(text));
+  const files = texts.map((text) => text.split(/(?<![\w$-])server\s*\{/));
+  if (hasCure(files.map(([head]) => head).join('\n'))) return true;
+  return files.flatMap(([, ...servers]) => servers).every((server) => !check.test(server) || hasCure(server));
 }
 
 /**
@@ -129,8 +141,10 @@ export function findTraefikAddressLists(settings: ReadonlyMap<string, string>): 
       return [{ description: 'the IP list of ClientIP', edit }];
     }
     const [, list, middleware] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];
-    if (middleware === undefined || [...settings.keys()].some((other) => other.startsWith(`${list}.ipstrategy`)))
-      return [];
+    const readsHeader =
+      Number(settings.get(`${list}.ipstrategy.depth`)) > 0 ||
+      [...settings.keys()].some((other) => other.startsWith(`${list}.ipstrategy.excludedips`));
+    if (middleware === undefined || readsHeader) return [];
     const edit =
       `give the middleware ${middleware} \`ipstrategy.depth=1\`, ` +
       `and its entry point \`forwardedheaders.trustedips=${SWARM_RANGE}\``;

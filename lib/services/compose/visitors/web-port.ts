@@ -70,6 +70,10 @@ const servesRootPath = (paths: readonly string[]): boolean => paths.length === 0
 
 const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\s+"?https:|scheme https|redirections/i;
 
+export function redirectsToHttps({ settings, tree }: ServiceFacts): boolean {
+  return REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'));
+}
+
 const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
 
 /**
@@ -77,10 +81,10 @@ const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
  * forwards requests as plain HTTP, so visitors would be redirected forever.
  */
 export function onlyRedirects(service: ServiceFacts): boolean {
-  const { ports, settings, proxy, tree } = service;
+  const { ports, settings, proxy } = service;
   if (proxy?.certificates !== undefined && !proxy.certificates.isHelper) return true;
   if (!speaksTls(service)) return false;
-  if (REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'))) return true;
+  if (redirectsToHttps(service)) return true;
   const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
   return findWebPorts(service).length === 0 || ((hasHttp3 || isProxyService(service)) && !SERVES_HTTP.test(settings));
 }
@@ -100,7 +104,7 @@ export function findUpstreams(
 
 /** Lists the services to which a proxy forwards requests, by its settings or by their labels. */
 export function listServicesBehind(proxy: ServiceFacts, services: readonly ServiceFacts[]): readonly ServiceFacts[] {
-  const named = [...proxy.settings.matchAll(/(?:\bproxy_pass\s+https?:\/\/|\breverse_proxy\s+)([\w.-]+)/g)];
+  const named = [...proxy.settings.matchAll(/(?:\bproxy_pass\s+https?:\/\/|\b(?:reverse_proxy|server)\s+)([\w.-]+)/g)];
   const behind = [
     ...findUpstreams(proxy, services).map(({ service }) => service),
     ...named.flatMap(([, host = '']) => findServiceByHost(host, services) ?? []),

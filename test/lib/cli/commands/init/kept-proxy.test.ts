@@ -62,12 +62,30 @@ server {
     ['its HTTPS was only on a VPN', { nginx: { ...nginx, ports: ['80:80', '100.64.0.1:443:443'] }, web }, ''],
     ['it leads to a tool', { nginx, web, db: { image: 'adminer' } }, 'location /db { proxy_pass http://db; }'],
     ['the app has an IP list', { nginx, web: { ...web, environment: { ALLOWED_IPS: '10.0.0.0/8' } } }, ''],
+    [
+      'an upstream has an IP list',
+      { nginx, web, api: { ...web, environment: { ALLOWED_IPS: '10.0.0.0/8' } } },
+      '} upstream app { server api; } server {',
+    ],
+    [
+      "only another server reads the visitor's address",
+      { nginx, web },
+      'set_real_ip_from 10.0.0.0/8; real_ip_header X-Forwarded-For; } server { allow 10.0.0.0/8; deny all;',
+    ],
     ['it includes an unknown file', { nginx, web }, 'include /etc/nginx/team.inc;'],
   ] as const) {
     it(`gets none by itself if ${what}`, async () => {
       assert.deepEqual((await moveIn(services, withSite(more), ...BALANCER)).labels, {});
     });
   }
+
+  it("gets it at its site's plain port if HTTPS is only for the administration", async () => {
+    const files = { 'a.conf': 'server { listen 80; root /www; } server { listen 8443 ssl; root /admin; }' };
+    for (const admin of ['8443:8443', '127.0.0.1:8443:8443', '127.0.0.1:443:8443']) {
+      const services = { nginx: { ...nginx, volumes: [settings], ports: ['80:80', admin] } };
+      assert.deepEqual((await moveIn(services, files, ...BALANCER)).labels, { nginx: 'a.org 80' });
+    }
+  });
 
   it('gets none by itself if it serves only a private network', async () => {
     const files = { ...withSite(), 'a.conf': site().replace('a.org', 'wiki.lan') };
@@ -189,6 +207,28 @@ describe('a Caddy that gets its own certificates, and does more than route', () 
     assert.deepEqual((await again(...words.split(' '))).labels, { caddy: 'b.org' });
   });
 
+  it('gets no URL if its HTTPS was not open to everybody', async () => {
+    for (const https of [
+      '127.0.0.1:443:443',
+      '100.64.0.1:443:443',
+      { host_ip: '100.64.0.1', target: 443, published: 443 },
+    ])
+      assert.deepEqual((await moveIn({ caddy: { ...caddy, ports: ['80:80', https] }, web }, site())).labels, {});
+  });
+
+  it('gets host ports in each form, and nothing is written if its ports are shared through an anchor', async () => {
+    const forms = ['80:80', '[::]:80:80', { target: 443, published: 443, mode: 'ingress' }];
+    const { written } = await moveIn({ caddy: { ...caddy, ports: forms }, web }, site());
+    assert.deepEqual(
+      written.services.caddy.ports.map(({ mode }: { mode: string }) => mode),
+      ['host', 'host', 'host'],
+    );
+    const files = { ...site(), 'compose.yaml': stringify({ 'x-ports': caddy.ports, services: { caddy, web } }) };
+    const { init, all } = await project(files, { options: [] });
+    assert.match((await init('--yes', '--no-check')).said, /mode: host/);
+    assert.deepEqual(all(), files);
+  });
+
   it('gets no URL with an IP list', async () => {
     const { labels, said } = await moveIn({ caddy, web }, site('@team remote_ip private_ranges'));
     assert.deepEqual(labels, {});
@@ -239,5 +279,7 @@ describe('a Traefik that is set up for a Swarm, and checks a password', () => {
   it("gets none if it can't find the labels, or if a login service may trust private addresses", async () => {
     assert.deepEqual((await moveInWith({ labels: labelsWith('basicauth.users=a:b') })).labels, {});
     assert.deepEqual((await moveInWith({ deploy: { labels: labelsWith('forwardauth.address=http://a') } })).labels, {});
+    const list = [...labelsWith('ipallowlist.sourcerange=10.0.0.0/8'), ...labelsWith('ipallowlist.ipstrategy.depth=0')];
+    assert.deepEqual((await moveInWith({ deploy: { labels: [...new Set(list)] } })).labels, {});
   });
 });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -73,6 +74,12 @@ describe('the external network of a replaced proxy', () => {
     const web = { ...routed(), networks: ['edge'] };
     for (const services of [
       { traefik, web: { ...web, environment: { API: 'http://traefik/api' } } },
+      {
+        traefik: { ...traefik, networks: { edge: { aliases: ['a.org'] } } },
+        web: { ...web, command: 'get https://a.org' },
+      },
+      { traefik, web: { ...web, labels: [...web.labels, 'traefik.tcp.routers.db.rule=HostSNI(`db.a.org`)'] } },
+      { traefik, web: { ...web, volumes: ['acme:/certs:ro'] } },
       { traefik: { ...traefik, ports: [...traefik.ports, '22:22'] }, web },
     ]) {
       const { sent } = await moveIn({ services, networks: { edge: networks.edge }, volumes: { acme: {} } });
@@ -106,14 +113,15 @@ describe('a folder of the old server', () => {
   it("is copied as a dump if it has PostgreSQL's files, also behind a named volume", async () => {
     const db = {
       image: 'postgres:17',
-      environment: { POSTGRES_USER: 'shop' },
+      environment: { POSTGRES_USER: 'shop', POSTGRES_DB: 'orders' },
       volumes: ['data:/var/lib/postgresql/data', '/srv/backups:/backups'],
     };
     const volumes = { data: { driver_opts: { type: 'none', o: 'bind', device: '/mnt/pg' } } };
     const { sent, said } = await moveIn({ services: { web, db }, volumes });
     assert.deepEqual(sourcesOf(sent.services.db), ['volume', 'volume']);
     assert.match(sent.services.db.volumes[0].source, /^folder\.mnt\.pg/);
-    assert.equal(said.match(/pg_dump -U shop -Fc shop/g)?.length, 1);
+    assert.equal(said.match(/pg_dump -U shop -Fc orders/g)?.length, 1);
+    assert.match(said, /copy only `orders`.*pg_restore -U shop -d orders/);
     assert.match(said, /tar cz -C \/srv\/backups/);
   });
 
@@ -132,6 +140,26 @@ describe('a folder of the old server', () => {
     const said = (await init('--yes', '--no-check', '-f', 'compose.yaml', '-f', 'prod.yaml')).said.replace(/\s+/g, ' ');
     assert.match(said, /docker compose -f compose.yaml -f prod.yaml stop web/);
     assert.match(said, /The data in \.\/media is not uploaded/);
+  });
+
+  it('is not replaced if fetching it has failed', async () => {
+    const { init, folder } = await project({
+      'compose.yaml': stringify({ services: { web: { ...web, volumes: ['/srv/uploads:/uploads'] } } }),
+    });
+    const commands = (await init('--yes', '--no-check')).said.match(/^ {6}(ssh|everswarm|rm) .*/gm) ?? [];
+    const paste = (status: number) =>
+      spawnSync('sh', ['-c', `ssh() { return ${status}; }; everswarm() { echo $1; }\n${commands.join('\n')}`], {
+        cwd: folder,
+        encoding: 'utf8',
+      }).stdout;
+    assert.deepEqual([paste(0), paste(1)], ['scale\nvolumes\nrun\ndeploy\n', '']);
+  });
+
+  it('is not copied if only a replaced proxy uses it', async () => {
+    const proxy = { ...traefik, networks: undefined, volumes: [traefik.volumes[0], '/srv/traefik:/letsencrypt'] };
+    const { said } = await moveIn({ services: { traefik: proxy, web: routed() } });
+    assert.doesNotMatch(said, /srv\/traefik/);
+    assert.doesNotMatch(said, / - (web|image|labels)/);
   });
 
   it('is left alone by a later `init`, because a running stack may have data there', async () => {
