@@ -186,7 +186,7 @@ function whyNotSettable(
     return `${name} also needs a value that came from the shell`;
   const lost = listVariablesWithoutValue(value).find((variable) => !source.gaps[path]?.includes(variable));
   const existed = Object.hasOwn(source.fields, path);
-  return lost !== undefined && existed ? `${lost} has no value any more, and ${service} uses it` : undefined;
+  return lost !== undefined && existed ? `${lost} no longer has a value, and ${service} uses it` : undefined;
 }
 
 interface ContentSources {

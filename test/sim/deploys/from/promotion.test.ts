@@ -11,7 +11,7 @@ const PROMOTE = 'deploy --from staging';
 const buildWith = (fields: string) => `services:\n  web: { build: { context: ., ${fields} } }\n`;
 
 describe('`deploy --from` another stack', () => {
-  it("takes staging's images and commit with production's files and secrets, and nothing of the working tree", async () => {
+  it("takes staging's images and commit with production's files and secrets, and not the working tree", async () => {
     using team = await openTeam(SHOP);
     await team.run(0, 'deploy');
     // Staging runs another digest than the one that the tag has now.
@@ -124,7 +124,8 @@ describe('`deploy --from` another stack', () => {
   });
 
   it("refuses if production's build would differ, but not for a token from the shell", async () => {
-    const withToken = `${COMPOSE.replace('build: .', `build: { context: ., args: [API], secrets: [npm] }`)}secrets:\n  npm: { environment: NPM }\n`;
+    const built = COMPOSE.replace('build: .', 'build: { context: ., args: [API], secrets: [npm] }');
+    const withToken = `${built}secrets:\n  npm: { environment: NPM }\n`;
     using team = await openTeam({ ...SHOP, 'compose.yaml': withToken, '.env.staging': 'KEY=test\nAPI=staging\n' });
     await team.run(0, 'deploy staging', { shell: { NPM: 'token-of-one-run' } });
     const shell = { NPM: 'token-of-another-run' };

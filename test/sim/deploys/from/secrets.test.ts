@@ -120,11 +120,12 @@ describe('`deploy --from` the stack itself', () => {
     await team.run(0, APPLY);
     assert.deepEqual([team.versionOf('shop_web'), team.valueOf('shop_web', 'KEY')], ['one', 'live-key-2']);
     team.write({ '.env': 'KEY=live-key-2\n' });
-    await team.refuses(APPLY, /PASSWORD has no value any more, and web uses it/);
+    await team.refuses(APPLY, /PASSWORD no longer has a value, and web uses it/);
   });
 
   it('refuses a secret of a build or an image, for which `secrets set` prints a plain `deploy`', async () => {
-    const compose = `${COMPOSE.replace('build: .', 'build: { context: ., args: [API], secrets: [npm] }').replace('nginx:1', `nginx:\${TAG}`)}secrets:\n  npm: { environment: NPM }\n`;
+    const built = COMPOSE.replace('build: .', 'build: { context: ., args: [API], secrets: [npm] }');
+    const compose = `${built.replace('nginx:1', `nginx:\${TAG}`)}secrets:\n  npm: { environment: NPM }\n`;
     using team = await openTeam({
       ...SHOP,
       'compose.yaml': compose,
@@ -154,7 +155,8 @@ describe('`deploy --from` the stack itself', () => {
   });
 
   it("keeps the deployment's list of files on record, and refuses a login that the database would reject", async () => {
-    const database = `  db: { image: "postgres:17", volumes: ["data:/var/lib/postgresql/data"], environment: { POSTGRES_PASSWORD: "\${PASSWORD}" } }\nvolumes:\n  data:\n`;
+    const postgres = 'image: "postgres:17", volumes: ["data:/var/lib/postgresql/data"]';
+    const database = `  db: { ${postgres}, environment: { POSTGRES_PASSWORD: "\${PASSWORD}" } }\nvolumes:\n  data:\n`;
     using team = await openTeam({ ...SHOP, 'compose.yaml': COMPOSE + database, 'cdk.json': '{}' });
     await team.run(0, 'deploy -f compose.yaml -f compose.prod.yaml');
     team.write({ '.env': 'KEY=live-key-2\nPASSWORD=live-password-2\n' });
