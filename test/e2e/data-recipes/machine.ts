@@ -73,8 +73,10 @@ export async function writePrograms(stage: Stage, folder: string): Promise<void>
   const { command, args } = enterMachine(stage, ['sh', '-c']);
   const enter = [command, ...args].map(shellWord).join(' ');
   const programs = {
-    everswarm: `case "$1 $2" in
-  deploy* | remove* | restart* | scale* | 'volumes restore' | 'volumes delete' | 'secrets import') set -- "$@" --yes ;;
+    // A dry run asks nothing, and with --yes it would refuse a setting of which it otherwise warns.
+    everswarm: `case "$*" in
+  *--dry-run*) ;;
+  deploy* | remove* | restart* | scale* | 'volumes restore'* | 'volumes delete'* | 'secrets import'*) set -- "$@" --yes ;;
 esac
 exec ${shellWord(process.execPath)} ${shellWord(PROGRAM)} "$@"`,
     ssh: `exec ${enter} "${ENTER_HOME}; $2"`,
