@@ -142,7 +142,9 @@ const checkDatabasesInSources: ServiceCheck = (service, { results, planned, evid
     const { files, remedy, skipLine } = explainDatabaseInSources(leftOut);
     const problem = {
       path: ['volumes'],
-      found: `would lose what ${name} writes to ${files} with each restart or update, because the mount of its sources is left out`,
+      found:
+        `would lose what ${name} writes to ${files} with each restart or update, ` +
+        'because the mount of its sources is left out',
       remedy: `a disk: ${remedy}. If ${name} doesn't use that file, or it may be lost, add ${skipLine} at the top level`,
     };
     return objectToMissingDisk(problem, leftOut.name ?? leftOut.target);

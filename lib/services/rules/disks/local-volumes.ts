@@ -31,19 +31,18 @@ export function objectToLocalVolumes(
     if (local?.kind !== 'local' || isExternal || isTemplate(volume)) return [];
     const isNew = findServicesMounting(context.known.services.map(knownOutline), volume).length === 0;
     const users = findServicesMounting(services.written, volume);
-    // Only one of the volume's services reports it, because one edit cures it for all of them.
-    if (!isNew || users.find((user) => writesData(user, volumeMountOf(user, volume), users.length > 1)) !== service)
-      return [];
+    const writer = users.find((user) => writesData(user, volumeMountOf(user, volume), users.length > 1));
+    const crowded = users.find(({ multiTaskConflict }) => multiTaskConflict !== undefined);
+    // Only one of the volume's services reports it, and that is the one whose replicas are in the way, if there is one.
+    if (!isNew || writer === undefined || (crowded ?? writer) !== service) return [];
 
     const { key, value } = VOLUME_LABELS.disposable;
-    const hasReplicas = users.some(({ multiTaskConflict }) => multiTaskConflict !== undefined);
-    const isGlobal = context.planned.some(
-      ({ name, spec }) => users.some(({ short }) => short === name) && (spec.Mode?.Global ?? spec.Mode?.GlobalJob),
-    );
+    const { Global, GlobalJob } = context.planned.find(({ name }) => name === service.short)?.spec.Mode ?? {};
     const sharing =
       '. If it has only files such as uploads, and no database, let the replicas share it: ' +
       `write ${formatSharedVolumeLine(volume, context)} below the top-level \`volumes\``;
-    const cure = hasReplicas ? `one replica${isGlobal ? '' : sharing}` : `a disk: ${local.firstStep ?? local.remedy}`;
+    const oneReplica = `one replica${Global || GlobalJob ? '' : sharing}`;
+    const cure = crowded ? oneReplica : `a disk: ${local.firstStep ?? local.remedy}`;
     const problem = {
       path: ['volumes', index],
       value: volume,

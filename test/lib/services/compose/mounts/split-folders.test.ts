@@ -141,7 +141,8 @@ describe("a web server's folder for uploads inside the mount of an application",
   ] as const) {
     it(`becomes a volume of both, although Git tracks a picture there: ${app}`, async () => {
       for (const mode of ['', ':ro']) {
-        const compose = `services:\n  nginx: { ${nginxWith(`${folder}:/usr/share/nginx/html/media${mode}`)} }\n  app: { ${app} }`;
+        const nginx = nginxWith(`${folder}:/usr/share/nginx/html/media${mode}`);
+        const compose = `services:\n  nginx: { ${nginx} }\n  app: { ${app} }`;
         const laptop = { files: { ...LARAVEL, ...files } };
         const { file, warnings, text, running } = await onLaptop(compose, laptop);
         const { source, target } = file.services.app.volumes.at(-1);
@@ -153,7 +154,8 @@ describe("a web server's folder for uploads inside the mount of an application",
   }
 
   it('stays a copy, with a warning, in a stack that runs with the copy', async () => {
-    const compose = `services:\n  nginx: { ${nginxWith('./site/media:/media:ro')} }\n  app: { image: python, volumes: [./site:/app] }\n`;
+    const nginx = nginxWith('./site/media:/media:ro');
+    const compose = `services:\n  nginx: { ${nginx} }\n  app: { image: python, volumes: [./site:/app] }\n`;
     const before = await onLaptop(`${compose}x-everswarm ./site/media: files`, { files });
     const { text, warnings } = await onLaptop(compose, { files, running: before.running });
     assert.equal(text, before.text);

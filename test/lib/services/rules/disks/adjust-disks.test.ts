@@ -215,6 +215,11 @@ describe('a volume without a disk', () => {
     });
   }
 
+  it('is refused if only a service that reads it has replicas', () => {
+    const reader = specOf('web', [{ ...DATA, ReadOnly: true }], { [REPLICAS]: 2 });
+    assert.match(deploy([DB, reader]).problems, /^would get no disk, because web has 2 replicas[^\n]*$/);
+  });
+
   it('restarts nothing for a new size', () => {
     assert.deepEqual(deploy([sized('20')], { running: [DB] }).specs, [DB]);
   });
