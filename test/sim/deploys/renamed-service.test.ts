@@ -29,7 +29,7 @@ describe('a renamed service', () => {
     assert.deepEqual([names(), ranTogether], [['shop_later', 'shop_scheduler'], false]);
   });
 
-  it('runs beside its old self with --skip, which later deployments need no more', async () => {
+  it('runs beside its old self with --skip, which later deployments no longer need', async () => {
     const { prepare, names } = await replaceBeat(service('scheduler', 'beat'));
     await prepare('deploy shop --skip beat');
     await prepare('deploy shop');

@@ -64,7 +64,7 @@ export const FATES: readonly FieldFateRow[] = [
   ),
   service.leftOut(
     'pull_policy',
-    'each deployment asks the registry; only `missing` keeps an image, and `build` and `never` build',
+    "`always` updates a database's image, `missing` keeps other images, and `build` and `never` build",
     {
       usual: /^(always|missing|if_not_present|build)$/,
     },
