@@ -79,7 +79,7 @@ async function deployFiles(
   files: ReadFiles,
   options: DeployRequest,
 ): Promise<DeployOutcome> {
-  const { isDryRun, timeout, promoted } = options;
+  const { isDryRun, promoted } = options;
   await using images = promoted ? undefined : beginBuild(tools, files, options);
   // Without a build, the stack's tasks are inspected at once. With a build, they are inspected when the build has ended.
   const reads = [
@@ -101,7 +101,7 @@ async function deployFiles(
 
   const question = `Deploy this to ${formatStackOnCluster(files.bundle.stack, deployment.operator.cluster)}?`;
   const planAndVisit = async () => withWorkingPages(deployment, await buildAndPlan());
-  const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout });
+  const planned = await planAskAndLock(deployment, planAndVisit, { ...options, question });
 
   using release = holdRelease(deployment, planned, prepareForFailure(deployment, planned, options));
   const { locked } = release;

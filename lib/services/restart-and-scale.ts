@@ -52,7 +52,7 @@ import { probeVersion } from './verdict/probe-version.ts';
 /** What the person wants for a service: new tasks, or this number of replicas. */
 export type RestartOrReplicas = 'restart' | number;
 
-export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip'> {
+export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip' | 'canAsk'> {
   readonly stack: string;
   /** What the person wants for each service, by the service's full name. */
   readonly wishes: ReadonlyMap<string, RestartOrReplicas>;
@@ -71,7 +71,7 @@ export async function restartOrScale(connected: DeployContext, change: RunningCh
   const verb = chooseCommand(change) === 'restart' ? 'Restart' : 'Scale';
   const question = `${verb} this in ${formatStackOnCluster(change.stack, connected.operator.cluster)}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
-  const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
+  const planned = await planAskAndLock(connected, makePlan, { ...change, question });
   using release = holdRelease(connected, planned, {
     advise: (failure) => adviseAfterRestartOrScale(failure, change.stack, listServiceChanges(connected.writes.entries)),
   });
@@ -128,7 +128,7 @@ async function plan(deployment: DeployContext, request: RunningChange) {
   };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
   const addresses = specs.some(hasAddress);
-  const intent = createPlanIntent(chooseCommand(request), { prune: false, skip: change.skip });
+  const intent = createPlanIntent(chooseCommand(request), { prune: false, skip: change.skip, canAsk: change.canAsk });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const plan = await planRestartsAndScalings(deployment, { ...change, specs }, input);
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });

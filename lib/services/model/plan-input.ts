@@ -40,6 +40,8 @@ export interface PlanIntent {
   readonly command: PlanCommand;
   /** A person will see the plan and answer a question, because the command has no `--yes`. */
   readonly canAsk: boolean;
+  /** The command may move the data of tasks to disks before its release, which a dry run must not. @default false */
+  readonly mayMoveData?: boolean;
   /** The private host names that `--make-public` allows to become public. */
   readonly publicHosts: readonly string[];
   /** The command removes the stack's other services. */
@@ -150,15 +152,16 @@ interface IntentOptions extends AccessOptions {
   readonly skip?: readonly string[] | undefined;
   readonly restore?: readonly string[] | undefined;
   readonly to?: number | undefined;
+  readonly isDryRun?: boolean | undefined;
 }
 
 /** Collects a command's options, such as `--prune` and `--skip`, as the input for its first plan. */
 export function createPlanIntent(
   command: PlanCommand,
-  { prune, to, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
+  { prune, to, isDryRun, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
 ): PlanIntent {
   const consent = { canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
-  const request = { command, prune, restored, namesRelease: to !== undefined };
+  const request = { command, prune, restored, namesRelease: to !== undefined, mayMoveData: !isDryRun };
   return { ...request, ...consent, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 

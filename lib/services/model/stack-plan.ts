@@ -76,6 +76,13 @@ export function formatChangeLabel({ kind, name }: Pick<StackChange, 'kind' | 'na
   return kind === 'service' ? name : `${kind} ${name}`;
 }
 
+/** Data of a running task that must move to a disk before a plan can be carried out. */
+export interface DataMove {
+  /** The operands of `volumes keep`, such as `shop_web:/app/uploads`. */
+  readonly folders: readonly string[];
+  readonly warning: string;
+}
+
 export interface StackPlan {
   readonly stack: string;
   readonly changes: readonly StackChange[];
@@ -97,6 +104,8 @@ export interface StackPlan {
   readonly openedHosts?: readonly string[];
   /** The settings that may change by accident, which the question before the release names. @default none */
   readonly askedSettings?: readonly string[];
+  /** If there are any, the plan must not be carried out, but made again once the data has moved. @default none */
+  readonly dataMoves?: readonly DataMove[];
   readonly evidence?: EngineEvidence;
   /** What the stack owns now, such as its disks and backups, according to records that outlive its services. */
   readonly inventory?: StackInventory;

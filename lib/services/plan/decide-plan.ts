@@ -82,6 +82,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
   const openedHosts = findOpenedHosts(state);
   const askedSettings = listAskedSettings(rulings);
   const conversions = listDataConversions(state);
+  const dataMoves = rulings.flatMap((ruling) => (ruling.effect === 'move' ? ruling.move : []));
   const plan: StackPlan = {
     stack,
     changes,
@@ -91,6 +92,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ...(openedHosts.length > 0 && { openedHosts }),
     ...(askedSettings.length > 0 && { askedSettings }),
     ...(conversions.length > 0 && { conversions }),
+    ...(dataMoves.length > 0 && { dataMoves }),
     evidence: facts.evidence,
     inventory: facts.inventory,
     nextRecord: createInventoryAfterPlan(state, source.formerlyDeclared),

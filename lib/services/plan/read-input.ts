@@ -33,7 +33,7 @@ interface StackWants {
 export async function readDeployInput(
   deployment: DeployContext,
   bundle: Bundle,
-  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'> & SettingOptions,
+  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'> & Partial<Pick<DeployOptions, 'isDryRun'>> & SettingOptions,
 ): Promise<StackPlanInput> {
   const { stack, tree } = bundle;
   const wants = { addresses: hasServiceWithHost(tree), volumes: hasVolumes(tree), inventoryOf: stack };

@@ -11,6 +11,7 @@ import { showAndConfirmPlan } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { beginRelease, underLock } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
+import { moveDataToDisks } from './move-data.ts';
 import { awaitTurn, mayHaveToWait, type TurnRequest } from './await-turn.ts';
 
 export interface Lockable extends TurnRequest {
@@ -33,14 +34,14 @@ export interface Lockable extends TurnRequest {
 
 /**
  * Plans, asks the person, and takes the lock. If another release or a migration is in the way, it waits and begins
- * again.
+ * again. It also begins again after it has moved the data of tasks to disks.
  * @param timeout how long to wait in total
  * @throws OperateError `StackUnfinished` after that time
  */
 export async function planAskAndLock<Planned extends Lockable>(
   deployment: DeployContext,
   makePlan: () => Promise<Planned>,
-  { question, timeout }: { readonly question: string; readonly timeout: Milliseconds },
+  { question, timeout, skip = [] }: { readonly question: string; readonly timeout: Milliseconds; readonly skip?: readonly string[] },
 ): Promise<Planned> {
   let timeLeft = timeout;
   const wait = async (planned: Planned): Promise<boolean> => {
@@ -52,6 +53,10 @@ export async function planAskAndLock<Planned extends Lockable>(
     const planned = await makePlan();
     const { plan, release, takesOver = false } = planned;
     if (!takesOver && mayHaveToWait(planned) && (await wait(planned))) continue;
+    if (plan.dataMoves !== undefined) {
+      await moveDataToDisks(deployment, plan.dataMoves, { skip, timeout });
+      continue;
+    }
     await showAndConfirmPlan(deployment, question, planned.shown ?? { plan, release });
     // Neither a build nor the wait for the person's answer counts against the time that the command waits for managers.
     deployment.operator.timeouts?.restart();

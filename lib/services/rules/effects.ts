@@ -6,7 +6,7 @@
 import { type Note, noteText } from '../../base/text/remarks.ts';
 import { shellWord } from '../../base/text/shell-words.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
-import type { ServiceProblem } from '../model/stack-plan.ts';
+import type { DataMove, ServiceProblem } from '../model/stack-plan.ts';
 import type { Objection, ObjectionKind, PlanFinding, PlanFindings, PlanMessageKind } from './findings.ts';
 
 /** How a finding is shown if the command continues. */
@@ -15,10 +15,11 @@ type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
 /**
  * - `refuse`: the command changes nothing, unless `--skip` overrules the objection.
  * - `ask`: the command continues only if a person will see the warning and answer a question, or with `--skip`.
+ * - `offer`: as `refuse`, but a person is offered to move the data to a disk first, if that takes no other step.
  * - `leave`: the service stays as it is, and the command continues with the others.
  * - `keep`: as `leave`, unless `--skip` overrules the objection.
  */
-type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'leave' | 'keep';
+type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'offer' | 'leave' | 'keep';
 
 /** `restore` is `rollback --restore`. It can't leave newer code alone, which would run on the older data (Safety 35). */
 const COLUMNS = { deploy: 0, secrets: 0, rollback: 1, undo: 2, restore: 3, restart: 4, scale: 5 } as const;
@@ -43,7 +44,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   swapsDisk:          ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
   newerCodeSwapsDisk: ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
   cannotOpenData:     ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
-  losesTaskData:      ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
+  losesTaskData:      ['offer',  'warn',   'warn',   'warn',   'offer',  'offer'],
   coversTaskData:     ['refuse', 'refuse', 'warn',   'refuse', 'refuse', 'refuse'],
   getsNoDisk:         ['refuse', 'omit',   'omit',   'omit',   'omit',   'omit'],
   emptyBesideData:    ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
@@ -75,11 +76,12 @@ export type Ruling = { readonly finding: PlanFinding } & (
       /** The setting that the question before the release must name. */
       readonly asked?: string | undefined;
     }
+  | { readonly effect: 'move'; readonly move: DataMove }
   | { readonly effect: 'refuse'; readonly problem: ServiceProblem }
   | { readonly effect: 'leave'; readonly finding: Objection; readonly service: string; readonly reason: string }
 );
 
-type Request = Pick<PlanIntent, 'command' | 'skip' | 'restored' | 'canAsk'>;
+type Request = Pick<PlanIntent, 'command' | 'skip' | 'restored' | 'canAsk' | 'mayMoveData'>;
 
 const columnOf = ({ command, restored }: Request) => COLUMNS[restored.length > 0 ? 'restore' : command];
 
@@ -102,6 +104,8 @@ function ruleOnObjection(finding: Objection, request: Request): Ruling {
     case 'ask':
       if (isOverruled) return overruled;
       return request.canAsk ? { finding, effect: 'warn', text: warning, asked: consent?.setting } : refuse(finding);
+    case 'offer':
+      return (request.canAsk && request.mayMoveData && moveData(finding)) || refuse(finding);
     case 'leave':
       return leaveAlone(finding, '');
     case 'keep':
@@ -119,6 +123,11 @@ function refuse(finding: Objection): Ruling {
   const when = consent?.when ?? 'To continue without that data';
   const hint = consent === undefined ? '' : `. ${when}, add \`--skip ${shellWord(consent.volume)}\` to the command`;
   return { finding, effect: 'refuse', problem: { ...problem, path, remedy: `${problem.remedy}${hint}` } };
+}
+
+function moveData(finding: Objection): Ruling | undefined {
+  const { folders, warning = '' } = finding;
+  return folders && { finding, effect: 'move', move: { folders, warning } };
 }
 
 function leaveAlone(finding: Objection, hint: string): Ruling {

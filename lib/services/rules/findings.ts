@@ -88,6 +88,8 @@ export interface Objection extends FindingOrigin {
   readonly reason?: string;
   /** The volumes that `--skip` must name before a rollback returns the service. @default none */
   readonly keptVolumes?: readonly string[];
+  /** The operands with which `volumes keep` alone would end the objection. @default it can't */
+  readonly folders?: readonly string[] | undefined;
   /** @default `--skip` doesn't overrule the objection */
   readonly consent?: SkipConsent;
 }

@@ -11,7 +11,7 @@ import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
 import { MachineSessions } from './machine-sessions.ts';
 import { inspectOnMachine } from './manager.ts';
-import { mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
+import { listOwnDataFiles, withoutEmptiedFolders, mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
 import type { ContainerQuestion, ImageQuestion, NextTask } from './requests.ts';
 import { withSampledCode } from './sample-code.ts';
 import { onMachine, unlessRefused } from './session.ts';
@@ -250,7 +250,7 @@ interface TaskInspection {
   /** The task that will replace the running ones, if its health check may lack a program. */
   readonly nextTask?: NextTask | undefined;
   /** Returns the digest of the file that Git tracks for a path of the container. */
-  digestInProject?(path: string): Promise<string | undefined>;
+  readonly digestInProject?: ((path: string) => Promise<string | undefined>) | undefined;
 }
 
 /** The tasks to inspect, grouped by a key of the caller's choice, such as the service's name. */
@@ -276,6 +276,32 @@ export function listTaskQuestions(inspections: WantedTasks): readonly EngineQues
 
 /** Inspects the containers of services. Files that are evidently no data are left out (`no-data.ts`). */
 export async function inspectTasks(
+  look: AskEngines,
+  inspections: WantedTasks,
+): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
+  const inspected = await searchTasks(look, inspections);
+  // Outside its mounts, a task is only searched by the names of its files. A second search, which is rarely needed,
+  // compares the suspected files with the image, with Git and with other tasks.
+  const suspects = [...inspections].flatMap(([key, { tasks, guarded = UNGUARDED, digestInProject }]) => {
+    const arriving = listSuspectedFolders(inspected.get(key) ?? [], guarded);
+    return arriving.length === 0 ? [] : [[key, { tasks, arriving, digestInProject }] as const];
+  });
+  if (suspects.length === 0) return inspected;
+  const closer = await searchTasks(look, new Map(suspects));
+  const correct = (key: string, task: TaskSeen, at: number): TaskSeen => ({
+    ...task,
+    container: withoutEmptiedFolders(task.container, closer.get(key)?.[at]?.container),
+  });
+  return new Map([...inspected].map(([key, tasks]) => [key, tasks.map((task, at) => correct(key, task, at))]));
+}
+
+function listSuspectedFolders(tasks: readonly TaskSeen[], { skipped }: GuardedPaths): readonly string[] {
+  const files = tasks.flatMap(({ container }) => (container === undefined ? [] : listOwnDataFiles(container)));
+  const folders = files.flatMap(({ folder, isDatabase }) => (isDatabase ? [] : (folder ?? [])));
+  return [...new Set(folders)].filter((folder) => skipped.every((path) => pathBelow(path, folder) === undefined));
+}
+
+async function searchTasks(
   look: AskEngines,
   inspections: WantedTasks,
 ): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {

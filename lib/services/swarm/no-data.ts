@@ -4,7 +4,9 @@
  * the project nor the other tasks.
  */
 
-import type { ContainerSeen, MountedFile } from './answers.ts';
+import { isForUploads } from '../compose/mounts/evidence/signs.ts';
+import { pathBelow } from '../compose/mounts/paths.ts';
+import type { ContainerSeen, MountedFile, WrittenFile } from './answers.ts';
 
 type ContainerReport = ContainerSeen | undefined;
 
@@ -66,4 +68,24 @@ export async function withoutTracked(
     if (digest !== null && !tracked.has(file)) tracked.set(file, await digestAt?.(file));
   }
   return tasks.map((report) => withoutFiles(report, ({ file, digest }) => digest === tracked.get(file)));
+}
+
+/** Lists the files outside all mounts whose names show that they are data, one for each folder. */
+export function listOwnDataFiles({ own, mounted = {}, folder: workingFolder }: ContainerSeen): readonly WrittenFile[] {
+  return own.filter(({ file, folder, isDatabase }) => {
+    if (folder === null || Object.keys(mounted).some((path) => pathBelow(path, file))) return false;
+    // Programs also keep internal files in folders called `data` or `files`, so such a folder counts only inside the
+    // container's working directory.
+    return isDatabase || isForUploads(folder) || (workingFolder !== '/' && pathBelow(workingFolder, folder));
+  });
+}
+
+/**
+ * Removes from a container's report the folders outside all mounts in which a closer search has found no data.
+ * @param closer the report of a search that has treated these folders as mounts
+ */
+export function withoutEmptiedFolders(report: ContainerReport, closer: ContainerReport): ContainerReport {
+  const isEmptied = ({ folder, isDatabase }: WrittenFile): boolean =>
+    !isDatabase && folder !== null && closer?.mounted?.[folder]?.length === 0;
+  return report && { ...report, own: report.own.filter((one) => !isEmptied(one)) };
 }

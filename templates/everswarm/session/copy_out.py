@@ -32,6 +32,9 @@ class CopyOut:
         self.program, self.container, self.folders = docker, container, folders
         self.volumes = os.path.join(self.docker("info", "--format", "{{.DockerRootDir}}"), "volumes")
         self.note = os.path.join(self.volumes, os.pardir, f"everswarm-copy-{container}")
+        self.mounts: list[Any] = []
+        # By its path: the file descriptor of each folder that is in a tmpfs.
+        self.in_memory: dict[str, int] = {}
 
     def docker(self, *words: str) -> str:
         ended = subprocess.run([self.program, *words], capture_output=True, text=True, check=False)
@@ -44,23 +47,31 @@ class CopyOut:
             json.dump({"state": state, "why": why}, file)
         os.replace(self.note + ".new", self.note)
 
-    def memory_reader(self, path: str) -> list[str]:
-        """`docker cp` doesn't see a tmpfs. The container is frozen, so it can't put a link in the way."""
-        state = json.loads(self.docker("container", "inspect", self.container))[0]["State"]
-        root = f"/proc/{state['Pid']}/root"
-        parents = [root + path[:at] for at, sign in enumerate(path) if at and sign == "/"]
-        if not state["Paused"] or any(map(os.path.islink, parents)):
-            raise CopyFailed(f"{path} is in memory, and can't be read now")
-        return ["tar", "-c", "--one-file-system", "-C", root + os.path.dirname(path), "--", os.path.basename(path)]
+    def open_folders_in_memory(self) -> None:
+        """`docker cp` doesn't see a tmpfs, which ends with its container unless a process has one of its folders open.
 
-    def read_into_tar(self, path: str, *words: str) -> None:
+        The container is frozen, so it can't put a link in the way.
+        """
+        container = json.loads(self.docker("container", "inspect", self.container))[0]
+        self.mounts = container["Mounts"]
+        root = f"/proc/{container['State']['Pid']}/root"
+        for path in self.folders.values():
+            if any(one["Type"] == "tmpfs" and (path + "/").startswith(one["Destination"] + "/") for one in self.mounts):
+                steps = [root + path[:at] for at, sign in enumerate(path + "/") if at and sign == "/"]
+                if not container["State"]["Paused"] or any(map(os.path.islink, steps)):
+                    raise CopyFailed(f"{path} is in memory, and can't be read now")
+                self.in_memory[path] = os.open(root + path, os.O_RDONLY | os.O_DIRECTORY)
+
+    def read_into_tar(self, path: str, directory: str, *words: str) -> None:
         """Docker resolves the path inside the container, also after it has ended."""
-        mounts = json.loads(self.docker("container", "inspect", self.container))[0]["Mounts"]
-        inner = [one["Destination"] for one in mounts if one["Destination"].startswith(path + "/")]
-        others = [f"--exclude={os.path.relpath(one, os.path.dirname(path))}" for one in inner]
+        top = os.path.basename(path)
         source = [self.program, "cp", f"{self.container}:{path}", "-"]
-        if any(one["Type"] == "tmpfs" and (path + "/").startswith(one["Destination"] + "/") for one in mounts):
-            source = self.memory_reader(path)
+        if path in self.in_memory:
+            directory, top = os.path.join(directory, top), "."
+            os.makedirs(directory, exist_ok=True)
+            source = ["tar", "-c", "--one-file-system", "-C", f"/proc/{os.getpid()}/fd/{self.in_memory[path]}", top]
+        inner = [one["Destination"] for one in self.mounts if one["Destination"].startswith(path + "/")]
+        others = [f"--directory={directory}", *(f"--exclude={top}{one[len(path):]}" for one in inner)]
         with subprocess.Popen(source, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as reader:
             ended = subprocess.run(
                 ["tar", *words, "--file=-", "--numeric-owner", "--anchored", "--no-wildcards", *others],
@@ -77,8 +88,8 @@ class CopyOut:
         shutil.rmtree(new, ignore_errors=True)
         os.mkdir(new, 0o700)
         try:
-            self.read_into_tar(path, "--extract", "--preserve-permissions", f"--directory={new}")
-            self.read_into_tar(path, "--compare", f"--directory={new}")
+            self.read_into_tar(path, new, "--extract", "--preserve-permissions")
+            self.read_into_tar(path, new, "--compare")
             copied = os.path.join(new, os.path.basename(path))
             if os.path.islink(copied) or not os.path.isdir(copied):
                 raise CopyFailed(f"{path} is no folder")
@@ -107,6 +118,7 @@ class CopyOut:
         try:
             if not json.loads(self.docker("container", "inspect", self.container))[0]["State"]["Paused"]:
                 self.docker("pause", self.container)
+            self.open_folders_in_memory()
             for volume, path in self.folders.items():
                 self.create(volume)
                 created.append(volume)

@@ -31,7 +31,7 @@ const OPTIONS = z.object({
 export const restart: CommandDefinition = {
   detail: [
     'Swarm replaces the tasks by new ones, in the order of depends_on. Volumes keep their data. Other files that a ' +
-      'container has written are lost, so it refuses if a mounted folder has data without a disk.',
+      'container has written are lost, so data without a disk must first move to one.',
     'It reads no Compose file and no secret. To apply a change of those, run `everswarm deploy`.',
     'As `deploy` does, it waits for another release, shows a plan, asks, and exits with 1 if the new tasks fail.',
     'For a whole stack, it leaves out jobs and what runs only once.',
@@ -97,7 +97,7 @@ async function applyServiceChanges(
   const isWholeStack =
     stackToRestart !== undefined || (requested.get(stack) === 'restart' && wishes.size > requested.size);
   await maskStored(deployment, stack);
-  return await restartOrScale(deployment, { stack, wishes, isWholeStack, skip, ...waitOptions });
+  return await restartOrScale(deployment, { stack, wishes, isWholeStack, skip, canAsk: !context.yes, ...waitOptions });
 }
 
 /** Reads `restart staging web` as `restart staging_web`. `scale` has done that already, because a stack has no number. */

@@ -1,10 +1,11 @@
+import { listOwnDataFiles } from '../../swarm/no-data.ts';
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { compareText } from '../../../base/text/text-order.ts';
 import { findCodeInFolder, hasCodeAt } from '../../compose/mounts/evidence/image.ts';
-import { isDataInAnyFolder, isForUploads, isScratch, remadeWhen } from '../../compose/mounts/evidence/signs.ts';
+import { isDataInAnyFolder, isScratch, remadeWhen } from '../../compose/mounts/evidence/signs.ts';
 import { guessFolderContent } from '../../compose/mounts/hints.ts';
 import { findMarkedPaths, isCopyAt, scratchPaths } from '../../compose/mounts/labels.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
@@ -34,10 +35,7 @@ export interface DataRisk {
   readonly parts: readonly string[];
   /** The path of the mount that holds the data, or `/` if the data is in the container's own file system. */
   readonly place: string;
-  /**
-   * True if commands refuse to end the task, instead of warning: Compose would keep this data for the next container,
-   * or the data is a database, or the plan mounts a disk at its path.
-   */
+  /** False for what its program gets again by itself, such as Traefik's certificates. That only causes a warning. */
   readonly isGuarded: boolean;
   readonly isDatabase: boolean;
   /** The code of the image that a disk at the folder would hide. @default none */
@@ -111,10 +109,11 @@ function guardAtDisk(risk: DataRisk, arriving: readonly string[]): DataRisk {
   return path === undefined ? risk : { ...risk, path, place: path, isGuarded: true };
 }
 
-/** Whether a file outside all volumes is a database that nothing would create again. */
-function isLastingDatabase({ file, isDatabase }: TaskFile, spec: ServiceSpec, { image }: ContainerSeen): boolean {
+/** Whether a file outside all volumes is data that nothing would create again. */
+function isLastingData({ file, isDatabase }: TaskFile, spec: ServiceSpec, { image }: ContainerSeen): boolean {
+  if (!isDatabase) return true;
   // Machines report Traefik's certificates as a database, but Traefik requests lost certificates again.
-  if (!isDatabase || file.endsWith('/acme.json')) return false;
+  if (file.endsWith('/acme.json')) return false;
   const isCache = recogniseKnownImage(imageOf(spec), image)?.isCache === true;
   return !isCache || file.endsWith('.aof') || containerOf(spec).Hostname !== undefined;
 }
@@ -136,17 +135,10 @@ function findContainerRisks(
 ): readonly DataRisk[] {
   const { mounted = {}, unnamed } = container;
   const isBelow = (paths: readonly string[], file: string): boolean => paths.some((path) => pathBelow(path, file));
-  // Compose would also lose the files that a container writes outside its volumes, so such files count as data at risk
-  // only if their names show that they are data.
-  const dataFiles = container.own.filter(({ file, folder, isDatabase }) => {
-    if (folder === null || isBelow(Object.keys(mounted), file)) return false;
-    // Programs also keep internal files in folders called `data` or `files`, so such a folder counts only inside the
-    // container's working directory.
-    return isDatabase || isForUploads(folder) || (container.folder !== '/' && pathBelow(container.folder, folder));
-  });
+  const dataFiles = listOwnDataFiles(container);
   const createContainerFileRisk = (one: TaskFile): DataRisk => ({
     ...createRisk('/', one.folder ?? '/', one),
-    isGuarded: roots.includes(one.file) || isBelow(roots, one.file) || isLastingDatabase(one, spec, container),
+    isGuarded: roots.includes(one.file) || isBelow(roots, one.file) || isLastingData(one, spec, container),
   });
   const inMounts = Object.entries<readonly TaskFile[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
     if (scratchPaths(spec.Labels).includes(path)) {

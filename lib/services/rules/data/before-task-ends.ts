@@ -160,7 +160,14 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const problem = isDeployment(context)
     ? { path: [], found: `${found}. This deployment would end that task`, remedy }
     : { path: [], found: `${found}. This command would end that task`, remedy: `${remedy}. ${lasting}` };
-  return [{ kind: 'losesTaskData', problem, warning }];
+  const needsNoEdit = spec !== undefined && !isNamed;
+  return [{ kind: 'losesTaskData', problem, warning, folders: needsNoEdit ? listMovableFolders(service, risks, context) : undefined }];
+}
+
+/** Lists the operands for `volumes keep`, unless the data can't have a disk, or the disk would hide code. */
+function listMovableFolders({ current }: ServiceBeforeEnd, risks: readonly DataRisk[], { cluster }: RuleContext) {
+  const isMovable = explainWhyNoDisk(current, risks, cluster.volumes) === undefined && !risks.some(({ code }) => code);
+  return isMovable ? risks.map(({ path }) => `${current.Name}:${path}`) : undefined;
 }
 
 /** What only the plan of a deployment knows about a service with data at risk. */

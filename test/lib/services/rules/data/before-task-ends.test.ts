@@ -135,10 +135,9 @@ describe("data in a container's own files", () => {
     assert.match((await plan([changed()], { ...scene, results })).problems, command);
   });
 
-  it('gets a warning elsewhere, also from `doctor`, if it is no lasting database', async () => {
+  it('gets a warning elsewhere, also from `doctor`, if its program gets it again', async () => {
     const database = (folder: string, name: string) => ({ file: `${folder}/${name}`, folder, isDatabase: true });
     const all = [
-      containerSeen({ own: own.slice(0, 1) }),
       containerSeen({ own: [database('/tls', 'acme.json')] }),
       containerSeen({
         own: [database('/mnesia', 'schema.DAT')],

@@ -1,0 +1,63 @@
+import { EXIT } from '../../../../lib/cli/exit-codes.ts';
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { write } from '../model/container.ts';
+import { openCluster } from './cluster.ts';
+import { compose, site } from './files.ts';
+
+const DEPLOY = 'deploy shop';
+const UPLOAD = '/app/public/uploads/invoice-17.pdf';
+const shop = (image: string, more = {}) => compose({ web: site(image, more) });
+
+function findKeepCommand(said: string): string {
+  return /`everswarm (volumes keep [^`]+)`/.exec(said)?.[1] ?? assert.fail(said);
+}
+
+describe('an upload outside all mounts', () => {
+  it('stops `deploy`, `restart` and `scale` with --yes, until the printed command has kept it', async () => {
+    const { run, put, has, imageOf } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    put('web', UPLOAD);
+    assert.match((await run(0, DEPLOY, shop('app:1'))).said, /nothing to change/);
+    await run(1, 'restart shop_web');
+    await run(1, 'scale shop_web=0');
+    await run(0, findKeepCommand((await run(2, DEPLOY, shop('app:2'))).said));
+    await run(0, DEPLOY, shop('app:2'));
+    assert.deepEqual([imageOf('web'), has('web', UPLOAD)], ['app:2', true]);
+  });
+
+  for (const [line, file, image] of [
+    [DEPLOY, shop('app:2'), 'app:2'],
+    ['restart shop_web', undefined, 'app:1'],
+  ] as const) {
+    it(`moves to a disk within \`${line}\`, if a person agrees`, async () => {
+      const { run, put, has, imageOf, world } = await openCluster();
+      await run(0, DEPLOY, shop('app:1'));
+      put('web', UPLOAD);
+      await run(EXIT.unconfirmed, line, file, { answer: 'n' });
+      assert.equal(world.commands.at(-1)?.writes, 0);
+      await run(0, line, file, { answer: 'y' });
+      assert.deepEqual([imageOf('web'), has('web', UPLOAD)], [image, true]);
+    });
+  }
+
+  it('is refused in a dry run, and ends with `--skip` without getting a disk', async () => {
+    const { run, put, world } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    put('web', UPLOAD);
+    await run(2, `${DEPLOY} --dry-run`, shop('app:2'), { answer: 'y' });
+    await run(0, `${DEPLOY} --skip shop_unnamed.web.app.public.uploads`, shop('app:2'), { answer: 'y' });
+    assert.equal(world.swarm.engines.disks.size, 0);
+  });
+});
+
+it('caches, and a file that each replica makes at its start, hold up no release', async () => {
+  const { run, world } = await openCluster();
+  world.swarm.on('start', ({ container }) => {
+    for (const path of ['/app/data/routes.json', '/app/storage/logs/app.log', '/app/tmp/cache/page', '/tmp/uploads/1'])
+      write(container ?? assert.fail(), path, 0);
+  });
+  for (const image of ['app:1', 'app:2']) {
+    assert.equal((await run(0, DEPLOY, shop(image, { scale: 2 }))).warnings, '');
+  }
+});

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { it } from 'node:test';
+
+const NAMESPACE = ['--map-root-user', '--mount'];
+const lacksNamespaces = spawnSync('unshare', [...NAMESPACE, 'true']).status !== 0;
+
+/** The container is a shell with a tmpfs of its own. It writes one more file when the engine waits for its end. */
+const STORY = `
+import json, os, subprocess, sys
+from everswarm.session.copy_out import CopyOut
+
+top = sys.argv[1]
+folder = f"{top}/uploads"
+os.mkdir(folder)
+os.mkfifo(f"{top}/stop")
+script = """mount -t tmpfs -o mode=770 none uploads; mkdir uploads/settings; mount -t tmpfs none uploads/settings
+echo early > uploads/early; echo other > uploads/settings/file; echo; read -r _ < stop; echo late > uploads/late"""
+task = subprocess.Popen(["unshare", "--mount", "sh", "-c", script], cwd=top, stdout=subprocess.PIPE)
+task.stdout.readline()
+mounts = [{"Type": "tmpfs", "Destination": folder}, {"Type": "bind", "Destination": f"{folder}/settings"}]
+inspected = json.dumps([{"State": {"Pid": task.pid, "Paused": True}, "Mounts": mounts}])
+with open(f"{top}/docker", "w") as file:
+    file.write(f"""#!/bin/sh
+case $1 in
+  info) echo {top} ;;
+  container) echo '{inspected}' ;;
+  volume) mkdir -p {top}/volumes/$3/_data ;;
+  wait) echo > {top}/stop; while [ -e /proc/{task.pid}/root ]; do sleep 0.01; done ;;
+  *) exit 1 ;;
+esac""")
+os.chmod(f"{top}/docker", 0o755)
+os.mkdir(f"{top}/volumes")
+job = CopyOut(f"{top}/docker", "task", {"kept": folder})
+job.work()
+print(open(job.note).read())
+`;
+
+it('copies the files that a task writes into memory while it shuts down', { skip: lacksNamespaces }, () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'everswarm-copy-'));
+  const options = { cwd: join(import.meta.dirname, '../../../templates'), encoding: 'utf8' } as const;
+  const note = execFileSync('unshare', [...NAMESPACE, 'python3', '-B', '-c', STORY, folder.path], options);
+  assert.deepEqual(JSON.parse(note), { state: 'done', why: '' });
+  const data = join(folder.path, 'volumes/kept/_data');
+  assert.deepEqual(readdirSync(data), ['early', 'late']);
+  assert.deepEqual([readFileSync(join(data, 'late'), 'utf8'), statSync(data).mode & 0o777], ['late\n', 0o770]);
+});
