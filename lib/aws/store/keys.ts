@@ -6,8 +6,8 @@ import type { EventRecord } from './events.ts';
  * The sort keys (`sk`) of the items in the cluster's DynamoDB table. Like the partition key (`pk`), they are text.
  *
  * All items of a cluster share a partition, so that one query reads its state. Only its events (`EVENT#`, `STACK#`,
- * `UNSENT#`, `INVENTORY#`) and its sent notifications (`deliveries.ts`) have partitions of their own. Items that are read
- * together share a prefix. Numbers in keys are padded, so that their order as text is their numeric order.
+ * `UNSENT#`, `INVENTORY#`, `FOUND#`) and its sent notifications (`deliveries.ts`) have partitions of their own. Items
+ * that are read together share a prefix. Numbers in keys are padded, so that they sort in their numeric order.
  *
  * | sk                                 | holds                                                             |
  * | ---------------------------------- | ----------------------------------------------------------------- |
@@ -23,6 +23,7 @@ import type { EventRecord } from './events.ts';
  * | `STACK#<stack>`                    | the newest event about a stack's deployment or removal            |
  * | `STACK#<stack>#<restore>`          | that a restore of the Swarm has set the stack back                |
  * | `INVENTORY#<stack>`                | where a stack has used its disks: see `inventory.ts`              |
+ * | `FOUND#<service>`                  | data that a service's tasks have without a disk: `found-data.ts`  |
  * | `EVENT#<time>#<fence>#<n>#<id>`    | the event log; `expiresAt` (seconds) is the table's TTL attribute |
  */
 export const SK = {
@@ -85,6 +86,10 @@ export function secretsKey(stack: string): string {
 
 export function inventoryKey(stack: string): string {
   return `INVENTORY#${stack}`;
+}
+
+export function foundDataKey(service: string): string {
+  return `FOUND#${service}`;
 }
 
 export function versionKey(version: number): string {

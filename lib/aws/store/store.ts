@@ -1,3 +1,4 @@
+import type { FoundFolder } from './found-data.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import type {
@@ -226,6 +227,10 @@ export interface Store {
    * expires, just like the disks.
    */
   putInventory(stack: string, record: InventoryRecord): Promise<void>;
+  /** Reads the data without a disk that a plan has last found in a service. An unreadable record counts as none. */
+  foundData(service: string): Promise<readonly FoundFolder[]>;
+  /** Replaces the record of a service's data without a disk, without the controller's lock. */
+  putFoundData(service: string, folders: readonly FoundFolder[]): Promise<void>;
   /** Reads at most `limit` events from the log, newest first, and none from before `since`. */
   events(limit: number, since?: number): Promise<readonly EventRecord[]>;
 }

@@ -1,3 +1,4 @@
+import type { FoundFolder } from '../../aws/store/found-data.ts';
 import type { StackSetback } from '../../aws/store/events.ts';
 import type { DiskRecord } from '../../cluster/disks/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
@@ -108,6 +109,10 @@ export interface PlanLookups {
   readonly readVersions: (stack: string) => Promise<readonly (readonly ServiceSpec[])[]>;
   /** Reads what the DynamoDB table remembers about a stack, such as its disks, at most once. It never throws. */
   readonly readInventory: (stack: string) => Promise<StackInventory>;
+  /** Reads the data without a disk that an earlier plan has found in a service's containers. It never throws. */
+  readonly readFoundData: (service: string) => Promise<readonly FoundFolder[]>;
+  /** Stores such data for later plans, except in a dry run. It never throws. */
+  readonly rememberFoundData: (service: string, folders: readonly FoundFolder[]) => Promise<void>;
   /** Asks the second Region for its backups, at most once. It returns `undefined` if the cluster has no such Region. */
   readonly readCopies: () => Promise<RegionCopies | undefined>;
   /** Reads the cluster's disks, backups and machines (`ClusterFacts.volumes`), at most once. */

@@ -1,3 +1,4 @@
+import { withEarlierFinds } from './found-data.ts';
 import { isUnauthorized } from '../../aws/errors.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
@@ -103,7 +104,9 @@ async function gatherEvidenceIfNeeded(
   // could change what the user has approved.
   if (intent.approved?.evidence !== undefined) return intent.approved.evidence;
   lookups.lookAhead(predictEngineQuestions(source, dockerPlan));
-  return await gatherEvidence(lookups.look, source, dockerPlan);
+  const evidence = await gatherEvidence(lookups.look, source, dockerPlan);
+  const specs = dockerPlan.answer.services.map(({ Spec }) => Spec);
+  return await withEarlierFinds(evidence, { stack: source.stack, specs }, lookups);
 }
 
 /**

@@ -4,7 +4,7 @@ import { printCompose } from '../compose/print-compose.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { fieldAt, fieldsOf, textOf, textTree, withFields } from '../compose/values/tree.ts';
 import { isInTable } from '../model/inventory.ts';
-import type { PlanIntent, StackPlanInput } from '../model/plan-input.ts';
+import { isReturnCommand, type PlanIntent, type StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
 import { askWithDeployedLineEnds } from '../project/fixed-names.ts';
 import { withDiskTags } from '../rules/inventory/disk-tags.ts';
@@ -68,8 +68,12 @@ export async function planFromWrites(
   answer: PlanAnswer,
   input: StackPlanInput,
 ): Promise<JudgedPlan> {
-  const gathered = await gatherPlanFacts(source, answer, input);
-  const first = decidePlan(input.intent, gathered);
+  let gathered = await gatherPlanFacts(source, answer, input);
+  let first = decidePlan(input.intent, gathered);
+  if (needsSecondSearch(first, input.intent)) {
+    gathered = await gatherPlanFacts(source, answer, input);
+    first = decidePlan(input.intent, gathered);
+  }
   // The backups in the second Region and the specs of earlier releases are slow to read, and reading them may fail. So
   // they are read only if the first decision shows that they are needed, and the plan is then decided again.
   const [copies, released] = await Promise.all([
@@ -83,6 +87,12 @@ export async function planFromWrites(
     gathered.cluster.volumes,
   );
   return decidePlan(input.intent, { ...gathered, inventory, ...(released && { released }) });
+}
+
+/** Whether the plan ends a task whose machine did not answer. A rollback doesn't wait for that machine a second time. */
+function needsSecondSearch({ rulings }: JudgedPlan, { command }: PlanIntent): boolean {
+  const isUnanswered = rulings.some(({ finding: { kind } }) => kind === 'unsearchedTask' || kind === 'mayLoseTaskData');
+  return isUnanswered && !isReturnCommand(command);
 }
 
 /**

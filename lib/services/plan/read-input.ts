@@ -83,7 +83,7 @@ function createPlannedIngress({ deployment, spec }: CommittedSpec): PlannedIngre
  */
 const SNAPSHOTS_TIMEOUT = 2 * MINUTE;
 
-function createLookups(deployment: DeployContext, committed: CommittedSpec, { command }: PlanIntent): PlanLookups {
+function createLookups(deployment: DeployContext, committed: CommittedSpec, { command, mayMoveData }: PlanIntent): PlanLookups {
   const { operator, session, prices, looks } = deployment;
   let volumes: Promise<VolumeFacts> | undefined;
   return {
@@ -93,6 +93,14 @@ function createLookups(deployment: DeployContext, committed: CommittedSpec, { co
     findRole: createRoleFinder(deployment, committed),
     tryLogins: (source, answer) => findAcceptedLogins(deployment, source, answer),
     ...createInventoryLookups(deployment, committed.spec),
+    async readFoundData(service) {
+      const loss = `can't read which data an earlier command has found in ${service}`;
+      return (await runSideWork(deployment, loss, () => operator.store.foundData(service))) ?? [];
+    },
+    async rememberFoundData(service, folders) {
+      const loss = `later commands won't know which data this one has found in ${service}`;
+      if (mayMoveData) await runSideWork(deployment, loss, () => operator.store.putFoundData(service, folders));
+    },
     readAllSpecs: async () => (await readSpecs(session)).map(({ Spec }) => Spec),
     readReleased: async (stack) => (await readStoredReleases(session, stack, true)).kept.flatMap(unpackAskedSpecs),
     async readVersions(stack) {

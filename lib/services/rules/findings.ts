@@ -17,7 +17,7 @@ interface FindingOrigin {
 }
 
 export type PlanMessageKind =
-  'line' | 'note' | 'news' | 'warning' | 'dataNotYetAtRisk' | 'unknownVersion' | 'closesHost';
+  'line' | 'note' | 'news' | 'warning' | 'dataNotYetAtRisk' | 'unsearchedTask' | 'unknownVersion' | 'closesHost';
 
 /** A finding that stops no command. */
 export interface PlanMessage extends FindingOrigin {
@@ -57,6 +57,8 @@ export type ObjectionKind =
   | 'cannotOpenData'
   /** Data without a disk would end with its task. */
   | 'losesTaskData'
+  /** A machine doesn't answer the search for data, and its task probably has some without a disk. */
+  | 'mayLoseTaskData'
   /** As `losesTaskData`, at a path where the release that `rollback --to` names mounts a disk. */
   | 'coversTaskData'
   /** The data of a new service or volume would have no disk, or would not reach the services that share it. */

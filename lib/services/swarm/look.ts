@@ -1,3 +1,4 @@
+import type { FoundFolder } from '../../aws/store/found-data.ts';
 import pMap from 'p-map';
 import { splitIntoBatches } from '../../aws/calls/in-batches.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -192,6 +193,10 @@ export interface TaskPlace {
 
 export interface TaskSeen {
   readonly machine: string;
+  /** The ID of the task's container. @default unknown */
+  readonly id?: string;
+  /** If the machine did not answer: the data that an earlier plan has found in the container. @default none */
+  readonly foundBefore?: readonly FoundFolder[];
   /** What the machine has reported about the task's container, or `undefined` if the machine did not answer. */
   readonly container: ContainerSeen | undefined;
   /** The paths below which everything that the task writes counts as data. @default none */
@@ -322,7 +327,7 @@ async function searchTasks(
   for (const { key, places, open, former, service, kept = [], volumes = [], guarded: { roots } = UNGUARDED } of all) {
     const others = former.map(({ container }) => ended?.containers.get(container.id));
     const left = withoutRemade(open, others);
-    const tasks = places.map(({ machine }, at) => ({ ...parseTaskReport(machine, left[at], volumes), roots }));
+    const tasks = places.map(({ machine, id }, at) => ({ ...parseTaskReport(machine, left[at], volumes), id, roots }));
     const image = service && { name: imageOf(service.Spec), paths: kept };
     inspected.set(key, image ? await withSampledCode(tasks, image, inspectImage) : tasks);
   }

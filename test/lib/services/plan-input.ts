@@ -49,6 +49,8 @@ export function inputWith({
       readReleased,
       readVersions,
       readInventory,
+      readFoundData: async () => [],
+      rememberFoundData: async () => {},
       readCopies,
       readVolumes,
     },

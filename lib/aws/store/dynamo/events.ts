@@ -1,3 +1,4 @@
+import { FOUND_DATA, type FoundFolder } from '../found-data.ts';
 import {
   BatchWriteCommand,
   type BatchWriteCommandInput,
@@ -26,6 +27,7 @@ import {
   EXPIRES_AT,
   eventKey,
   firstEventKeyAt,
+  foundDataKey,
   inventoryKey,
   PREFIX,
   stackKey,
@@ -50,6 +52,8 @@ const MAX_ATTEMPTS = 8;
 const readInventory: ItemReader<InventoryRecord> = (key, item) =>
   completeInventory(parseItem(INVENTORY_RECORD, key, item));
 
+const readFoundData: ItemReader<{ readonly folders: readonly FoundFolder[] }> = (key, item) => parseItem(FOUND_DATA, key, item);
+
 /** The methods of `Store` that use the table's partition with the cluster's events. */
 export type EventMethods =
   | 'log'
@@ -59,6 +63,8 @@ export type EventMethods =
   | 'stackEvents'
   | 'inventory'
   | 'putInventory'
+  | 'foundData'
+  | 'putFoundData'
   | 'unsent'
   | 'removeUnsent';
 
@@ -187,6 +193,18 @@ export function createEventMethods(
     // write to this partition.
     async putInventory(stack, record) {
       const Item = buildValidatedItem(readInventory, { pk: table.pk, sk: inventoryKey(stack) }, record);
+      await write([{ PutRequest: { Item } }]);
+    },
+
+    async foundData(service) {
+      const Key = { pk: table.pk, sk: foundDataKey(service) };
+      const { Item } = await table.client.send(new GetCommand({ TableName: table.table, Key, ConsistentRead: true }));
+      const record = Item && tryRead(readFoundData, Key, Item);
+      return record === undefined || record instanceof GarbledItemError ? [] : record.folders;
+    },
+
+    async putFoundData(service, folders) {
+      const Item = buildValidatedItem(readFoundData, { pk: table.pk, sk: foundDataKey(service) }, { folders });
       await write([{ PutRequest: { Item } }]);
     },
 

@@ -1,6 +1,5 @@
+import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
 import { STACK_LABEL } from '../../../base/names.ts';
-import { shortList } from '../../../base/text/few.ts';
-import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
@@ -65,42 +64,49 @@ export function checkDataOfRemovedTasks(context: RuleContext): PlanFindings {
 }
 
 function checkDataBeforeTaskEnds(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): PlanFindings {
-  const silentMachines = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
-  const noAnswerWarning = `${shortList([...new Set(silentMachines)])} did not answer, so ${service.name} may lose data there`;
+  const isGivenUp = createConsentTest(service, context);
   const driverWarning = findStorageDriverWarning(service.name, change.tasks);
   return [
     change.endsTasks && driverWarning ? [asWarning(formatDataAdvice(driverWarning))] : [],
     judgeRisks(service, change, context),
     judgeHostName(service, change, context),
-    change.endsTasks && silentMachines.length > 0 ? [asWarning(noAnswerWarning)] : [],
+    change.endsTasks ? judgeUnansweredSearch(service, isGivenUp, context) : [],
   ].flat();
 }
 
-/**
- * Finds the data that a running service would lose when its tasks end, and whose loss the user has not accepted. The
- * user accepts a loss with `x-everswarm SERVICE:PATH: skip` in the Compose file, with a service label, or with
- * `--skip`.
- */
-function findUnacceptedRisks(
-  { name, current }: ServiceBeforeEnd,
-  { tasks }: Pick<TaskChange, 'tasks'>,
-  context: RuleContext,
-): DataRisk[] {
-  const { tree, results, stack, intent } = context;
+/** Returns a test for whether `x-everswarm SERVICE:PATH: skip`, or a service label, gives up the data at a path. */
+function createSkipLineTest({ name, current }: ServiceBeforeEnd, { tree, results }: RuleContext) {
   const skipped = results.storage?.get(name)?.skipped;
+  return tree && skipped
+    ? (target: string) => mayBeLost(tree, { name, target, skipped })
+    : createDisposablePathTest(current);
+}
+
+/** Returns a test for whether the user has accepted the loss of a folder: with a line, a `tmpfs` or `--skip`. */
+function createConsentTest(service: ServiceBeforeEnd, context: RuleContext) {
+  const { name } = service;
+  const { results, stack, intent } = context;
+  const hasSkipLine = createSkipLineTest(service, context);
   const inMemory = (results.additions ?? []).flatMap((one) =>
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
-  const isDisposablePath =
-    tree && skipped
-      ? (target: string) => mayBeLost(tree, { name, target, skipped })
-      : createDisposablePathTest(current);
-  const arriving = listArrivingDisks(current, context.planned).map(({ path }) => path);
+  return ({ path, file = path }: SuspectedFolder): boolean =>
+    hasSkipLine(path) || hasSkipLine(file) || inMemory.includes(path) || intent.skip.includes(nameAnonymousVolume(stack, name, path));
+}
+
+/** Finds the data that a running service would lose when its tasks end, and whose loss the user has not accepted. */
+function findUnacceptedRisks(
+  service: ServiceBeforeEnd,
+  { tasks }: Pick<TaskChange, 'tasks'>,
+  context: RuleContext,
+): DataRisk[] {
+  const arriving = listArrivingDisks(service.current, context.planned).map(({ path }) => path);
+  const isGivenUp = createConsentTest(service, context);
   return risksOf(
-    current,
+    service.current,
     tasks.map((task) => ({ ...task, arriving })),
-    isDisposablePath,
-  ).filter(({ path }) => !inMemory.includes(path) && !intent.skip.includes(nameAnonymousVolume(stack, name, path)));
+    createSkipLineTest(service, context),
+  ).filter((risk) => !isGivenUp(risk));
 }
 
 function formatFlagsForRisks(stack: string, name: string, risks: readonly Pick<DataRisk, 'path'>[]): string {

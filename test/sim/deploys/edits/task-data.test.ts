@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { write } from '../model/container.ts';
 import { openCluster } from './cluster.ts';
+import { WORKER } from '../model/engines.ts';
 import { compose, site } from './files.ts';
 
 const DEPLOY = 'deploy shop';
 const UPLOAD = '/app/public/uploads/invoice-17.pdf';
+const DATABASE = '/app/prisma/prod.sqlite';
 const shop = (image: string, more = {}) => compose({ web: site(image, more) });
 
 function findKeepCommand(said: string): string {
@@ -60,4 +62,36 @@ it('caches, and a file that each replica makes at its start, hold up no release'
   for (const image of ['app:1', 'app:2']) {
     assert.equal((await run(0, DEPLOY, shop(image, { scale: 2 }))).warnings, '');
   }
+});
+
+describe("a machine that doesn't answer the search for data", () => {
+  it('ends no task in which an earlier command has found data, until `--skip` names the folder', async () => {
+    const { run, put, has, world } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    put('web', DATABASE);
+    await run(2, DEPLOY, shop('app:2'));
+    world.swarm.engines.silent.add(WORKER);
+    await run(1, 'restart shop_web');
+    await run(0, DEPLOY, shop('app:1'));
+    const { said } = await run(2, DEPLOY, shop('app:2'));
+    assert.ok(has('web', DATABASE));
+    await run(0, `${DEPLOY} ${/--skip [^`]+/.exec(said)}`, shop('app:2'));
+    assert.match((await run(0, DEPLOY, shop('app:3'))).warnings, /did not answer.*`docker cp c0/);
+  });
+
+  it('is asked a second time', async () => {
+    const { run, put, world } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    put('web', DATABASE);
+    const answer = world.answer.bind(world);
+    let hasPlanned = false;
+    world.swarm.engines.silent.add(WORKER);
+    world.answer = (command, request, machine) => {
+      const given = answer(command, request, machine);
+      hasPlanned ||= request.action === 'plan';
+      if (hasPlanned && request.action === 'look' && machine === WORKER) world.swarm.engines.silent.clear();
+      return given;
+    };
+    assert.match((await run(1, 'restart shop_web')).said, /volumes keep shop_web:\/app\/prisma/);
+  });
 });

@@ -97,6 +97,14 @@ describe('a task with data in a volume without a name', () => {
       assert.deepEqual([problems, warning.test(warnings)], ['', true]);
   });
 
+  it("stays if its machine is silent and it runs a database's image, unless `--skip` names the folder", async () => {
+    const image = { [`${CONTAINER}.Image`]: 'postgres:17' };
+    const scene = { running: [web(image)], container: null };
+    const skip = 'shop_unnamed.web.var.lib.postgresql.data';
+    assert.match((await plan([changed(image)], scene)).problems, new RegExp(`did not answer.*--skip ${skip}`));
+    assert.equal((await plan([changed(image)], { ...scene, skip: [skip] })).problems, '');
+  });
+
   it('stops a change of a Redis that writes an append-only file, and so is no cache', async () => {
     const file = '/data/appendonlydir/appendonly.aof.1.incr.aof';
     const image = imageSeen({ volumes: ['/data'], command: ['redis-server'] });
