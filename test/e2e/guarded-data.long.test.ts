@@ -58,7 +58,7 @@ describe('data outside all volumes, on real engines', { skip: await unfitHost(),
     await project.commit(withDisk(2));
     await expect(0, project, 'deploy');
     await upload('monday');
-    await expect(0, project, 'rollback shop');
+    await expect(0, project, 'rollback shop --skip shop_scans');
     await upload('tuesday');
     await project.commit(withDisk(3));
     const refusal = await expect(2, project, 'deploy');

@@ -69,7 +69,7 @@ import { earlyChecks } from './start/early-checks.ts';
 import { ownNameInHealthCheck } from './start/own-host-name.ts';
 import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
 import { checkStorage } from './storage/check-storage.ts';
-import { checkReturnedDisks } from './storage/returned-disks.ts';
+import { checkReturnedDisks, keepServedDisks } from './storage/returned-disks.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { avoidFullMachines, forgetFullMachines } from './updates/avoid-full-machines.ts';
 import { checkIdentity } from './updates/check-engine.ts';
@@ -90,6 +90,7 @@ const UNTIL_APPROVED: readonly PlanStage[] = ['beforeBuild', 'shown'];
  */
 const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjustAll: keepUnnamed }, // Safety 30: the data of a new service gets a disk
+  { adjustAll: keepServedDisks, commands: RETURNS }, // Safety 28: a rollback takes no disk from an app
   { adjust: keepAutoscaledReplicas },
   { adjust: keepPublishedPorts, commands: DEPLOY },
   { check: describeNewAccess, commands: DEPLOY },

@@ -4,9 +4,12 @@
  * packages and `staticfiles` are an exception, because people rename those volumes to renew their content.
  */
 
+import { findDiskMachine } from '../unnamed/keep-unnamed.ts';
+import { findFixedMountAt, sortMountsAsRunning } from '../unnamed/mounts.ts';
+import { stayWithDisk } from '../unnamed/stay-with-disk.ts';
 import { isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
-import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { MOUNTS, mountsOf, withValue, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
@@ -15,12 +18,12 @@ import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { isRun } from '../../swarm/specs/job-template.ts';
 import { isDisposableMount, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { copiedFolderOf } from '../disks/copy-steps.ts';
-import type { Objection, PlanFindings } from '../findings.ts';
+import { asNews, type Objection, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder, listServerDataPlaces, listVolumesInServerFolder } from '../inventory/database-folder.ts';
 import { imageNameOf, listDataDiskMounts } from '../inventory/describe-service.ts';
-import { mountsVolume } from '../inventory/owned-disks.ts';
+import { listOwnedDisks, mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
-import type { PlannedService } from '../rule.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { listNewerSettings } from '../settings/newer-settings.ts';
 import { WEB_SERVER } from './check-storage.ts';
 import { doPathsOverlap, hasData } from './expected-data.ts';
@@ -34,13 +37,11 @@ interface PresentService {
   readonly databaseVolumes: readonly string[];
 }
 
-export function checkReturnedDisks(state: PlannedState): PlanFindings {
-  const removed = state.pruned.filter((spec) => !isRun(spec)).map((spec) => describePresent(spec, state));
-  const renames = listPossibleRenames(removed, state);
-  const updates = state.planned.flatMap((former) =>
-    former.current === undefined ? [] : { former, present: describePresent(former.current, state) },
-  );
-  const pairs = [...updates, ...renames];
+/** What the rules of this file know. They don't depend on the plan's list of changes. */
+type ReturnState = Omit<PlannedState, 'changes'>;
+
+export function checkReturnedDisks(state: ReturnState): PlanFindings {
+  const pairs = pairWithPresent(state);
   const recreated = state.planned.filter((one) => !pairs.some(({ former }) => former === one));
   return [
     ...pairs.flatMap(({ present, former }) => objectToSwap(present, former, state)),
@@ -48,8 +49,60 @@ export function checkReturnedDisks(state: PlannedState): PlanFindings {
   ];
 }
 
+/**
+ * Gives each returning app the disks that it has now and that its former version lacked. Otherwise its files would
+ * vanish from the site, and new files would end with their task.
+ */
+export function keepServedDisks(context: RuleContext): ReadonlyMap<string, RuleResult> {
+  const state = { ...context, owned: listOwnedDisks(context) };
+  const pairs = pairWithPresent(state);
+  const isOnlyPair = (pair: Rename) =>
+    pairs.every((other) => other === pair || (other.former !== pair.former && other.present !== pair.present));
+  return new Map(pairs.filter(isOnlyPair).map((pair) => [pair.former.name, withServedDisks(pair, state)]));
+}
+
+function withServedDisks({ present, former }: Rename, state: ReturnState): RuleResult {
+  // `checkReturnedDisks` leaves such a service as it is.
+  if (listVolumesToKeep(present, former.spec, state).length > 0) return {};
+  const disks = listMountsMissingIn(former.spec, present.spec).filter(
+    (mount) =>
+      mount.kind === 'disk' &&
+      mayHaveServed(mount, state) &&
+      !hasRebuiltFiles(mount, present.spec, state) &&
+      !present.databaseVolumes.includes(mount.volume) &&
+      findFixedMountAt(former, normalizeMountPath(mount.target), state) === undefined,
+  );
+  if (disks.length === 0) return {};
+  const added = mountsOf(present.spec).filter((_, index) => disks.some((disk) => disk.index === index));
+  const paths = disks.map(({ target }) => normalizeMountPath(target));
+  const others = mountsOf(former.spec).filter(({ Target }) => !paths.includes(normalizeMountPath(Target ?? '')));
+  const mounted = sortMountsAsRunning(withValue(former.spec, MOUNTS, [...others, ...added]), present.spec);
+  const home = findDiskMachine(disks[0]?.volume ?? '', former, state.cluster.volumes);
+  const { spec, ignored } = stayWithDisk(mounted, { home, current: present.spec });
+  const kept = disks.map(({ volume, target }) => `${volume} at ${target}`).join(' and ');
+  const without = ignored.length === 0 ? '' : `, and so returns without ${ignored.join(' and ')}`;
+  const note =
+    `${former.name} keeps the data in ${kept}, which that release did not mount${without}. ` +
+    `To do without that data, add \`${formatSkipFlags(disks.map(({ volume }) => volume))}\` to the rollback`;
+  return { spec, findings: [asNews(note)] };
+}
+
+function mayHaveServed(mount: VolumeMount, state: RuleContext): boolean {
+  const { volume } = mount;
+  return hasData(mount, state) && !state.cluster.unservedVolumes?.has(volume) && !state.intent.skip.includes(volume);
+}
+
+/** Pairs each returning service with the service that does its work now, which may have another name. */
+function pairWithPresent(state: ReturnState): readonly Rename[] {
+  const removed = state.pruned.filter((spec) => !isRun(spec)).map((spec) => describePresent(spec, state));
+  const updates = state.planned.flatMap((former) =>
+    former.current === undefined ? [] : { former, present: describePresent(former.current, state) },
+  );
+  return [...updates, ...listPossibleRenames(removed, state)];
+}
+
 /** Objects to creating a pruned service on a disk that the service had left for another one before it was pruned. */
-function objectToOutdatedDisk({ name, spec }: PlannedService, { owned, intent }: PlannedState): readonly Objection[] {
+function objectToOutdatedDisk({ name, spec }: PlannedService, { owned, intent }: ReturnState): readonly Objection[] {
   const lastUsed = [...owned.remembered.values()]
     .filter(
       ({ volume, uses }) =>
@@ -73,7 +126,7 @@ interface Rename {
   readonly former: PlannedService;
 }
 
-function listPossibleRenames(removed: readonly PresentService[], state: PlannedState): readonly Rename[] {
+function listPossibleRenames(removed: readonly PresentService[], state: ReturnState): readonly Rename[] {
   // Without `--prune`, a rename leaves the former service in the stack, where a person may have stopped it.
   const starting = state.planned.filter(
     ({ current, spec }) => current === undefined || (replicasOf(current) === 0 && replicasOf(spec) !== 0),
@@ -88,7 +141,7 @@ function listPossibleRenames(removed: readonly PresentService[], state: PlannedS
   return possible.filter((one) => !certain.some((other) => compete(one, other)));
 }
 
-function hasSameData({ present, former: { name, spec } }: Rename, { evidence }: PlannedState): boolean {
+function hasSameData({ present, former: { name, spec } }: Rename, { evidence }: ReturnState): boolean {
   return (
     findDatabaseFolder({ spec, image: evidence.images.get(name) })?.server === present.server &&
     [spec, present.spec].every((one) => listDataMounts(one).some(({ isReadOnly }) => !isReadOnly)) &&
@@ -96,7 +149,7 @@ function hasSameData({ present, former: { name, spec } }: Rename, { evidence }: 
   );
 }
 
-function describePresent(spec: ServiceSpec, { stack, evidence, owned }: PlannedState): PresentService {
+function describePresent(spec: ServiceSpec, { stack, evidence, owned }: ReturnState): PresentService {
   const name = shortName(nameOf({ Spec: spec }), stack);
   const service = { spec, image: imageOfTasks(evidence.tasks.get(name) ?? []) ?? evidence.images.get(name) };
   // A service that is down has no container to inspect, so only the record may know that its image is a database.
@@ -110,7 +163,7 @@ function describePresent(spec: ServiceSpec, { stack, evidence, owned }: PlannedS
 }
 
 /** Whether a service that the rollback removes may be one that it adds, under a newer name. */
-function mayBeRenamed(present: PresentService, { name, spec }: PlannedService, { evidence }: PlannedState): boolean {
+function mayBeRenamed(present: PresentService, { name, spec }: PlannedService, { evidence }: ReturnState): boolean {
   if (staysUp(spec) !== staysUp(present.spec)) return false;
   const server = findDatabaseFolder({ spec, image: evidence.images.get(name) })?.server;
   if (server !== undefined && server === present.server) return true;
@@ -144,7 +197,7 @@ function listMountsMissingIn(other: ServiceSpec, spec: ServiceSpec): readonly Vo
  * Whether a mount has only files that a build or a start makes again. A web server often mounts its app's `staticfiles`
  * at another path. It must return with the app, or else it would serve the assets of the wrong version.
  */
-function hasRebuiltFiles(mount: VolumeMount, spec: ServiceSpec, { planned, pruned }: PlannedState): boolean {
+function hasRebuiltFiles(mount: VolumeMount, spec: ServiceSpec, { planned, pruned }: ReturnState): boolean {
   if (isRebuiltFolder(mount.target)) return true;
   const mayWrite = (one: VolumeMount, owner: ServiceSpec) => !one.isReadOnly && !WEB_SERVER.test(imageNameOf(owner));
   if (mayWrite(mount, spec)) return false;
@@ -155,8 +208,8 @@ function hasRebuiltFiles(mount: VolumeMount, spec: ServiceSpec, { planned, prune
   return written.length > 0 && written.every(({ target }) => isRebuiltFolder(target));
 }
 
-function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: PlannedState): readonly string[] {
-  const { skip, restored } = state.intent;
+function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: ReturnState): readonly string[] {
+  const { restored } = state.intent;
   const lost = listMountsMissingIn(former, present.spec);
   // An older disk also counts if the service still mounts it elsewhere, for example to import from it.
   const regained = listDataMounts(former).filter(
@@ -168,7 +221,7 @@ function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: 
   const regainedElsewhere = regained.filter((one) => !lost.some((other) => sharePath(one, other)));
   const mustKeep = (mount: VolumeMount): boolean => {
     const { volume, kind } = mount;
-    if (!hasData(mount, state) || state.cluster.unservedVolumes?.has(volume) || skip.includes(volume)) return false;
+    if (!mayHaveServed(mount, state)) return false;
     const atPath = regained.filter((one) => sharePath(one, mount));
     const replacements = atPath.length > 0 ? atPath : regainedElsewhere;
     if ([mount, ...replacements].some((one) => restored.includes(one.volume))) return false;
@@ -178,7 +231,7 @@ function listVolumesToKeep(present: PresentService, former: ServiceSpec, state: 
   return [...new Set(lost.filter(mustKeep).map(({ volume }) => volume))];
 }
 
-function objectToSwap(present: PresentService, former: PlannedService, state: PlannedState): readonly Objection[] {
+function objectToSwap(present: PresentService, former: PlannedService, state: ReturnState): readonly Objection[] {
   const volumes = listVolumesToKeep(present, former.spec, state);
   if (volumes.length === 0) return [];
   const names = volumes.join(' and ');
@@ -201,7 +254,7 @@ function objectToSwap(present: PresentService, former: PlannedService, state: Pl
 }
 
 /** An app can reach restored data through any other service, whereas a database server opens only its own volumes. */
-function isNewerCode(present: PresentService, former: ServiceSpec, { intent, before }: PlannedState): boolean {
+function isNewerCode(present: PresentService, former: ServiceSpec, { intent, before }: ReturnState): boolean {
   const { spec, databaseVolumes } = present;
   if (databaseVolumes.length > 0 && !intent.restored.some((volume) => mountsVolume(spec, volume))) return false;
   const hasNewerImage = compareSpecs(spec, former, before.networks).some(({ kind }) => kind === 'image');

@@ -93,7 +93,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
   return { service: { ...service, spec }, kept, open, findings: warnings.map(asWarning) };
 }
 
-function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
+export function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
   const { home } = (facts && findRecordedDisk(facts, volume)) ?? diskWishOf(outlineOf(current ?? {}), volume) ?? {};
   return facts?.homes.find(({ logicalId }) => logicalId === home);
 }

@@ -95,3 +95,20 @@ describe("a machine that doesn't answer the search for data", () => {
     assert.match((await run(1, 'restart shop_web')).said, /volumes keep shop_web:\/app\/prisma/);
   });
 });
+
+describe('a rollback to a release from before a volume', () => {
+  const volumes = ['uploads:/app/public/uploads'];
+
+  it('keeps the disk mounted, with one replica, until `--skip` names the volume', async () => {
+    const { run, put, has, imageOf } = await openCluster();
+    await run(0, DEPLOY, shop('app:1', { scale: 2 }));
+    await run(0, DEPLOY, shop('app:2', { volumes }));
+    put('web', UPLOAD);
+    assert.match((await run(0, 'rollback shop')).said, /web keeps the data in shop_uploads/);
+    assert.deepEqual([imageOf('web'), has('web', UPLOAD)], ['app:1', true]);
+    await run(0, DEPLOY, shop('app:3', { volumes }));
+    assert.ok(has('web', UPLOAD));
+    await run(0, 'rollback shop --to 1 --skip shop_uploads');
+    assert.deepEqual([imageOf('web'), has('web', UPLOAD)], ['app:1', false]);
+  });
+});
