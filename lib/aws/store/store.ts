@@ -1,4 +1,3 @@
-import type { FoundFolder } from './found-data.ts';
 import { EverswarmError } from '../../base/errors.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import type {
@@ -17,6 +16,7 @@ import type { WatchRecord } from '../../cluster/services/records.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { EventRecord, LoggedNotice } from './events.ts';
+import type { FoundFolder } from './found-data.ts';
 import type { InventoryRecord } from './inventory.ts';
 import type { ClusterStatus } from './status.ts';
 

@@ -1,5 +1,5 @@
-import type { FoundFolder } from '../../aws/store/found-data.ts';
 import type { StackSetback } from '../../aws/store/events.ts';
+import type { FoundFolder } from '../../aws/store/found-data.ts';
 import type { DiskRecord } from '../../cluster/disks/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';

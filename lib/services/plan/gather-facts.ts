@@ -1,4 +1,3 @@
-import { withEarlierFinds } from './found-data.ts';
 import { isUnauthorized } from '../../aws/errors.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
@@ -17,6 +16,7 @@ import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 import { findUnavailableImages } from './checks/missing-images.ts';
 import type { DockerPlan } from './evidence.ts';
 import { gatherEvidence, NO_EVIDENCE, predictEngineQuestions } from './evidence.ts';
+import { withEarlierFinds } from './found-data.ts';
 import { findServiceRoles } from './lookups/find-role.ts';
 import { readFormerVersions } from './lookups/read-former-versions.ts';
 import { readNeighbours } from './lookups/read-neighbours.ts';

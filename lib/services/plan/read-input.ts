@@ -33,7 +33,9 @@ interface StackWants {
 export async function readDeployInput(
   deployment: DeployContext,
   bundle: Bundle,
-  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'> & Partial<Pick<DeployOptions, 'isDryRun'>> & SettingOptions,
+  options: Pick<DeployOptions, 'prune' | 'skip' | 'canAsk' | 'publicHosts'> &
+    Partial<Pick<DeployOptions, 'isDryRun'>> &
+    SettingOptions,
 ): Promise<StackPlanInput> {
   const { stack, tree } = bundle;
   const wants = { addresses: hasServiceWithHost(tree), volumes: hasVolumes(tree), inventoryOf: stack };
@@ -83,7 +85,11 @@ function createPlannedIngress({ deployment, spec }: CommittedSpec): PlannedIngre
  */
 const SNAPSHOTS_TIMEOUT = 2 * MINUTE;
 
-function createLookups(deployment: DeployContext, committed: CommittedSpec, { command, mayMoveData }: PlanIntent): PlanLookups {
+function createLookups(
+  deployment: DeployContext,
+  committed: CommittedSpec,
+  { command, mayMoveData }: PlanIntent,
+): PlanLookups {
   const { operator, session, prices, looks } = deployment;
   let volumes: Promise<VolumeFacts> | undefined;
   return {

@@ -11,8 +11,8 @@ import { showAndConfirmPlan } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { beginRelease, underLock } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
-import { moveDataToDisks } from './move-data.ts';
 import { awaitTurn, mayHaveToWait, type TurnRequest } from './await-turn.ts';
+import { moveDataToDisks } from './move-data.ts';
 
 export interface Lockable extends TurnRequest {
   /** What the user sees before being asked to confirm. @default the plan and its release */
@@ -41,7 +41,11 @@ export interface Lockable extends TurnRequest {
 export async function planAskAndLock<Planned extends Lockable>(
   deployment: DeployContext,
   makePlan: () => Promise<Planned>,
-  { question, timeout, skip = [] }: { readonly question: string; readonly timeout: Milliseconds; readonly skip?: readonly string[] },
+  {
+    question,
+    timeout,
+    skip = [],
+  }: { readonly question: string; readonly timeout: Milliseconds; readonly skip?: readonly string[] },
 ): Promise<Planned> {
   let timeLeft = timeout;
   const wait = async (planned: Planned): Promise<boolean> => {

@@ -1,6 +1,6 @@
-import type { FoundFolder } from '../../aws/store/found-data.ts';
 import pMap from 'p-map';
 import { splitIntoBatches } from '../../aws/calls/in-batches.ts';
+import type { FoundFolder } from '../../aws/store/found-data.ts';
 import type { Clock } from '../../base/clock.ts';
 import { SECOND } from '../../base/time.ts';
 import type { Operator } from '../../operate/operator.ts';
@@ -12,7 +12,7 @@ import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
 import { MachineSessions } from './machine-sessions.ts';
 import { inspectOnMachine } from './manager.ts';
-import { listOwnDataFiles, withoutEmptiedFolders, mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
+import { listOwnDataFiles, mayBeRemade, withoutEmptiedFolders, withoutRemade, withoutTracked } from './no-data.ts';
 import type { ContainerQuestion, ImageQuestion, NextTask } from './requests.ts';
 import { withSampledCode } from './sample-code.ts';
 import { onMachine, unlessRefused } from './session.ts';

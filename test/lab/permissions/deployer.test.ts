@@ -84,7 +84,18 @@ describe('a role with grantDeploy', () => {
   const usesTable = () =>
     storeCheck.run(
       { name: 'ci', role },
-      new Set(['load', 'version', 'status', 'log', 'events', 'stackEvents', 'inventory', 'putInventory', 'foundData', 'putFoundData']),
+      new Set([
+        'load',
+        'version',
+        'status',
+        'log',
+        'events',
+        'stackEvents',
+        'inventory',
+        'putInventory',
+        'foundData',
+        'putFoundData',
+      ]),
       'demo',
     );
 

@@ -1,4 +1,3 @@
-import { FOUND_DATA, type FoundFolder } from '../found-data.ts';
 import {
   BatchWriteCommand,
   type BatchWriteCommandInput,
@@ -11,6 +10,7 @@ import { pollUntil } from '../../../base/waiting.ts';
 import { describeUnreadable } from '../../../cluster/unreadable.ts';
 import { GarbledItemError, readCancellationReasons, StoreBusyError } from '../errors.ts';
 import type { EventRecord } from '../events.ts';
+import { FOUND_DATA, type FoundFolder } from '../found-data.ts';
 import { INVENTORY_RECORD, type InventoryRecord } from '../inventory.ts';
 import {
   buildValidatedItem,
@@ -52,7 +52,8 @@ const MAX_ATTEMPTS = 8;
 const readInventory: ItemReader<InventoryRecord> = (key, item) =>
   completeInventory(parseItem(INVENTORY_RECORD, key, item));
 
-const readFoundData: ItemReader<{ readonly folders: readonly FoundFolder[] }> = (key, item) => parseItem(FOUND_DATA, key, item);
+const readFoundData: ItemReader<{ readonly folders: readonly FoundFolder[] }> = (key, item) =>
+  parseItem(FOUND_DATA, key, item);
 
 /** The methods of `Store` that use the table's partition with the cluster's events. */
 export type EventMethods =

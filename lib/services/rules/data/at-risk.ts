@@ -1,4 +1,3 @@
-import { listOwnDataFiles } from '../../swarm/no-data.ts';
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
@@ -14,6 +13,7 @@ import { formatContainerPathLine } from '../../compose/mounts/unnamed/names.ts';
 import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
+import { listOwnDataFiles } from '../../swarm/no-data.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import type { DataAdvice } from '../findings.ts';
 import { type CodeBesideData, keepsCodeInVolume } from './beside-code.ts';

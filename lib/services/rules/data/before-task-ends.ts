@@ -1,4 +1,3 @@
-import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
@@ -37,6 +36,7 @@ import {
   risksOf,
 } from './at-risk.ts';
 import { describeStepAfterKeep } from './beside-code.ts';
+import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
 
 /** A running service whose tasks a plan may end. `spec` is `undefined` if the plan removes the service. */
 export interface ServiceBeforeEnd {
@@ -91,7 +91,10 @@ function createConsentTest(service: ServiceBeforeEnd, context: RuleContext) {
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
   return ({ path, file = path }: SuspectedFolder): boolean =>
-    hasSkipLine(path) || hasSkipLine(file) || inMemory.includes(path) || intent.skip.includes(nameAnonymousVolume(stack, name, path));
+    hasSkipLine(path) ||
+    hasSkipLine(file) ||
+    inMemory.includes(path) ||
+    intent.skip.includes(nameAnonymousVolume(stack, name, path));
 }
 
 /** Finds the data that a running service would lose when its tasks end, and whose loss the user has not accepted. */
@@ -167,7 +170,14 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     ? { path: [], found: `${found}. This deployment would end that task`, remedy }
     : { path: [], found: `${found}. This command would end that task`, remedy: `${remedy}. ${lasting}` };
   const needsNoEdit = spec !== undefined && !isNamed;
-  return [{ kind: 'losesTaskData', problem, warning, folders: needsNoEdit ? listMovableFolders(service, risks, context) : undefined }];
+  return [
+    {
+      kind: 'losesTaskData',
+      problem,
+      warning,
+      folders: needsNoEdit ? listMovableFolders(service, risks, context) : undefined,
+    },
+  ];
 }
 
 /** Lists the operands for `volumes keep`, unless the data can't have a disk, or the disk would hide code. */

@@ -47,8 +47,13 @@ export function judgeUnansweredSearch(
 }
 
 /** Lists the folders in which the service's image keeps data, and that no named volume holds. */
-function listSuggestedFolders({ name, current }: ServiceBeforeEnd, { results }: RuleContext): readonly SuspectedFolder[] {
-  const volumes = (results.unnamed?.get(name)?.paths ?? []).flatMap(({ target, kind }) => (kind === 'data' ? target : []));
+function listSuggestedFolders(
+  { name, current }: ServiceBeforeEnd,
+  { results }: RuleContext,
+): readonly SuspectedFolder[] {
+  const volumes = (results.unnamed?.get(name)?.paths ?? []).flatMap(({ target, kind }) =>
+    kind === 'data' ? target : [],
+  );
   const database = findDatabaseFolder({ spec: current, image: undefined })?.path ?? [];
   const chosen = mountsOf(current).flatMap(({ Type, Source, Target }) =>
     Source || Type === 'tmpfs' ? normalizeMountPath(Target ?? '') : [],

@@ -4,12 +4,9 @@
  * packages and `staticfiles` are an exception, because people rename those volumes to renew their content.
  */
 
-import { findDiskMachine } from '../unnamed/keep-unnamed.ts';
-import { findFixedMountAt, sortMountsAsRunning } from '../unnamed/mounts.ts';
-import { stayWithDisk } from '../unnamed/stay-with-disk.ts';
 import { isRebuiltFolder } from '../../compose/mounts/evidence/signs.ts';
 import { normalizeMountPath } from '../../compose/mounts/paths.ts';
-import { MOUNTS, mountsOf, withValue, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { MOUNTS, mountsOf, nameOf, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
 import { imageOfTasks } from '../../swarm/look.ts';
@@ -25,6 +22,9 @@ import { listOwnedDisks, mountsVolume } from '../inventory/owned-disks.ts';
 import type { PlannedState } from '../result/planned-state.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { listNewerSettings } from '../settings/newer-settings.ts';
+import { findDiskMachine } from '../unnamed/keep-unnamed.ts';
+import { findFixedMountAt, sortMountsAsRunning } from '../unnamed/mounts.ts';
+import { stayWithDisk } from '../unnamed/stay-with-disk.ts';
 import { WEB_SERVER } from './check-storage.ts';
 import { doPathsOverlap, hasData } from './expected-data.ts';
 

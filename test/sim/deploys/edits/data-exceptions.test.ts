@@ -137,7 +137,7 @@ describe('a rollback that mounts a disk over newer files', () => {
       await run(0, DEPLOY, shop('app:1'));
       await run(0, `${DEPLOY} --prune`, withDisk('app:2'));
       put(name, '/app/uploads/monday.pdf');
-      await run(0, 'rollback shop');
+      await run(0, 'rollback shop --skip shop_uploads');
       put('web', '/app/uploads/tuesday.pdf');
       const { said } = await run(1, 'rollback shop --to 2');
       assert.match(said, new RegExp(`--stdout \\S+ shop_web tar .*--skip .*--stdin \\S+ shop_${name} `));

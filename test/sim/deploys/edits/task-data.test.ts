@@ -1,9 +1,9 @@
-import { EXIT } from '../../../../lib/cli/exit-codes.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { EXIT } from '../../../../lib/cli/exit-codes.ts';
 import { write } from '../model/container.ts';
-import { openCluster } from './cluster.ts';
 import { WORKER } from '../model/engines.ts';
+import { openCluster } from './cluster.ts';
 import { compose, site } from './files.ts';
 
 const DEPLOY = 'deploy shop';
@@ -98,6 +98,15 @@ describe("a machine that doesn't answer the search for data", () => {
 
 describe('a rollback to a release from before a volume', () => {
   const volumes = ['uploads:/app/public/uploads'];
+
+  it('gives the disk to the former name of a renamed service', async () => {
+    const { run, put, has } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    await run(0, `${DEPLOY} --prune`, compose({ renamed: site('app:2', { volumes }) }));
+    put('renamed', UPLOAD);
+    await run(0, 'rollback shop');
+    assert.ok(has('web', UPLOAD));
+  });
 
   it('keeps the disk mounted, with one replica, until `--skip` names the volume', async () => {
     const { run, put, has, imageOf } = await openCluster();

@@ -19,10 +19,9 @@ describe('a running service with a disk', () => {
     ['no volume', [], undefined, /Use the mount `data:\/data`, with `data:` below/],
   ] as const;
   for (const [what, mounts, file, remedy] of refused) {
-    it(`gets ${what} only if the command names the disk, or in a rollback`, async () => {
+    it(`gets ${what} only if the command names the disk`, async () => {
       const specs = [specOf('db', mounts)];
       assert.match((await plan(specs, { running, ...(file && { file }) })).problems, remedy);
-      assert.match((await plan(specs, { running, file: null })).warnings, /stays in shop_data/);
       assert.match((await plan(specs, { running, skip: ['shop_other'] })).problems, /`--skip shop_data`/);
       const accepted = await plan(specs, { running, skip: ['shop_data'] });
       assert.deepEqual([accepted.problems, /no longer sees its data at \/data/.test(accepted.warnings)], ['', true]);
