@@ -4,6 +4,7 @@
  * `rules/guarantees.ts` lists the rules that every plan must pass.
  */
 
+import { createDataMover } from './move-data.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { readMachines } from '../operate/situation.ts';
 import { beginBuild } from './build/begin-build.ts';
@@ -101,7 +102,8 @@ async function deployFiles(
 
   const question = `Deploy this to ${formatStackOnCluster(files.bundle.stack, deployment.operator.cluster)}?`;
   const planAndVisit = async () => withWorkingPages(deployment, await buildAndPlan());
-  const planned = await planAskAndLock(deployment, planAndVisit, { ...options, question });
+  const moveData = createDataMover(deployment, options);
+  const planned = await planAskAndLock(deployment, planAndVisit, { ...options, question, moveData });
 
   using release = holdRelease(deployment, planned, prepareForFailure(deployment, planned, options));
   const { locked } = release;

@@ -3,6 +3,7 @@
  * of `rollback.ts`.
  */
 
+import { createDataMover } from './move-data.ts';
 import { type Note, remark, splitNotes } from '../base/text/remarks.ts';
 import { OperateError } from '../operate/errors.ts';
 import { findTransitiveDependencies } from './compose/order/needs.ts';
@@ -71,7 +72,8 @@ export async function restartOrScale(connected: DeployContext, change: RunningCh
   const verb = chooseCommand(change) === 'restart' ? 'Restart' : 'Scale';
   const question = `${verb} this in ${formatStackOnCluster(change.stack, connected.operator.cluster)}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
-  const planned = await planAskAndLock(connected, makePlan, { ...change, question });
+  const moveData = createDataMover(connected, change);
+  const planned = await planAskAndLock(connected, makePlan, { ...change, question, moveData });
   using release = holdRelease(connected, planned, {
     advise: (failure) => adviseAfterRestartOrScale(failure, change.stack, listServiceChanges(connected.writes.entries)),
   });

@@ -1,3 +1,4 @@
+import { createDataMover } from './move-data.ts';
 import { isAwsError } from '../aws/errors.ts';
 import { OperateError } from '../operate/errors.ts';
 import { nameOf, type ServiceSpec, shortName } from './docker/service-spec.ts';
@@ -78,7 +79,8 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
   await using connected = await openDeployment(tools, writes);
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
-  const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), { ...options, question });
+  const lockOptions = { ...options, question, moveData: createDataMover(connected, options) };
+  const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), lockOptions);
   const advise = (failure: JudgedFailure) => adviseAfterRollback(failure, planned.commands);
   return await returnAndUnlock(connected, planned, { ...options, advise });
 }
@@ -127,6 +129,7 @@ async function undo(
   try {
     const planned = await planAskAndLock(undoContext, () => plan(undoContext, options, failed), {
       question: '',
+      moveData: createDataMover(undoContext, options),
       timeout,
     });
     nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };

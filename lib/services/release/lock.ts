@@ -6,13 +6,13 @@
 
 import type { Milliseconds } from '../../base/time.ts';
 import type { NextRelease } from '../model/planned.ts';
+import type { DataMove } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { showAndConfirmPlan } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { beginRelease, underLock } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { awaitTurn, mayHaveToWait, type TurnRequest } from './await-turn.ts';
-import { moveDataToDisks } from './move-data.ts';
 
 export interface Lockable extends TurnRequest {
   /** What the user sees before being asked to confirm. @default the plan and its release */
@@ -32,20 +32,22 @@ export interface Lockable extends TurnRequest {
   readonly takesOver?: boolean;
 }
 
+interface LockOptions {
+  readonly question: string;
+  /** How long to wait in total. */
+  readonly timeout: Milliseconds;
+  moveData(moves: readonly DataMove[]): Promise<void>;
+}
+
 /**
  * Plans, asks the person, and takes the lock. If another release or a migration is in the way, it waits and begins
  * again. It also begins again after it has moved the data of tasks to disks.
- * @param timeout how long to wait in total
- * @throws OperateError `StackUnfinished` after that time
+ * @throws OperateError `StackUnfinished` after the timeout
  */
 export async function planAskAndLock<Planned extends Lockable>(
   deployment: DeployContext,
   makePlan: () => Promise<Planned>,
-  {
-    question,
-    timeout,
-    skip = [],
-  }: { readonly question: string; readonly timeout: Milliseconds; readonly skip?: readonly string[] },
+  { question, timeout, moveData }: LockOptions,
 ): Promise<Planned> {
   let timeLeft = timeout;
   const wait = async (planned: Planned): Promise<boolean> => {
@@ -58,7 +60,7 @@ export async function planAskAndLock<Planned extends Lockable>(
     const { plan, release, takesOver = false } = planned;
     if (!takesOver && mayHaveToWait(planned) && (await wait(planned))) continue;
     if (plan.dataMoves !== undefined) {
-      await moveDataToDisks(deployment, plan.dataMoves, { skip, timeout });
+      await moveData(plan.dataMoves);
       continue;
     }
     await showAndConfirmPlan(deployment, question, planned.shown ?? { plan, release });

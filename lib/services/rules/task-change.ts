@@ -6,6 +6,13 @@ import { changesSpecPart } from './defaults.ts';
 import { findAskedSpec, type PlannedService, type RuleContext } from './rule.ts';
 import { getsRollback } from './updates/safe-updates.ts';
 
+/** A running service whose tasks a plan may end. `spec` is `undefined` if the plan removes the service. */
+export interface ServiceBeforeEnd {
+  readonly name: string;
+  readonly current: ServiceSpec;
+  readonly spec: ServiceSpec | undefined;
+}
+
 /** What a deployment does to the tasks of a service. */
 export interface TaskChange {
   /** The spec that Docker made of the Compose files, before any rule changed it. */

@@ -21,7 +21,7 @@ import { listVolumesWithData } from '../inventory/owned-disks.ts';
 import { findAskedSpec, isDeployment, type RuleContext, type ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
-import type { TaskChange } from '../task-change.ts';
+import type { ServiceBeforeEnd, TaskChange } from '../task-change.ts';
 import { predictTaskChange } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
 import { describeMerge, listArrivingDisks } from './arriving-disks.ts';
@@ -37,13 +37,6 @@ import {
 } from './at-risk.ts';
 import { describeStepAfterKeep } from './beside-code.ts';
 import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
-
-/** A running service whose tasks a plan may end. `spec` is `undefined` if the plan removes the service. */
-export interface ServiceBeforeEnd {
-  readonly name: string;
-  readonly current: ServiceSpec;
-  readonly spec: ServiceSpec | undefined;
-}
 
 /** Safety 31: checks for data that would be lost when a service gets new tasks, or fewer. */
 export const checkDataOfTasks: ServiceCheck = (service, context) => {

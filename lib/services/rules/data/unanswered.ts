@@ -10,8 +10,8 @@ import type { TaskSeen } from '../../swarm/look.ts';
 import type { PlanFindings } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import type { RuleContext } from '../rule.ts';
+import type { ServiceBeforeEnd } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
-import type { ServiceBeforeEnd } from './before-task-ends.ts';
 
 /** A folder that probably has data. `file` is missing if only the image suggests that. */
 export interface SuspectedFolder {
