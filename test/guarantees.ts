@@ -50,11 +50,12 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   27: { rules: ['replicas-stay-in-range', 'updates-are-left-alone', 'shrinks-after-five-minutes'] },
   28: {
     tests: [
-      'only if the command names the disk, or in a rollback',
+      'only if the command names the disk',
       'keeps its present disk while it is healthy',
       'stays on its disk, which no second stack',
       'gives no way around a moved mount',
       'holds up no return',
+      'keeps the disk mounted, with one replica',
     ],
   },
   29: { tests: ['gets no second writer', 'refuses another project, unless the command names the stack'] },
@@ -62,6 +63,8 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   31: {
     tests: [
       'is not replaced or pruned',
+      'until the printed command has kept it',
+      'ends no task in which an earlier command has found data',
       'stops no command, and gets no disk',
       'is refused until the files are saved',
       'is searched for files of any name, which stop the deployment',

@@ -12,6 +12,7 @@ import type { DeployOutcome } from './model/outcome.ts';
 import { type AccessOptions, createPlanIntent, withIntent } from './model/plan-input.ts';
 import { listWrittenServiceChanges, type StackPlan } from './model/stack-plan.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
+import { createDataMover } from './move-data.ts';
 import { judgeChangedSecrets } from './plan/from/judge-secrets.ts';
 import { planSecrets } from './plan/from/plan-secrets.ts';
 import { createStartRefusal, type RunningRelease, readRunningRelease } from './plan/from/running-release.ts';
@@ -64,7 +65,8 @@ async function askAndApply(deployment: DeployContext, options: SecretsOptions): 
   if (options.isDryRun) return await showDryRun(deployment, await makePlan());
   const question = `Deploy these secrets to ${formatStackOnCluster(stack, deployment.operator.cluster)}?`;
   const planAndVisit = async () => withWorkingPages(deployment, await makePlan());
-  const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout });
+  const moveData = createDataMover(deployment, options);
+  const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout, moveData });
   using release = holdRelease(deployment, planned, {
     undo: options.undoes ? prepareUndo(deployment, planned, options) : undefined,
     advise: (failure, writes) => adviseAfterDeploy(failure, { stack, writes }, { canRollBack: true, offers: [] }),

@@ -4,7 +4,6 @@
  * `rules/guarantees.ts` lists the rules that every plan must pass.
  */
 
-import { createDataMover } from './move-data.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { readMachines } from '../operate/situation.ts';
 import { beginBuild } from './build/begin-build.ts';
@@ -15,6 +14,7 @@ import type { DeployOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import type { PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
+import { createDataMover } from './move-data.ts';
 import type { PromotedRelease } from './plan/from/promoted-release.ts';
 import { planDeployment, showDryRun } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';

@@ -19,13 +19,7 @@ async function moveDataToDisks(deployment: DeployContext, moves: readonly DataMo
   for (const { folders, warning } of moves) {
     person.tell({ kind: 'warnings', warnings: [warning] });
     operator.timeouts?.restart();
-    const { end } = await keepVolume(deployment, {
-      operands: folders,
-      skip,
-      waits: true,
-     
-      timeout,
-    });
+    const { end } = await keepVolume(deployment, { operands: folders, skip, waits: true, timeout });
     if (end === 'done') continue;
     const problem = `the data in ${folders.join(' and ')} has not reached its disk`;
     throw new OperateError('StackUnfinished', problem, 'See `everswarm volumes`, and then repeat this command.');

@@ -3,7 +3,6 @@
  * of `rollback.ts`.
  */
 
-import { createDataMover } from './move-data.ts';
 import { type Note, remark, splitNotes } from '../base/text/remarks.ts';
 import { OperateError } from '../operate/errors.ts';
 import { findTransitiveDependencies } from './compose/order/needs.ts';
@@ -16,6 +15,7 @@ import type { PlanIntent, StackPlanInput } from './model/plan-input.ts';
 import { createPlanIntent, withIntent } from './model/plan-input.ts';
 import type { StackPlan } from './model/stack-plan.ts';
 import type { DeployContext } from './model/tools.ts';
+import { createDataMover } from './move-data.ts';
 import { createNextRelease } from './plan/next-release.ts';
 import { FALLBACK_COMPOSE_VERSION, readDockerFailure } from './plan/plan-answer.ts';
 import { planFromWrites } from './plan/plan-stack.ts';

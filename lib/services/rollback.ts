@@ -1,4 +1,3 @@
-import { createDataMover } from './move-data.ts';
 import { isAwsError } from '../aws/errors.ts';
 import { OperateError } from '../operate/errors.ts';
 import { nameOf, type ServiceSpec, shortName } from './docker/service-spec.ts';
@@ -9,6 +8,7 @@ import type { DeployOutcome } from './model/outcome.ts';
 import { type AccessOptions, createPlanIntent, type PlanCommand, withIntent } from './model/plan-input.ts';
 import type { NextRelease, PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
+import { createDataMover } from './move-data.ts';
 import { createNextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { unpackReleaseSource } from './plan/record/content.ts';

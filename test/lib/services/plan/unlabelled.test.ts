@@ -23,11 +23,11 @@ describe('a built service with uploads, whose sources no file or label mounts', 
     assert.match(JSON.stringify(questions), /"roots":\["\/app"\]/);
   });
 
-  it('gets only a warning if it would have a label', async () => {
+  it('has only its uploads searched if it would have a label', async () => {
     for (const kept of [[release(1, [])], [release(2, ['web: image'])]]) {
-      const { problems, warnings } = await plan([web('2')], { ...scene, kept });
-      assert.equal(problems, '');
-      assert.match(warnings, /has data in \/app\/media/);
+      const { problems, questions } = await plan([web('2')], { ...scene, kept });
+      assert.match(problems, /has data in \/app\/media/);
+      assert.doesNotMatch(JSON.stringify(questions), /"roots":\["\/app"[,\]]/);
     }
   });
 });
