@@ -52,7 +52,7 @@ services:
     command: sh -c 'wget -qO- $$DB_HOST && exec sleep 86400'
     environment: { DB_HOST: db }
     deploy: { restart_policy: { delay: 1s } }
-  seed: { image: busybox, init: true, command: sleep 31 }
+  seed: { image: busybox, init: true, command: sleep 5 }
 `;
 
 describe('the start of services on real engines', { skip: await unfitHost() }, () => {
@@ -70,7 +70,7 @@ describe('the start of services on real engines', { skip: await unfitHost() }, (
       await folder.write('compose.yaml', STARTS);
       const first = await everswarm('deploy shop --yes');
       assert.match(first, /has the host name api/);
-      assert.match(first, /seed .*\n +Swarm repeats it whenever it ends/);
+      assert.match(first, /seed .*\n +it stays ended if it exits with 0 during its first release/);
       assert.match(
         first,
         /db: 1 of 1 running; its health check passes, but it has not opened a port yet[\s\S]*migrate: done/,
@@ -78,8 +78,7 @@ describe('the start of services on real engines', { skip: await unfitHost() }, (
       assert.match(first, /eager: 0 of 1 running; it restarts, and may need db/);
       assert.match(await everswarm('deploy shop'), /nothing to change/);
       assert.match(await everswarm('run shop_api wget -qO- api'), /^ok\n/);
-      const { stdout } = await folder.everswarm(['status']);
-      assert.match(stdout, /shop_seed +repeating: it ends with exit code 0/);
+      assert.match(first, /seed has exited with 0 in its first release/);
       await everswarm('remove shop --yes');
     });
 

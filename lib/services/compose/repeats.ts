@@ -10,11 +10,13 @@ import type { StartOrder } from './results.ts';
 import type { Translation } from './translation.ts';
 import { fieldAt, servicesOfTree, type TreeFields, textOf, textsOf } from './values/tree.ts';
 
-const REPEATS = 'Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once';
+const ENDS =
+  'it stays ended if it exits with 0 during its first release, but is repeated after a later exit; ' +
+  'add restart: always, or restart: "no" to run it once';
 
 /**
- * Points out the services that may end for good under Compose, and that Swarm starts again. Their restart policy is not
- * changed, because that would be a guess.
+ * Finds the services that may end for good under Compose, and that Swarm would start again. Only their first release
+ * shows which of them do end (`../follow/ends/finished-services.ts`).
  */
 export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
   gather: (_, files, { builds }) => readBuildEvidence(builds, [...(builds?.keys() ?? [])], files),
@@ -26,7 +28,7 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
     );
     const servicesByHealthcheck = Map.groupBy(services, ([, service]) => healthcheckOf(service));
     const notes: string[] = [];
-    const repeated: string[] = [];
+    const mayEnd = new Map<string, 'likely' | 'possibly'>();
     for (const [name, service] of services) {
       const awaited = needs.flatMap((need) => (need.service === name ? [need.until] : []));
       if (isRestartDecided(name, service, order)) continue;
@@ -38,12 +40,13 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
       // healthcheck of its application.
       const hasOwnCheck = hasHealthcheck(service) && servicesByHealthcheck.get(healthcheckOf(service))?.length === 1;
       const note = describeNeedlessRestarts(name, service, built.get(name));
-      const isServer = hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name));
       if (note !== undefined) notes.push(note);
-      else if (!isServer && mayEnd(name, service, built.get(name))) repeated.push(name);
+      const isServer = hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name));
+      const chance = isServer ? undefined : judgeChanceOfEnd(name, service, built.get(name));
+      if (chance !== undefined) mayEnd.set(name, chance);
     }
-    const lines = repeated.map((service) => ({ service, line: REPEATS }));
-    return { notes, lines, results: { order: { ...order, repeated } } };
+    const lines = listLikelyEnds(mayEnd).map((service) => ({ service, line: ENDS }));
+    return { notes, lines, results: { order: { ...order, mayEnd } } };
   },
 };
 
@@ -70,15 +73,20 @@ function describeNeedlessRestarts(
   const tool = findToolWithoutArguments(service);
   if (tool === undefined && !isBareShell(service, built)) return undefined;
   const remedy = 'to leave it out, give it `profiles`';
-  return `${name} only starts ${tool ?? 'a shell'}, which ends at once, and Swarm repeats that; ${remedy}`;
+  return `${name} only starts ${tool ?? 'a shell'}, which ends at once; ${remedy}`;
+}
+
+function listLikelyEnds(mayEnd: StartOrder['mayEnd'] = new Map()): readonly string[] {
+  return [...mayEnd].flatMap(([name, chance]) => (chance === 'likely' ? name : []));
 }
 
 /**
- * Returns one note that names the services which Swarm will start again whenever they end. It is for commands that show
- * no plan, because a plan says that below each service.
+ * Returns one note that names the services which are likely to end. It is for commands that show no plan, because a
+ * plan says that below each service.
  */
-export function describeRepeatedServices({ repeated = [] }: StartOrder = NO_ORDER): readonly string[] {
-  return repeated.length === 0 ? [] : [`${repeated.join(', ')}: ${REPEATS}`];
+export function describeRepeatedServices({ mayEnd }: StartOrder = NO_ORDER): readonly string[] {
+  const names = listLikelyEnds(mayEnd);
+  return names.length === 0 ? [] : [`${names.join(', ')}: ${ENDS}`];
 }
 
 const healthcheckOf = (service: TreeFields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');
@@ -116,27 +124,21 @@ const LASTING_WORK = matchAsWord(
     '(main|index|app)\\.([cm]?js|ts|py|jar)|dist/(src/)?main',
 );
 const ENDLESS_COMMAND = /\bwhile (true|:|sleep)|\bsleep (inf|\d+d)|\btail -[fF]/;
-/** Matches the images whose own command is a shell or a tool, which ends at once without a terminal. */
-const TOOL_IMAGE = /^(alpine|busybox|ubuntu|debian|bash|node|python|ruby|golang|composer|curl|mc|hello-world)$/;
 
-/**
- * Guesses whether a service that isn't known as a server may end by itself. A command of which nothing is known may
- * end, because a script that Swarm repeats unnoticed does more harm than a needless note.
- */
-function mayEnd(name: string, { fields }: TreeFields, built: BuildEvidence | undefined): boolean {
+/** @returns `undefined` for a service that has a `restart`, and for a known worker */
+function judgeChanceOfEnd(name: string, { fields }: TreeFields, built: BuildEvidence | undefined) {
+  if (textOf(fields.get('restart'))) return undefined;
   const ownCommand = [...textsOf(fields.get('entrypoint')), ...textsOf(fields.get('command'))].join(' ');
   const command = ownCommand || (built?.image?.command ?? '');
-  if (ENDLESS_COMMAND.test(command)) return false;
+  if (ENDLESS_COMMAND.test(command)) return undefined;
   // In `migrate && gunicorn`, the last step decides.
   const lastStep = command.split(/&&|;|\n/).findLast((step) => /\w/.test(step)) ?? '';
   const image = built?.image?.base ?? textOf(fields.get('image')) ?? '';
   const imageName = parseImageName(image).name;
-  if (ENDING_WORK.test(`${name} ${imageName} ${lastStep}`)) return true;
-  if (LASTING_WORK.test(`${name} ${lastStep}`)) return false;
-  if (fields.has('tty') && /^(\S*sh)?$/.test(command)) return false;
-  // Without a command, or with only options, the service runs the program for which its image was made.
-  const runsMainProgram = command === '' || command.startsWith('-');
-  return !runsMainProgram || (TOOL_IMAGE.test(imageName) && built?.image?.hasEntrypoint !== true);
+  // A worker's name wins over the work that it does, as in `import-worker`.
+  if (LASTING_WORK.test(name) && !ENDING_WORK.test(lastStep)) return undefined;
+  if (ENDING_WORK.test(`${name} ${imageName} ${lastStep}`)) return 'likely';
+  return LASTING_WORK.test(`${name} ${lastStep}`) ? undefined : 'possibly';
 }
 
 /**

@@ -186,11 +186,11 @@ export interface StartOrder {
    */
   readonly unchecked: ReadonlySet<string>;
   /**
-   * The services that Swarm starts again whenever they end, although Compose would not, and that don't look like
-   * servers. The user is told about them, because they may be meant to run once.
+   * The services without `restart` that aren't evidently servers or workers, so that an exit with 0 may mean that their
+   * work is done. `likely`: the name or the command suggests such work, as that of a seed does.
    * @default none
    */
-  readonly repeated?: readonly string[];
+  readonly mayEnd?: ReadonlyMap<string, 'likely' | 'possibly'>;
 }
 
 /** How an `env_file` is read: as `docker stack deploy` does, or as `docker compose` does. */

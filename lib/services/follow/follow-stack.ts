@@ -10,6 +10,7 @@ import { isTransientSessionError, type ManagerSession } from '../swarm/session.t
 import type { ServicesRead } from '../swarm/stack-state.ts';
 import { readServices, type ServiceState } from '../swarm/stack-state.ts';
 import type { ElectionHealth } from './election-health.ts';
+import type { FinishedServices } from './ends/finished-services.ts';
 import type { UnhealthyEnds } from './ends/unhealthy-ends.ts';
 import type { TroubledService } from './explain-tasks.ts';
 import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
@@ -108,6 +109,8 @@ export interface StartChecks {
   readonly examine: ExamineTask;
   /** Finds out whether a healthy service is really ready for the services that need it. */
   readonly readiness: StackReadiness;
+  /** Keeps Swarm from repeating a new service that has finished. @default Swarm repeats it */
+  readonly finished?: FinishedServices;
 }
 
 /** A stack at one moment. Times are by the clock of the managers. */
@@ -148,7 +151,7 @@ export async function followStack(
   // The first reading doesn't wait if services depend on it, because their conditions may be met already.
   let wait = createWait(following, options.steer ? 0 : STARTING_WAIT_MS);
   for (;;) {
-    const read = await readFromAnyManager(session, following, wait);
+    const read = await readAndStopFinished(session, following, wait);
     if (typeof read === 'string') return { kind: read, ...NO_ANSWER };
     const reading = await judgeServices(read, following);
     const waitsForStop = reading.all.some(({ progress }) => isStopping(progress));
@@ -204,6 +207,17 @@ function findReasonToGiveUp({ clock, signal, ...time }: FollowState): GivenUp | 
   return isOverdue(time, clock.monotonic()) ? 'unfinished' : undefined;
 }
 
+/** Reads the stack's services. A new service that has finished is stopped first, so that its exit is no failure. */
+async function readAndStopFinished(
+  session: ManagerSession,
+  following: FollowState,
+  wait: StateWait,
+): Promise<ServicesRead | GivenUp> {
+  const read = await readFromAnyManager(session, following, wait);
+  if (typeof read === 'string' || !(await following.startChecks?.finished?.stop(read.services))) return read;
+  return readAndStopFinished(session, following, createWait(following, 0));
+}
+
 /** Reads the stack's services, and retries until a manager answers, the timeout passes or the user presses Ctrl-C. */
 async function readFromAnyManager(
   session: ManagerSession,
@@ -250,6 +264,7 @@ async function judgeServices(read: ServicesRead, following: FollowState): Promis
       mustEnd: startChecks?.ending.has(name) === true,
       wantsRollback: earlierRollbacks?.has(service.id),
       newDisks: startChecks?.watches.get(name)?.newDisks,
+      mayEndSoon: startChecks?.finished?.isAwaited(service, now) === true,
       doubt,
       excuse,
       stoppedByCheck: await unhealthyEnds?.find(service, moment),

@@ -66,6 +66,8 @@ export interface ProgressContext {
   readonly wantsRollback?: boolean | undefined;
   /** Another service waits for this service to end with exit code 0. @default false */
   readonly mustEnd?: boolean;
+  /** The service is new and runs, but is likely to end soon, as a seed does. @default false */
+  readonly mayEndSoon?: boolean;
   /** The service's volumes that this deployment has started empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
   /** Why the service may not be ready although it is healthy. @default a healthy task is ready */
@@ -186,6 +188,7 @@ function judgeUnplacedTasks(service: ServiceState, { now, room }: ProgressContex
  */
 function judgeFullService(service: ServiceState, context: ProgressContext): ServiceProgress | undefined {
   if (context.doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[context.doubt] };
+  if (context.mayEndSoon) return { kind: 'waiting', reason: 'it has no `restart`, and may end soon' };
   if (!isUpdating(service, context)) return { kind: 'running' };
   const isWatched = service.update?.state === 'updating' && hasOnlyNewTasks(service);
   return isWatched ? { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' } : undefined;

@@ -8,6 +8,7 @@ import type { ServiceNeed } from '../compose/order/needs.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
 import { ElectionHealth } from '../follow/election-health.ts';
+import { FinishedServices } from '../follow/ends/finished-services.ts';
 import { UnhealthyEnds } from '../follow/ends/unhealthy-ends.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome, type StartChecks } from '../follow/follow-stack.ts';
@@ -83,13 +84,14 @@ async function takeSnapshots(
   return await takeNeededSnapshots(deployment, { volumes, release: before, isRequired, timeout, interruption });
 }
 
-function createStartChecks({ containers }: DeployContext, { plan, bundle }: PlannedDeployment): StartChecks {
-  const examine = (task: TaskState) => examineTask(containers, task);
+function createStartChecks(deployment: DeployContext, { plan, bundle }: PlannedDeployment): StartChecks {
+  const examine = (task: TaskState) => examineTask(deployment.containers, task);
   return {
     monitored: listMonitoredServices(bundle.tree),
     ending: findAwaitedRunOnceServices(bundle.results.order),
     watches: new Map(listWrittenServiceChanges(plan).map(({ name, watch = {} }) => [name, watch])),
     examine,
+    finished: new FinishedServices(deployment, plan, bundle.results.order?.mayEnd),
     readiness: new StackReadiness(plan, bundle.results.order?.needs ?? new Map(), examine),
   };
 }

@@ -60,7 +60,7 @@ import { outlastRepairs } from './settings/outlast-repairs.ts';
 import { passKeepaliveLabel } from './settings/pass-keepalive-label.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
 import { recordVariables } from './settings/record-variables.ts';
-import { runOnce, stayFinished } from './settings/run-once.ts';
+import { keepEnded, runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { checkSharedVolumes, explainSharing, limitDatabaseToOneTask, suggestSharing } from './shared/judge-sharing.ts';
 import { checkHealthProgram } from './start/check-program.ts';
@@ -106,6 +106,7 @@ const TRANSLATING_STEPS: readonly RuleStep[] = [
   { adjust: mountFilesWithoutDisk, commands: DEPLOY },
   { adjust: boundLastTask },
   { adjust: runOnce, commands: DEPLOY },
+  { adjust: keepEnded, commands: [...DEPLOY, ...RETURNS] },
   { check: checkScaling },
   { adjust: keepDefault(derivedBalancerCheck), commands: DEPLOY },
   { adjust: recordEnvReading, commands: DEPLOY },

@@ -3,11 +3,18 @@ import type { RunOnceWish } from '../../compose/order/once.ts';
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
 import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
+import {
+  describeFinishedService,
+  isJob,
+  isMarkedAsFinished,
+  markAsFinished,
+  neverRestarts,
+  runsOnce,
+} from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { ServiceDefault } from '../defaults.ts';
 import { asLine, asNote } from '../findings.ts';
-import type { PlannedService, RuleResult, ServiceRule } from '../rule.ts';
+import { isDeployment, type PlannedService, type RuleResult, type ServiceRule } from '../rule.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
 
@@ -24,7 +31,8 @@ export const runOnce: ServiceRule = ({ name, spec, current, entry }, { results }
   if (request === undefined) {
     return results.order.servers.has(name) ? {} : keepRunningOnce({ name, spec, current, entry }, hasPolicy);
   }
-  const isDeployedAsServer = current !== undefined && !runsOnce(current) && !isScheduled(current);
+  const isDeployedAsServer =
+    current !== undefined && !runsOnce(current) && !isScheduled(current) && !isMarkedAsFinished(current);
   if (isDeployedAsServer && neverRestarts(current)) {
     // The running service already has a policy of never restarting, but lacks Everswarm's label for one-off services.
     // The label is not added, because that update would run the service again.
@@ -49,6 +57,17 @@ function keepRunningOnce({ name, spec, current }: PlannedService, hasPolicy: boo
   const notes = [`${name} still runs once, as it was deployed; a server needs restart: always`];
   return { spec: withRunOnceSettings(withRunningPolicy(spec, current)), findings: notes.map(asNote) };
 }
+
+/**
+ * Keeps a service ended that has finished in its first release, until the files say how it should run. A rollback
+ * keeps it ended too, because the record of that first release still has its replica.
+ */
+export const keepEnded: ServiceRule = ({ name, spec, current }, context) => {
+  if (!isMarkedAsFinished(current)) return {};
+  if (!isDeployment(context)) return { spec: markAsFinished(spec) };
+  if (!context.results.order?.mayEnd?.has(name)) return {};
+  return { spec: markAsFinished(spec), findings: [asNote(describeFinishedService(name))] };
+};
 
 function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: boolean): RuleResult {
   const retries = hasPolicy ? 0 : request.retries;

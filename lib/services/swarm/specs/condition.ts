@@ -4,8 +4,8 @@
  * something else, and are in `release/depends-on-conditions.ts`.
  */
 import { ONCE_LABEL } from '../../compose/order/once.ts';
-import { nameOf, networksOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { replicasOf } from '../../docker/spec-parts.ts';
+import { nameOf, networksOf, type Service, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
 import { hasEndedByItself, isTaskWanted } from '../../docker/task-status.ts';
 import type { TaskFacts } from '../answers.ts';
 import { findStopCause } from './stopped-service.ts';
@@ -102,6 +102,25 @@ export function isJob(spec: ServiceSpec): boolean {
 /** Whether `deploy` has made the service run once (`rules/settings/run-once.ts`). */
 export function runsOnce(spec: ServiceSpec): boolean {
   return spec.Labels?.[ONCE_LABEL.key] === ONCE_LABEL.value;
+}
+
+/** The label of a service that `deploy` has scaled to 0, because the service had finished in its first release. */
+const FINISHED_LABEL = 'everswarm.finished';
+
+/** A spec for which Swarm starts no further task. Unlike a new restart policy, it doesn't run the service again. */
+export function markAsFinished(spec: ServiceSpec): ServiceSpec {
+  return withValue(withValue(spec, REPLICAS, 0), ['Labels', FINISHED_LABEL], 'true');
+}
+
+export function isMarkedAsFinished(spec: ServiceSpec | undefined): boolean {
+  return spec?.Labels?.[FINISHED_LABEL] !== undefined && replicasOf(spec) === 0;
+}
+
+export function describeFinishedService(name: string): string {
+  return (
+    `${name} has exited with 0 in its first release, so it stays ended, with 0 replicas. ` +
+    'To keep it running, add `restart: always`. To run it now and whenever it changes, add `restart: "no"`'
+  );
 }
 
 export function neverRestarts(spec: ServiceSpec): boolean {

@@ -10,6 +10,9 @@ const allOf = async (file: string) => {
 };
 const notesOf = (fields: string) => allOf(`services: { a: { ${fields} } }`);
 
+const chanceOf = async (fields: string, name = 'a') =>
+  (await bundleOf(`services: { ${name}: { ${fields} } }`, { files })).results.order?.mayEnd?.get(name);
+
 describe('a service that may end on a laptop, and that Swarm repeats', () => {
   it('gets a note with the remedy', async () => {
     assert.match(await notesOf('image: a, restart: on-failure'), /again also after exit code 0.*condition: on-failure/);
@@ -17,36 +20,34 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
     assert.match(await notesOf('image: node, entrypoint: [npm], ports: [5173]'), /^a only starts npm.*`profiles`/);
   });
 
-  it('is named with the line if it has no `restart`, and nothing shows that it stays up', async () => {
+  it('may end if it has no `restart`, and nothing shows that it stays up', async () => {
     for (const fields of [
       'image: busybox',
-      'image: acme/migrations',
+      'image: grafana/promtail',
       'image: a, command: ./unknown.sh',
-      'image: a, command: php artisan queue:work --once',
       'image: a, command: "sh -c \'start-db && ./load\'"',
       'build: { dockerfile_inline: "FROM a\\nCMD ./report" }',
-      'build: ., command: seed',
-      'image: mysql, command: mysql',
+      'build: .',
     ]) {
-      assert.match(
-        await notesOf(fields),
-        /^a: Swarm repeats it whenever it ends; add restart: always, or restart: "no" to/,
-      );
+      assert.equal(await chanceOf(fields), 'possibly', fields);
     }
     const shared =
-      'services: { a: &a { image: a, command: run, healthcheck: { test: ready } }, b: *a, c: { <<: *a, ports: [80] } }';
-    assert.match(await allOf(shared), /^a, b: Swarm repeats.*$/);
+      'services: { a: &a { image: a, command: seed, healthcheck: { test: ready } }, b: *a, c: { <<: *a, ports: [80] } }';
+    assert.match(await allOf(shared), /^a, b: it stays ended.*$/);
   });
 
-  it('is named if its name suggests work that ends', async () => {
-    assert.match(await allOf('services: { db-init: { image: a }, api: { image: a } }'), /^db-init: Swarm repeats.*$/);
-  });
-
-  it("is no worker, no endless loop, and no image's own program", async () => {
+  it('is named with the remedy if its name or command suggests work that ends', async () => {
     for (const fields of [
-      'image: grafana/promtail',
-      'image: a, command: --interval 30',
-      'build: ., tty: true',
+      'image: acme/migrations',
+      'image: a, command: php artisan queue:work --once',
+      'build: ., command: seed',
+    ])
+      assert.match(await notesOf(fields), /^a: it stays ended.*add restart: always, or restart: "no" to/);
+    assert.match(await allOf('services: { db-init: { image: a }, api: { image: a } }'), /^db-init: it stays ended.*$/);
+  });
+
+  it('is no worker, and no endless loop', async () => {
+    for (const fields of [
       'image: a, command: php artisan queue:work',
       'image: a, command: php artisan schedule:work',
       'image: a, command: celery -A shop beat',
@@ -55,9 +56,9 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       'image: a, command: "sh -c \'./migrate && gunicorn shop\'"',
       'image: a, command: "sh -c \'while true; do backup; sleep 1h; done\'"',
     ]) {
-      assert.equal(await notesOf(fields), '', fields);
+      assert.equal(await chanceOf(fields), undefined, fields);
     }
-    assert.equal(await allOf('services: { mail-worker: { image: a, command: ./unknown.sh } }'), '');
+    assert.equal(await chanceOf('image: a, command: ./unknown.sh', 'import-worker'), undefined);
   });
 
   it('is no server, and none whose policy the files decide', async () => {
@@ -75,7 +76,7 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       'image: a, command: run, environment: [API=http://a:80]',
       'build: { dockerfile_inline: "FROM a\\nEXPOSE 80\\nCMD run" }',
     ]) {
-      assert.equal(await notesOf(fields), '', fields);
+      assert.deepEqual([await notesOf(fields), await chanceOf(fields)], ['', undefined], fields);
     }
   });
 });

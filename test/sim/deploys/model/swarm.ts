@@ -23,6 +23,8 @@ export type ProgramStarter = (spec: ServiceSpec, container: Container) => Progra
 
 /** An update has ended when its tasks have run this long. */
 const MONITOR_MS = 5_000;
+/** Swarm's default delay before a restart. The model keeps it only after an exit with 0. */
+const RESTART_DELAY_MS = 5000;
 const TASKS_OF_A_SLOT = 5;
 
 export const shortNameOf = ({ name, stack }: Service): string => name.slice(stack.length + 1);
@@ -190,7 +192,9 @@ export class Swarm extends EventEmitter<{
       this.#enter(task, 'pending');
       return undefined;
     }
-    const waits = tasks.some(({ slot, phase }) => slot === task.slot && phase === 'stopping');
+    const isRepeatedTooSoon = ({ phase, spec, changedAt }: Task) =>
+      phase === 'complete' && spec === task.spec && this.now() - changedAt < RESTART_DELAY_MS;
+    const waits = tasks.some((one) => one.slot === task.slot && (one.phase === 'stopping' || isRepeatedTooSoon(one)));
     this.#enter(task, waits ? 'ready' : 'preparing');
     return waits ? undefined : this.engines.machinesFor(task.spec)[0];
   }
