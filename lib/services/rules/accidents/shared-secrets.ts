@@ -78,7 +78,9 @@ function judgeFile(
   const { key } = file;
   const running = { stack, specs: before.services.map(({ Spec }) => Spec) };
   const coming = { stack, specs: planned.map(({ spec }) => spec) };
-  const shared = listSecrets(file, state.results).filter((secret) => hasSecret(coming, secret) && hasSecret(other, secret));
+  const shared = listSecrets(file, state.results).filter(
+    (secret) => hasSecret(coming, secret) && hasSecret(other, secret),
+  );
   const fresh = shared.filter((secret) => !hasSecret(running, secret));
   const isSecondStack = other.since < findCreationTime(before.services);
   // The first stack has let the other stack share this file, and now follows it in a rotation of a secret.
