@@ -36,12 +36,13 @@ export async function gatherSettingFacts(
   const { bundle, answer } = planning;
   const files = await relateOptionsToProject(options.files);
   const mayLose = mayLoseValues(bundle.results, { services: answer.services, kept: answer.facts.kept });
-  const [olderCommit, untracked, removedSecrets, siblings] = await Promise.all([
+  const [olderCommit, removedSecrets, siblings] = await Promise.all([
     findOlderCommit(answer.facts.kept, options),
-    mayLose || overridesFile(bundle) ? selectUntrackedSecrets(bundle.results.secrets?.local ?? []) : [],
     mayLose ? readRemovedSecrets(deployment, bundle) : new Set<string>(),
     readSiblings(deployment, planning, files),
   ]);
+  const needsGit = mayLose || siblings.length > 0 || overridesFile(bundle);
+  const untracked = needsGit ? await selectUntrackedSecrets(bundle.results.secrets?.local ?? []) : [];
   const keys = new Set(untracked.map(({ key }) => key));
   return { files, olderCommit, untracked: keys, removedSecrets, siblings };
 }

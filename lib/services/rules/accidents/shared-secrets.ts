@@ -4,7 +4,7 @@ import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import type { Timestamp } from '../../../base/time.ts';
-import { hasSecretName } from '../../compose/leaks/secret-values.ts';
+import { findPasswords, hasSecretName } from '../../compose/leaks/secret-values.ts';
 import { versionedName } from '../../compose/objects.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import type { TranslationResults } from '../../compose/results.ts';
@@ -78,9 +78,7 @@ function judgeFile(
   const { key } = file;
   const running = { stack, specs: before.services.map(({ Spec }) => Spec) };
   const coming = { stack, specs: planned.map(({ spec }) => spec) };
-  const shared = listSecrets(file, state.results).filter(
-    (secret) => hasSecret(coming, secret) && hasSecret(other, secret),
-  );
+  const shared = listSecrets(file, state).filter((secret) => hasSecret(coming, secret) && hasSecret(other, secret));
   const fresh = shared.filter((secret) => !hasSecret(running, secret));
   const isSecondStack = other.since < findCreationTime(before.services);
   // The first stack has let the other stack share this file, and now follows it in a rotation of a secret.
@@ -109,13 +107,17 @@ function findCreationTime(services: readonly Service[]): Timestamp {
   return Math.min(...services.map(({ CreatedAt }) => Date.parse(CreatedAt)));
 }
 
-function listSecrets(one: LocalSecrets, { uses = [] }: TranslationResults): readonly FileSecret[] {
+function listSecrets(one: LocalSecrets, { results: { uses = [] }, settings }: PlannedState): readonly FileSecret[] {
   if (one.file === undefined) return [];
   if (!one.file.hasVariables) return [{ name: one.key, content: one.file.content }];
   // The name of a Docker secret takes a slow hash, so it is computed only for the values that become such a secret.
   const isMounted = (value: string) => uses.some((use) => use.path[0] === 'secrets' && use.value === value);
+  // A file that Git tracks has the settings of all stacks, so a value that only might be a secret doesn't count there.
+  const isSecret = (name: string, value: string) =>
+    isServerSecret(name, value) &&
+    (settings?.untracked.has(one.key) || hasSecretName(name) || findPasswords(value).length > 0);
   return [...readValuesOfFile(one)]
-    .filter(([name, value]) => isServerSecret(name, value) || (value !== '' && isDataLocation(name, value)))
+    .filter(([name, value]) => isSecret(name, value) || (value !== '' && isDataLocation(name, value)))
     .map(([name, value]) => ({ name, value, content: isMounted(value) ? Buffer.from(value) : undefined }));
 }
 

@@ -325,6 +325,13 @@ describe('a second stack', () => {
     await passes(dotEnv(files['.env.staging']), 'deploy staging');
   });
 
+  it('shares the settings of a file that Git tracks, but not its secrets', async () => {
+    const settings = 'NODE_OPTIONS=--max-old-space-size=4096\nWSGI_APP=config.wsgi:application';
+    const inGit = { ...laptop, ...dotEnv(settings), tracked: ['.env'] };
+    await (await deployShop(inGit)).passes({}, 'deploy pr-1');
+    await (await deployShop({ ...inGit, files })).asks(['.env:shared'], {}, 'deploy pr-1');
+  });
+
   it("doesn't pass its secrets to the first stack, if its file stays in the place of .env", async () => {
     const { passes, asks } = await deployShop(laptop);
     await passes(dotEnv(files['.env.staging']), 'deploy staging');
