@@ -145,7 +145,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
 
   { check: checkFormerSecrets, commands: RETURNS },
   { check: checkJobs },
-  { adjust: checkDebuggers, commands: DEPLOY },
+  { adjust: checkDebuggers, commands: ['deploy', 'secrets'] },
   { check: checkRoleMachines, stages: UNTIL_APPROVED },
   { adjust: avoidFullMachines },
   { adjust: forgetFullMachines, commands: ['restart'] },

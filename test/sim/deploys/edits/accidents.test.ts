@@ -60,7 +60,7 @@ async function openShop(usual: Computer) {
   const secrets = createStore();
   async function run(exit: number, line: string, changes: Partial<Computer> = {}) {
     const computer = { ...usual, ...changes };
-    const readsFiles = /^(deploy|secrets import)/.test(line);
+    const readsFiles = /^(deploy(?!.* --from )|secrets import)/.test(line);
     const result = await cluster.run(exit, line, readsFiles ? {} : undefined, {
       ...computer,
       secrets,
@@ -355,6 +355,18 @@ describe('a second stack', () => {
       'deploy pr-12 --secrets-of staging',
     );
     assert.deepEqual([valueIn('staging_web', 'STRIPE_KEY'), valueIn('pr-12_web', 'STRIPE_KEY')], [TEST, TEST]);
+  });
+});
+
+describe('a debugger in the stored secrets', () => {
+  it('does not reach a public service through `deploy --from`', async () => {
+    const { run, valueIn } = await deployShop({
+      services: { web: site('app:1', { env_file: '.env' }) },
+      ...dotEnv('A=1'),
+    });
+    await run(0, 'secrets import shop', dotEnv('A=1\nAPP_DEBUG=true'));
+    assert.match((await run(1, 'deploy shop --from shop')).said, /--skip shop_web:debug/);
+    assert.equal(valueIn('shop_web', 'APP_DEBUG'), undefined);
   });
 });
 
