@@ -179,7 +179,8 @@ function whyNotSettable(
   if (settable === undefined || source.rewritten.includes(path)) return `they change ${name}`;
   if (value === undefined) {
     // A line can leave the store only by a command, while a local file may just be another person's incomplete copy.
-    const isRemoved = settable.kind === 'environment' && today.stored.size > 0;
+    const readsLocalVariables = source.localFiles.some((key) => !today.stored.has(key) && !isObjectFile(source, key));
+    const isRemoved = settable.kind === 'environment' && today.stored.size > 0 && !readsLocalVariables;
     return isRemoved ? undefined : `${name} would lose its value`;
   }
   if (textsIn(value).some(({ text }) => text.includes(UNRECORDED_VALUE)))

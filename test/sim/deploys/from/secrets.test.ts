@@ -109,6 +109,14 @@ describe('`deploy --from` the stack itself', () => {
     await team.refuses(APPLY, /conf\/new\.pem is a new file in a mounted folder/);
   });
 
+  it('keeps a secret that a local file lacks, although the store has another file', async () => {
+    using team = await openTeam(WITH_FILES);
+    await team.run(0, 'deploy', TOKEN);
+    await team.run(0, 'secrets import shop db.secret');
+    team.write({ '.env': 'KEY=live-key-2\n' });
+    await team.refuses(APPLY, /environment\.PASSWORD would lose its value/);
+  });
+
   it('works without Git, but never takes the `.env` of another folder', async () => {
     using team = await openTeam(SHOP);
     team.remove('.git');
