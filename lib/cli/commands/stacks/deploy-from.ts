@@ -1,6 +1,7 @@
 /** Decides what `deploy --from` means, and gives a promotion the files of the promoted commit. */
 
 import { basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { identifyProject } from '../../../services/commands/own-stacks.ts';
 import {
   createStartRefusal,
@@ -76,10 +77,20 @@ export async function openPromotion(
 /** The commit's own `cdk.json` says which files a stack reads, unless that stack was recorded only after the commit. */
 async function resolveFilesAtCommit(world: CliWorld, args: TypedArguments, { read, inspect }: CommitFiles) {
   const files = await resolveComposeFiles({ ...world, inspect, readFile: (path) => read(path) }, args);
-  if (files.chosenBy !== 'default') return files;
+  if (files.chosenBy === 'option') return files;
   const readFile = (path: string) => (basename(path) === 'cdk.json' ? world.readFile(path) : read(path));
-  const withTodaysRecord = await resolveComposeFiles({ ...world, inspect, readFile }, args);
-  return withTodaysRecord.chosenBy === 'ownRecord' ? withTodaysRecord : files;
+  const resolveWithTodaysRecord = () => resolveComposeFiles({ ...world, inspect, readFile }, args);
+  if (files.chosenBy === 'default') {
+    const today = await resolveWithTodaysRecord();
+    return today.chosenBy === 'ownRecord' ? today : files;
+  }
+  // A record that has changed since the commit is no longer the user's choice, so other files than the running ask.
+  const today = await resolveWithTodaysRecord().catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+  });
+  const isCurrent =
+    today !== undefined && isDeepStrictEqual([today.paths, today.envFiles], [files.paths, files.envFiles]);
+  return isCurrent ? files : ({ ...files, chosenBy: 'default' } as const);
 }
 
 function explainMissingCommit(failure: CommitFailure, { stack, commit, commitId }: PromotedRelease): Error {

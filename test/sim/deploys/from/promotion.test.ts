@@ -76,6 +76,15 @@ describe('`deploy --from` another stack', () => {
     assert.equal(team.versionOf('shop_web'), 'three');
   });
 
+  it("doesn't return production to the env file that `cdk.json` recorded at the commit", async () => {
+    using team = await openTeam({ ...SHOP, 'prod.secret': 'KEY=live-key-2\nPASSWORD=live-password-2\n' });
+    await team.run(0, 'deploy staging');
+    team.write({ 'cdk.json': SHOP['cdk.json'].replace('"compose.prod.yaml"]', '$&,"envFiles":["prod.secret"]') });
+    await team.run(0, 'deploy');
+    assert.match(await team.run(2, PROMOTE), /--skip shop:files/);
+    assert.equal(team.valueOf('shop_web', 'KEY'), 'live-key-2');
+  });
+
   it('refuses a release that has failed, and takes the earlier one after its rollback', async () => {
     using team = await openTeam(SHOP);
     await team.run(0, 'deploy staging');
