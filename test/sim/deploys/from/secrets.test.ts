@@ -191,6 +191,18 @@ describe('`deploy --from` the stack itself', () => {
   });
 });
 
+describe('a second stack', () => {
+  it("doesn't get the first one's file of a Docker secret", async () => {
+    const compose = `name: shop
+services: { web: { image: "web:1", restart: always, secrets: [db] } }
+secrets: { db: { file: db.secret } }
+`;
+    using team = await openTeam({ ...SHOP, 'compose.yaml': compose, 'db.secret': 'hidden-file-1' });
+    await team.run(0, 'deploy');
+    assert.match(await team.run(2, 'deploy staging'), /--skip db\.secret:shared/);
+  });
+});
+
 describe('a key that is rotated after a rollback', () => {
   async function openRolledBackTeam() {
     const team = await openTeam({ ...SHOP, 'compose.yaml': COMPOSE + MIGRATION });
