@@ -90,7 +90,7 @@ describe('the plan of a deployment', () => {
   });
 
   it('tells changed services from unchanged ones and from those that are not in the files', async () => {
-    const [web, api, old] = [service('web'), service('api'), service('old')];
+    const [web, api, old] = [service('web'), service('api'), service('old', { image: 'mailer:1' })];
     const docker = dockerThat(() =>
       planned(
         [

@@ -22,7 +22,10 @@ describe('everswarm deploy', () => {
   it('shows the plan, asks, and waits until the services run', async () => {
     const update = write('api', serviceSpec('api', { image: 'nginx:2', replicas: 2 }), serviceSpec('api'));
     const it = await createWorld({
-      plan: () => planned([write('w', serviceSpec('web')), update], { services: [service('api'), service('old')] }),
+      plan: () =>
+        planned([write('w', serviceSpec('web')), update], {
+          services: [service('api'), service('old', { image: 'mailer:1' })],
+        }),
       state: (seconds) => ({ services: [service('web')], tasks: [task('web', seconds < 7 ? 'starting' : 'running')] }),
     });
     it.answers.push('y');

@@ -42,7 +42,7 @@ describe('a tag that has moved', () => {
 
   const command = (line: string) => ({ 'Container.Args': line.split(' ') });
   const mount = (Target: string, ReadOnly = false) => ({
-    'Container.Mounts': [{ Type: 'bind', Source: '/srv', Target, ReadOnly }],
+    'Container.Mounts': [{ Type: 'volume', Source: 'data', Target, ReadOnly }],
   });
   for (const [image, settings, isKept] of [
     ['valkey:latest', {}, true],
