@@ -13,6 +13,7 @@ import { type AccessOptions, createPlanIntent, withIntent } from './model/plan-i
 import { listWrittenServiceChanges, type StackPlan } from './model/stack-plan.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { createDataMover } from './move-data.ts';
+import { findForeignSecrets } from './plan/from/foreign-secrets.ts';
 import { judgeChangedSecrets } from './plan/from/judge-secrets.ts';
 import { planSecrets } from './plan/from/plan-secrets.ts';
 import { createStartRefusal, type RunningRelease, readRunningRelease } from './plan/from/running-release.ts';
@@ -107,16 +108,15 @@ async function plan(deployment: DeployContext, options: SecretsOptions) {
   if (stopped !== undefined)
     throw new OperateError('OrderOpen', stopped.found, `Nothing has changed. ${stopped.remedy}.`);
   const changed = await judgeChangedSecrets(running, { stored, project, mask });
-  if (changed.kind === 'obstacle') {
-    const remedy = `To deploy the secrets together with your project's files, run \`everswarm deploy ${stack}\`.`;
-    throw createStartRefusal(`${stack} can't get its secrets alone, because ${changed.reason}`, remedy);
-  }
+  if (changed.kind === 'obstacle') throw refuseSecretsAlone(stack, changed.reason);
 
   const specs = services.map(({ Spec }) => Spec);
   const request = { ...changed, stack, specs };
   const intent = createPlanIntent('secrets', { ...options, prune: false });
   const input = await readPlanInput(deployment, intent, { addresses: specs.some(hasAddress), volumes: true });
   const { plan: found, known } = await planSecrets(session, request, input);
+  const foreign = await findForeignSecrets(session, { plan: found, source: changed.source, stored, project });
+  if (foreign !== undefined) throw refuseSecretsAlone(stack, foreign);
   const before = { ...found.before, kept: history };
   const past = await readPast(deployment, { ...found, before }, { ...input, probe: probeVersion });
   const inherited = inheritMetadata(running);
@@ -138,6 +138,11 @@ async function plan(deployment: DeployContext, options: SecretsOptions) {
   const warned = { ...found, before, warnings: [...found.warnings, ...past.warnings] };
   const { ingress } = input.cluster;
   return { input, ingress, known, request, release, order: inherited.order, plan: warned, marks: past.marks };
+}
+
+function refuseSecretsAlone(stack: string, reason: string): OperateError {
+  const remedy = `To deploy the secrets together with your project's files, run \`everswarm deploy ${stack}\`.`;
+  return createStartRefusal(`${stack} can't get its secrets alone, because ${reason}`, remedy);
 }
 
 /** Reads the newest stored secrets of the stack itself, or else of the stack whose secrets its release has borrowed. */

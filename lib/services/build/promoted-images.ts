@@ -48,7 +48,7 @@ export async function withPromotedImages(
     const namesake = imageOfService(promoted, service);
     if (image !== undefined) images.set(service, image);
     else if (namesake !== undefined && !isSameImageName(written, namesake))
-      warnings.push(`${service} gets the image ${written}, but ${promoted.stack} runs ${withoutDigest(namesake)}`);
+      warnings.push(judgeOtherImage(bundle, { service, written, namesake }, promoted));
   }
   const origin = `the images and the tracked files come from release ${promoted.number} of ${promoted.stack}, commit ${promoted.commit}`;
   return {
@@ -57,6 +57,24 @@ export async function withPromotedImages(
     notes: [origin, ...bundle.notes],
     warnings: [...bundle.warnings, ...warnings],
   };
+}
+
+/**
+ * Another image in the target's own files is meant. But if a variable such as `${TAG}` has another value than in the
+ * promoted release, the target would get a version that nobody has tried.
+ * @returns a warning @throws OperateError `StackRefused`
+ */
+function judgeOtherImage(
+  { stack, results }: Bundle,
+  { service, written, namesake }: Readonly<Record<'service' | 'written' | 'namesake', string>>,
+  promoted: PromotedRelease,
+): string {
+  const found = `${service} gets the image ${written}, but ${promoted.stack} runs ${withoutDigest(namesake)}`;
+  const variables = (results.uses ?? []).filter((use) => use.service === service && use.path[0] === 'image');
+  if (variables.length === 0) return found;
+  const names = shortList([...new Set(variables.map(({ name }) => name))]);
+  const remedy = `Give ${names} the same value as for ${promoted.stack}, or run \`everswarm deploy ${stack}\`.`;
+  throw createStartRefusal(found, remedy);
 }
 
 function imageOfService({ stack, specs }: PromotedRelease, service: string): string | undefined {

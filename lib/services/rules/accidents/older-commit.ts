@@ -10,7 +10,7 @@ export const checkCommit: ResultCheck = ({ stack, settings, changes }) => {
   return [
     objectToAccident('olderCommit', {
       found: `your commit ${commit} is ${distance}behind ${running}, which release ${release} deployed`,
-      remedy: '`git pull` first',
+      remedy: 'a newer commit, as after `git pull`',
       setting: 'the code to an older commit',
       skip: `${stack}:commit`,
       when: 'To deploy the older code',

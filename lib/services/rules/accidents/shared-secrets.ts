@@ -45,7 +45,7 @@ interface StackSpecs {
 }
 
 /** A variable of a file, or a whole file, that a service may get as a secret. */
-interface FileSecret {
+export interface FileSecret {
   readonly name: string;
   /** The content of a Docker secret that is made from it. It is `undefined` if the Compose files make none. */
   readonly content: Uint8Array | undefined;
@@ -78,8 +78,10 @@ function judgeFile(
   const { key } = file;
   const running = { stack, specs: before.services.map(({ Spec }) => Spec) };
   const coming = { stack, specs: planned.map(({ spec }) => spec) };
-  const shared = listSecrets(file, state).filter((secret) => hasSecret(coming, secret) && hasSecret(other, secret));
-  const fresh = shared.filter((secret) => !hasSecret(running, secret));
+  const shared = listSecrets(file, state).filter(
+    (secret) => stackHasSecret(coming, secret) && stackHasSecret(other, secret),
+  );
+  const fresh = shared.filter((secret) => !stackHasSecret(running, secret));
   const isSecondStack = other.since < findCreationTime(before.services);
   // The first stack has let the other stack share this file, and now follows it in a rotation of a secret.
   if (!isSecondStack && (fresh.length === 0 || fresh.length < shared.length)) return [];
@@ -129,7 +131,7 @@ function isDataLocation(name: string, value: string): boolean {
 /** Values from this length on are equal only if they are the same secret. Shorter ones can be equal by chance. */
 const MIN_SECRET_LENGTH = 12;
 
-function hasSecret({ stack, specs }: StackSpecs, { name, value, content }: FileSecret): boolean {
+export function stackHasSecret({ stack, specs }: StackSpecs, { name, value, content }: FileSecret): boolean {
   const containers = specs.map(containerOf);
   const mounted = new Set(
     containers.flatMap(({ Secrets }) => Secrets ?? []).flatMap(({ SecretName }) => SecretName ?? []),

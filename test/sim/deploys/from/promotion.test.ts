@@ -132,6 +132,16 @@ describe('`deploy --from` another stack', () => {
     assert.equal(team.stored.length, releases, 'the same commit needs no further release');
   });
 
+  it("refuses if a variable gives production another tag than staging's", async () => {
+    const compose = COMPOSE.replace('build: .', `image: "web:\${TAG:-latest}"`);
+    using team = await openTeam({ ...SHOP, 'compose.yaml': compose });
+    const shell = { TAG: '2' };
+    await team.run(0, 'deploy staging', { shell });
+    await team.refuses(PROMOTE, /web gets the image web:latest, but staging runs web:2.*Give TAG the same value/);
+    await team.run(0, PROMOTE, { shell });
+    assert.match(imageOf(team.specOf('shop_web')), /^web:2@/);
+  });
+
   it("refuses if production's build would differ, but not for a token from the shell", async () => {
     const built = COMPOSE.replace('build: .', 'build: { context: ., args: [API], secrets: [npm] }');
     const withToken = `${built}secrets:\n  npm: { environment: NPM }\n`;

@@ -192,6 +192,16 @@ describe('`deploy --from` the stack itself', () => {
 });
 
 describe('a second stack', () => {
+  it("doesn't give the first one its secrets through `--from` and a local file, but a new secret passes", async () => {
+    using team = await openTeam(SHOP);
+    await team.run(0, 'deploy');
+    await team.run(0, 'deploy staging');
+    team.write({ '.env': SHOP['.env.staging'] });
+    await team.refuses(APPLY, /this computer's .env has a secret of the stack staging/);
+    team.write({ '.env': 'KEY=live-key-2\nPASSWORD=live-password-1\n' });
+    assert.match(await team.run(0, APPLY), /variable KEY changed/);
+  });
+
   it("doesn't get the first one's file of a Docker secret", async () => {
     const compose = `name: shop
 services: { web: { image: "web:1", restart: always, secrets: [db] } }

@@ -124,7 +124,7 @@ function classifyDump({ path, name, bytes, text }: FileStart): SecretVerdict | u
 const OF_REGISTRY =
   /(^|\/)(\.npmrc|\.yarnrc(\.yml)?|\.?bunfig\.toml|auth\.json|nuget\.config|[._]netrc|pip\.(conf|ini)|gradle\.properties|\.bundle\/config|\.m2\/settings\.xml|\.cargo\/credentials(\.toml)?)$/i;
 const OF_OTHER_TOOL =
-  /(^|\/)(\.(pypirc|my\.cnf|s3cfg|boto|dockercfg)|rclone\.conf|\.docker\/config\.json|\.kube\/config|[^/]*kubeconfig[^/]*)$|\.tfvars(\.json)?$/i;
+  /(^|\/)(\.(pypirc|sentryclirc|my\.cnf|s3cfg|boto|dockercfg)|rclone\.conf|\.docker\/config\.json|\.kube\/config|[^/]*kubeconfig[^/]*)$|\.tfvars(\.json)?$/i;
 /** Terraform's state has every password that Terraform has set, under any name. */
 const ALWAYS_CREDENTIALS = /\.tfstate(\.[\w.]*backup)?$|^\.(pgpass|htpasswd|git-credentials|vault[_-]pass\w*(\.txt)?)$/;
 const NAMED_FOR_ONE_PLACE = /(^|[._-])(prod|production|live|local)[._-]/i;
@@ -156,9 +156,9 @@ function isFileOfCredentials(file: FileStart): boolean {
   return isNamedForSecrets && (SINGLE_WORD.test(text) || hasPassword(file));
 }
 
-/** Matches the tokens of AWS, Stripe, GitHub, GitLab, Slack, npm and Anthropic, which show their issuer. */
+/** Matches the tokens of AWS, Stripe, GitHub, GitLab, Slack, npm, OpenAI and Anthropic, which show their issuer. */
 const KNOWN_TOKEN =
-  /\bAKIA(?!\w{9}EXAMPLE)[A-Z\d]{16}\b(?![/%&])|\b([sr]k_live_|gh[pousr]_|github_pat_|glpat-|xox[bp]-|sk-ant-)(?=[\w-]{0,40}\d)[\w-]{20}|\bnpm_[A-Za-z\d]{36}\b/;
+  /\bAKIA(?!\w{9}EXAMPLE)[A-Z\d]{16}\b(?![/%&])|\b([sr]k_live_|gh[pousr]_|github_pat_|glpat-|xox[bp]-|sk-(ant|proj)-)(?=[\w-]{0,40}\d)[\w-]{20}|\bnpm_[A-Za-z\d]{36}\b/;
 
 export function hasKnownToken(text: string): boolean {
   return KNOWN_TOKEN.test(text);
