@@ -40,7 +40,8 @@ interface NeededSnapshots {
  * Takes the snapshots before a known risk, such as a migration, and returns as soon as their point in time is fixed.
  * If AWS refuses a snapshot that is not required, the person only gets a warning.
  * @returns the ids of the snapshots, by volume
- * @throws OperateError `StackRefused` if a required snapshot is missing; `Interrupted`
+ * @throws OperateError `StackRefused` if a required snapshot is missing; `Interrupted`; AWS's error for a missing
+ * permission
  */
 export async function takeNeededSnapshots(
   deployment: DeployContext,
@@ -58,11 +59,16 @@ export async function takeNeededSnapshots(
   const refusals = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
     why === undefined ? [] : `a snapshot of ${some.join(', ')}: ${why}`,
   );
+  const skip = `To deploy without the snapshot, add \`--skip ${SNAPSHOT_SKIP}\` to the command`;
+  if (isRequired && results.denial !== undefined) {
+    person.tell({ kind: 'warnings', warnings: [`this release changes data, and needs a snapshot first. ${skip}`] });
+    throw results.denial;
+  }
   if (isRequired && refusals.length > 0) {
     throw new OperateError(
       'StackRefused',
       `this release changes data, and could not be undone without ${refusals.join('; nor without ')}`,
-      `Repeat the command once EC2 allows the snapshot. To deploy without it, add \`--skip ${SNAPSHOT_SKIP}\` to the command.`,
+      `Repeat the command once EC2 allows the snapshot. ${skip}.`,
     );
   }
   const warnings = refusals.map((refusal) => `the deployment continues without ${refusal}`);
@@ -92,14 +98,17 @@ interface SnapshotResults {
   readonly taken: Map<string, string>;
   readonly refused: Map<string, string>;
   readonly flushWarnings: Set<string>;
+  /** The error of a missing permission, which ends a command with the exit code and the advice for permissions. */
+  denial?: Error;
 }
 
 /** @returns the volumes whose snapshot is worth another try */
 async function flushAndTake(
   { operator, region }: DeployContext,
   { volumes, release, isRequired }: NeededSnapshots,
-  { taken, refused, flushWarnings }: SnapshotResults,
+  results: SnapshotResults,
 ): Promise<readonly string[]> {
+  const { taken, refused, flushWarnings } = results;
   const { aws, cluster } = operator;
   const unflushed = await flushDisks(operator, volumes);
   // Reads the volumes' current disks from DynamoDB, because a restore may have given a volume another disk since the
@@ -116,6 +125,7 @@ async function flushAndTake(
       else refused.set(volume, 'it has no disk now');
     } catch (error) {
       if (!isAwsError(error)) throw error;
+      if (isUnauthorized(error)) results.denial = error;
       const mayPassLater = isSnapshotTooSoon(error) || isThrottle(error) || isTransient(error);
       if (isRequired ? mayPassLater : isSnapshotRateExceeded(error)) postponed.push(volume);
       refused.set(volume, explainSnapshotRefusal(error, { cluster, region }));

@@ -153,14 +153,14 @@ describe('a migration whose snapshot EC2 refuses', () => {
     });
   }
 
-  for (const [change, refusal] of [
-    [MIGRATION, 'ConcurrentSnapshotLimitExceeded'],
-    [STEP, 'UnauthorizedOperation'],
+  for (const [change, refusal, exitCode] of [
+    [MIGRATION, 'ConcurrentSnapshotLimitExceeded', 1],
+    [STEP, 'UnauthorizedOperation', 4],
   ] as const) {
     it(`doesn't run after ${refusal}, unless the printed option is added`, async () => {
       const { exit, asked, notes } = await (await deployed(change, { refusal }))();
-      assert.match(notes, /without a snapshot of shop_data.*`--skip\s+snapshot`/s);
-      assert.deepEqual([exit, asked], [1, undefined]);
+      assert.match(notes, /this release changes data.*`--skip\s+snapshot`/s);
+      assert.deepEqual([exit, asked], [exitCode, undefined]);
       const skipped = await (await deployed(change, { refusal }))('--skip', 'snapshot');
       assert.match(skipped.notes, /warning: the deployment continues without a snapshot/);
       assert.equal(skipped.asked, 1);
