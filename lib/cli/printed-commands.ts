@@ -57,7 +57,10 @@ const QUOTED_COMMAND = new RegExp(
 const BARE_COMMAND = new RegExp(String.raw`(?<=^|  |: |\x1b\[[\d;]*m)everswarm((?: ${WORD})+)(?=(.*))`, 'gm');
 const UNFINISHED_COMMAND = /(?<=^|[\s(])(?:`everswarm(?:\s[^`]*)?|"everswarm(?:\s[^"]*)?)$/;
 
-/** What the user's command was about. The command sets its stack as soon as it knows that stack. */
+/**
+ * The stack and the options of the running command, which each printed `everswarm` command must repeat. The running
+ * command sets `stack` as soon as it has found out which stack the user means.
+ */
 export class CommandSubject {
   stack: string | undefined;
   readonly #command: string;

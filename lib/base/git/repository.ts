@@ -64,7 +64,7 @@ export function listFoldersToRepositoryTop(folder: string): readonly string[] | 
  */
 export function findFolderToAskGit(folder: string, project: string): string {
   const folders = listFoldersToRepositoryTop(folder);
-  // Outside a repository, all paths of the project share one question, so that only one Git process fails.
+  // Outside a repository, Git fails in every folder. So Git runs once, in the project's folder, for all paths below it.
   if (folders === undefined) return `${folder}${sep}`.startsWith(`${project}${sep}`) ? project : folder;
   return folders.includes(project) ? project : (folders.at(-1) ?? folder);
 }

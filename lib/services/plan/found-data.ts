@@ -3,7 +3,7 @@ import type { PlanLookups } from '../model/plan-input.ts';
 import { createDisposablePathTest, risksOf } from '../rules/data/at-risk.ts';
 import type { EngineEvidence, TaskSeen } from '../swarm/look.ts';
 
-/** The most folders in a service's record, which keeps it far below DynamoDB's 400 KB. */
+/** The maximum number of folders with data that are stored for a service, because a DynamoDB item has only 400 KB. */
 const MAX_FOLDERS = 40;
 
 /**

@@ -87,7 +87,7 @@ export function proposeMove(situation: DiskSituation, request: MoveRequest): Pla
   };
 }
 
-/** Lists the open orders that do what the request asks for, as an interrupted run of the same command leaves them. */
+/** Lists the unfinished moves that match this request, so that a repeated `volumes move` can join them. */
 export function listOpenMoves({ records }: Cluster, { household, to, fromBackup }: MoveRequest): readonly DiskOrder[] {
   return household.volumes
     .flatMap((volume) => openOrder(records, volume) ?? [])

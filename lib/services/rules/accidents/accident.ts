@@ -9,7 +9,7 @@ import type { AccidentKind, Objection } from '../findings.ts';
 export interface Accident {
   /** The service to which `path` belongs. @default the whole stack */
   readonly service?: string;
-  /** @default the whole service or stack */
+  /** The Compose field that the refusal points to. @default the refusal is about the whole service or stack */
   readonly path?: TreePath;
   /** The words that precede `found` in a warning, which has no path. @default `found` is a whole clause */
   readonly subject?: string;

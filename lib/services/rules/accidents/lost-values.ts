@@ -68,7 +68,10 @@ export function mayLoseValues(results: TranslationResults, running: Pick<StackNo
   return lacksValue || listMissingLines(results, sources).length > 0;
 }
 
-/** Whether a build has variables without a value. Only the running services tell whether that loses a value. */
+/**
+ * Whether a build uses a variable that has neither a value nor a default. Such a build must wait for the plan, because
+ * only the running services show whether the variable had a value before.
+ */
 export function buildLacksValues({ uses = [] }: TranslationResults): boolean {
   return uses.some((use) => isOfBuild(use) && isGuardedUse(use) && use.gives !== 'value' && use.gives !== 'default');
 }
