@@ -30,6 +30,7 @@ import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
 import { prepareUndo } from './rollback.ts';
+import { ruleOnWarnings } from './rules/effects.ts';
 import type { ReleaseMetadata } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { findRunningDeployment } from './swarm/history.ts';
@@ -135,7 +136,11 @@ async function plan(deployment: DeployContext, options: SecretsOptions) {
   };
   const isNeeded = found.changes.length > 0 || running.release?.verdict !== 'served';
   const release = isNeeded ? createNextRelease(before, content) : undefined;
-  const warned = { ...found, before, warnings: [...found.warnings, ...past.warnings] };
+  const warned = {
+    ...found,
+    before,
+    warnings: [...found.warnings, ...ruleOnWarnings(input.intent, [['unfinishedWork', past.warnings]])],
+  };
   const { ingress } = input.cluster;
   return { input, ingress, known, request, release, order: inherited.order, plan: warned, marks: past.marks };
 }

@@ -28,6 +28,7 @@ import { adviseAfterRestartOrScale } from './release/ending/next-steps.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
+import { ruleOnWarnings } from './rules/effects.ts';
 import { servesDisk } from './rules/start/disk-defaults.ts';
 import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
@@ -152,7 +153,10 @@ async function plan(deployment: DeployContext, request: RunningChange) {
     plan.changes.length === 0
       ? undefined
       : createNextRelease({ ...plan.before, kept }, { ...past.forRelease, ...content });
-  const warned = { ...plan, warnings: [...plan.warnings, ...past.warnings] };
+  const warned = {
+    ...plan,
+    warnings: [...plan.warnings, ...ruleOnWarnings(input.intent, [['unfinishedWork', past.warnings]])],
+  };
   return { input, specs, change, order, release, plan: warned, marks: past.marks };
 }
 

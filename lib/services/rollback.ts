@@ -44,6 +44,7 @@ import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
 import { finishAfterRestore, restoreData } from './release/restore/restore-data.ts';
+import { ruleOnWarnings } from './rules/effects.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { numberReleases } from './swarm/history.ts';
 import { underLock } from './swarm/manager.ts';
@@ -192,7 +193,14 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const olderData = warnOfOtherUnfinishedRestore(planWithHistory.before, target, restored);
   const plan = {
     ...planWithHistory,
-    warnings: [...unknownVersionWarnings, ...olderData, ...planWithHistory.warnings, ...past.warnings],
+    warnings: [
+      ...ruleOnWarnings(intent, [
+        ['unknownFact', unknownVersionWarnings],
+        ['unfinishedWork', olderData],
+      ]),
+      ...planWithHistory.warnings,
+      ...ruleOnWarnings(intent, [['unfinishedWork', past.warnings]]),
+    ],
   };
   // Finds the `depends_on` order in which the services start. If the target release is from an earlier version of
   // Everswarm, which recorded no order, that of the newest release with an order is better than none.
@@ -296,7 +304,12 @@ async function planAroundMigrations(...[deployment, target, given]: Parameters<t
   const cluster = { ...given.input.cluster, unservedVolumes: await readUnservedVolumes(deployment, target) };
   const plan = await planReturn(deployment, target, { ...given, input: { ...given.input, cluster }, spared });
   for (const [name, { reason }] of plan.leftAlone) spared.set(name, reason);
-  return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
+  return {
+    ...plan,
+    spared,
+    running,
+    warnings: [...plan.warnings, ...ruleOnWarnings(given.input.intent, [['unfinishedWork', warnings]])],
+  };
 }
 
 type Planned = Awaited<ReturnType<typeof plan>>;

@@ -83,6 +83,12 @@ export interface DataMove {
   readonly warning: string;
 }
 
+/**
+ * A warning that has passed the table in `rules/effects.ts`. A plan takes no other text as a warning, so that the
+ * compiler asks for the kind of each new warning.
+ */
+export type PlanWarning = string & { readonly isRuled: true };
+
 export interface StackPlan {
   readonly stack: string;
   readonly changes: readonly StackChange[];
@@ -96,8 +102,7 @@ export interface StackPlan {
   readonly news?: readonly string[];
   /** The plan's messages that only inform and need no action (remarks), each with a code for its kind. @default none */
   readonly remarks?: readonly Remark[] | undefined;
-  /** The warnings about what could lose data. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly PlanWarning[];
   /** The warnings that come from inspecting the files of the running tasks. */
   readonly risks?: readonly string[];
   /** The private hosts that the plan makes public. @default none */

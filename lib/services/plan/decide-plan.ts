@@ -7,7 +7,14 @@ import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } fro
 import { findOpenedHosts } from '../rules/access/check-access.ts';
 import { listDataConversions } from '../rules/database/conversions.ts';
 import { findInactiveServices } from '../rules/disks/services.ts';
-import { listAskedSettings, listRuledProblems, listRuledTexts, type Ruling, ruleOnFindings } from '../rules/effects.ts';
+import {
+  listAskedSettings,
+  listRuledProblems,
+  listRuledTexts,
+  listRuledWarnings,
+  type Ruling,
+  ruleOnFindings,
+} from '../rules/effects.ts';
 import { asWarning, attributeFindings, type Objection, type PlanFindings } from '../rules/findings.ts';
 import { RESULT_STEPS, RULE_STEPS } from '../rules/guarantees.ts';
 import { createInventoryAfterPlan } from '../rules/inventory/next-record.ts';
@@ -65,10 +72,14 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
   const { changes, exchange } = orderChanges(unordered, ports);
   const state = { ...context, planned: services, changes, owned: listOwnedDisks(context) };
   const networkUse = intent.approved === undefined ? checkNetworkUse(changes, facts) : [];
+  const fileWarnings = correctIssuerWarnings(source.warnings ?? [], facts.results.issuers ?? [], facts.cluster.spec);
   const findings = [
+    ...fileWarnings.map((text) => asWarning('adviceOnFiles', text)),
     ...exchange.map((service): Objection => ({ kind: 'cannotStart', service, problem: PORT_SWAP_PROBLEM })),
     ...networkUse,
-    ...(source.tree === undefined ? [] : warnOfChangedNetworks(stack, source.tree, answer.known)).map(asWarning),
+    ...(source.tree === undefined ? [] : warnOfChangedNetworks(stack, source.tree, answer.known)).map((text) =>
+      asWarning('ignoredSetting', text),
+    ),
     ...services.flatMap((service) => service.findings),
     ...findEngineRefusals(adjusted, changes, facts),
     ...checkResult(selectDueSteps(RESULT_STEPS, intent), state),
@@ -173,7 +184,7 @@ function checkNetworkUse(changes: readonly StackChange[], { answer, released = [
   return findOverfullNetworks(changes, answer, released).map(({ isReturn, ...problem }) => {
     const [, name] = problem.path;
     const warning = `${name} ${problem.found}. The command continues anyway, because it only returns to what ran before`;
-    return isReturn ? asWarning(warning) : { kind: 'mayNotStart', problem, warning };
+    return isReturn ? asWarning('mayNotWork', warning) : { kind: 'mayNotStart', problem, warning };
   });
 }
 
@@ -212,10 +223,7 @@ function collectMessages(
       'note',
     ),
     remarks: [...(source.remarks ?? []), ...texts.filter(isRemark)],
-    warnings: [
-      ...correctIssuerWarnings(source.warnings ?? [], results.issuers ?? [], cluster.spec),
-      ...new Set(listRuledTexts(rulings, 'warn')),
-    ],
+    warnings: listRuledWarnings(rulings),
     risks: listRuledTexts(fromTasks, 'warn'),
   };
 }

@@ -16,6 +16,7 @@ import { checkSecretsVersion } from '../project/secrets/check-source.ts';
 import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
 import { describeVariableSources } from '../rules/accidents/variable-sources.ts';
+import { ruleOnWarnings } from '../rules/effects.ts';
 import { findRunningDeployment, numberReleases } from '../swarm/history.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
@@ -113,15 +114,19 @@ async function planRelease(
   });
 
   const stopped = findUnfinishedRestore(plan.before);
+  const onOlderData = stopped
+    ? [`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`]
+    : [];
   const warnings = [
     ...plan.warnings,
-    ...unchecked,
-    ...ignoredFileWarnings,
-    ...past.warnings,
-    ...runs.warnings,
-    ...warnOfInterruptedRuns(before, plan.changes),
+    ...ruleOnWarnings(input.intent, [
+      ['unknownFact', [...unchecked, ...ignoredFileWarnings]],
+      [
+        'unfinishedWork',
+        [...past.warnings, ...runs.warnings, ...warnOfInterruptedRuns(before, plan.changes), ...onOlderData],
+      ],
+    ]),
   ];
-  if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   return {
     input,
     ingress: cluster.ingress,

@@ -6,8 +6,16 @@
 import { type Note, noteText } from '../../base/text/remarks.ts';
 import { shellWord } from '../../base/text/shell-words.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
-import type { DataMove, ServiceProblem } from '../model/stack-plan.ts';
-import type { Objection, ObjectionKind, PlanFinding, PlanFindings, PlanMessageKind } from './findings.ts';
+import type { DataMove, PlanWarning, ServiceProblem } from '../model/stack-plan.ts';
+import {
+  asWarning,
+  type Objection,
+  type ObjectionKind,
+  type PlanFinding,
+  type PlanFindings,
+  type PlanMessageKind,
+  type WarningKind,
+} from './findings.ts';
 
 /** How a finding is shown if the command continues. */
 type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
@@ -31,7 +39,18 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   line:               ['line',   'line',   'line',   'line',   'line',   'line'],
   note:               ['note',   'note',   'note',   'note',   'note',   'note'],
   news:               ['note',   'note',   'note',   'note',   'note',   'note'],
-  warning:            ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  existingFault:      ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  requestedChange:    ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  ignoredSetting:     ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  mayNotWork:         ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  unusedData:         ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  hiddenFiles:        ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  replaceableFiles:   ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  disklessPath:       ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  otherVersion:       ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  unfinishedWork:     ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  adviceOnFiles:      ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
+  unknownFact:        ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
   dataNotYetAtRisk:   ['warn',   'omit',   'omit',   'omit',   'warn',   'warn'],
   unsearchedTask:     ['warn',   'warn',   'warn',   'warn',   'warn',   'warn'],
   unknownVersion:     ['warn',   'omit',   'omit',   'omit',   'omit',   'omit'],
@@ -141,6 +160,19 @@ function leaveAlone(finding: Objection, hint: string): Ruling {
 
 export function listRuledTexts(rulings: readonly Ruling[], effect: MessageEffect): readonly string[] {
   return rulings.flatMap((ruling) => (ruling.effect === effect ? noteText(ruling.text) : []));
+}
+
+export function listRuledWarnings(rulings: readonly Ruling[]): readonly PlanWarning[] {
+  return [...new Set(listRuledTexts(rulings, 'warn'))] as PlanWarning[];
+}
+
+/** Passes warnings that no rule has found, such as those about a stack's history, through the table. */
+export function ruleOnWarnings(
+  request: Request,
+  texts: readonly (readonly [WarningKind, readonly string[]])[],
+): readonly PlanWarning[] {
+  const findings = texts.flatMap(([kind, ofKind]) => ofKind.map((text) => asWarning(kind, text)));
+  return listRuledWarnings(ruleOnFindings(findings, request));
 }
 
 /** Lists the reasons to refuse the command. Their paths begin at the top of the Compose files. */

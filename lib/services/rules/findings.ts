@@ -16,8 +16,38 @@ interface FindingOrigin {
   readonly isFromTasks?: boolean;
 }
 
+/**
+ * The reasons why a finding may stay a mere warning. A finding that fits none of them, because it would lose data or
+ * give a wrong result under default settings, must be an `Objection`.
+ */
+export type WarningKind =
+  /** The running stack has the same problem already, so a refusal would protect nothing. */
+  | 'existingFault'
+  /** The user has asked for this change, by an edit, an option or the command itself. */
+  | 'requestedChange'
+  /** A setting in the Compose files has no effect, and the service keeps the safer behaviour. */
+  | 'ignoredSetting'
+  /** A service may not start or work, which loses nothing and shows at once. */
+  | 'mayNotWork'
+  /** A service stops using data, which stays where it is. */
+  | 'unusedData'
+  /** A disk hides files that the image still has. */
+  | 'hiddenFiles'
+  /** Files end with their task, but the program can create them again. */
+  | 'replaceableFiles'
+  /** A path has no disk. New data there also gets `getsNoDisk`, and data that exists gets `losesTaskData`. */
+  | 'disklessPath'
+  /** The user has chosen another version of a database, and the release begins with a snapshot. */
+  | 'otherVersion'
+  /** An earlier command, such as a restore or a migration, still runs or has not finished. */
+  | 'unfinishedWork'
+  /** The translation of the Compose files has advice. The rules judge its result, and object if that loses data. */
+  | 'adviceOnFiles'
+  /** A check lacks a fact, and a refusal for that reason alone would block urgent releases. */
+  | 'unknownFact';
+
 export type PlanMessageKind =
-  'line' | 'note' | 'news' | 'warning' | 'dataNotYetAtRisk' | 'unsearchedTask' | 'unknownVersion' | 'closesHost';
+  WarningKind | 'line' | 'note' | 'news' | 'dataNotYetAtRisk' | 'unsearchedTask' | 'unknownVersion' | 'closesHost';
 
 /** A finding that stops no command. */
 export interface PlanMessage extends FindingOrigin {
@@ -112,7 +142,7 @@ export const asLine = (text: Note): PlanFinding => ({ kind: 'line', text });
 /** A note about what this very release does. Unlike other notes, it is shown again if the next release does the same. */
 export const asNews = (text: string): PlanFinding => ({ kind: 'news', text });
 export const asNote = (text: Note): PlanFinding => ({ kind: 'note', text });
-export const asWarning = (text: string): PlanFinding => ({ kind: 'warning', text });
+export const asWarning = (kind: WarningKind, text: string): PlanFinding => ({ kind, text });
 
 export function attributeFindings(service: string, findings: PlanFindings): PlanFindings {
   return findings.map((finding) => ({ ...finding, service }));

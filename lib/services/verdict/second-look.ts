@@ -27,7 +27,7 @@ export async function checkDataAfterFirstStart(
   const empty = names
     .filter((name) => !plan.evidence?.images.has(name))
     .flatMap((name) => warnOfEmptyVolumes(name, secondPlan, planned));
-  return [...(secondPlan.risks ?? []), ...empty].filter((warning) => !plan.warnings.includes(warning));
+  return [...(secondPlan.risks ?? []), ...empty].filter((warning) => plan.warnings.every((known) => known !== warning));
 }
 
 /** Warns about the folders that an image turns out to declare as `VOLUME`, and that have no data yet. */

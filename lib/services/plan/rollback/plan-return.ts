@@ -4,6 +4,7 @@ import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { hasServed, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
+import { ruleOnWarnings } from '../../rules/effects.ts';
 import { findUnsafeMount } from '../../rules/updates/safe-updates.ts';
 import { type DockerWrite, networkNames } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
@@ -120,10 +121,11 @@ export async function planReturn(
     orphans: [],
     warnings: [
       ...plan.warnings,
-      ...warnings,
-      ...warnOfStoppedServices(plan),
-      ...held.map((name) => `${name} stays as it is, because ${spared.get(name)}`),
-      ...[...leftAlone].map(describeLeftAlone),
+      ...ruleOnWarnings(options.input.intent, [
+        ['requestedChange', [...warnings, ...warnOfStoppedServices(plan)]],
+        ['unfinishedWork', held.map((name) => `${name} stays as it is, because ${spared.get(name)}`)],
+        ['ignoredSetting', [...leftAlone].map(describeLeftAlone)],
+      ]),
     ],
     held,
     leftAlone,

@@ -53,12 +53,14 @@ function judgeUnguardedPlace({ place, guard, heir }: UnguardedPlace, { stack, in
   const service = shortName(nameOf({ Spec: guard ?? heir }), stack);
   if (hasPrivateHost(heir)) {
     const isWider = guard !== undefined && guard.Name !== heir.Name && admitsMore(admittedTo(heir), admittedTo(guard));
-    return isWider ? [asWarning(`${heirName} gets ${place} from ${service}, and admits other visitors there`)] : [];
+    return isWider
+      ? [asWarning('requestedChange', `${heirName} gets ${place} from ${service}, and admits other visitors there`)]
+      : [];
   }
   const past = guard === undefined ? 'It was private when it last ran' : 'It is private now';
   const opening = `${place} to everybody, because the public service ${heirName} gets its requests. ${past}`;
   const warning = `this opens ${opening}`;
-  if (isMadePublic(place, intent.publicHosts)) return [asWarning(warning)];
+  if (isMadePublic(place, intent.publicHosts)) return [asWarning('requestedChange', warning)];
   const flag = formatMakePublicFlags([place]);
   const remedy =
     `Compose files that have the private service for ${place}, with a \`-f\` for each file. ` +
@@ -102,7 +104,8 @@ function checkOpening({ name, spec, current }: PlannedService, context: RuleCont
   if (opened.length === 0) return [];
   const past = hasPrivateHost(current) ? 'It is private now' : 'It was private when it last ran';
   const unapproved = findUnapprovedPlaces(spec, context);
-  if (unapproved.length === 0) return [asWarning(`${name}: this opens ${opened.join(', ')} to everybody. ${past}`)];
+  if (unapproved.length === 0)
+    return [asWarning('requestedChange', `${name}: this opens ${opened.join(', ')} to everybody. ${past}`)];
   const found = `would open ${unapproved.join(', ')} to everybody. ${past}`;
   const remedy =
     `the label ${PRIVATE_LABELS.privateHost}, and check whether the command lacks a \`-f\` for a file that has it. ` +

@@ -20,7 +20,7 @@ export const checkDebuggers: ServiceRule = (service, context) => {
   const skipName = `${context.stack}_${name}:debug`;
   const findings = switches.map((one): PlanFinding => {
     const warning = `${name} is public, and has ${one.name} on, which ${one.harm}. Use ${one.remedy}`;
-    if (alreadyPublic.includes(one.name)) return asWarning(warning);
+    if (alreadyPublic.includes(one.name)) return asWarning('existingFault', warning);
     const consent = { volume: skipName, when: 'If visitors should reach the debugger', warning };
     return { kind: 'opensDebugger', problem: describeProblem(one, spec), consent };
   });

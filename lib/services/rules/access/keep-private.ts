@@ -93,7 +93,10 @@ function stayPrivate({ name, spec }: PlannedService, context: RuleContext, { isA
   );
   const found = `${name} stays as private as it is now, because its former version opens ${places.join(', ')} to everybody`;
   const remedy = isAutomatic ? '' : `. If you want that, add ${formatMakePublicFlags(places)}`;
-  return { spec: restricted, findings: [`${found}${remedy}`, ...warnIfClosed(name, restricted)].map(asWarning) };
+  return {
+    spec: restricted,
+    findings: [`${found}${remedy}`, ...warnIfClosed(name, restricted)].map((text) => asWarning('ignoredSetting', text)),
+  };
 }
 
 /**
@@ -129,7 +132,9 @@ function restrictAccess(
     spec: restricted,
     findings: [
       ...(former.key === undefined || former.key === key ? [] : [asNews(describeEndedKey(name, key))]),
-      ...[...(added.length === 0 ? [] : [rangeWarning]), ...warnIfClosed(name, restricted)].map(asWarning),
+      ...[...(added.length === 0 ? [] : [rangeWarning]), ...warnIfClosed(name, restricted)].map((text) =>
+        asWarning('requestedChange', text),
+      ),
     ],
   };
 }

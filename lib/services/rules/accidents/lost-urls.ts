@@ -43,7 +43,7 @@ export function checkLostUrls(state: PlannedState): PlanFindings {
       const isOfStack = heir !== undefined && heir.Labels?.[STACK_LABEL] === state.stack;
       if (isOfStack && places.every((place) => listHostsAndPaths(heir).includes(place))) return asNews(found);
       const remedy = suggestFormerSettings({ name: service, current }, state);
-      if (remedy === undefined) return asWarning(found);
+      if (remedy === undefined) return asWarning('requestedChange', found);
       const consent = { skip: `${current.Name}:url`, when: `To end ${urls}` };
       return objectToAccident('endsUrl', { service, found, remedy, setting: `the URL of ${service}`, ...consent });
     });
@@ -58,7 +58,9 @@ interface RunningService {
 /** Says what would keep a service's URL. The result is `undefined` if only an edit or a rollback can have removed it. */
 function suggestFormerSettings(service: RunningService, state: PlannedState): string | undefined {
   const running = findRunningFiles(state);
-  if (state.settings === undefined || running === undefined) return undefined;
+  if (state.settings === undefined) return undefined;
+  // Without a record of the running release's files, a forgotten `-f` looks like an edit.
+  if (running === undefined) return 'all Compose files of the running release, with a `-f` for each file';
   const { options, toLocalPath } = state.settings.files;
   if (!readSameFiles(running.options, options)) {
     return `the files of release ${running.number}: \`${formatComposeOptions(mapComposePaths(running.options, toLocalPath))}\``;

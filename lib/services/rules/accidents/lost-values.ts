@@ -53,7 +53,7 @@ export const checkLostValues: ResultCheck = (state) => {
       subject: formatFieldPath(use),
       when: ON_PURPOSE,
     })),
-    ...warnings.map(asWarning),
+    ...warnings.map((text) => asWarning('unknownFact', text)),
     ...checkLostLines(judged, sources, state),
   ];
 };
@@ -181,7 +181,7 @@ function checkLostLines(
     remedy: `a line ${name}=… in ${file}`,
     when: ON_PURPOSE,
   }));
-  return [...objections, ...warnings.map(asWarning)];
+  return [...objections, ...warnings.map((text) => asWarning('requestedChange', text))];
 }
 
 const formatFieldPath = ({ service, path }: ServiceUse): string => formatPath(['services', service, ...path]);

@@ -101,7 +101,7 @@ function judgeFile(
     };
     return [objectToAccident('sharedSecret', accident)];
   }
-  return shared.length > 0 ? [asWarning(`${describe(shared)}. Use ${remedy}`)] : [];
+  return shared.length > 0 ? [asWarning('existingFault', `${describe(shared)}. Use ${remedy}`)] : [];
 }
 
 /** Returns when a stack's oldest service was created, or infinity if the stack doesn't run. */

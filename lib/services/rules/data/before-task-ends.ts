@@ -60,7 +60,7 @@ function checkDataBeforeTaskEnds(service: ServiceBeforeEnd, change: TaskChange, 
   const isGivenUp = createConsentTest(service, context);
   const driverWarning = findStorageDriverWarning(service.name, change.tasks);
   return [
-    change.endsTasks && driverWarning ? [asWarning(formatDataAdvice(driverWarning))] : [],
+    change.endsTasks && driverWarning ? [asWarning('unknownFact', formatDataAdvice(driverWarning))] : [],
     judgeRisks(service, change, context),
     judgeHostName(service, change, context),
     change.endsTasks ? judgeUnansweredSearch(service, isGivenUp, context) : [],
@@ -155,7 +155,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
   const { command, effect } = chooseWayInPlan(service, risks, context);
   const warning = `${name} ${found}. Run ${command}, which ${effect}. ${consent}`;
   if (!change.endsTasks) return [{ kind: 'dataNotYetAtRisk', text: warning }];
-  if (!risks.some(({ isGuarded }) => isGuarded)) return [asWarning(warning)];
+  if (!risks.some(({ isGuarded }) => isGuarded)) return [asWarning('replaceableFiles', warning)];
   const remedy = `${command} first, which ${effect}. ${consent}`;
   // `restart` and `scale` read no Compose file, so they know of an `x-everswarm …: skip` line only after a `deploy`.
   const lasting = `To give it up for good, deploy with ${formatSkipLines(name, risks)} at the top level of the file`;
@@ -273,7 +273,7 @@ export function judgeHostName(
   )
     return [];
   const warning = formatDataAdvice(describeHostNameRisk(name, hostNameInUse));
-  if (!change.endsTasks) return [asWarning(warning)];
+  if (!change.endsTasks) return [asWarning('existingFault', warning)];
   const problem = {
     path: ['hostname'],
     found: `would change, but ${name} stores its data in ${hostNameInUse.path} under the host name ${hostNameInUse.hostname}`,

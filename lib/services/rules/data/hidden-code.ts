@@ -106,16 +106,20 @@ export function checkHiddenCode(service: PlannedService, context: RuleContext): 
     const remedy = describeMountsElsewhere(asked, folders);
     const warning = `${name} runs the sources on its disk at ${path}, and not those of its image. Use ${remedy}`;
     const comparison = getsImage(service) ? compareCode(path, service, context) : 'same';
-    if (comparison === 'unknown') return [asWarning(warning)];
+    if (comparison === 'unknown') return [asWarning('unknownFact', warning)];
     if (comparison === 'otherFiles') {
       const hidden = `the new image of ${name} has other files at ${path}, but the disk there hides them`;
-      return [asWarning(`${hidden}. Use ${remedy}`)];
+      return [asWarning('hiddenFiles', `${hidden}. Use ${remedy}`)];
     }
     if (comparison === 'same') {
       const tasks = context.evidence.tasks.get(name) ?? [];
       const onDisk = imageOfTasks(tasks)?.code?.[path]?.onDisk?.digest;
       const returnsToDisk = onDisk === context.evidence.images.get(name)?.code?.[path]?.digest;
-      return returnsToDisk ? [] : adviseOnOutdatedCode(current, tasks, [path]).map(formatDataAdvice).map(asWarning);
+      return returnsToDisk
+        ? []
+        : adviseOnOutdatedCode(current, tasks, [path])
+            .map(formatDataAdvice)
+            .map((text) => asWarning('existingFault', text));
     }
     const volume = nameAnonymousVolume(context.stack, name, path);
     const problem = {

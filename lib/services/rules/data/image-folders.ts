@@ -97,5 +97,5 @@ export const warnOfHiddenFiles: ServiceCheck = (service, context) => {
       `the new image of ${name} has other files at ${target}, but ${volume} hides them, and keeps its own. ` +
       'To get them, let the image have them in another folder, and copy them at each start',
   );
-  return warnings.map(asWarning);
+  return warnings.map((text) => asWarning('hiddenFiles', text));
 };

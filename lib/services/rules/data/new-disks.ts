@@ -28,7 +28,7 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
       judgeLocalData(mount, newDiskMounts.includes(mount), findLocalDataInImage(mount, service, context)),
     ),
     ...objectToRenamedProjectFolder(newDiskMounts, service, context),
-    sources.flatMap(warnOfDatabaseInSources).map(asWarning),
+    sources.flatMap(warnOfDatabaseInSources).map((text) => asWarning('disklessPath', text)),
   ].flat();
   const written = newDiskMounts.filter(({ isReadOnly }) => !isReadOnly);
   return { findings, newDisks: written.map(({ volume }) => volume) };
@@ -81,7 +81,7 @@ function judgeLocalData(
     const found =
       `the build puts ${files} into the image at ${target}, ` +
       `and ${volume} was first filled with the files that an image had there`;
-    return [asWarning(`${found}. Check its data, and add ${ignore}`)];
+    return [asWarning('existingFault', `${found}. Check its data, and add ${ignore}`)];
   }
   const found = `would start with ${files}, which is not in Git: the build copies it to ${target}`;
   const remedy = `${ignore}. If the disk should start with it, add it to Git`;

@@ -59,5 +59,7 @@ export const warnOfToolState: ServiceCheck = (service, context) => {
     .map(({ file }) => printableLine(file));
   if (files.length === 0) return [];
   const loss = `${name} loses ${shortList([...new Set(files)])} with its task`;
-  return [asWarning(`${loss}. That is only the state of a command-line tool, such as a shell's history`)];
+  return [
+    asWarning('replaceableFiles', `${loss}. That is only the state of a command-line tool, such as a shell's history`),
+  ];
 };

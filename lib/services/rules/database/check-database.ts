@@ -99,6 +99,7 @@ function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): PlanFi
   if (getsImage(service) || !leavesRunningData(server, state)) return [];
   return [
     asWarning(
+      'unusedData',
       `${service.name} opens the database in ${looksAt.path} from now on, which lacks all later writes to its present one`,
     ),
   ];
@@ -114,7 +115,7 @@ function warnOfUnknownFolder(
   const warning =
     `${name} looks for its data in ${path} because of ${setting}, and the cluster has no record of the folder in ` +
     `which ${volume} has it. If that setting is new, ${name} starts empty`;
-  return [asWarning(warning)];
+  return [asWarning('unknownFact', warning)];
 }
 
 function judgeHiddenData(server: ServerOnDisk, data: DatabaseOnDisk, state: PlannedState): PlanFindings {

@@ -46,6 +46,8 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
   const planned = takeFingerprints(spec, { database, volume });
   const { PreviousSpec } = state.before.services.find(({ Spec }) => Spec.Name === spec.Name) ?? {};
   const previous = PreviousSpec && takeFingerprints(PreviousSpec, { database, volume });
+  // A removed database that never served may not have been created at all, and then takes the new login.
+  const mayHaveNoData = running === undefined && isNewAndUnused(volume, state);
   return Object.entries(database.commands).flatMap(([suffix, formatCommand], index) => {
     const setting = readFirstStartVariable(spec, database, suffix);
     if (setting === undefined || planned[index] === last[index]) return [];
@@ -60,7 +62,8 @@ export function checkFirstStartVariables({ name, spec, current }: PlannedService
     const found = `${name} ${gets} another ${setting.variable}, but reads it only at its first start`;
     const command = formatCommand(chooseCommandNames(database, running ?? spec, spec));
     const warning = `${found}. ${adviseChangeByHand(running ?? spec, suffix, command)}`;
-    return running === undefined ? asWarning(warning) : objectToLogin(name, running, { found, warning, command });
+    if (mayHaveNoData) return asWarning('unknownFact', warning);
+    return objectToLogin(name, { running, spec }, { found, warning, command });
   });
 }
 
@@ -71,14 +74,23 @@ interface LoginChange {
   readonly command: readonly [string, string?];
 }
 
-function objectToLogin(name: string, running: ServiceSpec, change: LoginChange): Objection {
+function objectToLogin(
+  name: string,
+  { running, spec }: { readonly running: ServiceSpec | undefined; readonly spec: ServiceSpec },
+  change: LoginChange,
+): Objection {
   const [command, input] = change.command;
+  const { Name } = running ?? spec;
   const there = input === undefined ? '' : `, and there \`${input}\``;
+  const byHand = `\`everswarm exec ${Name} ${command}\`${there}`;
   const objection = objectToAccident('rejectedLogin', {
-    found: `${change.found}, and has not accepted the new login`,
-    remedy: `the running value, or first change it in the database: \`everswarm exec ${running.Name} ${command}\`${there}`,
+    found: `${change.found}, and ${running === undefined ? 'its disk has data already' : 'has not accepted the new login'}`,
+    remedy:
+      running === undefined
+        ? `the value with which it last ran. Once it runs again, you can change that in the database: ${byHand}`
+        : `the running value, or first change it in the database: ${byHand}`,
     setting: `the login of ${name}`,
-    skip: `${running.Name}:login`,
+    skip: `${Name}:login`,
     when: 'To deploy the new login anyway',
   });
   return { ...objection, warning: change.warning };

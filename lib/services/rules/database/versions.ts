@@ -24,7 +24,7 @@ export function checkDatabaseVersions(service: PlannedService, state: PlannedSta
     change.to !== undefined && change.to === (change.from ?? findCopiedVersion(service, change, state));
   // A warning about a tag such as `latest` already says that the version is unknown.
   if (keepsVersion || aboutTag.length > tagNotes.length) return aboutTag;
-  const kind = mountsVolume(service.current, change.volume) ? 'warning' : 'unknownVersion';
+  const kind = mountsVolume(service.current, change.volume) ? 'otherVersion' : 'unknownVersion';
   return [...tagNotes, { kind, text: describeUnknownVersion(service.name, change) }];
 }
 
@@ -55,11 +55,11 @@ function checkKnownVersionChange(
   const wayBack = describeWayBack(volume, spec, context);
   if (format.converts && to === from) return [];
   if (format.converts && isNewerVersion(to, data)) {
-    return [asWarning(`${name} gets ${server}, which converts or refuses ${files}. ${wayBack}`)];
+    return [asWarning('otherVersion', `${name} gets ${server}, which converts or refuses ${files}. ${wayBack}`)];
   }
   const found = `${server}, which can't open ${files}`;
 
-  if (!isServer) return [asWarning(`${name} gets ${found}. If it runs the server, see ${MANUAL}`)];
+  if (!isServer) return [asWarning('mayNotWork', `${name} gets ${found}. If it runs the server, see ${MANUAL}`)];
   const warning = `${name} gets ${server}, so its image must convert ${files}. ${wayBack}`;
   const problem = {
     path: [context.results.builds?.has(name) ? 'build' : 'image'],
@@ -110,5 +110,5 @@ const checkMovingTag: ServiceCheck = (service, { results, evidence }) => {
   const remedy = present.includes('@')
     ? `To keep the present image, write\nimage: ${present}`
     : 'Name the version that runs now in the tag';
-  return [asWarning(`${found}. ${risk}. ${remedy}`)];
+  return [asWarning('otherVersion', `${found}. ${risk}. ${remedy}`)];
 };

@@ -70,7 +70,7 @@ function giveDisks(
   const findings = [
     ...lines.map(asLine),
     ...notes.map(asNote),
-    ...warnings.map(asWarning),
+    ...warnings.map((text) => asWarning('disklessPath', text)),
     ...objections,
     ...objectToLocalVolumes(service, decided, context),
   ];

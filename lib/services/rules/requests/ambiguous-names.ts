@@ -55,7 +55,7 @@ export const checkAmbiguousNames: ResultCheck = (state) => {
   return [...Map.groupBy(clashes, ({ name }) => name).values()].flatMap((ofOneName) => {
     const fresh = ofOneName.find((clash) => identifyClash(clash).some((key) => !existing.has(key)));
     if (fresh !== undefined) return objectToClash(fresh, state.stack);
-    return ofOneName.slice(0, 1).map((clash) => asWarning(warnOfClash(clash)));
+    return ofOneName.slice(0, 1).map((clash) => asWarning('existingFault', warnOfClash(clash)));
   });
 };
 

@@ -19,5 +19,5 @@ export function warnOfFailedLookups({ stack, inventory, cluster, planned, change
       "can't list the backups, so a new service may start with an empty folder although a backup of that folder exists",
     );
   }
-  return warnings.map(asWarning);
+  return warnings.map((text) => asWarning('unknownFact', text));
 }

@@ -33,7 +33,8 @@ const checkOtherStacks: ServiceCheck = ({ name, spec, current }, { known, stack 
     );
   return findRivalWriters(outlineOf(spec), known.services.map(knownOutline), isNew).flatMap((rival): PlanFindings => {
     const { volume, index, kind, isExternal } = rival.mount;
-    if (kind === 'local' || !isNew(rival.mount)) return [asWarning(formatDataAdvice(describeRivalWriter(name, rival)))];
+    if (kind === 'local' || !isNew(rival.mount))
+      return [asWarning('existingFault', formatDataAdvice(describeRivalWriter(name, rival)))];
     const found = `has the data of ${rival.other}, and ${name} would write beside it`;
     // The error advises removing the volume's `name:`, so that Docker names the volume STACK_KEY. If the shared
     // volume's name already begins with this stack's name, that could give the same volume again, so the advice also
@@ -91,7 +92,12 @@ function checkOtherServers(service: PlannedService, state: PlannedState): PlanFi
     const remedy = `a volume of its own for ${name}`;
     // A local volume is the same folder only for tasks on one machine.
     if (!own.isNew || mount.kind === 'local') {
-      return [asWarning(`${name} and ${first.name} both keep a database in ${own.volume}, and ${harm}. Use ${remedy}`)];
+      return [
+        asWarning(
+          'existingFault',
+          `${name} and ${first.name} both keep a database in ${own.volume}, and ${harm}. Use ${remedy}`,
+        ),
+      ];
     }
     const found = `has the database of ${first.name}. ${name} would open the same files, and ${harm}`;
     return [{ kind: 'secondWriter', problem: { path: ['volumes', mount.index], value: own.volume, found, remedy } }];

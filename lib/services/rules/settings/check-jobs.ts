@@ -27,7 +27,7 @@ export const checkJobs: ServiceCheck = ({ name, spec, current }, context) => {
   const warnings = [
     ...(hasPlace ? [] : [`no machine meets the constraints of ${name}, so its runs would not start`]),
     ...(cluster.isPaused ? [JOBS_PAUSED_WARNING] : []),
-  ].map(asWarning);
+  ].map((text) => asWarning('mayNotWork', text));
   return isTooMany ? [...warnings, { kind: 'cannotStart', problem: tooMany }] : warnings;
 };
 

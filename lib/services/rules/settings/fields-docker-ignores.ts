@@ -37,7 +37,7 @@ export const addFieldsDockerIgnores: ServiceRule = (service, context) => {
   const withRunningNetworks = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
   if (!isAsked && !changesSpecPart('template', { current, spec: withRunningNetworks.spec ?? spec }, context)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
-    const warning = asWarning(`${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`);
+    const warning = asWarning('ignoredSetting', `${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`);
     return { ...withRunningNetworks, findings: [...(withRunningNetworks.findings ?? []), warning] };
   }
   const withAllAdditions = withAdditions(service, context);
@@ -63,7 +63,7 @@ const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
     const isNew = wantsHost && changesSpecPart('networks', { current, spec: withAllAdditions }, context);
     return {
       spec: labelledSpec,
-      findings: [...notes.map(asNote), ...(isNew ? [asWarning(describeHostNetwork(name))] : [])],
+      findings: [...notes.map(asNote), ...(isNew ? [asWarning('requestedChange', describeHostNetwork(name))] : [])],
     };
   }
   // A service that was deployed when Everswarm still ignored `network_mode: host` keeps its Swarm networks and ports.

@@ -11,7 +11,9 @@ import { isBuildKey, readVariablesLabel } from './record-variables.ts';
 /** Warns of the secrets that a rollback brings back, because people often replace a secret after it has leaked. */
 export const checkFormerSecrets: ServiceCheck = ({ name, spec, current }, { stack, known }) => {
   if (current === undefined) return [];
-  return warnOfFormerSecretValues(name, { former: spec, newer: current }, { stack, known }).map(asWarning);
+  return warnOfFormerSecretValues(name, { former: spec, newer: current }, { stack, known }).map((text) =>
+    asWarning('requestedChange', text),
+  );
 };
 
 /**

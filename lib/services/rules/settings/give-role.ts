@@ -40,7 +40,7 @@ export const giveRole: ServiceRule = (service, context) => {
     spec: withRole(spec, access),
     findings: [
       ...(current?.Labels?.[ROLE_LABEL] === role ? [] : [asLine(line)]),
-      ...(overridingVariable === undefined ? [] : [asWarning(ignored)]),
+      ...(overridingVariable === undefined ? [] : [asWarning('mayNotWork', ignored)]),
     ],
   };
 };
@@ -52,7 +52,9 @@ export const checkRoleInFiles: ServiceCheck = (service, context) => {
   if (role === undefined || access === undefined) return [];
   const asked = context.asked.find(({ name }) => name === service.name) ?? service;
   return [
-    ...[...warnOfOverwrittenVariables(asked, access), ...warnOfSharedRole(role, context)].map(asWarning),
+    ...[...warnOfOverwrittenVariables(asked, access), ...warnOfSharedRole(role, context)].map((text) =>
+      asWarning('ignoredSetting', text),
+    ),
     ...findNetworkProblems(service, context).map((problem): Objection => ({ kind: 'mistakeInFiles', problem })),
   ];
 };

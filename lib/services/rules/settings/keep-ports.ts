@@ -35,5 +35,5 @@ export const keepPublishedPorts: ServiceRule = ({ name, spec, current }, { stack
   const warning =
     `${name}: port ${numbers} is meant for 127.0.0.1, but is published already. It stays ${OPEN_TO}. ` +
     `To close it, deploy once without it; \`${forward}\` needs no port`;
-  return { spec: withValue(spec, PORTS, sortedPorts), findings: [asWarning(warning)] };
+  return { spec: withValue(spec, PORTS, sortedPorts), findings: [asWarning('existingFault', warning)] };
 };

@@ -42,7 +42,7 @@ export const checkSharedVolumes: ServiceCheck = (service, context) => {
   const shared = outlineOf(service.spec).mounts.filter(({ isShared }) => isShared);
   return [
     ...markAsFromTasks(shared.flatMap((mount) => judgeDatabase(service, mount, context))),
-    ...warnOfUnlabelledWriters(service, context).map(asWarning),
+    ...warnOfUnlabelledWriters(service, context).map((text) => asWarning('requestedChange', text)),
   ];
 };
 
@@ -112,7 +112,7 @@ function judgeDatabase(
   const warning = formatDataAdvice(describeSharedDatabase(volume, sign));
   const isNew = volumeMountOf(outlineOf(service.current ?? {}), volume)?.isShared !== true;
   const addsServer = sign.isServer && (isNew || startsBeside(service, changesSpecPart('tasks', service, context)));
-  if (!addsServer) return [asWarning(warning)];
+  if (!addsServer) return [asWarning('requestedChange', warning)];
   const found = `has a database (${sign.words}), and two servers destroy each other's data`;
   const problem = { path: ['volumes', index], value: volume, found, remedy: `the volume without ${SHARED_WORDS}` };
   return [{ kind: 'sharedDatabase', problem, warning }];

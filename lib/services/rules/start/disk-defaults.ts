@@ -99,7 +99,7 @@ export const diskDefaults: ServiceDefault = {
     const isShort = startLimit !== undefined && lacksStartPeriod(current, change.image);
     return {
       startLimit,
-      findings: isShort ? [asWarning(formatDataAdvice(describeShortStartPeriod(name, startLimit)))] : [],
+      findings: isShort ? [asWarning('mayNotWork', formatDataAdvice(describeShortStartPeriod(name, startLimit)))] : [],
     };
   },
 };

@@ -83,7 +83,9 @@ function judgeExpectedData(data: ExpectedData, service: PlannedService, state: P
   if (next?.volume === volume && subpathOf(spec, next) === (use.subpath ?? '')) return [];
   if (running && undoesRestore(service, state, next !== undefined && hasNewerDisk(next.volume, volume, state))) {
     const since = `What it has written to ${use.path} since then stays in ${volume}`;
-    return [asWarning(`${name} gets the disks back that it had before the restore of the Swarm. ${since}`)];
+    return [
+      asWarning('unusedData', `${name} gets the disks back that it had before the restore of the Swarm. ${since}`),
+    ];
   }
   const formerTargets = outlineOf(current).mounts.flatMap((one) => (one.volume === volume ? one.target : []));
   const moved = mounts.find((one) => one.volume === volume && !formerTargets.includes(one.target));
@@ -106,7 +108,7 @@ function judgeMovedData(
   const warning = `${service.name} finds the data of ${volume} at ${to} from now on, not at ${from}`;
   const isCovered = !running && findFixedMountAt(service, from, state) !== undefined;
   const isHarmless = running?.kind === 'local' || (!isCovered && mayMoveDiskMount({ from, to }, service, state));
-  if (isHarmless || isGivenUpByLine(data, service, state)) return [asWarning(warning)];
+  if (isHarmless || isGivenUpByLine(data, service, state)) return [asWarning('unusedData', warning)];
   const problem = {
     path: ['volumes'],
     found: `would move ${volume} with its data from ${from} to ${to}, and ${service.name} must look for it there`,
@@ -126,7 +128,7 @@ function judgeEndedMount(
   if (next === undefined && running.isReadOnly && volumesOf(all).includes(volume)) return [];
   const warning = `${service.name} no longer sees its data at ${use.path}, which stays in ${volume}`;
   const mayEnd = next === undefined && (running.kind === 'local' || staysWithItsApp(data, service, state));
-  if (mayEnd || isGivenUpByLine(data, service, state)) return [asWarning(warning)];
+  if (mayEnd || isGivenUpByLine(data, service, state)) return [asWarning('unusedData', warning)];
   const isNewer = next !== undefined && hasNewerDisk(next.volume, volume, state);
   const problem = {
     path: next === undefined ? ['volumes'] : ['volumes', next.index],
@@ -145,11 +147,12 @@ function judgeMissingData(data: ExpectedData, service: PlannedService, state: Pl
   if (use.isDropped) return isNeeded ? [noteDroppedData(data, service)] : [];
   if (!isNeeded) {
     const lacksKeptFolder = isOwnKeptFolder(data, state) && findFixedMountAt(service, use.path, state) === undefined;
-    return lacksKeptFolder ? [asWarning(describeUnusedKeptFolder(data, state))] : [];
+    return lacksKeptFolder ? [asWarning('unusedData', describeUnusedKeptFolder(data, state))] : [];
   }
   // Demanding the mount would not help here, because `deploy` refuses a second stack that writes to one volume.
   const writer = findWriterInOtherStack(volume, state);
-  if (writer !== undefined) return [asWarning(`${service.name} starts without ${volume}, which ${writer} still uses`)];
+  if (writer !== undefined)
+    return [asWarning('unusedData', `${service.name} starts without ${volume}, which ${writer} still uses`)];
   const edit = describeEditThatKeepsData(data, service, state);
   const problem = owner === 'itself' ? { whose: 'which has', remedy: edit } : describeRename(data, service, edit);
   const { whose, ...advice } = problem;

@@ -37,7 +37,7 @@ export function judgeUnplacedData(
   const warning = `${found}. If that is its data, mount a volume with \`name: ${unused[0]}\` at ${mount.target}`;
   const volume = unused.find((one) => !owned.unrecorded.includes(one) || mayBelongAnywhere(shortName(one, stack)));
   // A running service that already has this disk only waits for the controller to create it.
-  if (volume === undefined || mountsVolume(service.current, mount.volume)) return [asWarning(warning)];
+  if (volume === undefined || mountsVolume(service.current, mount.volume)) return [asWarning('unusedData', warning)];
 
   const keep = describeEditThatKeepsVolume({ former: { volume, target: mount.target }, next: mount }, service, state);
   const problem = {
@@ -56,7 +56,10 @@ export function judgeUnplacedData(
       },
     ];
   const unrecorded = `${problem.found}. The cluster has no record of where that data belongs`;
-  return [objectToLeftData({ ...problem, found: unrecorded, volume }, service, state), asWarning(warning)];
+  return [
+    objectToLeftData({ ...problem, found: unrecorded, volume }, service, state),
+    asWarning('unusedData', warning),
+  ];
 }
 
 /**

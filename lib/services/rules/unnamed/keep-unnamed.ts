@@ -90,7 +90,12 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
         `If the data may be lost, add the line ${skipLines.join(' and ')}`,
     );
   }
-  return { service: { ...service, spec }, kept, open, findings: warnings.map(asWarning) };
+  return {
+    service: { ...service, spec },
+    kept,
+    open,
+    findings: warnings.map((text) => asWarning('ignoredSetting', text)),
+  };
 }
 
 export function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
@@ -138,7 +143,10 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
         ? `${rescue}${ending}`
         : [trouble.remedy, adviseVolumeLine(name, target)].filter(Boolean).join(', and ');
     const noDisk = { target, found: trouble.found, remedy };
-    return [asWarning(describeDataLossAtPath(name, target, noDisk)), ...objectToDisklessPath(noDisk, service, context)];
+    return [
+      asWarning('disklessPath', describeDataLossAtPath(name, target, noDisk)),
+      ...objectToDisklessPath(noDisk, service, context),
+    ];
   });
   return { ...choice, findings: [...choice.findings, ...findings] };
 }
@@ -159,6 +167,11 @@ function toRuleResult(
   ]);
   return {
     spec,
-    findings: [...lines.map(asLine), ...lost.notes.map(asNote), ...findings, ...lost.warnings.map(asWarning)],
+    findings: [
+      ...lines.map(asLine),
+      ...lost.notes.map(asNote),
+      ...findings,
+      ...lost.warnings.map((text) => asWarning('disklessPath', text)),
+    ],
   };
 }

@@ -66,7 +66,10 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes }: Rule
   if (canRunOn(spec, others)) {
     const effect = `so ${name} runs on other machines until its next image or \`everswarm restart\``;
     const excluded = full.map(({ hostname }) => hostname).sort();
-    return { spec: withAvoidedMachines(spec, excluded), findings: [asWarning(`${found}, ${effect}. ${remedy}`)] };
+    return {
+      spec: withAvoidedMachines(spec, excluded),
+      findings: [asWarning('mayNotWork', `${found}, ${effect}. ${remedy}`)],
+    };
   }
   const warning = `${found}, so its tasks may not start. ${remedy}`;
   const problem = {

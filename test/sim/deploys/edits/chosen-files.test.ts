@@ -196,7 +196,7 @@ describe('a plan that reads other files than the running release', () => {
     assert.match((await run(2, 'deploy shop', withDb('laptop'))).said, /options of release 1: /);
   });
 
-  it('has no warning after a release of 0.6.0, and begins to record without a restart', async () => {
+  it('keeps a URL after a release of 0.6.0, and begins to record without a restart', async () => {
     const { run, world, listTasks } = await openTeam();
     const forgetOptions = (about: unknown) => JSON.stringify({ ...JSON.parse(`${about}`), composeOptions: undefined });
     const { answer } = world;
@@ -211,7 +211,9 @@ describe('a plan that reads other files than the running release', () => {
     };
     await run(0, 'deploy -f prod.yml');
     const tasks = listTasks();
-    assert.doesNotMatch((await run(0, 'deploy --dry-run')).warnings, OTHER_FILES);
+    const { said } = await run(2, 'deploy --dry-run');
+    assert.match(said, /web loses the URL shop.example.com.* a `-f` for each file/);
+    assert.doesNotMatch(said, OTHER_FILES);
     assert.equal((await run(0, 'deploy -f prod.yml')).warnings, '');
     assert.equal(listTasks(), tasks);
     assert.match((await run(2, 'deploy --dry-run')).said, /but release 2 read prod.yml/);

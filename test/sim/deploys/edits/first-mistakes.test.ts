@@ -190,6 +190,15 @@ describe('a first mistake with which a task may have written', () => {
     assert.match(warnings, /another POSTGRES_PASSWORD.*another POSTGRES_DB/s);
   });
 
+  it('a removed database that has served returns with another password only with --skip', async () => {
+    const { run, refusalOf, correct } = await makeMistake(0, shop());
+    await run(0, 'remove shop');
+    const changed = shop({ db: { environment: { POSTGRES_PASSWORD: 'other' } } });
+    assert.match(await refusalOf(changed), /Use the value with which it last ran.*`--skip shop_db:login`/);
+    await run(0, `${DEPLOY} --dry-run --skip shop_db:login`, changed);
+    await correct();
+  });
+
   it('a volume that has run without a disk gets no empty disk while its service waits for a machine', async () => {
     const withUploads = (deploy: object) => compose({ files: server('app:1', 'uploads:/app/uploads', { deploy }) });
     const { run, world } = await openCluster();

@@ -116,7 +116,9 @@ describe('can each database open its data?', () => {
     const { run, world } = await deployed({ db: withPassword('Zq7x81Mw') });
     await run(0, 'remove shop');
     const record = await world.aws.store.inventory('shop');
-    assert.match((await run(0, DEPLOY, compose({ db: withPassword('of-a-laptop') }))).warnings, /POSTGRES_PASSWORD/);
+    const ofLaptop = compose({ db: withPassword('of-a-laptop') });
+    assert.match((await run(2, DEPLOY, ofLaptop)).said, /another POSTGRES_PASSWORD/);
+    await run(0, `${DEPLOY} --skip shop_db:login`, ofLaptop);
     await run(0, 'remove shop');
     assert.deepEqual(await world.aws.store.inventory('shop'), record);
     assert.equal((await run(0, DEPLOY, compose({ db: withPassword('Zq7x81Mw') }))).warnings, '');
