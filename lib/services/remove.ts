@@ -2,9 +2,10 @@ import { counted } from '../base/text/words.ts';
 import { OperateError } from '../operate/errors.ts';
 import { logDecision, type Operator } from '../operate/operator.ts';
 import { loadSpecAndRecords } from '../operate/situation.ts';
-import { findDataLostAtRemoval } from './commands/check-data.ts';
+import { findDataAtRemoval } from './commands/data-at-removal.ts';
 import { deleteLocalVolumes, listDisposableVolumes } from './commands/disposable-volumes.ts';
 import { isRunUnderWay, removeWithRuns, runsOfStack } from './commands/jobs/runs.ts';
+import { saveDataOrRefuse } from './disks/keep/save-data.ts';
 import { readStayingDisks, readVolumeFacts } from './disks/read-facts.ts';
 import { containerOf } from './docker/service-spec.ts';
 import type { AccessOptions } from './model/plan-input.ts';
@@ -29,6 +30,8 @@ export interface RemoveOptions extends AccessOptions {
   readonly stack: string;
   /** Also deletes the stack's local `disposable` volumes, unless another stack mounts them. */
   readonly deleteDisposable: boolean;
+  /** The folders whose data needn't be saved, each by the name that it would have as a volume. */
+  readonly skip: readonly string[];
 }
 
 export interface RemovedStack {
@@ -73,11 +76,12 @@ async function askAndRemove(removal: Removal): Promise<RemovedStack> {
   person.tell({ kind: 'warnings', warnings: starts.warnings });
   const users = await readVolumeUsers(session);
   checkGuardedPaths(removal, users);
-  const deletedVolumes = await askAboutData(removal, users);
+  const { saves, deletedVolumes } = await askAboutData(removal, users);
   const own = users.filter((user) => isOfStack(user, stack));
   await rememberServices(removal, stack, own);
   const privateMarks = listPrivateMarksBeforeRemoval(found.services, found.read.addressed);
   await writeMarks(session, new Map([...starts.marks, ...privateMarks, ...(await readLoginMarks(removal, own))]));
+  await saveDataOrRefuse(removal, saves);
   const runs = await removeAll(removal, found);
   return { services: found.services.map(({ name }) => name), runs, disks, deletedVolumes };
 }
@@ -135,25 +139,22 @@ async function findStack({ person, operator, session, stack }: Removal) {
 
 /**
  * Tells the person what happens to the data that has no disk, and asks for confirmation.
- * @returns the local volumes to delete
+ * @returns the data to save, and the local volumes to delete
  */
-async function askAboutData(
-  { person, operator, stack, deleteDisposable }: Removal,
-  users: readonly VolumeUser[],
-): Promise<readonly string[]> {
+async function askAboutData(removal: Removal, users: readonly VolumeUser[]) {
+  const { person, operator, stack, deleteDisposable } = removal;
   const stackServices = users.filter((user) => isOfStack(user, stack));
-  const dataLosses = await findDataLostAtRemoval(operator, stackServices);
-  person.tell({ kind: 'warnings', warnings: dataLosses.map(({ warning }) => warning) });
+  const { saves, warnings } = await findDataAtRemoval(removal, stackServices);
+  person.tell({ kind: 'warnings', warnings });
   const volumesToDelete: string[] = [];
   for (const { volume, obstacle } of listDisposableVolumes(stack, users)) {
     const why = obstacle === undefined ? 'unless you add --delete-disposable' : `because ${obstacle}`;
     if (deleteDisposable && obstacle === undefined) volumesToDelete.push(volume);
     else person.tell(`The disposable volume ${volume} stays on its machines, ${why}.`);
   }
-  const lost = [...dataLosses.flatMap(({ places }) => places), ...volumesToDelete];
-  const loss = lost.length === 0 ? '' : `, and lose the data in ${lost.join(', ')}`;
+  const loss = volumesToDelete.length === 0 ? '' : `, and lose the data in ${volumesToDelete.join(', ')}`;
   await person.confirm(`Remove ${stack} from ${operator.cluster}${loss}?`);
-  return volumesToDelete;
+  return { saves, deletedVolumes: volumesToDelete };
 }
 
 /** Removes the stack with its networks and the runs of its jobs. @returns the names of the removed runs */

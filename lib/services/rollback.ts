@@ -1,5 +1,6 @@
 import { isAwsError } from '../aws/errors.ts';
 import { OperateError } from '../operate/errors.ts';
+import { saveDataOfTasks, saveDataOrRefuse } from './disks/keep/save-data.ts';
 import { nameOf, type ServiceSpec, shortName } from './docker/service-spec.ts';
 import { withNamedNetworks } from './docker/spec-parts.ts';
 import { isRestoreDue } from './model/data-return.ts';
@@ -8,11 +9,12 @@ import type { DeployOutcome } from './model/outcome.ts';
 import { type AccessOptions, createPlanIntent, type PlanCommand, withIntent } from './model/plan-input.ts';
 import type { NextRelease, PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
-import { createDataMover } from './move-data.ts';
+import { createDatabaseMover } from './move-data.ts';
 import { createNextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { unpackReleaseSource } from './plan/record/content.ts';
 import { readPast } from './plan/record/past.ts';
+import { describeLeftAlone } from './plan/rollback/left-alone.ts';
 import { listTargetServicesWithDisks, readRestoreOffers } from './plan/rollback/offers.ts';
 import { collectReplacedDiskIds, planRestore } from './plan/rollback/plan-restore.ts';
 import { planReturn, type ReturnPlan } from './plan/rollback/plan-return.ts';
@@ -60,6 +62,8 @@ export interface RollbackOptions extends TargetChoice, WaitOptions, AccessOption
   readonly restore?: readonly string[];
   /** The ids of the snapshots for `restore`. @default the snapshots from when the target release was replaced */
   readonly backups?: readonly string[];
+  /** The command has tried to move the database files of its services to disks. @default false */
+  readonly hasTriedMove?: boolean;
 }
 
 /**
@@ -80,8 +84,9 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
   await using connected = await openDeployment(tools, writes);
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
-  const lockOptions = { ...options, question, moveData: createDataMover(connected, options) };
-  const planned = await planAskAndLock(connected, () => planWithVerdicts(connected, options), lockOptions);
+  const { moveData, withAttempt } = createDatabaseMover(connected, options);
+  const makePlan = () => planWithVerdicts(connected, withAttempt(options));
+  const planned = await planAskAndLock(connected, makePlan, { ...options, question, moveData });
   const advise = (failure: JudgedFailure) => adviseAfterRollback(failure, planned.commands);
   return await returnAndUnlock(connected, planned, { ...options, advise });
 }
@@ -128,11 +133,9 @@ async function undo(
   };
   let nextStepFacts: Pick<UndoResult, 'offers' | 'hasBetterTarget'> = { offers: [], hasBetterTarget: false };
   try {
-    const planned = await planAskAndLock(undoContext, () => plan(undoContext, options, failed), {
-      question: '',
-      moveData: createDataMover(undoContext, options),
-      timeout,
-    });
+    const { moveData, withAttempt } = createDatabaseMover(undoContext, options);
+    const makePlan = () => plan(undoContext, withAttempt(options), failed);
+    const planned = await planAskAndLock(undoContext, makePlan, { question: '', moveData, timeout });
     nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };
     const advise = (failure: CommandFailure) =>
       adviseAfterUndo({ ...failure, ...nextStepFacts }, stack, failed.started);
@@ -345,15 +348,23 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
     planReturn(deployment, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   const data = shown.data && { ...shown.data, ...listServicesToStop(plan, target, running) };
   await rememberPlan(deployment, plan);
-  if (data !== undefined && isRestoreDue(data)) await restoreData(deployment, data, times);
+  const saving = [deployment, plan.dataSaves, given.input.cluster.volumes] as const;
+  let unsaved: ReadonlyMap<string, string> = new Map();
+  if (data !== undefined && isRestoreDue(data))
+    await restoreData(deployment, data, { ...times, beforeStop: () => saveDataOrRefuse(...saving) });
+  else unsaved = await saveDataOfTasks(...saving);
+  const missed = [...unsaved].map(([name, reason]) => [name, { reason, isMissed: true }] as const);
+  if (missed.length > 0) person.tell({ kind: 'warnings', warnings: missed.map(describeLeftAlone) });
+  const leftAlone = new Map([...currentPlan.leftAlone, ...missed]);
+  for (const [name, reason] of unsaved) spared.set(name, reason);
   const returnCode = async (): Promise<DeployOutcome> => {
-    if (isRestoreDue(data)) plan = await withAnyManager(deployment, planRest);
+    if (isRestoreDue(data) || unsaved.size > 0) plan = await withAnyManager(deployment, planRest);
     const first = new Set(data === undefined ? [] : listTargetServicesWithDisks(target, plan));
     const former = { command: 'rollback', plan, planRest, first, order, ingress: given.input.cluster.ingress } as const;
     const released = await releaseWithoutFiles(deployment, former, times);
-    const except = [...plan.untouched, ...held];
+    const except = [...plan.untouched, ...held, ...unsaved.keys()];
     return await judgeAndAdmitRanges(deployment, { ...released, except });
   };
   const outcome = await (data === undefined ? returnCode() : finishAfterRestore(data, returnCode()));
-  return judgeReturn(outcome, currentPlan, target);
+  return judgeReturn(outcome, { ...currentPlan, leftAlone }, target);
 }

@@ -16,6 +16,8 @@ const FOUND_FOLDER = z.object({
   path: text,
   /** One of the files with data. */
   file: text,
+  /** @default false */
+  isDatabase: z.boolean().optional(),
 });
 
 export const FOUND_DATA = z.object({ folders: z.array(FOUND_FOLDER) });

@@ -160,7 +160,14 @@ export const DISK_ORDER = z.discriminatedUnion('what', [
    * Gives a local volume a disk, with the data of the machine `from`: a fixed IP address or an instance id. Without
    * `from`, the disk begins empty. Every machine keeps its local volume under another name.
    */
-  z.object({ ...REQUEST_FIELDS_WITH_MACHINE, what: z.literal('copy'), sizeGiB: count, from: z.string().optional() }),
+  z.object({
+    ...REQUEST_FIELDS_WITH_MACHINE,
+    what: z.literal('copy'),
+    sizeGiB: count,
+    from: z.string().optional(),
+    /** If a rollback or `remove` saves the files of a task: its container. @default `volumes keep` has made the order */
+    container: z.string().optional(),
+  }),
   /** Detaches the disk, tags it `retired` and forgets it. After that, only a person can delete the disk. */
   z.object({ ...REQUEST_FIELDS, what: z.literal('release') }),
 ]);

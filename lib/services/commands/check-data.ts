@@ -30,7 +30,7 @@ import { createEngineAsker, imageOfTasks, inspectTasks, type TaskSeen } from '..
 import { readSwarmInventory } from '../swarm/manager.ts';
 import { type ManagerSession, onAnyManager, unlessRefused } from '../swarm/session.ts';
 import { outlineOf, type VolumeMount } from '../swarm/specs/mounts.ts';
-import { readVolumeUsers, type VolumeUser } from '../swarm/volume-users.ts';
+import { readVolumeUsers } from '../swarm/volume-users.ts';
 import { listRoleUsers } from './role-users.ts';
 
 /** A service's spec, and what the machines report about the service's tasks. */
@@ -131,26 +131,4 @@ function adviseOnRisks({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const lines = formatSkipLines(shortName(name, stack), risks);
   const { command, effect } = chooseWayToKeepData(spec, risks);
   return [{ what, remedy: `Run ${command}, which ${effect}. If it may be lost, deploy it with ${lines}` }];
-}
-
-/**
- * Finds the data that is lost when these services are removed, because that data has no disk. The entries of `places`
- * look like `shop_web:/app/uploads`.
- */
-export async function findDataLostAtRemoval(operator: Operator, users: readonly VolumeUser[]) {
-  const tasksByService = await inspectTasks(
-    createEngineAsker(operator),
-    new Map(users.map((user) => [user.name, user])),
-  );
-  return users.flatMap(({ name, service: { Spec } }) => {
-    const risks = risksOf(Spec, tasksByService.get(name) ?? [], createDisposablePathTest(Spec)).filter(
-      ({ file }) => file,
-    );
-    const driverWarning = findStorageDriverWarning(name, tasksByService.get(name) ?? []);
-    if (risks.length === 0)
-      return driverWarning ? { warning: `${driverWarning.what}. ${driverWarning.remedy}`, places: [] } : [];
-    const { command, effect } = chooseWayToKeepData(Spec, risks);
-    const warning = `${name} has ${describeDataRisks(risks)}. To keep it, run ${command} first, which ${effect}`;
-    return { warning, places: risks.map(({ path }) => `${name}:${path}`) };
-  });
 }

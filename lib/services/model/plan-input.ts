@@ -51,8 +51,8 @@ export interface PlanIntent {
   readonly skip: readonly string[];
   /** The volumes whose data returns to a snapshot, as `rollback --restore` names them. */
   readonly restored: readonly string[];
-  /** The person has chosen a rollback's release with `--to`. @default false */
-  readonly namesRelease?: boolean;
+  /** A rollback has tried to move its databases to disks, and doesn't try again. @default false */
+  readonly hasTriedMove?: boolean;
   /**
    * The services whose migration or `everswarm.release` command runs again although the service doesn't change, each
    * with the reason.
@@ -156,17 +156,25 @@ interface IntentOptions extends AccessOptions {
   readonly prune: boolean;
   readonly skip?: readonly string[] | undefined;
   readonly restore?: readonly string[] | undefined;
-  readonly to?: number | undefined;
+  readonly hasTriedMove?: boolean;
   readonly isDryRun?: boolean | undefined;
 }
 
 /** Collects a command's options, such as `--prune` and `--skip`, as the input for its first plan. */
 export function createPlanIntent(
   command: PlanCommand,
-  { prune, to, isDryRun, skip = [], restore: restored = [], canAsk = false, publicHosts = [] }: IntentOptions,
+  {
+    prune,
+    hasTriedMove = false,
+    isDryRun,
+    skip = [],
+    restore: restored = [],
+    canAsk = false,
+    publicHosts = [],
+  }: IntentOptions,
 ): PlanIntent {
   const consent = { canAsk, publicHosts: publicHosts.map((host) => host.toLowerCase()), skip };
-  const request = { command, prune, restored, namesRelease: to !== undefined, mayMoveData: !isDryRun };
+  const request = { command, prune, restored, hasTriedMove, mayMoveData: !isDryRun };
   return { ...request, ...consent, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 

@@ -89,6 +89,19 @@ export interface DataMove {
  */
 export type PlanWarning = string & { readonly isRuled: true };
 
+/** Folders of a task that are copied to new disks, because a rollback or `remove` ends the task. */
+export interface DataSave {
+  /** The service as it runs. */
+  readonly service: ServiceSpec;
+  /** The service as it will run, or `undefined` if it is removed. */
+  readonly next: ServiceSpec | undefined;
+  readonly machine: string;
+  readonly container: string;
+  readonly paths: readonly string[];
+  /** Swarm keeps the stopped container, so its files can be copied after the task has ended. */
+  readonly keepsContainer: boolean;
+}
+
 export interface StackPlan {
   readonly stack: string;
   readonly changes: readonly StackChange[];
@@ -111,6 +124,8 @@ export interface StackPlan {
   readonly askedSettings?: readonly string[];
   /** If there are any, the plan must not be carried out, but made again once the data has moved. @default none */
   readonly dataMoves?: readonly DataMove[];
+  /** The data to save before the first change. @default none */
+  readonly dataSaves?: readonly DataSave[];
   readonly evidence?: EngineEvidence;
   /** What the stack owns now, such as its disks and backups, according to records that outlive its services. */
   readonly inventory?: StackInventory;

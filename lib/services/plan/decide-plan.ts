@@ -94,6 +94,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
   const askedSettings = listAskedSettings(rulings);
   const conversions = listDataConversions(state);
   const dataMoves = rulings.flatMap((ruling) => (ruling.effect === 'move' ? ruling.move : []));
+  const dataSaves = rulings.flatMap((ruling) => ('saves' in ruling && ruling.saves) || []);
   const plan: StackPlan = {
     stack,
     changes,
@@ -104,6 +105,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     ...(askedSettings.length > 0 && { askedSettings }),
     ...(conversions.length > 0 && { conversions }),
     ...(dataMoves.length > 0 && { dataMoves }),
+    ...(dataSaves.length > 0 && { dataSaves }),
     evidence: facts.evidence,
     inventory: facts.inventory,
     nextRecord: createInventoryAfterPlan(state, source.formerlyDeclared),

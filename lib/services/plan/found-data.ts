@@ -30,8 +30,8 @@ async function exchangeFinds(spec: ServiceSpec, tasks: readonly TaskSeen[], look
     return task.container === undefined ? { ...task, foundBefore } : task;
   });
   const found = tasks.flatMap((task) =>
-    risksOf(spec, [task], createDisposablePathTest(spec)).flatMap(({ path, file, isGuarded }) =>
-      isGuarded && file !== undefined && task.id !== undefined ? { container: task.id, path, file } : [],
+    risksOf(spec, [task], createDisposablePathTest(spec)).flatMap(({ path, file, isGuarded, isDatabase }) =>
+      isGuarded && file !== undefined && task.id !== undefined ? { container: task.id, path, file, isDatabase } : [],
     ),
   );
   if (found.length > 0) {

@@ -91,7 +91,9 @@ export async function planFromWrites(
 
 /** Whether the plan ends a task whose machine did not answer. A rollback doesn't wait for that machine a second time. */
 function needsSecondSearch({ rulings }: JudgedPlan, { command }: PlanIntent): boolean {
-  const isUnanswered = rulings.some(({ finding: { kind } }) => kind === 'unsearchedTask' || kind === 'mayLoseTaskData');
+  const isUnanswered = rulings.some(({ finding: { kind } }) =>
+    ['unsearchedTask', 'mayLoseTaskData', 'mayLoseDataForGood'].includes(kind),
+  );
   return isUnanswered && !isReturnCommand(command);
 }
 

@@ -6,7 +6,7 @@
 import { type Note, noteText } from '../../base/text/remarks.ts';
 import { shellWord } from '../../base/text/shell-words.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
-import type { DataMove, PlanWarning, ServiceProblem } from '../model/stack-plan.ts';
+import type { DataMove, DataSave, PlanWarning, ServiceProblem } from '../model/stack-plan.ts';
 import {
   asWarning,
   type Objection,
@@ -24,10 +24,12 @@ type MessageEffect = 'line' | 'note' | 'warn' | 'omit';
  * - `refuse`: the command changes nothing, unless `--skip` overrules the objection.
  * - `ask`: the command continues only if a person will see the warning and answer a question, or with `--skip`.
  * - `offer`: as `refuse`, but a person is offered to move the data to a disk first, if that takes no other step.
+ * - `carry`: the data first moves to a disk, with which the service returns.
+ * - `save`: the command continues, and the data is copied to disks of its own.
  * - `leave`: the service stays as it is, and the command continues with the others.
  * - `keep`: as `leave`, unless `--skip` overrules the objection.
  */
-type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'offer' | 'leave' | 'keep';
+type ObjectionEffect = MessageEffect | 'refuse' | 'ask' | 'offer' | 'carry' | 'save' | 'leave' | 'keep';
 
 /** `restore` is `rollback --restore`. It can't leave newer code alone, which would run on the older data (Safety 35). */
 const COLUMNS = { deploy: 0, secrets: 0, rollback: 1, undo: 2, restore: 3, restart: 4, scale: 5 } as const;
@@ -64,9 +66,11 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   swapsDisk:          ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
   newerCodeSwapsDisk: ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
   cannotOpenData:     ['refuse', 'leave',  'leave',  'leave',  'refuse', 'refuse'],
-  losesTaskData:      ['offer',  'warn',   'warn',   'warn',   'offer',  'offer'],
+  losesTaskData:      ['offer',  'save',   'save',   'save',   'offer',  'offer'],
+  losesTaskDatabase:  ['offer',  'carry',  'carry',  'carry',  'offer',  'offer'],
+  losesFixedDatabase: ['refuse', 'leave',  'save',   'refuse', 'refuse', 'refuse'],
   mayLoseTaskData:    ['refuse', 'warn',   'warn',   'warn',   'refuse', 'refuse'],
-  coversTaskData:     ['refuse', 'refuse', 'warn',   'refuse', 'refuse', 'refuse'],
+  mayLoseDataForGood: ['refuse', 'leave',  'leave',  'refuse', 'refuse', 'refuse'],
   getsNoDisk:         ['refuse', 'omit',   'omit',   'omit',   'omit',   'omit'],
   emptyBesideData:    ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
   unsureStack:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
@@ -94,10 +98,12 @@ export type Ruling = { readonly finding: PlanFinding } & (
   | {
       readonly effect: MessageEffect;
       readonly text: Note;
+      /** The data to copy to disks of its own before the release. @default none */
+      readonly saves?: readonly DataSave[] | undefined;
       /** The setting that the question before the release must name. */
       readonly asked?: string | undefined;
     }
-  | { readonly effect: 'move'; readonly move: DataMove }
+  | { readonly effect: 'move'; readonly move: DataMove; readonly saves: readonly DataSave[] | undefined }
   | { readonly effect: 'refuse'; readonly problem: ServiceProblem }
   | { readonly effect: 'leave'; readonly finding: Objection; readonly service: string; readonly reason: string }
 );
@@ -126,7 +132,11 @@ function ruleOnObjection(finding: Objection, request: Request): Ruling {
       if (isOverruled) return overruled;
       return request.canAsk ? { finding, effect: 'warn', text: warning, asked: consent?.setting } : refuse(finding);
     case 'offer':
-      return (request.canAsk && request.mayMoveData && moveData(finding)) || refuse(finding);
+      return offerMove(finding, request);
+    case 'carry':
+      return moveData(finding) ?? refuse(finding);
+    case 'save':
+      return { finding, effect: 'warn', text: finding.saving?.warning ?? warning, saves: finding.saving?.saves };
     case 'leave':
       return leaveAlone(finding, '');
     case 'keep':
@@ -146,9 +156,15 @@ function refuse(finding: Objection): Ruling {
   return { finding, effect: 'refuse', problem: { ...problem, path, remedy: `${problem.remedy}${hint}` } };
 }
 
+/** A disk that would hide code is not offered, because an edit of the Compose file can mount the disk elsewhere. */
+function offerMove(finding: Objection, { canAsk, mayMoveData }: Request): Ruling {
+  return (canAsk && mayMoveData && !finding.hidesCode && moveData(finding)) || refuse(finding);
+}
+
 function moveData(finding: Objection): Ruling | undefined {
-  const { folders, warning = '' } = finding;
-  return folders && { finding, effect: 'move', move: { folders, warning } };
+  const { folders, saving, warning = '' } = finding;
+  // The ruling also has the saves, for a plan that finds the data only after its release has begun.
+  return folders && { finding, effect: 'move', move: { folders, warning }, saves: saving?.saves };
 }
 
 function leaveAlone(finding: Objection, hint: string): Ruling {

@@ -4,7 +4,7 @@
  */
 
 import type { Note } from '../../base/text/remarks.ts';
-import type { ServiceProblem } from '../model/stack-plan.ts';
+import type { DataSave, ServiceProblem } from '../model/stack-plan.ts';
 
 export type PlanFinding = PlanMessage | Objection;
 export type PlanFindings = readonly PlanFinding[];
@@ -87,10 +87,14 @@ export type ObjectionKind =
   | 'cannotOpenData'
   /** Data without a disk would end with its task. */
   | 'losesTaskData'
+  /** As `losesTaskData`, for the database file of a service's only task, which would start on an empty database. */
+  | 'losesTaskDatabase'
+  /** As `losesTaskDatabase`, if the command can't move the file to a disk by itself. */
+  | 'losesFixedDatabase'
   /** A machine doesn't answer the search for data, and its task probably has some without a disk. */
   | 'mayLoseTaskData'
-  /** As `losesTaskData`, at a path where the release that `rollback --to` names mounts a disk. */
-  | 'coversTaskData'
+  /** As `mayLoseTaskData`, if the stopped container is no remedy: Swarm would delete it, or the data is a database. */
+  | 'mayLoseDataForGood'
   /** The data of a new service or volume would have no disk, or would not reach the services that share it. */
   | 'getsNoDisk'
   /** A service would get an empty disk, while no service uses another disk of the stack. */
@@ -122,6 +126,10 @@ export interface Objection extends FindingOrigin {
   readonly keptVolumes?: readonly string[];
   /** The operands with which `volumes keep` alone would end the objection. @default it can't */
   readonly folders?: readonly string[] | undefined;
+  /** The image has code in one of these folders, which the folder's disk would hide. @default false */
+  readonly hidesCode?: boolean;
+  /** The data that a rollback copies to new disks, and the warning that says so. @default none */
+  readonly saving?: { readonly saves: readonly DataSave[]; readonly warning: string };
   /** @default `--skip` doesn't overrule the objection */
   readonly consent?: SkipConsent;
 }

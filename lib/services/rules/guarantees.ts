@@ -25,7 +25,6 @@ import { checkFileList } from './accidents/other-files.ts';
 import { checkSharedSecrets } from './accidents/shared-secrets.ts';
 import { checkFormerShellSecrets, checkShellValues } from './accidents/shell-values.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
-import { checkFilesBelowReturningDisks } from './data/covered-files.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { checkNewData } from './data/new-data.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
@@ -197,7 +196,6 @@ const ACCIDENT_STEPS: readonly ResultStep[] = [
 export const RESULT_STEPS: readonly ResultStep[] = [
   ...ACCIDENT_STEPS,
   { checkAll: checkDataOfRemovedTasks, stages: UNTIL_APPROVED }, // Safety 31
-  { checkAll: checkFilesBelowReturningDisks, commands: ['rollback'], stages: UNTIL_APPROVED }, // Safety 31
   // Before the build, it is unknown whether a service changes, and no machine has inspected an image or its data.
   { checkAll: checkStackName, commands: DEPLOY, stages: ['shown'] },
   { check: checkFormerMounts, commands: RETURNS, stages: UNTIL_APPROVED },

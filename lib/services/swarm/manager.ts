@@ -297,10 +297,10 @@ const COPY = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']), 
  */
 export function copyOut(
   session: ManagerSession,
-  { container, folders }: FolderCopyRequest,
+  request: FolderCopyRequest,
   start: boolean,
 ): Promise<z.output<typeof COPY>> {
-  return session.ask({ action: 'copy', container, folders, start }, COPY);
+  return session.ask({ action: 'copy', ...request, start }, COPY);
 }
 
 const DISK_TIMEOUT_SECONDS = { use: 30, prune: 140 };

@@ -175,4 +175,6 @@ export interface FolderCopyRequest {
   readonly container: string;
   /** The path in the container to copy from, for each volume that receives a folder. */
   readonly folders: Readonly<Record<string, string>>;
+  /** The machine makes no first copy, and lets the container run until Swarm stops it. @default false */
+  readonly onlyAfterEnd?: boolean;
 }

@@ -1,7 +1,9 @@
-"""Copies folders of a running container to local volumes, for `everswarm volumes keep`.
+"""Copies folders of a running container to local volumes, for `volumes keep`, `rollback` and `remove`.
 
 Swarm removes a task's unnamed volumes with its container. So the first copy is made and compared while the container
 is frozen. It stays frozen until Swarm stops it. Then a second copy adds what the program wrote as it ended.
+
+A container that will stay on its machine can be copied only after its end, so that a rollback needn't wait.
 """
 
 import fcntl
@@ -28,7 +30,8 @@ class CopyFailed(Exception):
 
 
 class CopyOut:
-    def __init__(self, docker: str, container: str, folders: Folders) -> None:
+    def __init__(self, docker: str, container: str, folders: Folders, only_after_end: bool = False) -> None:
+        self.only_after_end = only_after_end
         self.program, self.container, self.folders = docker, container, folders
         self.volumes = os.path.join(self.docker("info", "--format", "{{.DockerRootDir}}"), "volumes")
         self.note = os.path.join(self.volumes, os.pardir, f"everswarm-copy-{container}")
@@ -47,20 +50,21 @@ class CopyOut:
             json.dump({"state": state, "why": why}, file)
         os.replace(self.note + ".new", self.note)
 
+    def is_in_memory(self, path: str) -> bool:
+        return any(one["Type"] == "tmpfs" and (path + "/").startswith(one["Destination"] + "/") for one in self.mounts)
+
     def open_folders_in_memory(self) -> None:
         """`docker cp` doesn't see a tmpfs, which ends with its container unless a process has one of its folders open.
 
         The container is frozen, so it can't put a link in the way.
         """
-        container = json.loads(self.docker("container", "inspect", self.container))[0]
-        self.mounts = container["Mounts"]
-        root = f"/proc/{container['State']['Pid']}/root"
-        for path in self.folders.values():
-            if any(one["Type"] == "tmpfs" and (path + "/").startswith(one["Destination"] + "/") for one in self.mounts):
-                steps = [root + path[:at] for at, sign in enumerate(path + "/") if at and sign == "/"]
-                if not container["State"]["Paused"] or any(map(os.path.islink, steps)):
-                    raise CopyFailed(f"{path} is in memory, and can't be read now")
-                self.in_memory[path] = os.open(root + path, os.O_RDONLY | os.O_DIRECTORY)
+        state = json.loads(self.docker("container", "inspect", self.container))[0]["State"]
+        root = f"/proc/{state['Pid']}/root"
+        for path in filter(self.is_in_memory, self.folders.values()):
+            steps = [root + path[:at] for at, sign in enumerate(path + "/") if at and sign == "/"]
+            if not state["Paused"] or any(map(os.path.islink, steps)):
+                raise CopyFailed(f"{path} is in memory, and can't be read now")
+            self.in_memory[path] = os.open(root + path, os.O_RDONLY | os.O_DIRECTORY)
 
     def read_into_tar(self, path: str, directory: str, *words: str) -> None:
         """Docker resolves the path inside the container, also after it has ended."""
@@ -82,14 +86,16 @@ class CopyOut:
             raise CopyFailed((error or ended.stdout).decode("utf-8", "replace").strip()[-300:])
 
     def copy(self, volume: str, path: str) -> None:
-        """Replaces the volume's files only with a copy that equals the container's."""
+        """Replaces the volume's files only with a complete copy."""
         home = os.path.join(self.volumes, volume)
         new, data = os.path.join(home, "everswarm-new"), os.path.join(home, "_data")
         shutil.rmtree(new, ignore_errors=True)
         os.mkdir(new, 0o700)
         try:
             self.read_into_tar(path, new, "--extract", "--preserve-permissions")
-            self.read_into_tar(path, new, "--compare")
+            # Swarm may delete a stopped container before a comparison, which must not cost the only copy.
+            if not self.only_after_end:
+                self.read_into_tar(path, new, "--compare")
             copied = os.path.join(new, os.path.basename(path))
             if os.path.islink(copied) or not os.path.isdir(copied):
                 raise CopyFailed(f"{path} is no folder")
@@ -116,17 +122,34 @@ class CopyOut:
     def first_copy(self) -> None:
         created = []
         try:
-            if not json.loads(self.docker("container", "inspect", self.container))[0]["State"]["Paused"]:
+            container = json.loads(self.docker("container", "inspect", self.container))[0]
+            self.mounts = container["Mounts"]
+            freezes = not self.only_after_end or any(map(self.is_in_memory, self.folders.values()))
+            if freezes and not container["State"]["Paused"]:
                 self.docker("pause", self.container)
             self.open_folders_in_memory()
             for volume, path in self.folders.items():
                 self.create(volume)
                 created.append(volume)
-                self.copy(volume, path)
+                if not self.only_after_end:
+                    self.copy(volume, path)
+            if self.only_after_end and (freezes or container["State"]["Paused"]):
+                self.docker("unpause", self.container)
         except (CopyFailed, OSError, subprocess.SubprocessError):
             for words in [["unpause", self.container], *(["volume", "rm", volume] for volume in created)]:
                 subprocess.run([self.program, *words], check=False)
             raise
+
+    def last_copy(self) -> None:
+        uncopied = list(self.folders)
+        try:
+            for volume, path in self.folders.items():
+                self.copy(volume, path)
+                uncopied.remove(volume)
+        finally:
+            # Without a first copy, these volumes are empty, and must not become disks that seem to have the data.
+            for volume in uncopied if self.only_after_end else []:
+                subprocess.run([self.program, "volume", "rm", volume], check=False)
 
     def work(self) -> None:
         try:
@@ -137,8 +160,7 @@ class CopyOut:
                     waiting.wait(FROZEN_SECONDS)
                 except subprocess.TimeoutExpired:
                     subprocess.run([self.program, "unpause", self.container], check=False)
-            for volume, path in self.folders.items():
-                self.copy(volume, path)
+            self.last_copy()
             self.tell("done")
         except (CopyFailed, OSError, subprocess.SubprocessError) as error:
             self.tell("failed", str(error))
@@ -177,7 +199,7 @@ class CopyOut:
 def copy_out(request: dict[str, Any], docker: str) -> Any:
     """Returns how far the work is: `copying`, `copied`, `done` or `failed`."""
     try:
-        job = CopyOut(docker, request["container"], request["folders"])
+        job = CopyOut(docker, request["container"], request["folders"], request.get("onlyAfterEnd", False))
         if request["start"]:
             job.start()
         return job.state()

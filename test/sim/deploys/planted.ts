@@ -89,6 +89,13 @@ const SURPLUS_STAYS: Seams = {
   answer: (real) => (request) => (request.action === 'write' && hasSharedVolume(request) ? {} : real(request)),
 };
 
+const COPIES_NOTHING: Seams = {
+  answer: (real, { words }) => {
+    return (request) =>
+      request.action === 'copy' && words[0] === 'rollback' ? { state: 'done', why: '' } : real(request);
+  },
+};
+
 const lost = (name: string, seams: Seams): PlantedBug => ({ name, seams, caughtBy: 'lost-write' });
 
 const changedLines = (from: RegExp, to: string): Seams => ({ line: (real) => real.replace(from, to) });
@@ -111,6 +118,7 @@ const BUGS_IN_INCIDENTS: readonly PlantedBug[] = [
     seams: { exit: (real, { words }) => (words[0] === 'rollback' && real === 0 ? 3 : real) },
   },
   { name: 'a return does not name a newer variable', caughtBy: 'incomplete-return', seams: changedLines(/LEVEL/g, '') },
+  { name: 'a rollback copies no files', caughtBy: 'seen-file', seams: COPIES_NOTHING },
   { name: 'the look misses uploads at the path of a new disk', caughtBy: 'new-mount', seams: blindIn('deploy') },
   {
     name: 'the look misses a database outside all volumes',

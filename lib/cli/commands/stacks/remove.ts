@@ -9,19 +9,20 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { chooseStackToChange } from '../services/project.ts';
-import { MAKE_PUBLIC_OPTION } from './compose-files.ts';
+import { MAKE_PUBLIC_OPTION, SKIP_OPTION } from './compose-files.ts';
 import { createCommandTools } from './dialogue.ts';
 
 const OPTIONS = z.object({
   deleteDisposable: z.boolean().default(false),
   ifRunning: z.boolean().default(false),
   makePublic: z.array(z.string()).default([]),
+  skip: z.array(z.string()).default([]),
 });
 
 export const remove: CommandDefinition = {
   detail: [
     'Volumes keep their data. It names the disks that stay, with their price.',
-    'Its question names the data without a disk, which is lost.',
+    'Data that a task has outside its volumes is copied to a new disk, which the next deployment mounts.',
     'Its releases are removed, too. So are the runs of its jobs, also those that are under way.',
   ],
   operands: [{ syntax: '[stack]', what: 'e.g. guestbook; --yes needs it [that of your project]' }],
@@ -32,6 +33,7 @@ export const remove: CommandDefinition = {
       destroys: true,
     },
     { flags: '--if-running', what: 'do nothing if the controller is paused and no machine runs' },
+    SKIP_OPTION,
     MAKE_PUBLIC_OPTION,
   ],
   changes: true,
@@ -46,12 +48,13 @@ export const remove: CommandDefinition = {
     }
     const stack = args.operands[0] ?? (await chooseStackToChange(context));
     context.subject.stack = stack;
-    const { ifRunning, deleteDisposable, makePublic } = parseOptions(args, OPTIONS);
+    const { ifRunning, deleteDisposable, makePublic, skip } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (ifRunning && (await isSwarmHalted(operator))) return reportHalted(context, stack);
     const { services, runs, disks, deletedVolumes } = await removeStack(createCommandTools(context), {
       stack,
       deleteDisposable,
+      skip,
       canAsk: !context.yes,
       publicHosts: makePublic,
     }).catch(async (error: unknown) => {

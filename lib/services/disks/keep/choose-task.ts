@@ -3,7 +3,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import { pathBelow } from '../../compose/mounts/paths.ts';
 import { mountsOf } from '../../docker/service-spec.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
-import { formatMergeScript } from '../../rules/data/arriving-disks.ts';
+import { type ArrivingDisk, describeMerge, formatMergeScript } from '../../rules/data/arriving-disks.ts';
 import { createDisposablePathTest, findStorageDriverWarning, risksOf } from '../../rules/data/at-risk.ts';
 import { type AskEngines, inspectTasks, listRunningContainers } from '../../swarm/look.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
@@ -73,5 +73,33 @@ export async function chooseTaskWithData(
     'UnfitDisk',
     `${withData.length} replicas of ${name} have data of their own, and the disk gets only that of task ${first}`,
     `${advice}. Then add \`${formatSkipFlags([...volumes.values()])}\`.`,
+  );
+}
+
+/**
+ * Refuses to give a folder its earlier disk back while the service's tasks have newer files there, which the disk would
+ * hide. The refusal says how to add those files to the disk.
+ * @throws OperateError `UnfitDisk`
+ */
+export async function refuseNewerFiles(user: VolumeUser, disk: ArrivingDisk, { look, skip }: TaskChoiceOptions) {
+  const { name, service, tasks, guarded } = user;
+  const { path, volume } = disk;
+  if (skip.includes(volume)) return;
+  const inspection = { tasks, guarded: { ...guarded, roots: [...new Set([...guarded.roots, path])] } };
+  const inspected = (await inspectTasks(look, new Map([[name, inspection]]))).get(name) ?? [];
+  if (inspected.some(({ container }) => container === undefined)) {
+    throw new OperateError('UnfitDisk', `a machine of ${name} does not answer`, 'Run the command again.');
+  }
+  const driverWarning = findStorageDriverWarning(name, inspected);
+  const overlaps = (other: string) => (pathBelow(path, other) ?? pathBelow(other, path)) !== undefined;
+  const newer = risksOf(service.Spec, inspected).filter((risk) => risk.file && overlaps(risk.path));
+  if (newer.length === 0 && driverWarning === undefined) return;
+  const flags = formatSkipFlags([volume]);
+  const merged = { ...disk, isDatabase: newer.some(({ isDatabase }) => isDatabase) };
+  const { command, effect } = describeMerge(service.Spec, [merged], `repeat this command with \`${flags}\``);
+  throw new OperateError(
+    'UnfitDisk',
+    `${volume} has earlier data of ${path}, and would hide the newer files that ${name} has written there`,
+    `Run ${command} first, which ${effect}. If the newer files may be lost, only add \`${flags}\`.`,
   );
 }

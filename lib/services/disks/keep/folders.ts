@@ -10,12 +10,13 @@ import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { findRecordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { nameAnonymousVolume, withVolumes } from '../../rules/unnamed/mounts.ts';
 import { stayWithDisk } from '../../rules/unnamed/stay-with-disk.ts';
+import { listRunningContainers } from '../../swarm/look.ts';
 import { copyOut } from '../../swarm/manager.ts';
 import type { FolderCopyRequest } from '../../swarm/requests.ts';
 import { onMachine } from '../../swarm/session.ts';
 import { outlineOf, volumeMountOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
-import { chooseTaskWithData, type TaskChoiceOptions } from './choose-task.ts';
+import { chooseTaskWithData, refuseNewerFiles, type TaskChoiceOptions } from './choose-task.ts';
 
 /**
  * The folders of a container that get disks. Each folder first becomes a local volume, which then moves to a disk like
@@ -120,11 +121,17 @@ export async function planCopyOut(
   { facts, ...choiceOptions }: TaskChoiceOptions & { readonly facts: VolumeFacts },
 ): Promise<CopyOut | undefined> {
   const user = users.find(({ name }) => name === folders.service);
-  const uncopied = [...folders.volumes].filter(
-    ([, volume]) => !facts.orders.has(volume) && !(user && volumeMountOf(user, volume)),
+  const unmounted = [...folders.volumes].filter(([, volume]) => !(user && volumeMountOf(user, volume)));
+  const uncopied = unmounted.filter(([, volume]) => findRecordedDisk(facts, volume) === undefined);
+  const withDisks = unmounted.filter(
+    ([, volume]) => !isCopyUnderWay(volume, user, facts) && findRecordedDisk(facts, volume),
   );
-  if (uncopied.length === 0) return undefined;
-  for (const [path, volume] of uncopied.filter(([, one]) => findRecordedDisk(facts, one) !== undefined)) {
+  for (const [path, volume] of withDisks) {
+    // A disk that no service uses, such as one that a rollback has saved, returns to its folder.
+    if (user !== undefined && users.every((one) => volumeMountOf(one, volume) === undefined)) {
+      await refuseNewerFiles(user, { path, volume, service: user.name }, choiceOptions);
+      continue;
+    }
     const name = shortName(folders.service, user?.service.Spec.Labels?.[STACK_LABEL] ?? '');
     const remedy =
       `To use that disk again, deploy with ${formatContainerPathLine(name, path, 'volume')} at the top level of the ` +
@@ -136,6 +143,7 @@ export async function planCopyOut(
       remedy,
     );
   }
+  if (uncopied.length === 0) return undefined;
   const source = user && (await chooseTaskWithData(user, new Map(uncopied), choiceOptions));
   if (source === undefined) {
     throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm ps --all`.');
@@ -145,6 +153,13 @@ export async function planCopyOut(
     container: source.id,
     folders: Object.fromEntries(uncopied.map(([path, volume]) => [volume, path])),
   };
+}
+
+/** Whether an open order gets the files of the task that runs now, rather than those of a task that has been replaced. */
+function isCopyUnderWay(volume: string, user: VolumeUser | undefined, { orders }: VolumeFacts): boolean {
+  const order = orders.get(volume);
+  if (order?.what !== 'copy' || order.container === undefined) return order !== undefined;
+  return listRunningContainers(user?.tasks ?? []).every(({ id }) => id === order.container);
 }
 
 const POLL_MS = 500;

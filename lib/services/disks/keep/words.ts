@@ -30,6 +30,7 @@ export function describeKeepPlan(plan: KeepPlan, facts: VolumeFacts): VolumePlan
       ...describeCopyOut(plan),
       ...(hasUsers ? [`${services} ${stop}.`] : []),
       ...fresh.flatMap((copy) => describeCopySteps(copy, facts)),
+      ...describeReturningDisks(plan),
       ...aside.flatMap(({ volume }) => [
         `${volume} keeps the data on its disk. Nothing is copied.`,
         describeSettingAside(volume),
@@ -51,6 +52,12 @@ export function describeKeepPlan(plan: KeepPlan, facts: VolumeFacts): VolumePlan
     ],
     question: hasUsers ? `Stop ${services}?` : questionWithoutStop,
   };
+}
+
+function describeReturningDisks({ folders, fresh }: KeepPlan): readonly string[] {
+  return [...(folders?.volumes ?? [])]
+    .filter(([, volume]) => fresh.every((one) => one.volume !== volume))
+    .map(([path, volume]) => `${folders?.service} gets the data of ${volume} at ${path}.`);
 }
 
 function describeCopyOut({ folders, fresh }: KeepPlan): readonly string[] {

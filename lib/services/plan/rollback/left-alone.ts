@@ -17,7 +17,7 @@ import {
   type StackPlan,
 } from '../../model/stack-plan.ts';
 import { type Ruling, ruleOnFindings } from '../../rules/effects.ts';
-import type { PlanFindings } from '../../rules/findings.ts';
+import type { ObjectionKind, PlanFindings } from '../../rules/findings.ts';
 import type { DockerWrite, PlanAnswer } from '../../swarm/answers.ts';
 import { takesDiskOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
@@ -28,7 +28,7 @@ import type { RollbackTarget } from './target.ts';
 export interface LeftAlone {
   /** A clause that follows "because". */
   readonly reason: string;
-  /** The service should have returned, but its former version can't start. */
+  /** The service should have returned, but its former version can't start, or it would lose data. */
   readonly isMissed: boolean;
   /** The volumes that `--skip` must name for the service to return. @default none */
   readonly keptVolumes?: readonly string[] | undefined;
@@ -77,6 +77,9 @@ export function serviceOfWrite({ current, body }: DockerWrite, stack: string): s
   return shortName(nameOf({ Spec: current?.Spec ?? body ?? {} }), stack);
 }
 
+/** The objections after which a service should have returned, so that the rollback is incomplete. */
+const MISSED_KINDS: ReadonlySet<ObjectionKind> = new Set(['cannotStart', 'losesFixedDatabase', 'mayLoseDataForGood']);
+
 function listLeftAlone(rulings: readonly Ruling[], { changes }: StackPlan): readonly NamedLeftAlone[] {
   const removed = changes.filter(({ verb }) => verb === 'remove');
   return rulings.flatMap((ruling): readonly NamedLeftAlone[] => {
@@ -86,7 +89,7 @@ function listLeftAlone(rulings: readonly Ruling[], { changes }: StackPlan): read
     if (verb === undefined) return [];
     const { kind, keptVolumes } = finding;
     if (verb !== 'add' || kind === 'swapsDisk')
-      return [[service, { reason, keptVolumes, isMissed: kind === 'cannotStart', isAbsent: verb === 'add' }]];
+      return [[service, { reason, keptVolumes, isMissed: MISSED_KINDS.has(kind), isAbsent: verb === 'add' }]];
     const standIn = { reason: `it may do the work of ${service}, which can't return`, isMissed: false };
     return [[service, { reason, isMissed: true }], ...removed.map(({ name }) => [name, standIn] as const)];
   });
@@ -96,7 +99,9 @@ function describeRefusal(ruling: Ruling): readonly string[] {
   if (ruling.effect !== 'refuse') return [];
   const { path, value, found, remedy } = ruling.problem;
   // The other remedies are edits of the Compose files, which a rollback doesn't read.
-  const advice = ['opensPath', 'newerCodeSwapsDisk', 'coversTaskData'].includes(ruling.finding.kind)
+  const advice = ['opensPath', 'newerCodeSwapsDisk', 'losesFixedDatabase', 'mayLoseDataForGood'].includes(
+    ruling.finding.kind,
+  )
     ? `. Use ${remedy}`
     : '';
   return [`${path[1]}${value === undefined ? '' : `: ${value}`} ${found}${advice}`];

@@ -40,7 +40,7 @@ const RENEW_MS = 10 * SECOND;
 export async function restoreData(
   deployment: DeployContext,
   planned: DataReturn,
-  { timeout, isStrict }: WaitOptions,
+  { timeout, isStrict, beforeStop }: WaitOptions & { beforeStop(): Promise<void> },
 ): Promise<void> {
   const { operator, session, person, writes } = deployment;
   const { stack, volumes } = planned;
@@ -64,6 +64,7 @@ export async function restoreData(
     const awaited = { volume, ids: [snapshot.id], ifFailed: 'nothing has changed' };
     await awaitStep(awaitSnapshots(operator, awaited, watcher), 'AWS has not completed the snapshot yet');
   }
+  await beforeStop();
   const request = { ...planned, volumes: volumes.map(({ volume }) => volume) };
   const names = formatStoppedServices(planned);
   // The user is told in advance, because a denied AWS call or a closed terminal would end the command without a word

@@ -1,12 +1,14 @@
 import { STACK_LABEL } from '../../../base/names.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
-import { normalizeMountPath } from '../../compose/mounts/paths.ts';
+import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
 import { ignoresTaskSuffix, resolvesToOwnTask } from '../../docker/host-names.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
+import type { TaskSeen } from '../../swarm/look.ts';
+import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { describeSeveralTasks, outlineOf } from '../../swarm/specs/mounts.ts';
 import { explainWhyNoMachineFits, listMachinesForDisks } from '../disks/fit.ts';
 import {
@@ -17,7 +19,7 @@ import {
   markAsFromTasks,
   type PlanFindings,
 } from '../findings.ts';
-import { listVolumesWithData } from '../inventory/owned-disks.ts';
+import { listVolumesWithData, mountsVolume } from '../inventory/owned-disks.ts';
 import { findAskedSpec, isDeployment, type RuleContext, type ServiceCheck } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { objectToLeftData } from '../storage/left-data.ts';
@@ -36,15 +38,25 @@ import {
   risksOf,
 } from './at-risk.ts';
 import { describeStepAfterKeep } from './beside-code.ts';
+import { describeSaving, keepsContainers, listDataSaves } from './saves.ts';
 import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
 
 /** Safety 31: checks for data that would be lost when a service gets new tasks, or fewer. */
 export const checkDataOfTasks: ServiceCheck = (service, context) => {
   const { name, spec, current } = service;
   if (current === undefined) return [];
-  const change = predictTaskChange(service, context);
+  const predicted = predictTaskChange(service, context);
+  const change = {
+    ...predicted,
+    endsTasks: predicted.endsTasks || isStoppedForRestore({ name, spec, current }, context),
+  };
   return markAsFromTasks(checkDataBeforeTaskEnds({ name, spec, current }, change, context));
 };
+
+/** `rollback --restore` stops each service that it changes, also if Swarm could make the change without new tasks. */
+function isStoppedForRestore({ current, spec = {} }: ServiceBeforeEnd, { intent, before }: RuleContext): boolean {
+  return intent.restored.length > 0 && compareSpecs(current, spec, before.networks).length > 0;
+}
 
 /** Safety 31: checks for data that would be lost with the services that the plan removes. */
 export function checkDataOfRemovedTasks(context: RuleContext): PlanFindings {
@@ -119,18 +131,29 @@ function chooseWayInPlan({ name, current }: ServiceBeforeEnd, risks: readonly Da
     return disk === undefined ? [] : [{ ...disk, isDatabase }];
   });
   const asked = findAskedSpec({ name, spec: current }, context);
-  if (merged.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
   const others = risks.filter(({ path }) => merged.every((one) => one.path !== path));
-  const flags = formatFlagsForRisks(stack, name, merged);
-  const repeat = `repeat this command with \`${flags}\``;
+  // `volumes keep` mounts the disk on which a rollback has saved a folder, so the task's newer files must join that disk.
+  const saved = others.flatMap(({ path, isDatabase }) => {
+    const volume = nameAnonymousVolume(stack, name, path);
+    const isUnused = withData.has(volume) && planned.every(({ spec }) => !mountsVolume(spec, volume));
+    return isUnused && cluster.volumes?.records.get(volume)?.state === 'used'
+      ? { path, isDatabase, volume, service: nameOf({ Spec: current }) }
+      : [];
+  });
+  const earlier = [...merged, ...saved];
+  if (earlier.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
+  const repeat = `repeat this command${merged.length === 0 ? '' : ` with \`${formatFlagsForRisks(stack, name, merged)}\``}`;
   if (others.length === 0) return describeMerge(current, merged, repeat);
-  if (explainWhyNoDisk(current, others, cluster.volumes) !== undefined) {
+  const fresh = others.filter(({ path }) => saved.every((one) => one.path !== path));
+  if (explainWhyNoDisk(current, fresh, cluster.volumes) !== undefined) {
+    if (merged.length === 0) return chooseWayToKeepData(current, risks, { facts: cluster.volumes, asked });
     const allFlags = formatFlagsForRisks(stack, name, risks);
     const save = `run ${formatSaveCommand(current, others)}, and repeat this command with \`${allFlags}\``;
     return describeMerge(current, merged, save);
   }
+  const flags = formatFlagsForRisks(stack, name, earlier);
   const keep = `run ${formatKeepFoldersCommand(current, others)} with \`${flags}\`, and ${repeat}`;
-  const { command, effect } = describeMerge(current, merged, keep);
+  const { command, effect } = describeMerge(current, earlier, keep);
   return { command, effect: `${effect}${describeStepAfterKeep(asked, others)}` };
 }
 
@@ -163,20 +186,37 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     ? { path: [], found: `${found}. This deployment would end that task`, remedy }
     : { path: [], found: `${found}. This command would end that task`, remedy: `${remedy}. ${lasting}` };
   const needsNoEdit = spec !== undefined && !isNamed;
+  const folders = needsNoEdit ? listMovableFolders(service, risks, context) : undefined;
+  // Replicas have a database each, so no single one could go with the service.
+  const isOwnDatabase = needsNoEdit && change.tasks.length === 1 && risks.some(({ isDatabase }) => isDatabase);
+  const databaseKind = folders === undefined ? 'losesFixedDatabase' : 'losesTaskDatabase';
   return [
     {
-      kind: 'losesTaskData',
+      kind: isOwnDatabase ? databaseKind : 'losesTaskData',
       problem,
       warning,
-      folders: needsNoEdit ? listMovableFolders(service, risks, context) : undefined,
+      reason: `it ${found}, and its former version would start on an empty database. Run ${remedy}`,
+      folders,
+      hidesCode: risks.some(({ code }) => code !== undefined),
+      saving: planSaving(service, change.tasks, context),
     },
   ];
 }
 
-/** Lists the operands for `volumes keep`, unless the data can't have a disk, or the disk would hide code. */
-function listMovableFolders({ current }: ServiceBeforeEnd, risks: readonly DataRisk[], { cluster }: RuleContext) {
-  const isMovable = explainWhyNoDisk(current, risks, cluster.volumes) === undefined && !risks.some(({ code }) => code);
-  return isMovable ? risks.map(({ path }) => `${current.Name}:${path}`) : undefined;
+/** Lists the operands for `volumes keep`, unless the data can't have a disk, or the disk would hide the whole app. */
+function listMovableFolders({ current }: ServiceBeforeEnd, risks: readonly DataRisk[], context: RuleContext) {
+  const { cluster, intent } = context;
+  const hidesApp = risks.some(({ path, code }) => code?.usedPaths.some((used) => pathBelow(path, used) !== undefined));
+  if (hidesApp || intent.hasTriedMove || explainWhyNoDisk(current, risks, cluster.volumes)) return undefined;
+  return risks.map(({ path }) => `${current.Name}:${path}`);
+}
+
+function planSaving(service: ServiceBeforeEnd, tasks: TaskChange['tasks'], context: RuleContext) {
+  const { name, current, spec } = service;
+  const findRisks = (task: TaskSeen) => findUnacceptedRisks(service, { tasks: [task] }, context);
+  const keepsContainer = keepsContainers(service, context.intent);
+  const saves = listDataSaves({ service: current, next: spec, keepsContainer }, tasks, findRisks);
+  return { saves, warning: describeSaving(name, findUnacceptedRisks(service, { tasks }, context)) };
 }
 
 /** What only the plan of a deployment knows about a service with data at risk. */

@@ -3,15 +3,14 @@
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
-import { mountsOf } from '../../docker/service-spec.ts';
-import { replicasOf } from '../../docker/spec-parts.ts';
+import { mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
-import type { TaskSeen } from '../../swarm/look.ts';
 import type { PlanFindings } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import type { RuleContext } from '../rule.ts';
 import type { ServiceBeforeEnd } from '../task-change.ts';
 import { nameAnonymousVolume } from '../unnamed/mounts.ts';
+import { describeStoppedContainer, keepsContainers } from './saves.ts';
 
 /** A folder that probably has data. `file` is missing if only the image suggests that. */
 export interface SuspectedFolder {
@@ -29,9 +28,14 @@ export function judgeUnansweredSearch(
   const silent = (context.evidence.tasks.get(name) ?? []).filter(({ container }) => container === undefined);
   if (silent.length === 0) return [];
   const machines = shortList([...new Set(silent.map(({ machine }) => printableLine(machine)))]);
-  const warning = `${machines} did not answer, so ${name} may have data there. ${describeWayToFiles(service, silent)}`;
+  const isKept = keepsContainers(service, context.intent);
+  const wayToFiles = isKept
+    ? describeStoppedContainer({ machine: silent[0]?.machine ?? '', container: silent[0]?.id ?? 'CONTAINER' })
+    : 'Swarm deletes the container of each replica that this command removes';
+  const warning = `${machines} did not answer, so ${name} may have data there. ${wayToFiles}`;
+  const declared = (context.results.unnamed?.get(name)?.paths ?? []).filter(({ kind }) => kind === 'data');
   const foundBefore = silent.flatMap(({ foundBefore = [] }) => foundBefore).filter((one) => !isGivenUp(one));
-  const suggested = listSuggestedFolders(service, context).filter((one) => !isGivenUp(one));
+  const suggested = listSuggestedFolders(service.current, declared).filter((one) => !isGivenUp(one));
   const paths = [...new Set([...foundBefore, ...suggested].map(({ path }) => path))];
   if (paths.length === 0) return [{ kind: 'unsearchedTask', text: warning }];
 
@@ -43,32 +47,24 @@ export function judgeUnansweredSearch(
     found: `may lose data in ${paths.join(' and ')} with its task, because ${sign}, and ${machines} did not answer`,
     remedy: `this command again when the machine answers. If the data may be lost, add \`${flags}\` to the command`,
   };
-  return [{ kind: 'mayLoseTaskData', problem, warning }];
+  const isFinal = !isKept || foundBefore.some(({ isDatabase }) => isDatabase);
+  const reason = `it ${problem.found}. Run ${problem.remedy}`;
+  return [{ kind: isFinal ? 'mayLoseDataForGood' : 'mayLoseTaskData', problem, warning, reason }];
 }
 
-/** Lists the folders in which the service's image keeps data, and that no named volume holds. */
-function listSuggestedFolders(
-  { name, current }: ServiceBeforeEnd,
-  { results }: RuleContext,
+/**
+ * Lists the folders in which the service's image keeps data, and that no named volume holds.
+ * @param declared the `VOLUME` paths for data, which only a command with Compose files knows
+ */
+export function listSuggestedFolders(
+  current: ServiceSpec,
+  declared: readonly { readonly target: string }[] = [],
 ): readonly SuspectedFolder[] {
-  const volumes = (results.unnamed?.get(name)?.paths ?? []).flatMap(({ target, kind }) =>
-    kind === 'data' ? target : [],
-  );
+  const volumes = declared.map(({ target }) => target);
   const database = findDatabaseFolder({ spec: current, image: undefined })?.path ?? [];
   const chosen = mountsOf(current).flatMap(({ Type, Source, Target }) =>
     Source || Type === 'tmpfs' ? normalizeMountPath(Target ?? '') : [],
   );
   const isHeld = (path: string) => chosen.some((one) => (pathBelow(one, path) ?? pathBelow(path, one)) !== undefined);
   return volumes.concat(database).flatMap((path) => (isHeld(path) ? [] : { path }));
-}
-
-/** Swarm keeps the last four stopped containers of each replica, but none of a replica that it removes. */
-function describeWayToFiles({ current, spec }: ServiceBeforeEnd, [task]: readonly TaskSeen[]): string {
-  if (spec === undefined || (replicasOf(spec) ?? 0) < (replicasOf(current) ?? 0))
-    return 'Swarm deletes the container of each replica that this command removes';
-  const copy = `docker cp ${task?.id?.slice(0, 12) ?? 'CONTAINER'}:PATH .`;
-  return (
-    'The machine keeps the stopped container until its task has been replaced four more times. To get its files, run ' +
-    `\`${copy}\` in \`everswarm machine shell ${printableLine(task?.machine ?? '')}\``
-  );
 }

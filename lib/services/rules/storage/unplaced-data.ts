@@ -64,13 +64,13 @@ export function judgeUnplacedData(
 
 /**
  * Whether a volume without a record could hold the data of any service. That is not so for the disk of an anonymous
- * volume, whose name says which service and path it belongs to, nor for the volume of a mounted folder for logs or
- * caches.
+ * volume or of a task's saved files, whose name says which service it belongs to, nor for the volume of a mounted folder
+ * for logs or caches.
  * @param key the volume's name without the stack's prefix
  */
 function mayBelongAnywhere(key: string): boolean {
   const [kind, ...folders] = key.split('.');
-  return kind !== 'unnamed' && !(kind === 'folder' && isNamedAsScratch(folders.join('/')));
+  return kind !== 'unnamed' && kind !== 'saved' && !(kind === 'folder' && isNamedAsScratch(folders.join('/')));
 }
 
 /** The stack's volumes with data that no service of the files mounts, and that are neither given up nor dropped. */

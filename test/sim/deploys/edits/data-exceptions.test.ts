@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { skipsIn } from '../command.ts';
 import { openCluster } from './cluster.ts';
 import { compose, server, site } from './files.ts';
 
@@ -131,41 +130,42 @@ describe('a rollback that mounts a disk over newer files', () => {
   const UPLOADS = 'uploads:/app/uploads';
 
   for (const name of ['web', 'renamed']) {
-    it(`is refused until the files are saved, if it has --to and starts ${name}`, async () => {
-      const { run, put, has, imageOf } = await openCluster();
+    it(`saves them, if it has --to and starts ${name}`, async () => {
+      const { run, put, has, imageOf, world } = await openCluster();
       const withDisk = (image: string) => compose({ [name]: site(image, { volumes: [UPLOADS] }) });
       await run(0, DEPLOY, shop('app:1'));
       await run(0, `${DEPLOY} --prune`, withDisk('app:2'));
       put(name, '/app/uploads/monday.pdf');
       await run(0, 'rollback shop --skip shop_uploads');
       put('web', '/app/uploads/tuesday.pdf');
-      const { said } = await run(1, 'rollback shop --to 2');
-      assert.match(said, new RegExp(`--stdout \\S+ shop_web tar .*--skip .*--stdin \\S+ shop_${name} `));
-      assert.ok(has('web', '/app/uploads/tuesday.pdf'));
-      await run(0, `rollback shop --to 2 --skip ${skipsIn(said)[0]}`);
+      const { said } = await run(0, 'rollback shop --to 2');
+      const volume = /files in \/app\/uploads of shop_web are saved in (\S+)\./.exec(said)?.[1] ?? assert.fail(said);
+      assert.ok(world.swarm.engines.disks.get(volume)?.store.files.has('/tuesday.pdf'));
       await run(0, DEPLOY, withDisk('app:3'));
       assert.deepEqual([imageOf(name), has(name, '/app/uploads/monday.pdf')], ['app:3', true]);
     });
   }
 
-  it('is refused for uploads that lie in `staticfiles`', async () => {
+  it('saves uploads that lie in `staticfiles`', async () => {
     const { run, put } = await openCluster();
     await run(0, DEPLOY, shop('app:1', 'assets:/app/staticfiles'));
     await run(0, `${DEPLOY} --skip shop_assets`, shop('app:2'));
     put('web', '/app/staticfiles/uploads/a.pdf');
-    assert.match((await run(1, 'rollback shop --to 1')).said, /uploads\/a\.pdf/);
+    assert.match((await run(0, 'rollback shop --to 1')).said, /uploads\/a\.pdf.* are saved in shop_saved/s);
   });
 
   for (const [line, path] of [
     ['rollback shop', '/app/uploads/tuesday.pdf'],
     ['rollback shop --to 1', '/srv/elsewhere/notes.db'],
   ] as const) {
-    it(`only warns of ${path} in \`${line}\``, async () => {
-      const { run, put } = await openCluster();
+    it(`saves ${path} in \`${line}\``, async () => {
+      const { run, put, world } = await openCluster();
       await run(0, DEPLOY, shop('app:1', UPLOADS));
       await run(0, `${DEPLOY} --skip shop_uploads`, shop('app:2'));
       put('web', path);
-      assert.match((await run(0, line)).warnings, /is lost when its task ends/);
+      await run(0, line);
+      const files = [...world.swarm.engines.disks.values()].flatMap(({ store }) => [...store.files.keys()]);
+      assert.ok(files.some((file) => path.endsWith(file)));
     });
   }
 });

@@ -223,10 +223,8 @@ describe('the advice that comes before a loss', () => {
     const { run } = cluster;
     await run(0, 'volumes keep shop_web:/app/uploads');
     await run(0, DEPLOY, plain('app:2', 'skip'));
-    const refusal = await run(1, 'volumes keep shop_web:/app/uploads');
-    const answer = printed(/`x-everswarm web:\/app\/uploads: (\w+)`.*volumes delete/, refusal);
-    await run(0, DEPLOY, plain('app:2', answer));
-    await releaseOnData(cluster, plain('app:9', answer));
+    await run(0, 'volumes keep shop_web:/app/uploads');
+    await releaseOnData(cluster, plain('app:9', 'volume'));
   });
 
   it('gives a service the kept folder that a change by hand has taken away', async () => {

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { parse } from 'yaml';
 import { EXIT } from '../../../../lib/cli/exit-codes.ts';
-import { write } from '../model/container.ts';
+import type { Operator } from '../../../../lib/operate/operator.ts';
+import { awsError } from '../../aws-error.ts';
+import { read, write } from '../model/container.ts';
 import { WORKER } from '../model/engines.ts';
+import type { World } from '../world.ts';
 import { openCluster } from './cluster.ts';
 import { compose, site } from './files.ts';
 
@@ -119,5 +123,187 @@ describe('a rollback to a release from before a volume', () => {
     assert.ok(has('web', UPLOAD));
     await run(0, 'rollback shop --to 1 --skip shop_uploads');
     assert.deepEqual([imageOf('web'), has('web', UPLOAD)], ['app:1', false]);
+  });
+});
+
+/** Collects, for each task that starts from now on, whether it has the database. */
+function watchStarts({ swarm }: World): readonly boolean[] {
+  const starts: boolean[] = [];
+  swarm.on('start', ({ container }) => starts.push(read(container ?? assert.fail(), DATABASE) !== undefined));
+  return starts;
+}
+
+/** Collects the requests for copies. @param failure what the machines answer instead of copying */
+function watchCopies(world: World, failure?: object) {
+  const requests: Parameters<World['answer']>[1][] = [];
+  const answer = world.answer.bind(world);
+  world.answer = (command, request, machine) => {
+    if (request.action !== 'copy') return answer(command, request, machine);
+    requests.push(request);
+    return failure ?? answer(command, request, machine);
+  };
+  return requests;
+}
+
+function withoutDiskOrders(operator: Operator): Operator {
+  const setDiskOrder = () => Promise.reject(awsError('AccessDeniedException', 400));
+  return { ...operator, store: { ...operator.store, setDiskOrder } };
+}
+
+describe('data without a disk in a rollback, an undo or `remove`', () => {
+  async function openWithTwoReleases(more = {}) {
+    const cluster = await openCluster();
+    for (const image of ['app:1', 'app:2']) await cluster.run(0, DEPLOY, shop(image, more));
+    return cluster;
+  }
+
+  it('goes with its service if it is a database', async () => {
+    const { run, put, has, imageOf, world } = await openWithTwoReleases();
+    put('web', DATABASE);
+    const starts = watchStarts(world);
+    await run(0, 'rollback shop');
+    assert.deepEqual([imageOf('web'), has('web', DATABASE), starts.includes(false)], ['app:1', true, false]);
+  });
+
+  it('goes with its service if it is a database that the failed version has created', async () => {
+    const { run, has, imageOf, world } = await openWithTwoReleases();
+    world.swarm.once('start', ({ container }) => write(container ?? assert.fail(), DATABASE, 1));
+    await run(1, `${DEPLOY} --rollback`, shop('app:3-503'));
+    assert.deepEqual([imageOf('web'), has('web', DATABASE)], ['app:2', true]);
+  });
+
+  it('is saved before `--restore` stops the services, and a database goes with its service', async () => {
+    const { run, put, has, imageOf, world } = await openCluster();
+    const files = (image: string) =>
+      compose({ web: site(image), api: { image }, store: { image, volumes: ['rows:/srv/rows'] } });
+    for (const image of ['app:1', 'app:2']) await run(0, DEPLOY, files(image));
+    put('web', UPLOAD);
+    put('api', DATABASE);
+    const copies = watchCopies(world);
+    await run(0, findKeepCommand((await run(0, 'rollback shop --restore shop_rows')).said));
+    assert.deepEqual([imageOf('web'), has('web', UPLOAD), has('api', DATABASE)], ['app:1', true, true]);
+    assert.ok(copies.every(({ onlyAfterEnd }) => !onlyAfterEnd));
+  });
+
+  it('asks no machine for a copy if no task has any', async () => {
+    const { run, world } = await openWithTwoReleases();
+    const copies = watchCopies(world);
+    for (const line of ['rollback shop', 'remove shop']) await run(0, line);
+    assert.deepEqual([copies, world.swarm.engines.disks.size], [[], 0]);
+  });
+
+  it("holds up no rollback if it can't be copied, but keeps a service that would be removed", async () => {
+    const { run, put, has, imageOf, world } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    await run(0, DEPLOY, compose({ web: site('app:2'), api: { image: 'app:2' } }));
+    for (const name of ['web', 'api']) put(name, UPLOAD);
+    watchCopies(world, { state: 'failed', why: 'no space left on device' });
+    const { said } = await run(3, 'rollback shop');
+    assert.match(said, /shop_web: .*no space left.*`docker cp c0.*api stays as it is/s);
+    assert.deepEqual([imageOf('web'), has('api', UPLOAD)], ['app:1', true]);
+    const refusal = await run(1, 'remove shop');
+    assert.ok(has('api', UPLOAD));
+    await run(0, `remove shop ${/--skip [^`]+/.exec(refusal.said)}`);
+  });
+
+  it('stays in a local volume until the printed command has run, if the role may only deploy', async () => {
+    const { run, put, has } = await openWithTwoReleases();
+    put('web', UPLOAD);
+    const { said } = await run(0, 'rollback shop', undefined, { changeOperator: withoutDiskOrders });
+    for (const [command] of said.matchAll(/volumes keep [^`]+/g)) await run(0, command);
+    assert.ok(has('web', UPLOAD));
+  });
+
+  it('keeps its service from returning if it is a database, and the role may only deploy', async () => {
+    const { run, put, has, world } = await openWithTwoReleases();
+    put('web', DATABASE);
+    const copies = watchCopies(world);
+    const { said } = await run(1, 'rollback shop', undefined, { changeOperator: withoutDiskOrders });
+    assert.deepEqual(copies, []);
+    await run(0, findKeepCommand(said));
+    await run(0, 'rollback shop');
+    assert.ok(has('web', DATABASE));
+  });
+
+  it("isn't lost if its machine stops answering, and only a database holds its service back", async () => {
+    const { run, put, has, imageOf, world } = await openCluster();
+    const files = (image: string) => compose({ web: site(image), api: { image } });
+    for (const image of ['app:1', 'app:2']) await run(0, DEPLOY, files(image));
+    put('web', UPLOAD);
+    put('api', DATABASE);
+    await run(2, DEPLOY, files('app:3'));
+    world.swarm.engines.silent.add(WORKER);
+    assert.match((await run(3, 'rollback shop')).said, /web may have data there.*`docker cp c0/);
+    const { said } = await run(1, 'remove shop');
+    assert.deepEqual([imageOf('web'), has('api', DATABASE)], ['app:1', true]);
+    await run(0, `remove shop ${/--skip [^`]+/.exec(said)}`);
+  });
+
+  it("keeps its service from returning if it is a database that can't have a disk", async () => {
+    const { run, put, has, imageOf } = await openWithTwoReleases();
+    put('web', '/orders.db');
+    const { said } = await run(1, 'rollback shop');
+    assert.deepEqual([imageOf('web'), has('web', '/orders.db')], ['app:2', true]);
+    await run(0, `rollback shop ${/--skip [^`]+/.exec(said)}`);
+  });
+
+  it('comes back with the printed command, unless that would hide newer files', async () => {
+    const { run, put, has, imageOf } = await openWithTwoReleases();
+    put('web', UPLOAD);
+    const { said } = await run(0, 'rollback shop');
+    assert.equal(imageOf('web'), 'app:1');
+    put('web', '/app/public/uploads/newer.pdf');
+    const refusal = await run(1, findKeepCommand(said));
+    assert.match(refusal.said, /exec --stdout .*--skip .*exec --stdin /);
+    await run(0, `${findKeepCommand(said)} ${/--skip [^`]+/.exec(refusal.said)}`);
+    await run(0, DEPLOY, shop('app:3'));
+    assert.ok(has('web', UPLOAD));
+  });
+
+  it('comes back from each replica in the printed way', async () => {
+    const { run, has, world } = await openWithTwoReleases({ scale: 2 });
+    for (const [at, { container }] of world.swarm.working().entries())
+      write(container ?? assert.fail(), `/app/uploads/${at}.pdf`, 1);
+    const { said } = await run(0, 'rollback shop');
+    assert.deepEqual(world.swarm.serving('shop_web'), ['app:1', 'app:1']);
+    await run(0, findKeepCommand(said));
+    const [service, volumes] = said.match(/(?<=`)saved: [^`]+/g)?.map((line) => parse(line)) ?? [];
+    await run(0, DEPLOY, { services: { web: site('app:3'), saved: { ...service.saved, image: 'app:1' } }, volumes });
+    assert.deepEqual([has('web', '/app/uploads/0.pdf'), has('saved', '/saved/1.pdf')], [true, true]);
+  });
+
+  it('is joined with newer files in the way that the next deployment prints', async () => {
+    const { run, put, has } = await openWithTwoReleases();
+    put('web', UPLOAD);
+    await run(0, 'rollback shop');
+    put('web', '/app/public/uploads/newer.pdf');
+    const { said } = await run(2, DEPLOY, shop('app:3'));
+    assert.match(said, /exec --stdout .*volumes keep .*exec --stdin /);
+    await run(0, `${findKeepCommand(said)} ${/--skip [^`]+/.exec(said)}`);
+    await run(0, DEPLOY, shop('app:3'));
+    assert.ok(has('web', UPLOAD));
+  });
+
+  it('is not forgotten by the next deployment after a rollback', async () => {
+    const { run, put } = await openWithTwoReleases();
+    put('web', UPLOAD);
+    await run(0, 'rollback shop');
+    assert.match((await run(0, DEPLOY, shop('app:3'))).said, /shop_unnamed\.web\.app\.public\.uploads/);
+  });
+
+  it('is saved if the failed version has written it', async () => {
+    const { run, has, world, visit } = await openWithTwoReleases();
+    world.swarm.once('start', ({ container }) => write(container ?? assert.fail(), UPLOAD, 1));
+    const { said } = await run(1, `${DEPLOY} --rollback`, shop('app:3-answers-503'));
+    await run(0, findKeepCommand(said));
+    assert.deepEqual([visit(), has('web', UPLOAD)], [200, true]);
+  });
+
+  it('comes back with the next deployment after `remove`', async () => {
+    const { run, put, has } = await openWithTwoReleases();
+    for (const path of [UPLOAD, DATABASE]) put('web', path);
+    await run(0, 'remove shop');
+    await run(0, DEPLOY, shop('app:3'));
+    assert.deepEqual([has('web', UPLOAD), has('web', DATABASE)], [true, true]);
   });
 });

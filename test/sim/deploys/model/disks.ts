@@ -77,6 +77,11 @@ export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder
     for (const snapshot of this.snapshotDuration === 0 ? [] : this.snapshots) {
       if (this.#swarm.now() - Number(snapshot.StartTime) >= this.snapshotDuration) snapshot.State = 'completed';
     }
+    for (const order of this.orders.values()) {
+      const { volume } = order;
+      if (order.what === 'copy' && !this.#wishes.has(volume))
+        this.#wishes.set(volume, { volume, sizeGiB: order.sizeGiB, home: order.home });
+    }
     for (const wish of this.#wishes.values()) {
       const order = this.orders.get(wish.volume);
       if (order === undefined) {
@@ -92,7 +97,10 @@ export class Disks extends EventEmitter<{ restore: [DiskOrder]; copy: [DiskOrder
       this.emit('restore', order);
       await this.#attach(wish, this.#stores.get(order.snapshotId) ?? assert.fail(order.snapshotId), order);
     } else if (order.what === 'copy') {
-      if (users.length > 0) return;
+      const source = this.#swarm.engines.copySources.get(order.volume);
+      const isBeingFilled =
+        source !== undefined && this.#swarm.working().some(({ container }) => container?.id === source);
+      if (users.length > 0 || isBeingFilled) return;
       this.emit('copy', order);
       const { from = '' } = order;
       await this.#attach(wish, this.#swarm.engines.volumeOn(HOMES.get(from) ?? from, order.volume), order);

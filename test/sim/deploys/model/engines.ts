@@ -50,6 +50,8 @@ export class Engines {
   readonly built = new Map<string, Image>();
   /** Machines that answer no look. Their tasks run. */
   readonly silent = new Set<string>();
+  /** By the name of a local volume: the container whose folder it gets. The controller waits for that container's end. */
+  readonly copySources = new Map<string, string>();
   /** By volume. */
   readonly disks = new Map<string, AttachedDisk>();
   /** By machine and name. */

@@ -58,6 +58,7 @@ export function copyOut(swarm: Swarm, machine: string, request: unknown) {
     }
   };
   copy();
+  for (const volume of Object.keys(folders)) swarm.engines.copySources.set(volume, id);
   swarm.on('stop', (task) => task.container === container && copy());
   return { state: 'copied', why: '' };
 }

@@ -1,7 +1,8 @@
 import { SHARED_LABEL } from '../../../../lib/base/names.ts';
 import { mountsOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
-import { type Command, isRollingBack } from '../command.ts';
-import { type Container, isInside, mountFor } from '../model/container.ts';
+import { type Command, isRollingBack, outputOf } from '../command.ts';
+import { type Container, foldersOf, isInside, mountFor } from '../model/container.ts';
+import { HOMES } from '../model/engines.ts';
 import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
 import type { Task } from '../model/task.ts';
 import type { Project } from '../people/project.ts';
@@ -23,6 +24,9 @@ export class DataRules {
   #shared: readonly string[] = [];
   /** The containers that a guarded command has ended, each with the spec that its service had next. */
   readonly #ended = new Map<Container, ServiceSpec | undefined>();
+
+  /** The numbers of the writes whose folder a command has named as data without a disk. */
+  readonly #seen = new Set<number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -69,13 +73,14 @@ export class DataRules {
   }
 
   /** @returns the rule that protects a write, or `undefined` if the write may end with its container */
-  #ruleFor({ isUnmounted, container, path }: Write): Rule | undefined {
+  #ruleFor({ isUnmounted, container, path, number }: Write): Rule | undefined {
     if (!isUnmounted) return 'lost-write';
-    if (!this.#ended.has(container)) return undefined;
+    const ifSeen = this.#seen.has(number) ? 'seen-file' : undefined;
+    if (!this.#ended.has(container)) return ifSeen;
     const { disks } = this.#world.swarm.engines;
     const mounts = volumesIn(this.#ended.get(container) ?? {});
     if (mounts.some(({ Source, Target }) => disks.has(Source) && isInside(Target, path))) return 'new-mount';
-    return path.endsWith('.db') ? 'unmounted-database' : undefined;
+    return path.endsWith('.db') ? 'unmounted-database' : ifSeen;
   }
 
   #checkAlone(task: Task, service: Service): void {
@@ -95,9 +100,32 @@ export class DataRules {
   #check(): void {
     const { swarm, findings } = this.#world;
     for (const service of swarm.servicesOf(null)) findings.note(`  = ${service.name}: ${placeOf(service)}`);
+    this.#noteSeen();
     this.#checkWrites();
     this.#checkRivals();
     findings.count('acknowledged writes', this.ledger.work(this.#withSources));
+  }
+
+  #noteSeen(): void {
+    for (const { number, path, service, commandsBefore } of this.ledger.writes) {
+      const said = this.#world.commands.slice(commandsBefore).map(outputOf).join(' ');
+      const words = new Set(said.split(/[\s`]/));
+      const isNamed = (folder: string) =>
+        words.has(`${service.name}:${folder}`) || said.includes(`${shortNameOf(service)} has data in ${folder} (`);
+      if (foldersOf(path).some(isNamed)) this.#seen.add(number);
+    }
+  }
+
+  /** Whether a disk has the write, or gets it by an open order. */
+  #isOnDisk({ number }: Write): boolean {
+    const { swarm, disks } = this.#world;
+    const ordered = [...disks.orders.values()].flatMap((order) =>
+      order.what === 'copy' && order.from
+        ? swarm.engines.volumeOn(HOMES.get(order.from) ?? order.from, order.volume)
+        : [],
+    );
+    const stores = [...ordered, ...[...swarm.engines.disks.values()].map(({ store }) => store)];
+    return stores.some(({ files }) => files.values().some((numbers) => numbers.has(number)));
   }
 
   #checkWrites(): void {
@@ -106,7 +134,12 @@ export class DataRules {
       const rule = this.#ruleFor(write);
       if (rule === undefined) continue;
       const now = swarm.services.get(write.service.name);
-      const facts = { project: this.#findLastFiles(write.service), silent: swarm.engines.silent };
+      const facts = {
+        project: this.#findLastFiles(write.service),
+        silent: swarm.engines.silent,
+        isSeen: this.#seen.has(write.number),
+        isOnDisk: this.#isOnDisk(write),
+      };
       const suspects = commands.slice(write.commandsBefore).filter(({ writes }) => writes > 0);
       const [excuse] = suspects.flatMap((command) => excuseFor(write, now, { ...facts, command }) ?? []);
       findings.check(rule, excuse !== undefined, what);

@@ -1,7 +1,7 @@
 import { nameAnonymousVolume } from '../../../../lib/services/rules/unnamed/mounts.ts';
 import { type Command, isRollingBack, skipsIn, warningsOf } from '../command.ts';
 import { type Container, foldersOf, mountFor } from '../model/container.ts';
-import { HOST, isDatabaseServer } from '../model/images.ts';
+import { HOST } from '../model/images.ts';
 import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
 import type { Project } from '../people/project.ts';
 
@@ -25,6 +25,9 @@ interface Excusing {
   /** The last deployed files of the stack that had the service. */
   readonly project: Project | undefined;
   readonly silent: ReadonlySet<string>;
+  /** A command has named the write's folder as data without a disk. */
+  readonly isSeen: boolean;
+  readonly isOnDisk: boolean;
 }
 
 /**
@@ -47,6 +50,8 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   }
   if ([...folders, path].some((one) => project?.lines[`${name}:${one}`] === 'skip')) return 'a skip line';
   if (now === undefined && store.name !== '') return 'the service is removed, and its volume stays';
+  const maySave = isRollingBack(command) || command.words[0] === 'remove';
+  if (maySave && store.name === '' && excusing.isOnDisk) return 'a copy to a disk';
   const isByChance = file.includes(HOST) && container.hostname === container.id;
   if (isByChance && store.name === '') return 'Compose would give it another host name, too';
   const subjects = [...folders, store.name, container.machine].filter(Boolean);
@@ -57,11 +62,16 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   return why && `a warning: ${why}`;
 }
 
-function whyOnlyWarned({ file, path, container }: Write, now: Service | undefined, excusing: Excusing) {
-  const { command, silent } = excusing;
+function whyOnlyWarned({ path, container }: Write, now: Service | undefined, excusing: Excusing) {
+  const { command, silent, isSeen } = excusing;
   const { store } = mountFor(container, path);
   const next = containersOf(now)[0];
-  if (silent.has(container.machine) && (store.name === '' || next?.mounts.some((one) => one.store === store))) {
+  const mayGoOn = !isSeen || isRollingBack(command) || command.words[0] === 'remove';
+  if (
+    silent.has(container.machine) &&
+    mayGoOn &&
+    (store.name === '' || next?.mounts.some((one) => one.store === store))
+  ) {
     return 'its machine did not answer';
   }
   const isAtVolume = next?.mounts.some((one) => one.store === store && next.image.volumes.includes(one.target));
@@ -72,16 +82,5 @@ function whyOnlyWarned({ file, path, container }: Write, now: Service | undefine
     return 'the disk has left the sources, and the program follows it';
   }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
-  if (store.kind === 'local') return 'the volume has no disk';
-  if (!isRollingBack(command)) return undefined;
-  const isCovered = command.words.includes('--to') && next !== undefined && mountFor(next, path).store.kind === 'disk';
-  if (store.kind !== 'disk') return isCovered ? undefined : 'a rollback';
-  const isSwapped = next !== undefined && isOnOtherDisk(file, container, next);
-  return isDatabaseServer(container.image) || isSwapped ? undefined : 'a rollback takes a mount from an app';
-}
-
-/** Whether the next container keeps a file on a disk that the previous container did not have. */
-function isOnOtherDisk(file: string, previous: Container, next: Container): boolean {
-  const { store } = mountFor(next, file);
-  return store.kind === 'disk' && !previous.mounts.some((one) => one.store === store);
+  return store.kind === 'local' ? 'the volume has no disk' : undefined;
 }

@@ -49,6 +49,11 @@ export class Ledger {
     return this.#writes.length - before;
   }
 
+  /** The writes that were readable when they were last checked. */
+  get writes(): readonly Write[] {
+    return this.#writes;
+  }
+
   #willCrash({ tasks }: Service, container: Container): boolean {
     return tasks.some((task) => task.container === container && this.#world.swarm.crashes?.(task));
   }

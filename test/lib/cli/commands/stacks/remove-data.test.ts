@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { containerSeen, mounted } from '../../../services/rules/data/samples.ts';
+import { containerSeen } from '../../../services/rules/data/samples.ts';
 import { mount, specOf } from '../../../services/rules/disks/samples.ts';
 import { service } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
@@ -16,7 +16,7 @@ async function remove(...flags: readonly string[]) {
       services: [service('web', { more: { Spec } })],
       tasks: [task('web', 'running', { container: 'c' })],
     }),
-    look: () => ({ images: {}, containers: { c: containerSeen({ mounted: { '/app': [mounted('/app/qzx/17')] } }) } }),
+    look: () => ({ images: {}, containers: { c: containerSeen() } }),
     docker(words) {
       // The first try finds the volume in use.
       return { exitCode: words[0] === 'volume' && deletions.push(`${words.at(-1)}`) === 1 ? 1 : 0 };
@@ -28,9 +28,9 @@ async function remove(...flags: readonly string[]) {
 }
 
 describe('everswarm remove, and data without a disk', () => {
-  it('names it in the question, and says which volumes stay', async () => {
+  it('says which volumes stay', async () => {
     const { exit, text, deleted } = await remove();
-    assert.match(text, /shop_rows stays on its machines.*and lose the data in shop_web:\/app\/qzx\?/s);
+    assert.match(text, /shop_rows stays on its machines/);
     assert.deepEqual([exit, deleted], [0, []]);
   });
 

@@ -93,7 +93,13 @@ describe('keeping a folder of a container', async () => {
 
   it('replaces no disk, and needs a task', async () => {
     const facts = factsWith({ records: recordsOf({ [VOLUME]: FIRST }) });
-    await assert.rejects(planCopyOut(folders, users, { ...asking(), facts }), /a new copy would replace its data/);
+    const seen = (...files: readonly string[]) => {
+      const container = containerSeen({ mounted: { '/app/media': files.map((file) => mounted(file)) } });
+      return { ...asking({ [users[0]?.tasks[0]?.container ?? '']: container }), facts };
+    };
+    assert.equal(await planCopyOut(folders, users, seen()), undefined);
+    await assert.rejects(planCopyOut(folders, users, seen('/app/media/a')), /would hide the newer files/);
+    await assert.rejects(planCopyOut(folders, users, { ...asking(), facts }), /does not answer/);
     const stopped = await usersOf(WEB, 'shutdown');
     await assert.rejects(planCopyOut(folders, stopped, asking()), /runs no task/);
   });

@@ -90,7 +90,7 @@ describe('a task with data in a volume without a name', () => {
 
   it('ends with a warning in a rollback, and if its machine is silent', async () => {
     const all = [
-      [await plan([changed()], { running, container, file: null }), command],
+      [await plan([changed()], { running, container, file: null }), /copies that data to a new disk/],
       [await plan([changed()], { running, container: null }), /did not answer/],
     ] as const;
     for (const [{ problems, warnings }, warning] of all)
