@@ -6,7 +6,7 @@ import { createSnapshotWatcher } from './disks/orders/follow-orders.ts';
 import { proposeCopy } from './disks/orders/propose-copy.ts';
 import { findForeignBackup, namesCluster, proposeImport } from './disks/orders/propose-import.ts';
 import { proposeVolumeRestore } from './disks/orders/propose-restore.ts';
-import { findEarlierRestore } from './disks/orders/repeated-restore.ts';
+import { findEarlierRestore, hasUnseenEnd } from './disks/orders/repeated-restore.ts';
 import { takeBackup } from './disks/orders/take-snapshots.ts';
 import type { CommandTools } from './model/tools.ts';
 
@@ -30,11 +30,14 @@ export interface VolumeRestoreOptions extends OrderWaiting {
  * Gives a volume the data of a backup, of a former disk or of another volume. Its present disk is kept.
  * @throws OperateError, SessionError, AWS's errors
  */
-export async function restoreVolume(tools: CommandTools, options: VolumeRestoreOptions): Promise<GivenOrders> {
-  const { volume, backup, disk, from, to } = options;
+export async function restoreVolume(tools: CommandTools, request: VolumeRestoreOptions): Promise<GivenOrders> {
+  const { volume, backup, disk, from, to } = request;
   const own = tools.prices();
   const { operator } = await tools.connect();
   const situation = await readDiskSituation(operator);
+  const newestOf = (backup ?? disk) === undefined ? (from ?? volume) : undefined;
+  const isUnseen = newestOf !== undefined && (await hasUnseenEnd(operator, situation, { volume, newestOf }));
+  const options = { ...request, newestOf, hasUnseenEnd: isUnseen };
   if (from !== undefined && namesCluster(from)) {
     const source = await findForeignBackup(operator, from, backup);
     const earlier = findEarlierRestore(situation, { ...options, backup: source.backup.id });

@@ -127,6 +127,8 @@ export const DISK = z.object({
   doneOrder: time.optional(),
   /** True if that request gave the volume an existing disk (`adopt`). Controllers up to 0.7.0 didn't record that. */
   isAdopted: z.boolean().optional(),
+  /** The field `newestOf` of that request. */
+  newestOf: z.string().optional(),
 });
 
 const REQUEST_FIELDS = {
@@ -136,6 +138,11 @@ const REQUEST_FIELDS = {
   at: time,
 };
 const REQUEST_FIELDS_WITH_MACHINE = { ...REQUEST_FIELDS, home: z.string() };
+const RESTORE_FIELDS = {
+  ...REQUEST_FIELDS_WITH_MACHINE,
+  /** The volume whose newest data `volumes restore` has asked for. @default the person has named a backup or a disk */
+  newestOf: z.string().optional(),
+};
 
 /** An operator's request (order) about one volume, such as a move. It lasts until it is carried out or withdrawn. */
 export type DiskOrder = Stored<typeof DISK_ORDER>;
@@ -145,7 +152,7 @@ export const DISK_ORDER = z.discriminatedUnion('what', [
    * Replaces the volume's disk with a new disk from the snapshot, even if the current disk is missing or unreachable.
    */
   z.object({
-    ...REQUEST_FIELDS_WITH_MACHINE,
+    ...RESTORE_FIELDS,
     what: z.literal('restore'),
     snapshotId: z.string(),
     /** The name of the volume that the snapshot was taken of, as its tags must show. @default the restored volume */
@@ -155,7 +162,7 @@ export const DISK_ORDER = z.discriminatedUnion('what', [
    * A request to use the existing EBS volume `diskId` as the disk of the Docker volume. The EBS volume must have the
    * tags of such a disk, and must be in the zone of the machine with the fixed IP address `home`.
    */
-  z.object({ ...REQUEST_FIELDS_WITH_MACHINE, what: z.literal('adopt'), diskId: z.string() }),
+  z.object({ ...RESTORE_FIELDS, what: z.literal('adopt'), diskId: z.string() }),
   /**
    * Gives a local volume a disk, with the data of the machine `from`: a fixed IP address or an instance id. Without
    * `from`, the disk begins empty. Every machine keeps its local volume under another name.

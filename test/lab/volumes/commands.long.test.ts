@@ -199,6 +199,30 @@ describe('everswarm volumes', () => {
     assert.deepEqual(place('pay_data'), [FAR, 3]);
   });
 
+  it('does not repeat an interrupted restore of the newest data, but repeats one that has ended well', async () => {
+    await withData('bank_db', 'bank_data');
+    await withData('bank_copy', 'bank_copied');
+    await lab.backUp('bank_data');
+    for (const [volume, options] of [
+      ['bank_data', ''],
+      ['bank_copied', ' --from bank_data'],
+    ] as const) {
+      const restore = `volumes restore ${volume}${options}`;
+      // The command ends before the controller has done its work, as if it were killed.
+      assert.notEqual((await lab.run(`${restore} --timeout ${options ? 5 : 1}s --yes`)).exit, 0);
+      await lab.untilWhole();
+      await lab.world.clock.advance(120_000);
+      await lab.backUp(volume);
+      const restored = await diskOf(volume);
+      assert.match(await done(restore), /No change: an interrupted run .* --again/);
+      assert.equal(await diskOf(volume), restored);
+
+      await done(`${restore} --again`);
+      await lab.backUp(volume);
+      assert.match(await done(restore), /Done after/);
+    }
+  });
+
   it('refuses a second order, and withdraws all orders of one move', async () => {
     await withData('ci_agent', 'ci_jobs', 'ci_logs');
     await done('pause');

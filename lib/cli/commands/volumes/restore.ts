@@ -25,7 +25,7 @@ export const restoreCommand: CommandDefinition = {
     { flags: '--to <home>', what: 'the logical ID that gets the disk [its home]' },
     {
       flags: '--again',
-      what: 'restore the backup from which the present disk was made; newer writes are lost',
+      what: 'repeat a restore that is done; newer writes are lost',
       destroys: true,
     },
     ...ORDER_OPTIONS,

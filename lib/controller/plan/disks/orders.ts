@@ -74,7 +74,8 @@ function recordProgress({ record, change }: OrderedDisk, more: Partial<DiskChang
 
 function finishOrder({ record, order }: OrderedDisk, result: Partial<DiskRecord>, why: string): NextDiskStep {
   const isAdopted = order.what === 'adopt' || undefined;
-  return recordStep({ ...record, ...result, change: undefined, doneOrder: order.at, isAdopted }, why);
+  const newestOf = 'newestOf' in order ? order.newestOf : undefined;
+  return recordStep({ ...record, ...result, change: undefined, doneOrder: order.at, isAdopted, newestOf }, why);
 }
 
 /** Stops the volume's services by removing its node label. @returns `undefined` once no node has the label */

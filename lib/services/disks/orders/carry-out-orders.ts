@@ -7,6 +7,7 @@ import { paragraph } from '../../model/dialogue.ts';
 import type { CommandTools } from '../../model/tools.ts';
 import { type FollowedOrders, followOrders } from './follow-orders.ts';
 import { confirmPlan, type EarlierOrders, type PlannedOrders } from './proposal.ts';
+import { recordSeenEnd } from './repeated-restore.ts';
 
 /**
  * A plan for a disk whose requests to the controller (orders) can only be created after the person has agreed, e.g.
@@ -36,7 +37,7 @@ export interface GivenOrders extends Pick<PlannedOrders, 'result'> {
 export async function carryOutOrders(
   tools: CommandTools,
   plan: PlannedOrders | LateOrders | EarlierOrders,
-  { waits, timeout }: OrderWaiting,
+  { waits, timeout, newestOf }: OrderWaiting & { readonly newestOf?: string | undefined },
 ): Promise<GivenOrders> {
   const { joined = [], result } = plan;
   if (!('question' in plan) && joined.length === 0) return { orders: [], followed: undefined, result };
@@ -50,8 +51,15 @@ export async function carryOutOrders(
   const orders = [...joined];
   if ('question' in plan) {
     await confirmPlan(tools.person, plan);
-    orders.push(...(await giveDiskOrders(operator, 'orders' in plan ? plan.orders : await plan.prepare())));
+    const drafts = 'orders' in plan ? plan.orders : await plan.prepare();
+    const marked = drafts.map((draft) => ({ ...draft, ...(newestOf !== undefined && { newestOf }) }));
+    orders.push(...(await giveDiskOrders(operator, marked)));
   }
   const followed = waits && pause === undefined ? await followOrders(tools, operator, { orders, timeout }) : undefined;
+  const hasSucceeded = followed === undefined || followed.end === 'done';
+  for (const order of orders) {
+    if (hasSucceeded && 'newestOf' in order && order.newestOf !== undefined)
+      await recordSeenEnd(operator, order.volume);
+  }
   return { orders, followed, result };
 }

@@ -3,11 +3,13 @@
  * restore would take away what the services have written since the first.
  */
 
-import { diskById } from '../../../cluster/disks/disks.ts';
+import { DAY } from '../../../base/time.ts';
+import { diskById, volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskOrder, DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { openOrder } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, diskRecordOf, newestBackup } from '../../../operate/disks/disk-situation.ts';
+import { logDecision, type Operator } from '../../../operate/operator.ts';
 import type { EarlierOrders } from './proposal.ts';
 import type { RestoreRequest } from './propose-restore.ts';
 
@@ -16,6 +18,36 @@ export interface RepeatableRestore extends Pick<RestoreRequest, 'volume' | 'back
   readonly from?: string | undefined;
   /** The person wants the backup's data even if the volume's disk was made from that backup. */
   readonly again: boolean;
+  /** The result of `hasUnseenEnd`. @default false */
+  readonly hasUnseenEnd?: boolean;
+}
+
+/** The name of the event which records that a command has ended with the news that its restore is done or ordered. */
+const SEEN_END = 'restore-reported';
+/** After this time, a command is a new request even if nobody has seen the previous restore end. */
+const MAX_RETRY_DELAY = DAY;
+const MAX_EVENTS = 10_000;
+
+/**
+ * Whether the volume's last restore has asked for the newest data of `newestOf` too, and its command has ended early.
+ * The disk can't show that a request repeats such a restore, because there may be a newer backup by now.
+ */
+export async function hasUnseenEnd(
+  { store }: Pick<Operator, 'store'>,
+  { cluster }: DiskSituation,
+  { volume, newestOf }: { readonly volume: string; readonly newestOf: string },
+): Promise<boolean> {
+  const record = diskRecordOf(cluster, volume);
+  const { doneOrder = 0 } = record ?? {};
+  if (record?.newestOf !== newestOf || cluster.now - doneOrder >= MAX_RETRY_DELAY) return false;
+  const events = await store.events(MAX_EVENTS, doneOrder);
+  return !events.some(({ name, subject }) => name === SEEN_END && subject === volumeSubject(volume));
+}
+
+/** Records that the person has got the result of a restore, so that the same command is a new request from now on. */
+export function recordSeenEnd(operator: Operator, volume: string): Promise<void> {
+  const reason = `the command that restores ${volume} has ended without an error`;
+  return logDecision(operator, { name: SEEN_END, subject: volumeSubject(volume), reason });
 }
 
 /** @returns the open order that does what the request asks for, no order if that is done, or `undefined` if it is new */
@@ -60,7 +92,13 @@ function describeFinishedRestore(situation: DiskSituation, request: RepeatableRe
 
   // A fault since the last restore is a reason of its own to restore the same backup.
   const hasFailed = record.suspectPeriods?.some(({ diskId }) => diskId === present.id);
-  return again || hasFailed ? undefined : describeRestoredBackup(situation, request, { record, present });
+  if (again || hasFailed) return undefined;
+  const restored = describeRestoredBackup(situation, request, { record, present });
+  if (restored !== undefined || !request.hasUnseenEnd) return restored;
+  return (
+    `an interrupted run of this command has restored ${volume} already, from ${present.snapshotId ?? present.id}. ` +
+    'To restore it once more and lose what was written since, add --again.'
+  );
 }
 
 function describeRestoredBackup(

@@ -114,6 +114,7 @@ const DISK = {
   doneOrder: 4,
   isFromKeep: true,
   isAdopted: true,
+  newestOf: 'shop_data',
 } as const;
 
 /** A record of each kind. */
