@@ -15,6 +15,8 @@ export const ENDED_TASK_ENTRY = z.object({
   since: time,
   /** True if the task must never restart, whatever its machine says later. @default its machine is asked again */
   isFinal: z.boolean().optional(),
+  /** True if the task's machine has said that the task ended by itself, because its work was done. */
+  hasFinished: z.boolean().optional(),
   /** When the controller first ordered the forced update of the task's service. */
   restartedAt: time.optional(),
 });

@@ -16,7 +16,7 @@ import {
   type RegistrationChannel,
   type TaskRestartCommand,
 } from './commands.ts';
-import { createRestartEvent, warnAboutIdleReplicas } from './events.ts';
+import { createFinishEvent, createRestartEvent, warnAboutIdleReplicas } from './events.ts';
 import { type EndedTask, listUndecidedTasks, planInterruptedRestarts } from './interrupted.ts';
 import { type MachineTasks, planRegistrations, type RunningTask } from './plan.ts';
 
@@ -79,13 +79,14 @@ export class RegistrationCheck {
       events,
     );
     const restarts = [...unregistered.restarts, ...interrupted.restarts];
-    if (!isStored || restarts.length === 0 || !(await mayAct())) return;
+    if (!isStored || restarts.length + interrupted.finished.length === 0 || !(await mayAct())) return;
 
     const commands = groupIntoCommands(cluster, restarts, via);
     const failures = (await Promise.all(commands.map((command) => orderTaskRestarts(channel, command)))).flat();
     const results = restarts
       .filter((task) => !isRetry(task, before))
       .map((task) => createRestartEvent(task, clock.now(), failures.find(({ id }) => id === task.id)?.reason));
+    results.push(...(await finishServices(channel, via, interrupted.finished)));
     if (results.length > 0) await store.log(this.#withCorrelation(results));
   }
 
@@ -107,6 +108,14 @@ export class RegistrationCheck {
 /** False if no task runs and the record has none, so that an empty cluster pays for no command. */
 export function hasTasksToCheck({ swarm }: ClusterWithQuorum, { tasks, ended = [] }: RegistrationRecord): boolean {
   return tasks.length > 0 || ended.length > 0 || swarm.nodes.some((node) => node.tasks !== 0);
+}
+
+/** Scales finished services to 0, and returns the events. The next check repeats a command that has failed. */
+async function finishServices(channel: RegistrationChannel, via: string, tasks: readonly EndedTask[]) {
+  if (tasks.length === 0) return [];
+  const failures = await orderTaskRestarts(channel, { step: 'finish', instanceId: via, tasks });
+  const scaled = tasks.filter(({ id }) => failures.every((failure) => failure.id !== id));
+  return scaled.map((task) => createFinishEvent(task, channel.clock.now()));
 }
 
 function isRetry({ id }: RunningTask | EndedTask, { tasks, ended = [] }: RegistrationRecord): boolean {

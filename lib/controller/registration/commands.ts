@@ -31,8 +31,9 @@ const ENDED_TASK = z.object({
   ...RUNNING_TASK.pick({ id: true, service: true, nodeId: true }).shape,
   cure: z.enum(['force', 'wait', 'none']),
   noticedAt: count,
+  mayRepeat: z.boolean().optional(),
 });
-const END_VERDICT = z.object({ id: ID, verdict: z.enum(['interrupted', 'finished', 'old', 'has-data']) });
+const END_VERDICT = z.object({ id: ID, verdict: z.enum(['interrupted', 'finished', 'unhealthy', 'old', 'has-data']) });
 const VERDICT = z.object({
   id: ID,
   verdict: z.enum(['registered', 'unneeded', 'starting', 'unregistered', 'old', 'has-data']),
@@ -112,10 +113,10 @@ async function askForVerdicts<Verdict>(
   return new Map(verdicts.map(({ id, verdict }) => [id, verdict]));
 }
 
-/** A command that has a machine stop its own tasks, or a manager force the updates of the tasks' services. */
+/** A command that has a machine `stop` its own tasks, or a manager `force` or `finish` the tasks' services. */
 export type TaskRestartCommand = { readonly instanceId: string } & (
   | { readonly step: 'stop'; readonly tasks: readonly RunningTask[] }
-  | { readonly step: 'force'; readonly tasks: readonly (RunningTask | EndedTask)[] }
+  | { readonly step: 'force' | 'finish'; readonly tasks: readonly (RunningTask | EndedTask)[] }
 );
 
 /** Restarts tasks. Returns the IDs of the tasks whose restart may have failed, each with the reason. */

@@ -1,4 +1,5 @@
 import type { EventRecord } from '../../aws/store/events.ts';
+import type { Timestamp } from '../../base/time.ts';
 import { chooseServiceStep } from '../../cluster/diagnosis/service-findings.ts';
 import { ALERT_TIMES } from '../../cluster/services/judgement.ts';
 import { describeUnregistered, type UnregisteredTask } from '../../cluster/services/unregistered.ts';
@@ -46,4 +47,9 @@ function createDueWarning(name: string, unregistered: readonly UnregisteredTask[
   if (step.by === 'controller') return undefined;
   const why = `the service ${name} still answers, but ${symptom.why}`;
   return createWarningEvent({ kind: 'unregistered', service: name, why, remedy: step.text }, now);
+}
+
+export function createFinishEvent({ service }: EndedTask, at: Timestamp): EventRecord {
+  const reason = `${service} has finished, and gets 0 replicas so that a new leader of the Swarm doesn't run it again`;
+  return { at, kind: 'action', name: 'finish', subject: service, reason, fence: undefined };
 }

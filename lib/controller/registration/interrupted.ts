@@ -1,5 +1,6 @@
 /**
- * Decides which tasks start again because a shutdown of their machine has ended them.
+ * Decides which tasks start again because a shutdown of their machine has ended them, and which finished
+ * services are scaled to 0, so that they never start again.
  * Why: docs/decisions/0118-a-task-that-a-shutdown-has-ended-starts-again.md
  */
 import { HOUR, type Timestamp } from '../../base/time.ts';
@@ -11,13 +12,15 @@ export interface EndedTask extends Pick<RunningTask, 'id' | 'service' | 'nodeId'
   readonly cure: Exclude<RunningTask['cure'], 'stop'>;
   /** When the task's engine has noticed the exit, by the clock of the task's machine. */
   readonly noticedAt: Timestamp;
+  /** True if a new leader could take an earlier task of the service for the newest, and replace it. @default false */
+  readonly mayRepeat?: boolean | undefined;
 }
 
 /**
- * What a task's own machine says about the task's end. `old` and `has-data` are tasks that a shutdown has ended, but
- * that must not restart.
+ * What a task's own machine says about the task's end. Nothing happens to a task that is `unhealthy` or `old`, or
+ * that `has-data` in its container.
  */
-export type TaskEndVerdict = 'interrupted' | 'finished' | 'old' | 'has-data';
+export type TaskEndVerdict = 'interrupted' | 'finished' | 'unhealthy' | 'old' | 'has-data';
 
 export interface TaskEndsSeen {
   readonly ended: readonly EndedTask[];
@@ -40,7 +43,7 @@ export function listUndecidedTasks(
   return ended.filter(({ id }) => !decided.has(id));
 }
 
-/** Returns the entries to store, and the tasks to restart afterwards. */
+/** Returns the entries to store, the tasks to restart afterwards, and those whose services get 0 replicas. */
 export function planInterruptedRestarts(before: readonly EndedTaskEntry[], seen: TaskEndsSeen) {
   const { ended, verdicts, mayAct, now } = seen;
   // The command for a restart may have been lost. Repeating it is safe, because it names the task.
@@ -53,7 +56,9 @@ export function planInterruptedRestarts(before: readonly EndedTaskEntry[], seen:
     if (restarts.includes(task)) return { ...entry, restartedAt: entry.restartedAt ?? now };
     // The evidence against a restart can vanish with the machine's containers, so the first such verdict stays.
     const verdict = verdicts.get(id);
-    return verdict === undefined || verdict === 'interrupted' ? entry : { ...entry, isFinal: true };
+    if (verdict === undefined || verdict === 'interrupted' || entry.isFinal) return entry;
+    return { ...entry, isFinal: true, ...(verdict === 'finished' && { hasFinished: true }) };
   });
-  return { entries, restarts };
+  const finished = ended.filter(({ mayRepeat }, index) => mayAct && mayRepeat && entries[index]?.hasFinished);
+  return { entries, restarts, finished };
 }

@@ -59,7 +59,7 @@ import { outlastRepairs } from './settings/outlast-repairs.ts';
 import { passKeepaliveLabel } from './settings/pass-keepalive-label.ts';
 import { recordEnvReading } from './settings/record-env-reading.ts';
 import { recordVariables } from './settings/record-variables.ts';
-import { keepEnded, runOnce, stayFinished } from './settings/run-once.ts';
+import { keepEnded, keepSeedFinished, runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { checkSharedVolumes, explainSharing, limitDatabaseToOneTask, suggestSharing } from './shared/judge-sharing.ts';
 import { checkHealthProgram } from './start/check-program.ts';
@@ -156,6 +156,7 @@ export const RULE_STEPS: readonly RuleStep[] = [
   // The following steps depend on whether Swarm will replace a service's tasks, so they come after every step that
   // can cause such a replacement.
   ...TASK_DEFAULTS.map(({ setting, ...schedule }) => ({ adjust: addWhenDue(setting), ...schedule })),
+  { adjust: keepSeedFinished },
   { adjust: (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }) }, // Safety 30
   { check: checkDataOfTasks, stages: UNTIL_APPROVED }, // Safety 31: no task ends with data that has no disk
   { check: warnOfToolState, stages: ['shown'] },

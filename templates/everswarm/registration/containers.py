@@ -7,10 +7,8 @@ tasks may restart.
 
 import contextlib
 import ipaddress
-import signal
 import socket
 import time
-from typing import Iterator
 
 from everswarm.engine import ask_engine, message_of, read_engine, with_query
 from everswarm.network.names import resolve
@@ -20,6 +18,7 @@ from everswarm.resources.isolation import isolate
 from everswarm.session.look import unnamed_volumes
 from everswarm.sockets import listening_sockets
 from everswarm.swarm import Json, seconds
+from everswarm.time_limit import time_limit
 
 # An older task may have worked for long without getting requests, and a restart could lose that work.
 MAX_AGE_SECONDS = 3600
@@ -28,25 +27,6 @@ SEARCH_SECONDS = 6
 REQUEST_SECONDS = 2
 # A service with a disk publishes one of these UDP ports as a lock (lib/services/swarm/specs/lock-port.ts).
 LOCK_PORTS = range(62000, 65001)
-
-
-class OutOfTime(BaseException):
-    """Derives from `BaseException`, so that the handlers for a failed request don't catch it."""
-
-
-@contextlib.contextmanager
-def time_limit(limit: int) -> Iterator[None]:
-    """Leaves the block after so many seconds, whatever it waits for."""
-    def interrupt(*_: object) -> None:
-        raise OutOfTime()
-
-    signal.signal(signal.SIGALRM, interrupt)
-    with contextlib.suppress(OutOfTime):
-        signal.alarm(limit)
-        try:
-            yield
-        finally:
-            signal.alarm(0)
 
 
 def is_recent(timestamp: str) -> bool:

@@ -6,9 +6,12 @@ decide, which all come from one clock. Why: docs/decisions/0118-a-task-that-a-sh
 
 from everswarm.engine import read_engine
 from everswarm.interrupted import SHUTDOWN_DURATION, moment, read_container_states, read_engine_start, was_outlived
-from everswarm.registration.containers import REQUEST_SECONDS, SEARCH_SECONDS, is_recent, may_lose_data, time_limit
+from everswarm.registration.containers import REQUEST_SECONDS, SEARCH_SECONDS, is_recent, may_lose_data
 from everswarm.resources.isolation import isolate
 from everswarm.swarm import Json
+from everswarm.time_limit import time_limit
+
+DEFAULT_RETRIES = 3
 
 
 def ended_with_engine(state: Json, noticed_at: float) -> bool:
@@ -26,12 +29,20 @@ def ended_with_engine(state: Json, noticed_at: float) -> bool:
     return not has_started_another and not was_outlived(ended, states)
 
 
+def has_failed_check(container: Json) -> bool:
+    """Docker stops a task that keeps failing its health check, and most programs then exit with 0."""
+    retries = (container["Config"].get("Healthcheck") or {}).get("Retries") or DEFAULT_RETRIES
+    return bool((container["State"].get("Health") or {}).get("FailingStreak", 0) >= retries)
+
+
 def judge_ended_container(container_id: str, noticed_at: float) -> str:
     """Returns a verdict that templates/README.md lists."""
     container = read_engine(f"/containers/{container_id}/json", REQUEST_SECONDS)
     state = container["State"]
-    if state["Running"] or state["ExitCode"] != 0 or not ended_with_engine(state, noticed_at):
+    if state["Running"] or state["ExitCode"] != 0:
         return "finished"
+    if not ended_with_engine(state, noticed_at):
+        return "unhealthy" if has_failed_check(container) else "has-data" if may_lose_data(container) else "finished"
     if not is_recent(state["FinishedAt"]):
         return "old"
     return "has-data" if may_lose_data(container) else "interrupted"

@@ -8,7 +8,7 @@ import sys
 
 from everswarm.registration.containers import check_tasks, stop_tasks
 from everswarm.registration.ended import judge_ended_tasks
-from everswarm.registration.tasks import force_updates, list_tasks
+from everswarm.registration.tasks import finish_services, force_updates, list_tasks
 from everswarm.report import print_list
 
 # The IDs of all listed tasks must fit into the parameters of one command.
@@ -27,6 +27,8 @@ def main() -> None:
             entries = judge_ended_tasks(dict(task.split(":") for task in tasks))
         elif step == "stop":
             entries = stop_tasks(dict(task.split(":") for task in tasks), file)
+        elif step == "finish":
+            entries = finish_services(tasks)
         else:
             entries = force_updates(tasks)
     except OSError as error:

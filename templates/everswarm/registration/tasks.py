@@ -4,13 +4,15 @@ import functools
 from typing import Optional
 
 from everswarm.engine import Refused, ask_engine, message_of, read_engine
-from everswarm.interrupted import reported_at
+from everswarm.interrupted import has_server_port, reported_at
 from everswarm.restarts import always_restarts, is_meant_to_end, may_stay_stopped, policy_of, runs_only_once
 from everswarm.session.releases import Releases
 from everswarm.swarm import NAMESPACE, Json, labels_of
 
 REQUEST_SECONDS = 5
 DEFAULT_GRACE_NANOSECONDS = 10 * 10**9
+# `markAsFinished` in lib/services/swarm/specs/condition.ts sets this label too.
+FINISHED = "everswarm.finished"
 
 read = functools.partial(read_engine, seconds=REQUEST_SECONDS)
 
@@ -59,6 +61,22 @@ class Service:
             return "none"
         return "wait" if self.awaits_release() else "force"
 
+    def may_repeat(self, task: Json) -> bool:
+        """Whether a new leader could run the service again, although this task has ended it for good.
+
+        A leader takes the task that was reported last for the newest, and machines report ended tasks again. The
+        leader replaces that task if the task has failed, or has an older spec (swarmkit, `UpdatableTasksInSlot`).
+        """
+        is_updating = (self.listed.get("UpdateStatus") or {}).get("State") in ("updating", "rollback_started")
+        is_last = all(one["CreatedAt"] <= task["CreatedAt"] for one in self.tasks)
+        if is_updating or not is_last or has_server_port(self.listed) or self.has_survived_update(task):
+            return False
+        if all(one["Status"]["State"] == "complete" and one["Spec"] == task["Spec"] for one in self.tasks):
+            return False
+        # A release that follows the service must see its task end.
+        stack = labels_of(self.listed).get(NAMESPACE)
+        return not stack or not read_releases(stack).is_busy()
+
     def awaits_release(self) -> bool:
         """Whether a release may still write the service. Afterwards, that release itself waits for the cure."""
         stack = labels_of(self.listed).get(NAMESPACE)
@@ -103,12 +121,26 @@ class Service:
             "nodeId": task["NodeID"],
             "cure": self.choose_cure(task),
             "noticedAt": max(0, int(reported_at(task) * 1000)),
+            **({"mayRepeat": True} if self.may_repeat(task) else {}),
         }
 
     def force_update(self) -> None:
-        """Docker refuses the request if somebody has changed the service since this program read it."""
         spec = self.listed["Spec"]
         spec["TaskTemplate"]["ForceUpdate"] = count_forced_updates(spec["TaskTemplate"]) + 1
+        # Swarm takes the end of a seed for a failed update, and its rollback would run the seed once more. The next
+        # deployment restores the setting.
+        may_be_seed = self.ended is not None and not has_server_port(self.listed)
+        if may_be_seed and (spec.get("UpdateConfig") or {}).get("FailureAction") == "rollback":
+            spec["UpdateConfig"]["FailureAction"] = "continue"
+        self.write(spec)
+
+    def mark_as_finished(self) -> None:
+        """Only a service without replicas is safe from a new leader. Any new task template would run it again."""
+        labels = {**labels_of(self.listed), FINISHED: "true"}
+        self.write({**self.listed["Spec"], "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}})
+
+    def write(self, spec: Json) -> None:
+        """Docker refuses the request if somebody has changed the service since this program read it."""
         path = f"/services/{self.listed['ID']}/update?version={self.listed['Version']['Index']}"
         # Without a header for the registry, the engine keeps the service's credentials.
         answer = ask_engine("POST", path, spec, seconds=REQUEST_SECONDS)
@@ -144,4 +176,16 @@ def force_updates(task_ids: list[str]) -> list[Json]:
                     service.force_update()
                 except Refused as refusal:
                     refusals.append({"id": task["ID"], "reason": str(refusal)})
+    return refusals
+
+
+def finish_services(task_ids: list[str]) -> list[Json]:
+    """Scales the services of these finished tasks to 0, unless they have changed meanwhile. Returns the refusals."""
+    refusals = []
+    for service in read_services():
+        if service.ended and service.ended["ID"] in task_ids and service.may_repeat(service.ended):
+            try:
+                service.mark_as_finished()
+            except Refused as refusal:
+                refusals.append({"id": service.ended["ID"], "reason": str(refusal)})
     return refusals

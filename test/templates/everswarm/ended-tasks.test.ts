@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
+import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
+import { isFinishedSeed } from '../../../lib/services/swarm/specs/condition.ts';
 import { python, writeFiles } from './resources/python.ts';
 
 /** Runs the steps as the controller does, but sends `force` twice. Prints the cure and the verdict of each task. */
@@ -22,6 +24,8 @@ for task in run("list", ""):
     verdicts = [one["verdict"] for one in run("ended", f"{task['id']}:{task['noticedAt']}")]
     for _ in range(2 if verdicts == ["interrupted"] else 0):
         run("force", task["id"])
+    if verdicts == ["finished"] and task.get("mayRepeat"):
+        run("finish", task["id"])
     found += [task["cure"], *verdicts]
 print(json.dumps(" ".join(found)))`;
 
@@ -46,6 +50,8 @@ const REBOOTED = {
   mode: { Replicated: { Replicas: 1 } } as object,
   labels: {} as object,
   service: {} as object,
+  spec: {} as object,
+  health: undefined as object | undefined,
   laterTasks: [] as readonly object[],
   lockedAgo: 600,
   forceUpdate: 0,
@@ -56,7 +62,7 @@ function answersFor(given: Situation, folder: string): Record<string, unknown> {
   const template = { RestartPolicy: given.policy, ContainerSpec: { Image: 'api:1' } };
   const Labels = { 'com.docker.stack.namespace': 'shop', ...given.labels };
   const TaskTemplate = { ...template, ForceUpdate: given.forceUpdate };
-  const Spec = { Name: 'api', Labels, Mode: given.mode, TaskTemplate };
+  const Spec = { Name: 'api', Labels, Mode: given.mode, TaskTemplate, ...given.spec };
   const lock = { 'everswarm.kept.lock': `${Math.floor(Date.now() / 1000) - given.lockedAgo}` };
   const task = { ServiceID: 'api', NodeID: 'node', DesiredState: 'shutdown', Spec: template };
   const Status = { State: 'complete', Timestamp: ago(given.noticed) };
@@ -73,7 +79,14 @@ function answersFor(given: Situation, folder: string): Record<string, unknown> {
     Id: 'box',
     Created: ago(2 * DAY),
     Labels: { 'com.docker.swarm.task.id': 'task' },
-    State: { Running: false, Pid: 0, ExitCode: given.exitCode, StartedAt: ago(2 * DAY), FinishedAt: ago(given.ended) },
+    State: {
+      Health: given.health,
+      Running: false,
+      Pid: 0,
+      ExitCode: given.exitCode,
+      StartedAt: ago(2 * DAY),
+      FinishedAt: ago(given.ended),
+    },
     Config: {},
     GraphDriver: { Data: { UpperDir: join(folder, 'layer'), LowerDir: join(folder, 'image') } },
     Mounts: [{ Type: 'volume', RW: true, Name: 'a'.repeat(64), Destination: '/data', Source: join(folder, 'volume') }],
@@ -92,7 +105,7 @@ function answersFor(given: Situation, folder: string): Record<string, unknown> {
   };
 }
 
-async function checkAndRestart(changes: Partial<Situation>) {
+async function checkAndRestart(changes: Partial<Situation>, onWrite: (spec: ServiceSpec) => void = () => {}) {
   const given = { ...REBOOTED, ...changes };
   const writes: string[] = [];
   await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-ended-'));
@@ -102,7 +115,9 @@ async function checkAndRestart(changes: Partial<Situation>) {
     const { method, url = '' } = request;
     if (method !== 'GET') {
       writes.push(url);
-      given.forceUpdate = Object(await json(request)).TaskTemplate.ForceUpdate;
+      const spec = Object(await json(request));
+      given.forceUpdate = spec.TaskTemplate.ForceUpdate;
+      onWrite(spec);
       response.end();
       return;
     }
@@ -188,5 +203,39 @@ describe('a task with on-failure that has exited with 0', () => {
         assert.deepEqual(await checkAndRestart(changes), { found, writes: [] });
       });
     }
+  }
+});
+
+describe('a seed with on-failure', () => {
+  const FINISHED = { ended: 50, laterTasks: [{ CreatedAt: ago(3 * DAY) }] };
+  async function listWrittenSpecs(changes: Partial<Situation>) {
+    const specs: ServiceSpec[] = [];
+    await checkAndRestart(changes, (spec) => specs.push(spec));
+    return specs;
+  }
+
+  it('gets a forced update that Swarm does not roll back when the seed ends', async () => {
+    const [spec] = await listWrittenSpecs({ spec: { UpdateConfig: { FailureAction: 'rollback', Monitor: 15e9 } } });
+    assert.deepEqual(spec?.UpdateConfig, { FailureAction: 'continue', Monitor: 15e9 });
+  });
+
+  it('gets 0 replicas and keeps its task template if it has finished after a failed task', async () => {
+    const [spec, ...others] = await listWrittenSpecs(FINISHED);
+    assert.ok(isFinishedSeed(spec));
+    assert.deepEqual([spec?.TaskTemplate?.ForceUpdate, others], [0, []]);
+  });
+
+  const KEEPS_REPLICA: Record<string, Partial<Situation>> = {
+    'it has had only one task': { laterTasks: [] },
+    'it has failed its health check': { health: { FailingStreak: 3 } },
+    'its container has data': { files: { 'volume/report.pdf': 'scan' } },
+    'it has a URL': { labels: { 'everswarm.host': 'shop.test' } },
+    'a release is under way': { lockedAgo: 0 },
+    'a later task has failed': { laterTasks: [{}] },
+  };
+  for (const [condition, changes] of Object.entries(KEEPS_REPLICA)) {
+    it(`keeps its replica if ${condition}`, async () => {
+      assert.deepEqual(await listWrittenSpecs({ ...FINISHED, ...changes }), []);
+    });
   }
 });

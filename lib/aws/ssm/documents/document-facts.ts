@@ -268,7 +268,7 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     description: 'Finds and restarts the tasks that Docker has not registered, or that a shutdown has ended',
     ...REPORT_DEFAULTS,
     parameters: {
-      step: { description: 'What to do with the tasks', allowedPattern: '^(list|check|ended|stop|force)$' },
+      step: { description: 'What to do with the tasks', allowedPattern: '^(list|check|ended|stop|force|finish)$' },
       tasks: {
         description: 'Ids of tasks, comma-separated. The step stop needs <id>:<grace period>, and ended <id>:<time>',
         allowedPattern: '^[0-9a-z:,]*$',

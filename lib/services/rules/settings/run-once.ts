@@ -3,8 +3,10 @@ import type { RunOnceWish } from '../../compose/order/once.ts';
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
 import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import {
   describeFinishedService,
+  isFinishedSeed,
   isJob,
   isMarkedAsFinished,
   markAsFinished,
@@ -12,7 +14,7 @@ import {
   runsOnce,
 } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { ServiceDefault } from '../defaults.ts';
+import { changesSpecPart, type ServiceDefault } from '../defaults.ts';
 import { asLine, asNote } from '../findings.ts';
 import { isDeployment, type PlannedService, type RuleResult, type ServiceRule } from '../rule.ts';
 
@@ -63,10 +65,17 @@ function keepRunningOnce({ name, spec, current }: PlannedService, hasPolicy: boo
  * keeps it ended too, because the record of that first release still has its replica.
  */
 export const keepEnded: ServiceRule = ({ name, spec, current }, context) => {
-  if (!isMarkedAsFinished(current)) return {};
+  if (!isMarkedAsFinished(current) || isFinishedSeed(current)) return {};
   if (!isDeployment(context)) return { spec: markAsFinished(spec) };
   if (!context.results.order?.mayEnd?.has(name)) return {};
   return { spec: markAsFinished(spec), findings: [asNote(describeFinishedService(name))] };
+};
+
+/** A seed that the controller has scaled to 0 runs again only if its task changes, as it would with its replica. */
+export const keepSeedFinished: ServiceRule = (service, context) => {
+  const { spec, current } = service;
+  if (!isFinishedSeed(current) || (replicasOf(spec) ?? Infinity) > 1) return {};
+  return changesSpecPart('tasks', service, context) ? {} : { spec: markAsFinished(spec) };
 };
 
 function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: boolean): RuleResult {

@@ -47,7 +47,7 @@ export function classifyServices(
 /** Decides the condition of a service from its tasks. @param tasks the newest first */
 function classifyService({ Spec, UpdateStatus }: Service, tasks: readonly TaskFacts[]): PriorCondition {
   const replicas = replicasOf(Spec);
-  if (replicas === 0) return 'fine';
+  if (replicas === 0) return isFinishedSeed(Spec) ? 'finished' : 'fine';
   const wanted = tasks.filter(({ desired, state }) => isTaskWanted(desired) && !hasEndedByItself(state));
   const running = wanted.filter(({ isOutdated, state }) => !isOutdated && state === 'running');
   const last = tasks.find(({ isOutdated, state }) => !isOutdated && hasEndedByItself(state));
@@ -104,7 +104,7 @@ export function runsOnce(spec: ServiceSpec): boolean {
   return spec.Labels?.[ONCE_LABEL.key] === ONCE_LABEL.value;
 }
 
-/** The label of a service that `deploy` has scaled to 0, because the service had finished in its first release. */
+/** The label of a service that `deploy` or the controller has scaled to 0, because the service had finished. */
 const FINISHED_LABEL = 'everswarm.finished';
 
 /** A spec for which Swarm starts no further task. Unlike a new restart policy, it doesn't run the service again. */
@@ -114,6 +114,11 @@ export function markAsFinished(spec: ServiceSpec): ServiceSpec {
 
 export function isMarkedAsFinished(spec: ServiceSpec | undefined): boolean {
   return spec?.Labels?.[FINISHED_LABEL] !== undefined && replicasOf(spec) === 0;
+}
+
+/** Whether the controller has scaled a finished service with `on-failure` to 0, so that no election repeats it. */
+export function isFinishedSeed(spec: ServiceSpec | undefined): boolean {
+  return isMarkedAsFinished(spec) && spec?.TaskTemplate?.RestartPolicy?.Condition === 'on-failure';
 }
 
 export function describeFinishedService(name: string): string {

@@ -52,6 +52,16 @@ describe('a task that has exited with 0', () => {
     });
   }
 
+  it('gets 0 replicas only if a leader may repeat it, and if its first verdict was that it has finished', () => {
+    const isScaled = (verdict: TaskEndVerdict, mayRepeat: boolean) => {
+      const { entries, now } = play({ verdict }, { verdict: 'finished' });
+      const seen = { ended: [{ ...TASK, mayRepeat }], verdicts: new Map(), mayAct: true, now };
+      return planInterruptedRestarts(entries, seen).finished.length > 0;
+    };
+    assert.deepEqual([isScaled('finished', true), isScaled('finished', false)], [true, false]);
+    for (const verdict of ['unhealthy', 'old', 'has-data'] as const) assert.equal(isScaled(verdict, true), false);
+  });
+
   it("doesn't restart if its machine stays silent for an hour, and then claims a shutdown", () => {
     assert.deepEqual(play({}, { ...INTERRUPTED, after: HOUR }).ordered, [false, false]);
   });

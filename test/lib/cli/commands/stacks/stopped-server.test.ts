@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withValue } from '../../../../../lib/services/docker/service-spec.ts';
+import { markAsFinished } from '../../../../../lib/services/swarm/specs/condition.ts';
 import { planned, service, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 
@@ -38,5 +39,29 @@ describe('a service that a shutdown has stopped with exit code 0', () => {
   it('gets new tasks from restart, which leaves a finished seed alone', async () => {
     assert.match((await (await afterExit(true))('restart', 'shop_worker')).text, /~ worker/);
     assert.match((await (await afterExit(false))('restart', 'shop_worker')).text, /runs only once/);
+  });
+});
+
+describe('a finished seed that the controller has scaled to 0', () => {
+  async function planDeployment(spec: typeof SPEC): Promise<string> {
+    const current = markAsFinished(SPEC);
+    const services = [service('worker', { more: { Spec: current } })];
+    const world = await createServicesWorld({
+      plan: () => planned([write('worker', spec, current)], { services }),
+      state: () => ({ services, tasks: [] }),
+    });
+    for (const path of ['compose.yaml', `${process.cwd()}/compose.yaml`])
+      world.files.set(
+        path,
+        'services: { worker: { image: a, deploy: { restart_policy: { condition: on-failure } } } }',
+      );
+    const { out, notes } = await world.runFor(600_000, 'deploy', 'shop', '--dry-run');
+    return [...out, ...notes].join(' ');
+  }
+
+  it('runs again only if its task changes', async () => {
+    assert.match(await planDeployment(SPEC), /nothing to change/);
+    const changed = withValue(SPEC, ['TaskTemplate', 'ContainerSpec', 'Args'], ['--all']);
+    assert.match(await planDeployment(changed), /replicas.*0.*1/);
   });
 });
